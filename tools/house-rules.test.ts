@@ -139,7 +139,7 @@ test("every source file starts with a comment on its purpose", () => {
   assert.deepEqual(without, []);
 });
 
-test("the folders of a package import downwards only", (context) => {
+test("the folders of a package import only from folders in lower layers", (context) => {
   for (const packageFolder of packageFolders)
     assert.deepEqual(findImportCycles(join(root, "packages", packageFolder, "src")), [], packageFolder);
   const place = mkdtempSync(join(tmpdir(), "samsa-circle-"));
@@ -167,7 +167,7 @@ test("private members use #names; only constructors use the private keyword", ()
   assert.deepEqual(marked, []);
 });
 
-test("the lint rules refuse access to the outside world, and checks that fail in other realms", () => {
+test("the lint rules refuse I/O that bypasses World, and type checks that fail in other JavaScript realms", () => {
   const probe = [
     'import { readFileSync } from "node:fs";',
     "export const chance = Math.random() + Date.now();",

@@ -114,7 +114,7 @@ class Start {
   }
 }
 
-test("of two concurrent first starts, one installs the dependencies and the other waits", async (context) => {
+test("of two concurrent npm commands in a fresh clone, one installs the dependencies and the other waits", async (context) => {
   const clone = new Clone(context);
   const first = clone.start();
   await clone.has("installs", first);
@@ -130,7 +130,7 @@ test("of two concurrent first starts, one installs the dependencies and the othe
   assert.match(clone.read("arguments"), /^ci --include=dev --include=optional /);
 });
 
-test("a start does not wait for another that was killed during the installation", async (context) => {
+test("an npm command does not wait for another command that was killed while it installed the dependencies", async (context) => {
   const clone = new Clone(context);
   clone.write(".samsa-installing", String(spawnSync(process.execPath, ["--version"]).pid));
   clone.write("go", "");
@@ -139,7 +139,7 @@ test("a start does not wait for another that was killed during the installation"
 });
 
 for (const signal of ["SIGTERM", "SIGKILL"] as const)
-  test(`after ${signal} the next start waits until npm has exited, and installs again`, async (context) => {
+  test(`after ${signal} during the installation of dependencies, the next command waits until npm has exited, and installs again`, async (context) => {
     const clone = new Clone(context);
     const first = clone.start();
     await clone.has("installs", first);
@@ -151,7 +151,7 @@ for (const signal of ["SIGTERM", "SIGKILL"] as const)
     assert.equal(clone.read("installs"), "one one ");
   });
 
-test("a failed installation is reported, and the next start retries it", async (context) => {
+test("a failed installation of dependencies is reported, and the next command retries the installation", async (context) => {
   const clone = new Clone(context);
   mkdirSync(join(clone.directory, "at-it"));
   const failing = clone.start();

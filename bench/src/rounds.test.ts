@@ -17,7 +17,7 @@ async function rounds(wanted: number, letters: string) {
   return { taken, isVoid, counting: counting.join(""), told };
 }
 
-test("the benchmark runs the requested number of rounds if none is disturbed", async () => {
+test("the benchmark runs the requested number of rounds if no round is disturbed", async () => {
   const told = [
     [1, 0],
     [2, 1],

@@ -104,7 +104,7 @@ test("a value that its schema cannot decode is a bad record, reported with its p
   );
 });
 
-test("a record header can carry the schema id, and is removed when the record is forwarded", async () => {
+test("a record header can carry the schema id, and that header is removed when the record is forwarded", async () => {
   const inHeader = await registry().avro<Order>("orders-value", schema, { inHeader: true });
   const [first, second] = [kafka.producer({ value: inHeader }), kafka.producer({ value: orders })];
   await first.send("guids", { value: { id: 7 }, headers: { a: "1" } });

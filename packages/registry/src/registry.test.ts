@@ -197,7 +197,7 @@ test("a schema GUID in a header or in the value's prefix identifies the schema",
   assert.deepEqual(await read(sale, Buffer.from("0807", "hex"), saleOrigin), { cents: 7 });
 });
 
-test("bytes that cannot be decoded by a schema are rejected with the reason", async (context) => {
+test("the registry client rejects bytes that a schema cannot decode, with the reason", async (context) => {
   const { registry } = await start(context);
   const any = registry.value();
   const type = await registry.avro("orders-value", order);

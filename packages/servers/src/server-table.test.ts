@@ -76,7 +76,7 @@ async function checkWebSocket(address: string): Promise<void> {
 }
 
 /** One node for all checks, because each server's process takes seconds to load its sources. */
-test("each server checks login, origin and size, has /healthz, and stops with its node, under fake timers", async (t) => {
+test("each server beside a node checks login, origin and request size, serves /healthz, and stops with its node", async (t) => {
   const inside = await findFreePort("127.0.0.1", 20_000 + (process.pid % 10_000));
   const users = await findFreePort("127.0.0.1", inside + 1);
   // Nothing listens at the advertised port, as inside a container whose port is mapped to another.
@@ -97,7 +97,7 @@ test("each server checks login, origin and size, has /healthz, and stops with it
     },
   });
   for (const { name, webSocketPath } of serverDefinitions)
-    await t.test(name, async () => {
+    await t.test(`the ${name} server checks login, origin and request size, and serves /healthz`, async () => {
       const address = addressOf(node, name);
       const { status, body } = await send(new URL("/healthz", address), "GET");
       assert.deepEqual([status, body], [200, "ok\n"]);
@@ -108,7 +108,7 @@ test("each server checks login, origin and size, has /healthz, and stops with it
     await assert.rejects(send(new URL("/healthz", addressOf(node, name)), "GET"), { code: "ECONNREFUSED" }, name);
 });
 
-test("a requested server whose port is in use fails the start, and the message names its setting", async (t) => {
+test("a node fails to start if a requested server's port is in use, and the error names the port's setting", async (t) => {
   const holder = createServer().listen(0, "127.0.0.1");
   t.after(() => holder.close());
   await once(holder, "listening");
@@ -124,7 +124,7 @@ test("a requested server whose port is in use fails the start, and the message n
   );
 });
 
-test("a node without tables warns when the cluster gets its first table", { timeout: 60_000 }, async () => {
+test("a node without the tables server warns when the cluster gets its first table", { timeout: 60_000 }, async () => {
   const warned = Promise.withResolvers<string>();
   const warn = (message: string) => message.includes("are tables") && warned.resolve(message);
   await using node = await startNode({ logger: { ...silentLogger, warn } });

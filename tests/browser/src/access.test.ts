@@ -41,7 +41,7 @@ test("the console adds and removes a user, and never shows the password", async 
   await page.close();
 });
 
-test("by keyboard, a permission check is denied, an ACL is added, and the check then names that ACL", async () => {
+test("the console's permission check denies access until an ACL is added by keyboard, and then names that ACL", async () => {
   const page = await openPage("/users");
   await tabTo(page, "User name");
   await page.keyboard.type("alice");

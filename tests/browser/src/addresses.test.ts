@@ -44,7 +44,7 @@ async function startProxy({ passesWebSockets }: { readonly passesWebSockets: boo
   };
 }
 
-test("search text with URL special characters is searched literally", async () => {
+test("the console's message search treats characters that are special in URLs literally", async () => {
   const { topics } = kafka.admin();
   await topics.create([{ name: "visits", partitions: 1 }]);
   const producer = kafka.producer();
@@ -79,7 +79,7 @@ test("a group's page opens from its URL, whatever characters its name has", asyn
   await page.close();
 });
 
-test("every view works under a proxy's path prefix", async () => {
+test("every view of the console works under a proxy's path prefix", async () => {
   await using proxy = await startProxy({ passesWebSockets: true });
   const page = await browser.newPage();
   await page.goto(`${proxy.address}/`);
@@ -94,7 +94,7 @@ test("every view works under a proxy's path prefix", async () => {
   await page.close();
 });
 
-test("the page reports a proxy that does not forward WebSockets", async () => {
+test("the console reports a proxy that does not forward WebSockets", async () => {
   await using proxy = await startProxy({ passesWebSockets: false });
   const page = await browser.newPage();
   await page.goto(`${proxy.address}/topics/visits`);

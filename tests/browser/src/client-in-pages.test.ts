@@ -87,7 +87,7 @@ test("a web page and a Node program share a group's partitions, and the page can
   await page.close();
 });
 
-test("transactions and share groups work, and a transaction within a transaction is refused", async () => {
+test("transactions and share groups work in a web page, and a nested transaction is refused", async () => {
   const topic = "paid-orders";
   await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
   const page = await openPage("vite");
@@ -127,7 +127,7 @@ test("transactions and share groups work, and a transaction within a transaction
   await page.close();
 });
 
-test("in a browser without V8 stack traces, a call that would wait for itself times out quickly", async () => {
+test("in a browser without V8 stack traces, a client call that would deadlock times out quickly", async () => {
   const topic = "unknown-callers";
   await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
   await kafka.producer().send(topic, { value: "1" });

@@ -75,7 +75,7 @@ test("the cluster page shows the same controllers and log directories as Kafka's
   await page.close();
 });
 
-test("an open transaction is shown with its partitions, as Kafka's tool describes it", async () => {
+test("the console shows an open transaction with its partitions, as Kafka's tool describes it", async () => {
   const page = await openPage("/cluster");
   const producer = kafka.producer({ transactionalId: "billing" });
   await producer.transaction(async (transaction) => {
@@ -92,7 +92,7 @@ test("an open transaction is shown with its partitions, as Kafka's tool describe
   await page.close();
 });
 
-test("a hanging transaction is found and aborted using only the keyboard", async () => {
+test("the console can find and abort a hanging transaction with only the keyboard", async () => {
   const hanging = () => reported("TransactionsCommand", "find-hanging", "--topic", "hung", "--partition", "0");
   assert((await hanging()).some(([topic]) => topic === "hung"));
   const page = await openPage("/cluster");
@@ -109,7 +109,7 @@ test("a hanging transaction is found and aborted using only the keyboard", async
   await page.close();
 });
 
-test("a broker's page shows its disks and configs, also at its earlier URL", async () => {
+test("a broker's page shows its disks and configs, also at the page's legacy URL", async () => {
   const page = await openPage("/cluster");
   await page.getByRole("list").getByText("is the leader here").first().waitFor();
   await tabTo(page, "1");

@@ -26,7 +26,7 @@ after(async () => {
 });
 await server.said(/The console is at/);
 
-test("from a cluster that is down, the user can switch by keyboard to another one, whose live view works", async () => {
+test("while one cluster is down, a console user can switch by keyboard to another cluster and see its live records", async () => {
   const page = await browser.newPage();
   await page.goto(`http://127.0.0.1:${port}/topics`);
   assert.equal(new URL(page.url()).pathname, "/clusters/far%20away/topics");

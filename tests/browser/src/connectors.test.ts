@@ -41,7 +41,7 @@ async function add(name: string, config: Readonly<Record<string, string>>): Prom
   assert.equal(response.status, 201, await response.text());
 }
 
-test("a failed connector shows its error, runs after a restart, and can be deleted", async () => {
+test("the console shows a failed connector's error, and can restart and delete the connector", async () => {
   const file = join(inbox, "<b>orders.csv");
   writeFileSync(file, Buffer.from("id,city\n1,Malm\xf6\n", "latin1"));
   await add("orders", { "connector.class": "file-source", file, topic: "orders" });
@@ -66,7 +66,7 @@ test("a failed connector shows its error, runs after a restart, and can be delet
   await page.close();
 });
 
-test("a connector is created with a form that lists its settings and shows validation errors", async () => {
+test("the console's form for a new connector lists the connector's settings and shows validation errors", async () => {
   const outside = join(directory, "outside.csv");
   for (const file of [outside, join(inbox, "shop.csv")]) writeFileSync(file, "id,city\n1,Oslo\n2,Lima\n");
   const page = await openPage("/connectors");
@@ -93,7 +93,7 @@ test("a connector is created with a form that lists its settings and shows valid
   assert.deepEqual(config, { name: "shop", "connector.class": "file-source", ...given });
 });
 
-test("a connector's settings are edited with the same form, and its password is kept", async () => {
+test("editing a connector's settings in the console keeps the connector's password", async () => {
   const secret = "s3cret";
   const config = {
     "connector.class": "redis",
@@ -141,7 +141,7 @@ test("the settings of a connector with any name are saved to that connector", as
   assert.deepEqual(topics, ["renamed", "named"]);
 });
 
-test("a sink whose records wait for a service that does not respond is not shown as healthy", async () => {
+test("the console does not show a sink as healthy while the sink's target does not respond", async () => {
   await using service = createServer(() => {});
   await once(service.listen(0, "127.0.0.1"), "listening");
   await kafka.admin().topics.create([{ name: "calls", partitions: 1 }]);

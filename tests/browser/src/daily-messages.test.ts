@@ -39,7 +39,7 @@ async function assertShared(page: Page): Promise<void> {
   await shared.close();
 }
 
-test("a record from yesterday is found and shared as a link", async () => {
+test("a console user can find a record from yesterday and share it as a link", async () => {
   const pointer = await open("orders");
   await pointer.steps.click(pointer.page.getByRole("searchbox"));
   await pointer.steps.type("ORD-1500");
@@ -73,7 +73,7 @@ async function assertRepaired(page: Page, value: string): Promise<void> {
   await details(page).getByRole("button", { name: "Find all with key customer-239" }).waitFor();
 }
 
-test("a record is edited and sent to another topic", async () => {
+test("a console user can edit a record and send it to another topic", async () => {
   const pointer = await open("orders");
   await pointer.steps.click(pointer.page.locator(".record", { hasText: "ORD-2879" }));
   await pointer.steps.click(pointer.page.getByRole("button", { name: "Edit and resend" }));
@@ -104,7 +104,7 @@ test("a record is edited and sent to another topic", async () => {
   await page.close();
 });
 
-test("the 1,000 newest search matches are saved to a file", async () => {
+test("a console user can save the 1,000 newest search matches to a file", async () => {
   const assertSaved = async (page: Page, save: () => Promise<void>): Promise<void> => {
     const [download] = await Promise.all([page.waitForEvent("download"), save()]);
     const lines = readFileSync(await download.path(), "utf8")
@@ -138,7 +138,7 @@ test("the 1,000 newest search matches are saved to a file", async () => {
   await page.close();
 });
 
-test("a test record is produced from the console", async () => {
+test("a console user can produce a test record", async () => {
   const pointer = await open("tried");
   await pointer.steps.click(pointer.page.getByRole("button", { name: "Write a record" }));
   await pointer.steps.type("by pointer");
@@ -158,7 +158,7 @@ test("a test record is produced from the console", async () => {
   await page.close();
 });
 
-test("all records of one customer are found", async () => {
+test("the console's search finds all records of one customer", async () => {
   const pointer = await open("orders");
   await pointer.steps.click(pointer.page.locator(".record", { hasText: "customer-239" }));
   await pointer.steps.click(pointer.page.getByRole("button", { name: "Find all with key" }));

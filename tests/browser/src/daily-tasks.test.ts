@@ -71,7 +71,7 @@ function daily(
   keyboard: readonly [most: number, work: (steps: ConsoleDriver, page: Page) => Promise<void>],
 ): void {
   for (const [kind, [most, work]] of Object.entries({ pointer, keyboard }))
-    test(`a user can ${task}, by ${kind}`, async (context) => {
+    test(`a console user can ${task}, by ${kind}`, async (context) => {
       const page = await openPage(path);
       const steps = new ConsoleDriver(page);
       await work(steps, page);
@@ -84,7 +84,7 @@ function daily(
 const isLate = (page: Page) => page.getByText("no active members").first().waitFor();
 
 daily(
-  "see why a group is late",
+  "see why a group lags",
   "/",
   [
     1,
@@ -105,7 +105,7 @@ daily(
 );
 
 daily(
-  "replay two hours and undo it",
+  "rewind a group by two hours and undo the reset",
   "/groups/billing",
   [
     7,

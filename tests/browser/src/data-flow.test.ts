@@ -12,7 +12,7 @@ import { openConsole } from "./console-under-test.ts";
 const { kafka, bootstrap, openPage } = await openConsole();
 const admin = kafka.admin();
 
-test("a streams application is between its topics, without its changelog, and a group shows its lag", async () => {
+test("the data flow graph shows a streams application between its topics, hides its changelog, and shows a group's lag", async () => {
   await admin.topics.create(["words", "counts"].map((name) => ({ name, partitions: 1 })));
   for (const key of ["a", "b", "c"]) await kafka.producer().send("words", { key, value: "x" });
   await admin.groups.alterOffsets("<b>/ 100%", [{ topic: "words", partition: 0, offset: 1 }]);
@@ -48,7 +48,7 @@ test("a streams application is between its topics, without its changelog, and a 
   await page.close();
 });
 
-test("the overview shows a finding of samsa health with its command", async () => {
+test("the console's overview shows a problem that samsa health finds, with the suggested command", async () => {
   const throttle = { "leader.replication.throttled.rate": "1000" };
   const [broker] = (await admin.cluster.describe()).brokers;
   await admin.configs.alter([{ type: "broker", name: String(broker?.id), set: throttle }]);
@@ -61,7 +61,7 @@ test("the overview shows a finding of samsa health with its command", async () =
   await page.close();
 });
 
-test("with 2,000 topics the picture is limited, and a search shows only the connected part", async () => {
+test("with 2,000 topics, the data flow graph is limited in size, and a search shows only the nodes connected to the match", async () => {
   const names = Array.from({ length: 2000 }, (_, index) => `topic-${String(index).padStart(4, "0")}`);
   for (let first = 0; first < names.length; first += 250)
     await admin.topics.create(names.slice(first, first + 250).map((name) => ({ name, partitions: 1 })));

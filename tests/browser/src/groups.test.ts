@@ -65,7 +65,7 @@ test("the group page shows the same partition lags as Kafka's tool, largest firs
   await page.close();
 });
 
-test("a group's offsets are reset using only the keyboard, exactly as previewed", async () => {
+test("the console resets a group's offsets exactly as previewed, with only the keyboard", async () => {
   const page = await openPage("/groups/billing");
   await page.getByRole("link", { name: "Reset offsets" }).waitFor();
   await tabTo(page, "Reset offsets");
@@ -84,7 +84,7 @@ test("a group's offsets are reset using only the keyboard, exactly as previewed"
   await page.close();
 });
 
-test("a group with members is not reset, and the page says what to do", async () => {
+test("the console refuses to reset the offsets of a group with members, and says what to do", async () => {
   const consumer = kafka.consumer({ group: "reports", topics: "orders", from: "earliest", autoCommit: false });
   for await (const _ of consumer) break;
   const page = await openPage("/groups/reports/reset?topics=orders");
@@ -147,7 +147,7 @@ test("offsets are shifted once after a double click", async () => {
   await page.close();
 });
 
-test("a group with any name is shown, and disappears when it is deleted", async () => {
+test("the console shows a group with special characters in its name until the group is deleted", async () => {
   const page = await openPage("/groups?find=100%25");
   await page.getByRole("link", { name: "team/bill ing 100%" }).click();
   await page.getByRole("button", { name: "Delete", exact: true }).click();

@@ -48,21 +48,21 @@ test("rewinding the introduction's simulation and choosing another action change
   await Promise.all([page.close(), again.close()]);
 });
 
-test("a simulation advances automatically while its figure is visible", async () => {
+test("the introduction's simulation advances automatically while its figure is visible", async () => {
   const page = await introduction.openPage("", { isRunning: true });
   await inputMethods.pointer(page, "Append");
   await page.getByText("“time” is entry 3 now").waitFor();
   await page.close();
 });
 
-test("with motion turned off, a simulation advances in steps", async () => {
+test("with reduced motion, the introduction's simulation advances in steps", async () => {
   const page = await introduction.openPage("", { reducedMotion: "reduce" });
   await inputMethods.pointer(page, "Append");
   assert.deepEqual(words(await waitUntilIdle(page)), ["once", "upon", "a", "time"]);
   await page.close();
 });
 
-test("the same seed and actions have the same trace in Chromium and in Node", async () => {
+test("the introduction's simulation gives the same trace in Chromium and in Node for the same seed and actions", async () => {
   const actions = [
     { atMs: 2000, name: "append", argument: "time" },
     { atMs: 2500, name: "flip", argument: "3" },
@@ -116,7 +116,7 @@ test("the introduction shows no list of API names after a rejected action", asyn
   await page.close();
 });
 
-test("chapter 3 has one slider, and its log stays in order with many entries", async () => {
+test("the introduction's replay chapter has one slider, and its log entries neither wrap nor stretch when there are many", async () => {
   const page = await introduction.openPage("#replay", { viewport: { width: 1440, height: 780 } });
   assert.equal(await page.getByRole("slider").count(), 1);
   await openTask(page, "Let Ben read the log");
@@ -141,7 +141,7 @@ test("chapter 3 has one slider, and its log stays in order with many entries", a
   await page.close();
 });
 
-test("chapter 4 of the introduction says that the value was copied, not the log entries", async () => {
+test("the introduction's copy chapter says that the value was copied, not the log entries", async () => {
   const page = await introduction.openPage("#copy");
   await inputMethods.pointer(page, "Copy");
   await waitUntilIdle(page);
@@ -157,7 +157,7 @@ test("the introduction explains Kafka's terms", async () => {
   await page.close();
 });
 
-test("on a phone, the names of both consumers are not truncated", async () => {
+test("on a phone, the introduction shows the names of both consumers in full", async () => {
   const page = await introduction.openPage("#consumers", {
     viewport: { width: 390, height: 664 },
     reducedMotion: "reduce",
@@ -169,7 +169,7 @@ test("on a phone, the names of both consumers are not truncated", async () => {
   await page.close();
 });
 
-test("the introduction explains how to start a cluster if none responds", async () => {
+test("the introduction explains how to start a cluster if no cluster responds", async () => {
   const page = await introduction.openPage("#tables");
   await openTask(page, "In Kafka’s words");
   await page.getByText("npx samsa start").waitFor();
@@ -177,7 +177,7 @@ test("the introduction explains how to start a cluster if none responds", async 
   await page.close();
 });
 
-test("a chapter keeps its simulation state while the user views another chapter", async () => {
+test("a chapter of the introduction keeps its simulation state while the user views another chapter", async () => {
   const page = await introduction.openPage();
   await inputMethods.pointer(page, "Append");
   await waitUntilIdle(page);

@@ -41,7 +41,7 @@ test("a group that reads its partitions one after the other is shown as catching
   await reading;
 });
 
-test("the overview names a group that has lag and no members", async () => {
+test("the console's overview names a group that has lag and no members", async () => {
   const page = await openPage("/");
   await page.getByText(/forgotten has no members: 1,999 records wait, the oldest for 1\d minutes\./).waitFor();
   assert.equal(await page.getByText("All is well").count(), 0);

@@ -21,7 +21,7 @@ const [, server = ""] = /```js\n(.*?)```/s.exec(manual) ?? [];
 const open = new AsyncDisposableStack();
 after(() => open.disposeAsync());
 
-test("the live prices example shows today's prices and each new one, with a read-only token", async () => {
+test("the live prices example shows today's prices and each new price, with a read-only token", async () => {
   const setup = await setUpNode({
     properties: {
       ...securedSettings(),

@@ -21,7 +21,7 @@ after(() => removeSetup(setup));
 /** Long enough to distinguish the time of the visit from that of the change. */
 const awayMs = 8000;
 
-test("a broker that joined while no page was open is listed with the time at which it joined", async () => {
+test("the console lists a broker with its join time, even if no page was open when the broker joined", async () => {
   const first = await openPage("/");
   await first.getByText("Nothing since").waitFor();
   await first.close();

@@ -34,7 +34,7 @@ for (let index = 0; index < orders; index++)
   });
 await producer.flush();
 
-test("JSON is found as the list shows it, whatever its white space and the order of its fields", async () => {
+test("the message search finds JSON as the list displays it, whatever the stored white space and field order", async () => {
   const page = await openPage("/topics/orders");
   for (const text of ['"orderId":"ORD-001234"', '{"city":"Oslo","orderId":"ORD-001234"}']) {
     await searchFor(page, text);
@@ -44,7 +44,7 @@ test("JSON is found as the list shows it, whatever its white space and the order
   await page.close();
 });
 
-test("a search for a common word lists the newest matches first, from the chosen time, and shows what remains", async () => {
+test("a search for a common word lists the newest matches first, from the chosen time, and shows how much is not yet searched", async () => {
   const page = await openPage("/topics/orders");
   await searchFor(page, "Oslo");
   await page.getByText(/^500 found, newest first/).waitFor();
@@ -61,7 +61,7 @@ test("a search for a common word lists the newest matches first, from the chosen
   await page.close();
 });
 
-test("a search can be stopped, and continued", async () => {
+test("a message search in the console can be stopped and continued", async () => {
   const page = await openPage("/topics/orders");
   let isHeld = true;
   await page.routeWebSocket(/\/live$/, (socket) => {
@@ -84,7 +84,7 @@ test("a search can be stopped, and continued", async () => {
   await page.close();
 });
 
-test("fields are searched with simple conditions, and a syntax error is marked at its position", async () => {
+test("the message search filters fields with simple conditions, and marks a syntax error at its position", async () => {
   const page = await openPage("/topics/orders");
   await searchFor(page, 'total > 990 and city = "Oslo"');
   await page.getByText(/^12 found in 3,000 messages/).waitFor();
@@ -106,7 +106,7 @@ test("fields are searched with simple conditions, and a syntax error is marked a
   await page.close();
 });
 
-test("an export after a search contains the matches", async () => {
+test("after a message search, the console's export contains the matches", async () => {
   const page = await openPage("/topics/orders");
   await searchFor(page, "ORD-00299");
   await page.getByText(/^10 found/).waitFor();
@@ -131,7 +131,7 @@ for (const [width, height] of [
   [1280, 720],
   [390, 800],
 ] as const)
-  test(`a shared link shows the value without scrolling, ${width} × ${height}`, async () => {
+  test(`a shared link to a message shows the value without scrolling in a window of ${width} × ${height}`, async () => {
     const page = await openPage("/topics/orders?record=1:500", { viewport: { width, height } });
     const value = page.getByRole("complementary").locator("pre").first();
     await value.getByText('"orderId"').waitFor();
@@ -142,7 +142,7 @@ for (const [width, height] of [
     await page.close();
   });
 
-test("a link to a missing message says that it does not exist", async () => {
+test("a link to a missing message says that the message does not exist", async () => {
   const page = await openPage("/topics/orders?record=1:99999");
   await page.getByText("There is no message with offset 99,999 in partition 1").waitFor();
   await page.close();
@@ -181,7 +181,7 @@ test("no row of the message list moves under the pointer while new messages arri
   }
 });
 
-test("invalid JSON is flagged before it is produced", async () => {
+test("the produce form flags invalid JSON before the record is sent", async () => {
   await createTopic("written", 1);
   const page = await openPage("/topics/written");
   await page.getByRole("button", { name: "Write a record" }).click();
@@ -196,7 +196,7 @@ test("invalid JSON is flagged before it is produced", async () => {
   await page.close();
 });
 
-test("a record is written or copied once after a double click, and while Enter is held", async () => {
+test("the console produces or copies a record only once after a double click, and while Enter is held", async () => {
   await createTopic("clicked", 1);
   await createTopic("clicked-copies", 1);
   const endOf = async (topic: string) =>
@@ -233,7 +233,7 @@ test("a record is written or copied once after a double click, and while Enter i
   await page.close();
 });
 
-test("messages are copied to another topic with their keys and headers, and the copy can be cancelled", async () => {
+test("the console copies messages to another topic with their keys and headers, and the copy can be cancelled", async () => {
   await createTopic("dead-letters", 1);
   await createTopic("repaired", 3);
   const value = "x".repeat(500);
@@ -279,7 +279,7 @@ test("the first message of a topic can be opened with two key presses", async ()
   await page.close();
 });
 
-test("the back button closes the record, then the search, and then leaves", async () => {
+test("the browser's back button closes the open record, then the search, and then leaves the topic page", async () => {
   const page = await openPage("/topics");
   await page.getByRole("link", { name: "orders", exact: true }).click();
   const details = page.getByRole("complementary", { name: "The record" });

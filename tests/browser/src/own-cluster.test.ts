@@ -52,7 +52,7 @@ test("following the introduction, a user produces a record, consumes it in a gro
   await Promise.all([page.close(), recordPage.close(), groupPage.close()]);
 });
 
-test("the commands at the end of each chapter work", async () => {
+test("the commands at the end of each chapter of the introduction work", async () => {
   const page = await openPage("/introduction");
   const code = await page.locator(".words pre code").allTextContents();
   await page.close();

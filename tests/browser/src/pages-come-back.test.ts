@@ -53,7 +53,7 @@ function lookAt(page: Page): Promise<void> {
   });
 }
 
-test("a page's consumer loses and duplicates nothing across 100 disconnects, network silences and sleeps", async () => {
+test("a web page's consumer loses and duplicates nothing across 100 disconnects, network silences and sleeps", async () => {
   const { page, topic } = await openReader();
   const session = await page.context().newCDPSession(page);
   let sent = 1;
@@ -80,7 +80,7 @@ test("a page's consumer loses and duplicates nothing across 100 disconnects, net
 
 for (const group of [undefined, "watchers"]) {
   const who = group === undefined ? "a page" : "a page that is a member of a group";
-  test(`${who} with silent connections resumes within 5 seconds after the page becomes visible`, async () => {
+  test(`${who} reconnects within 5 seconds after it becomes visible, if its connections have gone silent`, async () => {
     const { page, topic } = await openReader(group);
     gateway.silence();
     await producer.send(topic, { value: "1" });
@@ -93,7 +93,7 @@ for (const group of [undefined, "watchers"]) {
   });
 }
 
-test("a frozen page catches up soon after it resumes", async () => {
+test("the consumer of a frozen web page catches up soon after the page resumes", async () => {
   const { page, topic } = await openReader();
   const session = await page.context().newCDPSession(page);
   await session.send("Page.setWebLifecycleState", { state: "frozen" });

@@ -6,14 +6,14 @@ import { openConsole } from "./console-under-test.ts";
 
 const { address, kafka, browser, openPage } = await openConsole();
 
-test("the console shows the cluster's data", async () => {
+test("the console lists a topic that a client has created", async () => {
   await kafka.admin().topics.create([{ name: "orders", partitions: 3 }]);
   const page = await openPage("/topics");
   await page.getByText("orders").first().waitFor();
   await page.close();
 });
 
-test("the layout and the editor load only with their pages, which say how to start their servers", async () => {
+test("the console loads the graph layout and the editor only with their pages, and these pages say how to start missing servers", async () => {
   const page = await openPage("/topics");
   await page.getByRole("heading", { name: "Topics" }).waitFor();
   const loaded = () =>
@@ -37,7 +37,7 @@ test("the layout and the editor load only with their pages, which say how to sta
   await page.close();
 });
 
-test("HTML injected into the page executes no script", async () => {
+test("HTML injected into the console's page executes no script", async () => {
   const page = await browser.newPage();
   await page.goto(address);
   const refused = await page.evaluate(

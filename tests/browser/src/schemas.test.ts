@@ -46,7 +46,7 @@ test("a message with a schema is shown decoded, with exact numbers, and is found
   await page.close();
 });
 
-test("saved messages with a schema are decoded, with exact numbers", async () => {
+test("messages that the console saves to a file are decoded with their schema, with exact numbers", async () => {
   const page = await openPage("/topics/orders");
   await page.getByRole("button", { name: "Save as a file" }).click();
   const [download] = await Promise.all([
@@ -58,7 +58,7 @@ test("saved messages with a schema are decoded, with exact numbers", async () =>
   await page.close();
 });
 
-test("a subject's compatibility level is changed, and a new subject is registered", async () => {
+test("the console can change a subject's compatibility level and register a new subject", async () => {
   const page = await openPage("/schemas/orders-value");
   await page.getByRole("button", { name: "Compatibility …" }).click();
   await page.getByLabel("Level", { exact: false }).last().selectOption("FULL");
@@ -74,7 +74,7 @@ test("a subject's compatibility level is changed, and a new subject is registere
   await page.close();
 });
 
-test("a message is edited as JSON and produced with its schema", async () => {
+test("the console produces a message that is edited as JSON with the message's schema", async () => {
   const page = await openPage("/topics/orders");
   await page.getByText('{"id":1,"state":"OPEN"}').click();
   await page.getByRole("button", { name: "Edit and resend" }).click();
@@ -122,7 +122,7 @@ test("a resent key or value that was not edited keeps its bytes after its subjec
   await page.close();
 });
 
-test("a value that JSON would change is edited as hex in the same dialog, and headers keep their line breaks", async () => {
+test("the console edits a value as hex if JSON would change the value, and headers keep their line breaks", async () => {
   const union = [{ name: "data", type: ["string", "bytes"] }];
   const value = await new Registry({ url }).avro("blobs-value", { type: "record", name: "Blob", fields: union });
   const headers = [{ key: "two\nlines", value: "Error\r\n at a" }];

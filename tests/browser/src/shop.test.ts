@@ -63,11 +63,12 @@ async function openShop() {
   };
 }
 
-if (brokerUnderTest !== "samsa") test("the shop", { skip: "it starts its own node" }, () => {});
+if (brokerUnderTest !== "samsa")
+  test("the console shows and manages the shop example", { skip: "it starts its own node" }, () => {});
 else {
   const { kafka, registryUrl, sqlUrl, openPage, psql, stopRedis } = await openShop();
 
-  test("the picture has the shop's path from PostgreSQL to Redis, and the overview its servers", async () => {
+  test("the data flow graph shows the shop example's path from PostgreSQL to Redis, and the overview lists its servers", async () => {
     const page = await openPage("/flow");
     const picture = page.getByRole("region", { name: "The data flow" });
     await picture.getByRole("link", { name: "Table shop.public.orders" }).waitFor();
@@ -91,7 +92,7 @@ else {
   });
 
   for (const [input, activate] of Object.entries(inputs)) {
-    test(`by ${input}, a query is written with completion, gets a new row live, is stopped and saved exactly`, async () => {
+    test(`the SQL editor completes a push query, shows new rows live, stops the query and saves exact results, by ${input}`, async () => {
       const page = await openPage("/topics/shop.public.orders");
       await activate(page, link(page, "Query this topic"));
       const editor = page.getByLabel("Statements", { exact: true });
@@ -128,7 +129,7 @@ else {
       await page.close();
     });
 
-    test(`by ${input}, a field is added to a schema, which is refused until the field has a default`, async () => {
+    test(`the schema editor refuses a new field until the field has a default, by ${input}`, async () => {
       const subject = `reviews-${input}-value`;
       await kafka.admin().topics.create([{ name: `reviews-${input}` }]);
       const schema = { type: "record", name: "Review", fields: [{ name: "stars", type: "int" }] };
@@ -157,7 +158,7 @@ else {
     });
   }
 
-  test("a persistent query shows the rows that it drops, and a push query ends with its tab", async () => {
+  test("the console shows the rows that a persistent query drops, and ends a push query when its browser tab closes", async () => {
     const page = await openPage("/sql");
     await page.getByLabel("Statements", { exact: true }).fill(`
       CREATE STREAM wrong (total BOOLEAN) WITH (KAFKA_TOPIC = 'TOTALS', VALUE_FORMAT = 'JSON');
@@ -179,7 +180,7 @@ else {
     while (await hasPushQuery());
   });
 
-  test("an INSERT runs once after a double click on Run, and while Ctrl+Enter is held", async () => {
+  test("the SQL editor runs an INSERT only once after a double click on Run, and while Ctrl+Enter is held", async () => {
     const page = await openPage("/sql");
     const editor = page.getByLabel("Statements", { exact: true });
     const idle = () => button(page, "Stop").and(page.locator(":disabled")).waitFor();
@@ -212,7 +213,7 @@ else {
     await page.close();
   });
 
-  test("the table is rebuilt and ended on its page", async () => {
+  test("an Iceberg table can be rebuilt and ended on its page in the console", async () => {
     const page = await openPage("/tables");
     await page.getByRole("rowheader").getByRole("link", { name: "shop.public.orders" }).click();
     await button(page, "Rebuild …").waitFor();
@@ -230,11 +231,11 @@ else {
     await page.close();
   });
 
-  test("the picture leads to the reason why the cache is stale", async (context) => {
+  test("while Redis is down, the data flow graph links to the error of the Redis sink", async (context) => {
     await stopRedis();
     await psql("INSERT INTO orders (city, price) VALUES ('Oslo', 1)");
     for (const [input, activate] of Object.entries(inputs))
-      await context.test(`by ${input}`, async () => {
+      await context.test(`the data flow graph leads to the error of the retrying Redis sink, by ${input}`, async () => {
         const page = await openPage("/topics");
         await activate(page, link(page, "Data flow"));
         await activate(page, page.getByRole("link", { name: "Connector Retrying cache" }));

@@ -59,7 +59,7 @@ test("after signing in by keyboard, a user sees the requested view with only the
   await page.close();
 });
 
-test("a view explains what the user is not authorized to see, and an authorized user sees it", async () => {
+test("a console view tells an unauthorized user what is hidden, and shows the data to an authorized user", async () => {
   const page = await openPage("/");
   await signIn(page, "ben", passwords.ben);
   await page.getByRole("button", { name: "Sign out" }).waitFor();
@@ -86,7 +86,7 @@ test("a view explains what the user is not authorized to see, and an authorized 
   await page.close();
 });
 
-test("a denied change names the missing permission", async () => {
+test("the console names the missing permission when a change is denied", async () => {
   const page = await openPage("/topics/orders/settings");
   await signIn(page, "anna", passwords.anna);
   await page.getByRole("button", { name: "Delete" }).click();

@@ -15,7 +15,7 @@ const { kafka, kind, openPage } = await openConsole({
   properties: { "samsa.tables.location": place, "samsa.tables.port": String(port) },
 });
 
-test("a topic is made an Iceberg table from its page", {
+test("the topic page can enable an Iceberg table for the topic", {
   skip: kind === "samsa" ? false : "Apache Kafka has no tables",
 }, async () => {
   const producer = kafka.producer();

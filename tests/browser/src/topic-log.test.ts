@@ -115,7 +115,7 @@ test("scrolling from the newest record to the oldest and back shows every record
   await page.close();
 });
 
-test("new records appear automatically, and are counted while the list is paused", async () => {
+test("the topic page shows new records automatically, and counts them while the list is paused", async () => {
   await createTopic("live", 1);
   const page = await openPage("/topics/live");
   await page.getByText("No messages yet").waitFor();
@@ -156,7 +156,7 @@ test("a user can search, select and read a record, and go back, using only the k
   await again.close();
 });
 
-test("a record is produced from the topic page, and shown", async () => {
+test("the topic page produces a record and then shows that record", async () => {
   await createTopic("written", 2);
   const page = await openPage("/topics/written");
   await page.getByRole("button", { name: "Write a record" }).click();

@@ -12,7 +12,7 @@ async function describedByKafka(topic: string): Promise<string> {
   return (await kafkaTool("org.apache.kafka.tools.TopicCommand", args)).stdout.toString();
 }
 
-test("an empty cluster shows the next step, and the first topic is created by keyboard", async () => {
+test("on an empty cluster, the console suggests the next step, and the first topic can be created by keyboard", async () => {
   const page = await openPage("/topics");
   await page.getByText("There is no topic yet").waitFor();
   await checkAccessibility(page);
@@ -46,7 +46,7 @@ test("the topic list shows each topic's retention and write volume", async () =>
   await page.close();
 });
 
-test("a topic config is changed using a value with a unit, and reset to its default", async () => {
+test("the console can set a topic config to a value with a unit, and reset the config to its default", async () => {
   const page = await openPage("/topics/orders/settings");
   await page.getByText("compression.type", { exact: true }).waitFor();
   // Apache Kafka's descriptions are in HTML.
@@ -99,7 +99,7 @@ test("emptying or deleting a topic requires typing its name, and the page shows 
   await page.close();
 });
 
-test("the overview reports a healthy cluster and the number of records written", async () => {
+test("the console's overview reports a healthy cluster and the number of records written", async () => {
   const page = await openPage("/");
   await page.getByText("All is well").waitFor();
   await page.getByText("Records written").waitFor();

@@ -30,7 +30,7 @@ const app = await createApp({ program });
 after(() => app.remove());
 
 for (const skipLibCheck of ["true", "false"]) {
-  test(`a page's program has no type errors, with skipLibCheck ${skipLibCheck}`, async () => {
+  test(`a web page's program that uses the client has no type errors, with skipLibCheck ${skipLibCheck}`, async () => {
     const dist = join(app.directory, "node_modules", "samsa", "dist");
     mkdirSync(dist, { recursive: true });
     writeFileSync(join(dist, "client.d.ts"), await publishedTypesOf("client"));

@@ -64,7 +64,7 @@ async function follow(page: Page): Promise<void> {
   }, `wss://127.0.0.1:${port}/kafka`);
 }
 
-test("a page goes on reading after the gateway was restarted, and pages of other origins read nothing", async () => {
+test("a web page keeps consuming after the gateway restarts, and pages of other origins read nothing", async () => {
   await kafka.admin().topics.create([{ name: "prices", partitions: 1 }]);
   const page = await trustAll(await openPage("vite"));
   const { origin } = new URL(page.url());

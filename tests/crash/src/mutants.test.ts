@@ -18,7 +18,7 @@ before(async () => {
 });
 
 for (const [name, probe] of Object.entries(probes)) {
-  test(`the unmodified code passes the check: ${name}`, () => probe({ bundle: lawful, recorder }));
+  test(`the unmodified code passes the crash check: ${name}`, () => probe({ bundle: lawful, recorder }));
 }
 
 for (const { name, changes, caughtBy } of mutants) {

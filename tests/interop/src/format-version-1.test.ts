@@ -45,7 +45,7 @@ test("a data directory of format version 1 opens with all its data, and accepts 
   assert.equal(last.offset, 6);
 });
 
-test("a start leaves the records of format version 1 unchanged, byte for byte", () => {
+test("starting a node leaves the records of format version 1 unchanged, byte for byte", () => {
   for (const log of ["orders-0", "orders-1", "customers-0"]) {
     const file = join(log, "00000000000000000000.log");
     const before = readFileSync(join(fixture, file));

@@ -72,7 +72,7 @@ test("Samsa's defaults that change the record format are stored with new connect
   assert.equal((await read(config)).own["snapshot.on.alter"], false);
 });
 
-test("secrets are masked in messages, including substrings of a setting and encoded forms", async () => {
+test("a connector's secrets are masked in error messages, including substrings of a setting and encoded forms", async () => {
   const { hide } = await read({
     url: "http://shop:pass%20word-1@127.0.0.1:1/in?key=query-secret",
     headers: "Authorization: Bearer ${env:TOKEN} | X-Key: literal-key",
@@ -97,7 +97,7 @@ test("masking a configuration keeps config provider references and non-secret se
   });
 });
 
-test("a new source with the transform outbox does not get snapshot.on.alter, which would repeat its events", () => {
+test("a new source with the outbox transform does not get snapshot.on.alter, which would repeat outbox events", () => {
   for (const type of ["outbox", "io.debezium.transforms.outbox.EventRouter"]) {
     const config = { "connector.class": "postgresql", transforms: "first, events", "transforms.events.type": type };
     const created = withCreationDefaults(config, undefined);

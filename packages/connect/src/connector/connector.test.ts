@@ -24,7 +24,7 @@ test("a connector receives its settings in the declared types and reports its ty
   assert.equal(collector.type, "sink");
 });
 
-test("the deprecated types SettingMistake and ObjectStorePlace are aliases of the current ones", () => {
+test("the deprecated types SettingMistake and ObjectStorePlace are aliases of their renamed types", () => {
   const error: SettingMistake = { setting: "topic", message: "A value is required" };
   const location: ObjectStorePlace = { folder: "objects" };
   assert.equal((error satisfies SettingError).setting, "topic");

@@ -32,7 +32,7 @@ function seeded(title: string, rounds: number, check: (pick: Pick) => void | Pro
   });
 }
 
-seeded("a bulk item that is neither a listed success nor a bad document is retried", 200, (pick) => {
+seeded("the OpenSearch sink retries a bulk item that is neither a known success nor a bad document", 200, (pick) => {
   const action = pick(["index", "delete"] as const);
   const status = pick([200, 201, 202, 302, 400, 401, 403, 404, 409, 429, 503, undefined]);
   const type = pick([undefined, "index_not_found", "cluster_block", "mapper_parsing", "version_conflict_engine"]);
@@ -48,7 +48,7 @@ seeded("a bulk item that is neither a listed success nor a bad document is retri
   else assert.equal(results()[0]?.type, expected);
 });
 
-seeded("a reply of Redis that is not the command's success is an error", 100, (pick) => {
+seeded("the Redis sink treats any reply other than the command's success reply as an error", 100, (pick) => {
   const name = pick(["set", "del", "hset"] as const);
   const reply = pick(["OK", "QUEUED", null, 1, -1, []]);
   const error = pick([null, new Error("READONLY")]);
@@ -58,69 +58,84 @@ seeded("a reply of Redis that is not the command's success is an error", 100, (p
   else assert.throws(check);
 });
 
-seeded("a statement that may change rows is never harmless, and an unlisted event is unknown", 50, (pick) => {
-  const [sql, type] = pick([
-    ["insert ignore into `t` values (1)", "write"],
-    ["UPDATE other.a JOIN t SET x = 1", "write"],
-    ["CREATE TABLE t AS SELECT 1", "write"],
-    ["ANALYZE DELETE FROM t", "write"],
-    ["ALTER TABLE t DROP PARTITION p", "moveRows"],
-    ["ALTER TABLE t ADD c int COMMENT 'drop partition'", "harmless"],
-    ["ALTER TABLE t ADD c int DEFAULT 5", "changeValues"],
-    ["ALTER TABLE t MODIFY c int", "changeValues"],
-    ["ALTER TABLE t ALTER c SET DEFAULT 5, ADD d int DEFAULT NULL", "harmless"],
-    ["ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION q VALUES IN (1))", "removeRows"],
-    ["ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION q VALUES LESS THAN (1))", "harmless"],
-    ["ALTER TABLE t DROP c, ADD d int, DROP INDEX i, ADD INDEX i (d)", "harmless"],
-    ["ALTER TABLE t CONVERT TO CHARACTER SET latin1", "changeValues"],
-    ["ALTER TABLE t CONVERT TO CHARSET utf8mb4", "harmless"],
-    ["CREATE OR REPLACE SCHEMA shop", "dropDatabase"],
-    ["CREATE OR REPLACE VIEW v AS SELECT 1", "harmless"],
-    ["SELECT f()", "unknown"],
-    ["MERGE INTO t", "unknown"],
-  ] as const);
-  const prefix = pick(["", "/* CREATE USER */ ", "-- x\n", "/*!40000 ", "SET STATEMENT a=1 FOR "]);
-  const statement = parseBinlogStatement(prefix + sql, "shop");
-  assert.equal(statement.type === "alter" ? statement.effect : statement.type, type, prefix + sql);
-  const code = pick([0, 1, 6, 20, 26, 33, 39, 40, 172, 255]);
-  assert.equal(new BinlogEventDecoder(new Map(), "mariadb").decode(code, {} as never, Buffer.alloc(0)).type, "unknown");
-});
+seeded(
+  "the binlog parser never classifies a row-changing statement as harmless, and marks other event types as unknown",
+  50,
+  (pick) => {
+    const [sql, type] = pick([
+      ["insert ignore into `t` values (1)", "write"],
+      ["UPDATE other.a JOIN t SET x = 1", "write"],
+      ["CREATE TABLE t AS SELECT 1", "write"],
+      ["ANALYZE DELETE FROM t", "write"],
+      ["ALTER TABLE t DROP PARTITION p", "moveRows"],
+      ["ALTER TABLE t ADD c int COMMENT 'drop partition'", "harmless"],
+      ["ALTER TABLE t ADD c int DEFAULT 5", "changeValues"],
+      ["ALTER TABLE t MODIFY c int", "changeValues"],
+      ["ALTER TABLE t ALTER c SET DEFAULT 5, ADD d int DEFAULT NULL", "harmless"],
+      ["ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION q VALUES IN (1))", "removeRows"],
+      ["ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION q VALUES LESS THAN (1))", "harmless"],
+      ["ALTER TABLE t DROP c, ADD d int, DROP INDEX i, ADD INDEX i (d)", "harmless"],
+      ["ALTER TABLE t CONVERT TO CHARACTER SET latin1", "changeValues"],
+      ["ALTER TABLE t CONVERT TO CHARSET utf8mb4", "harmless"],
+      ["CREATE OR REPLACE SCHEMA shop", "dropDatabase"],
+      ["CREATE OR REPLACE VIEW v AS SELECT 1", "harmless"],
+      ["SELECT f()", "unknown"],
+      ["MERGE INTO t", "unknown"],
+    ] as const);
+    const prefix = pick(["", "/* CREATE USER */ ", "-- x\n", "/*!40000 ", "SET STATEMENT a=1 FOR "]);
+    const statement = parseBinlogStatement(prefix + sql, "shop");
+    assert.equal(statement.type === "alter" ? statement.effect : statement.type, type, prefix + sql);
+    const code = pick([0, 1, 6, 20, 26, 33, 39, 40, 172, 255]);
+    assert.equal(
+      new BinlogEventDecoder(new Map(), "mariadb").decode(code, {} as never, Buffer.alloc(0)).type,
+      "unknown",
+    );
+  },
+);
 
-seeded("only committed rows are read, with any memory limit and restarts between transactions", 5, async (pick) => {
-  const log: BinlogEvent[] = [];
-  const add = (event: object): number => log.push({ ...event, end: log.length + 5, timestampMs: 0 } as BinlogEvent);
-  const run = (sql: string): number => add({ type: "statement", statement: parseBinlogStatement(sql, "") });
-  const committed: number[] = [];
-  const prepared: { readonly xid: string; readonly rows: readonly number[] }[] = [];
-  for (let number = 1; number < 20; number++) {
-    const end = pick(["COMMIT", "ROLLBACK", "prepare", "XA COMMIT", "XA ROLLBACK"]);
-    const earlier = end.startsWith("XA") ? prepared.shift() : undefined;
-    if (end.startsWith("XA") && earlier === undefined) continue;
-    const xid = earlier?.xid ?? (end === "prepare" ? `x${number}` : undefined);
-    add({ type: "begin", gtid: `0-1-${number}`, isStandalone: earlier !== undefined, xid });
-    const rows = [...(earlier?.rows ?? [])];
-    for (let count = earlier ? 0 : pick([1, 4]); count > 0; count--) {
-      run("SAVEPOINT `s`");
-      rows.push(add({ type: "rows" }) + 4);
-      if (pick([true, false]) && run("ROLLBACK TO `S`")) rows.pop();
+seeded(
+  "the binlog source reads only committed rows, with any memory limit and restarts between transactions",
+  5,
+  async (pick) => {
+    const log: BinlogEvent[] = [];
+    const add = (event: object): number => log.push({ ...event, end: log.length + 5, timestampMs: 0 } as BinlogEvent);
+    const run = (sql: string): number => add({ type: "statement", statement: parseBinlogStatement(sql, "") });
+    const committed: number[] = [];
+    const prepared: { readonly xid: string; readonly rows: readonly number[] }[] = [];
+    for (let number = 1; number < 20; number++) {
+      const end = pick(["COMMIT", "ROLLBACK", "prepare", "XA COMMIT", "XA ROLLBACK"]);
+      const earlier = end.startsWith("XA") ? prepared.shift() : undefined;
+      if (end.startsWith("XA") && earlier === undefined) continue;
+      const xid = earlier?.xid ?? (end === "prepare" ? `x${number}` : undefined);
+      add({ type: "begin", gtid: `0-1-${number}`, isStandalone: earlier !== undefined, xid });
+      const rows = [...(earlier?.rows ?? [])];
+      for (let count = earlier ? 0 : pick([1, 4]); count > 0; count--) {
+        run("SAVEPOINT `s`");
+        rows.push(add({ type: "rows" }) + 4);
+        if (pick([true, false]) && run("ROLLBACK TO `S`")) rows.pop();
+      }
+      if (end !== "prepare") run(end);
+      else if (add({ type: end })) prepared.push({ xid: xid ?? "", rows });
+      if (end.endsWith("COMMIT")) committed.push(...rows);
     }
-    if (end !== "prepare") run(end);
-    else if (add({ type: end })) prepared.push({ xid: xid ?? "", rows });
-    if (end.endsWith("COMMIT")) committed.push(...rows);
-  }
-  const open = ({ pos }: BinlogPosition) => {
-    let at = pos - 4;
-    return { hasWaiting: false, stop() {}, next: async () => ({ event: log[at++] ?? assert.fail("ended"), bytes: 1 }) };
-  };
-  const start = initialPosition({ file: "binlog.000001", pos: 4, gtids: "" });
-  let reader = new CommittedTransactionReader(open, start, pick([3, 1000]));
-  const read: number[] = [];
-  while (reader.position.pos < log.length + 4) {
-    for await (const { event, isUndone } of (await reader.next())?.events ?? [])
-      if (event.type === "rows" && !isUndone) read.push(event.end);
-    // Without the list, prepared transactions are searched, as after a snapshot.
-    const position = { ...start, ...reader.position, ...pick([{}, { prepared: [] }]) };
-    if (pick([true, false])) reader = new CommittedTransactionReader(open, position, pick([3, 1000]));
-  }
-  assert.deepEqual(read, committed);
-});
+    const open = ({ pos }: BinlogPosition) => {
+      let at = pos - 4;
+      return {
+        hasWaiting: false,
+        stop() {},
+        next: async () => ({ event: log[at++] ?? assert.fail("ended"), bytes: 1 }),
+      };
+    };
+    const start = initialPosition({ file: "binlog.000001", pos: 4, gtids: "" });
+    let reader = new CommittedTransactionReader(open, start, pick([3, 1000]));
+    const read: number[] = [];
+    while (reader.position.pos < log.length + 4) {
+      for await (const { event, isUndone } of (await reader.next())?.events ?? [])
+        if (event.type === "rows" && !isUndone) read.push(event.end);
+      // Without the list, prepared transactions are searched, as after a snapshot.
+      const position = { ...start, ...reader.position, ...pick([{}, { prepared: [] }]) };
+      if (pick([true, false])) reader = new CommittedTransactionReader(open, position, pick([3, 1000]));
+    }
+    assert.deepEqual(read, committed);
+  },
+);

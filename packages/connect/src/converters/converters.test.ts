@@ -8,7 +8,7 @@ import { numberConverters } from "./simple-converters.ts";
 
 const read = (json: object): Data => plainConverter.fromBytes("", Buffer.from(JSON.stringify(json))) as Data;
 
-test("the float and double converters refuse a number that they would round, unless its schema has their type", () => {
+test("the float and double converters refuse a number that they would round, unless the number's schema is float or double", () => {
   const write = (name: string, data: Data) =>
     numberConverters
       .find(({ names }) => names[0] === name)
@@ -20,12 +20,12 @@ test("the float and double converters refuse a number that they would round, unl
   assert.ok(write("float", { schema: { type: "float" }, value: 1 / 3 }));
 });
 
-test("the default converter reads an object with a schema of another kind as plain JSON", () => {
+test("the default converter reads an object as plain JSON if its schema field is not a Connect schema", () => {
   const value = { schema: { type: "object" }, payload: { a: 1 } };
   assert.deepEqual(read(value), { value });
 });
 
-test("a field of the payload that the record's schema lacks is reported", () => {
+test("the JSON converter reports a payload field that the record's schema lacks", () => {
   const schema = { type: "struct", fields: [{ field: "id", type: "int32" }] };
   assert.equal(read({ schema, payload: { id: 1 } }).loss, undefined);
   assert.match(String(read({ schema, payload: { id: 1, note: "a" } }).loss), /such as note/);

@@ -15,7 +15,7 @@ for (const [replacesNull, expected] of [
   [true, "nobody"],
   [false, null],
 ] as const) {
-  test(`replace.null.with.default=${replacesNull} reads and writes null as ${expected}`, () => {
+  test(`the JSON converter with replace.null.with.default=${replacesNull} reads and writes null as ${expected}`, () => {
     const kept = new JsonConverter({ hasSchemas: true, decimals: "BASE64", replacesNull: false });
     const converter = new JsonConverter({ hasSchemas: true, decimals: "BASE64", replacesNull });
     const customer = { value: { customer: null }, schema };
@@ -47,7 +47,7 @@ test("schemaless JSON serializes Date, Map, Set, bytes and infinities, and rejec
   await assert.rejects(text({ value: { at: new Date(Number.NaN) } }), /Invalid Date/);
 });
 
-test("with a schema, a Date is serialized as its logical type's number, and a mismatch error has its path", async () => {
+test("with a schema, the JSON converter serializes a Date as its logical type's number, and a mismatch error has its path", async () => {
   const struct = (field: Schema): Schema => ({ type: "struct", fields: [{ type: "array", items: field, field: "a" }] });
   const written = (field: Schema, item: unknown) => text({ schema: struct(field), value: { a: [item] } });
   assert.equal(await written(timestampSchema, new Date(5)), '{"a":[5]}');

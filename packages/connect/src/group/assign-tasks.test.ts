@@ -28,7 +28,7 @@ function claimsOf(shares: Shares, round: number): Map<string, OwnedTasks> {
   return new Map(Array.from(shares, ([id, tasks]) => [id, { round, tasks }]));
 }
 
-test("a new worker gets its tasks after the others have revoked them, and no other task moves", () => {
+test("a new Connect worker gets its tasks after the other workers have revoked them, and no other task moves", () => {
   const counts = new Map([
     ["orders", 4],
     ["rows", 2],

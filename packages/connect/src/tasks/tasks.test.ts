@@ -28,7 +28,7 @@ async function outcomeOf({ worker, kafka }: TestWorker, name: string, count: num
   return trace();
 }
 
-test("a batch that exceeds the producer's memory is committed, and a sink gets it in batches of limited size", async () => {
+test("a source's batch that exceeds the producer's memory is committed, and a sink gets the records in batches of limited size", async () => {
   const value = { value: Buffer.alloc(100_000, "x") };
   const sizes: number[] = [];
   const connectors = {
@@ -72,7 +72,7 @@ test("a source's read-ahead is bounded in bytes, and its offset is stored as it 
   await worker.delete("rows");
 });
 
-test("a record above 1 MB needs only the topic's max.message.bytes, which the error names", async () => {
+test("a source's record above 1 MB is limited only by the topic's max.message.bytes, and the error names that config", async () => {
   const large = once({ records: [{ value: { value: "x".repeat(1_500_000) } }], offset: {} });
   await using opened = await openTestWorker(node.bootstrapServers, { connectors: { large } });
   const { worker } = opened;

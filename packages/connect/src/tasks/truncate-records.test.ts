@@ -34,7 +34,7 @@ test("the previous row of an update or a delete is detected as lost if transform
   assert.equal(isOldRowDropped(event("u"), { ...row, key: row.value }), false);
 });
 
-test("a Redis key is treated as a row only if its name is built from the row's values", () => {
+test("the Redis sink treats a Redis key as a stored row only if the key's name is built from the row's values", () => {
   for (const [name, stored, expected] of [
     ["users:7", { id: 7, name: "Ada" }, true],
     ["users:7:2026-01-01Z", { id: "7", day: "2026-01-01" }, true],

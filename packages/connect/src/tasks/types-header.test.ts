@@ -73,7 +73,7 @@ test("the types header describes key and value, and is computed once per schema"
   assert.equal(String(tombstone?.value), '{"topic":"orders","key":"struct<id int64>"}');
 });
 
-test("a record gets no types header if its format preserves all types, and `logical` is not serialized", async () => {
+test("a record gets no samsa.types header if its format preserves all types, and `logical` is not serialized", async () => {
   const record = (field: Schema): ConnectRecord => ({
     ...change,
     key: { value: null },

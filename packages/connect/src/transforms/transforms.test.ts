@@ -114,7 +114,7 @@ test("TimestampConverter reads a number as days if only the samsa.types header m
   assert.deepEqual(convert(record)?.value.value, { day: "2024-01-02" });
 });
 
-test("Cast to string keeps the placeholder of an unchanged list, so that sinks keep their value", () => {
+test("Cast to string keeps the placeholder of an unchanged list, so that sinks keep the stored list", () => {
   const placeholder = "__debezium_unavailable_value";
   const cast = chainOf({ type: "Cast", spec: "tags:string,counts:string" });
   const unchanged = recordOf({ tags: [placeholder], counts: [...Buffer.from(placeholder)] });
@@ -136,7 +136,7 @@ const declared = (type: string, value: unknown): ConnectRecord => ({
   value: { logical: parseType(type), value },
 });
 
-test("unwrap routes deletions and their tombstones like the rows, and reports those that it cannot route", () => {
+test("the unwrap transform routes deletions and their tombstones like the rows, and reports those that it cannot route", () => {
   const byRegion = { type: "unwrap", "route.by.field": "region" };
   for (const mode of [{}, { "delete.handling.mode": "drop", "drop.tombstones": "false" }]) {
     const { results, problems } = applied({ ...byRegion, ...mode }, deletion(1, { region: "east" }), tombstone(1));
@@ -149,7 +149,7 @@ test("unwrap routes deletions and their tombstones like the rows, and reports th
   }
 });
 
-test("unwrap in a sink keeps a tombstone whose deletion was compacted away, or reports that it cannot rewrite it", () => {
+test("the unwrap transform in a sink keeps a tombstone whose delete event was compacted away, or reports that it cannot rewrite the tombstone", () => {
   const records = [deletion(1, { id: 1 }), tombstone(1), tombstone(2)];
   const keys = applied({ type: "unwrap" }, ...records).results.map((each) => each?.key.value);
   assert.deepEqual(keys, [{ id: 1 }, undefined, { id: 2 }]);
@@ -158,12 +158,12 @@ test("unwrap in a sink keeps a tombstone whose deletion was compacted away, or r
   for (const record of [tombstone(2), deletion(2, null)]) assert.match(applied(rewrite, record).problems, /old row/);
 });
 
-test("unwrap refuses to add fields to a row that is a string", () => {
+test("the unwrap transform refuses to add fields to a row that is a string", () => {
   const document = recordOf({ op: "c", source: {}, after: '{"a":1}' });
   assert.throws(() => chainOf({ type: "unwrap", "add.fields": "op" })(document), /is a string/);
 });
 
-test("route reports keys that do not get the name of their table", () => {
+test("the route transform warns if it cannot add the table name to a key, because rows of several tables may then share a key", () => {
   const route = { type: "route", "topic.regex": ".*", "topic.replacement": "all" };
   const problemsOf = (key: unknown, more = {}) => applied({ ...route, ...more }, keyed(key, order)).problems;
   assert.match(problemsOf(7), /same key/);
@@ -178,7 +178,7 @@ test("ValueToKey and ExtractField report a key that they take from missing field
   assert.match(applied({ type: "ExtractField$Key", field: "number" }, tombstone(1)).problems, /no field number/);
 });
 
-test("Flatten and ReplaceField report a field that replaces another one", () => {
+test("Flatten and ReplaceField report a field that overwrites another field", () => {
   const record = recordOf({ a_b: 1, a: { b: 2 } });
   assert.match(applied({ type: "Flatten", delimiter: "_" }, record).problems, /same name/);
   assert.equal(applied({ type: "Flatten" }, record).problems, "");
@@ -199,7 +199,7 @@ test("HoistField leaves a truncate record unchanged", () => {
     assert.deepEqual(chainOf({ type, field: "id" })(truncate), truncate);
 });
 
-test("TimestampConverter reads a time in the unit and form that its type declares", () => {
+test("TimestampConverter reads a time in the unit and form that the field's type declares", () => {
   const converted = (type: string, at: unknown, settings: Record<string, string>) =>
     chainOf({ type: "TimestampConverter", field: "at", ...settings })(declared(`struct<at ${type}>`, { at }))?.value
       .value;
@@ -218,7 +218,7 @@ test("TimestampConverter reads a time in the unit and form that its type declare
   assert.deepEqual(withFormat("yyyy-MM-dd HH:mm"), { at: 1_700_000_000_123 });
 });
 
-test("Cast reads a decimal in the encoding that its type declares", () => {
+test("Cast reads a decimal in the encoding that the field's type declares", () => {
   const cast = (type: string, price: unknown, to: string) =>
     chainOf({ type: "Cast", spec: `price:${to}` })(declared(`struct<price ${type}>`, { price }))?.value.value;
   assert.deepEqual(cast("decimal(10,2) as bytes", "BM4=", "string"), { price: "12.30" });

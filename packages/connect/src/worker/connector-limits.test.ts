@@ -37,7 +37,7 @@ async function finished({ worker, kafka }: TestWorker, name: string, holds: () =
   assert.equal(trace(), undefined, name);
 }
 
-test(`large records pass through file, mirror, http, webhook and s3 in requests of limited size (SAMSA_SEED=${seed})`, async (context) => {
+test(`large records pass through the file, mirror, HTTP, webhook and S3 connectors in requests of limited size (SAMSA_SEED=${seed})`, async (context) => {
   const folder = mkdtempSync(join(tmpdir(), "samsa-large-"));
   context.after(() => rmSync(folder, { recursive: true }));
   const expected: string[] = [];

@@ -42,7 +42,7 @@ test("a source's lag includes the records that are read and not committed", () =
   assert.equal(counts.behindRecords, 7);
 });
 
-test("a source's problem is in its status until it is cleared, and its lag is unknown after a failure", async () => {
+test("a source's status shows a reported problem until the problem is cleared, and shows unknown lag after a failure", async () => {
   const { worker, kafka } = opened;
   await worker.configure("in", { "connector.class": "reporting" });
   await waitUntil(kafka, () => report !== undefined);

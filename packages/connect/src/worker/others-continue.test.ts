@@ -50,7 +50,7 @@ async function lettersIn({ kafka }: TestWorker, topic: string, count: number) {
   return letters;
 }
 
-test("rows rejected by a source or a topic go to the dead letter queue, and the others are delivered", async () => {
+test("rows rejected by a source or a topic go to the dead letter queue, and the other rows are delivered", async () => {
   const topicOf = (number: number) => (number === 5 ? "not a topic" : number > 6 ? "small" : "rows");
   const contentOf = (number: number) => (number === 8 ? "x".repeat(5000) : number);
   await using opened = await openTestWorker(node.bootstrapServers, {
@@ -110,7 +110,7 @@ test("a sink skips the records and the topic that it rejects and keeps running",
   await opened.worker.delete("tables");
 });
 
-test("connectors that hang or fail do not affect the others and can be deleted", async () => {
+test("connectors that hang or fail do not affect other connectors, and can be deleted", async () => {
   const written: unknown[] = [];
   const collector = sink({ config: {}, write: (records) => void written.push(...records) });
   const hanging = sink({ config: {}, write: () => forever });

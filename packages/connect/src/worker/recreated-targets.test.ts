@@ -190,7 +190,9 @@ async function stop(name: string): Promise<void> {
 
 describe(`with a recreated topic or file (SAMSA_SEED=${seed})`, { concurrency: true }, () => {
   for (const [index, [name, subjectOf]] of Object.entries(subjects).entries())
-    test(`${name} delivers every record once`, { timeout: 60_000 * (rounds + 1) }, async () => {
+    test(`the connector ${name} delivers every record once although its topic or file is recreated`, {
+      timeout: 60_000 * (rounds + 1),
+    }, async () => {
       const { random } = createSimulation({ seed: seed + index }).world(name);
       const subject = await subjectOf(name);
       const written: string[] = [];

@@ -165,7 +165,7 @@ test("a problem reported by a sink stays in its status after a worker restart, u
   await second.worker.delete("lossy");
 });
 
-test("while the schema registry is down no record counts as bad, and all arrive when it is back", async () => {
+test("while the schema registry is down, a connector treats no record as bad, and delivers all records once the registry is back", async () => {
   const registry = new FakeRegistry();
   const world = createRealWorld({ logger: silentLogger });
   const port = await registry.listen(world);
@@ -201,7 +201,7 @@ test("while the schema registry is down no record counts as bad, and all arrive 
   await registry.close();
 });
 
-test("connectors and offsets of a standalone worker are taken over unchanged", async () => {
+test("a Connect worker takes over the connectors and offsets of a standalone worker unchanged", async () => {
   const kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
   const config = { "connector.class": "counter", topic: "kept", name: "kept" };
   const stored: Readonly<Record<string, readonly (readonly [key: string, value: object])[]>> = {

@@ -71,7 +71,7 @@ test("the console accepts IP addresses and known host names, and rejects other H
     assert.equal((await console.ask({ host })).statusCode, refused, host);
 });
 
-test("a script that is stored compressed is served decompressed, as JavaScript", async () => {
+test("the console serves a script that is stored compressed decompressed, as JavaScript", async () => {
   await using console = await serve();
   const response = await fetch(`http://127.0.0.1:${console.port}/assets/page.js`);
   assert.equal(response.headers.get("content-type"), "text/javascript; charset=utf-8");
@@ -159,7 +159,7 @@ test("every response has a Content-Security-Policy that forbids foreign scripts"
   }
 });
 
-test("a body that is too large is refused before it is read", async () => {
+test("the console refuses an oversized request body before reading the body", async () => {
   await using console = await serve();
   const headers = { host: "localhost", origin: "http://localhost", ...json, "content-length": 17 * 1024 * 1024 };
   const response = console.ask(headers, write);

@@ -24,7 +24,7 @@ test("committing an Iceberg snapshot with an old sequence number or id is a conf
     assert.throws(() => applyMetadataUpdates(metadata, [update], 3), { problem: "conflict" });
 });
 
-test("adding and removing a snapshot in one commit needs DELETE permission, because it sets the sequence number", () => {
+test("adding and removing a snapshot in one commit needs DELETE permission, because the commit sets the sequence number", () => {
   const after = applyMetadataUpdates(metadata, [add(9, 99), { action: "remove-snapshots", "snapshot-ids": [9] }], 3);
   assert.equal(mayRemoveRows(metadata, after), true);
 });

@@ -38,7 +38,7 @@ test("a field that changes between bytes and string is not converted through bas
   assert.deepEqual(await rowsAfterChange(["bytes", bytes], ["bytes", bytes], "v string"), [{ v: "YWJjZA==" }]);
 });
 
-test("a string column keeps the base64 of a JSON field that the header declares as bytes", async () => {
+test("a string column keeps the base64 of a JSON field that the samsa.types header declares as bytes", async () => {
   const table = new MemoryTable();
   const headers = { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value: "struct<v bytes>" }) };
   await table.send('{"v":"AAAA"}');
@@ -46,7 +46,7 @@ test("a string column keeps the base64 of a JSON field that the header declares 
   assert.deepEqual(await table.rows(), [{ v: "AAAA" }, { v: "AAAB" }]);
 });
 
-test("a time string keeps its microseconds, and is also in kafka_unfit if it has more digits", async () => {
+test("a time string keeps its microseconds, and is also in kafka_unfit if the string is more precise than microseconds", async () => {
   const [micros, nanos] = ["1970-01-01T00:00:00.123456000Z", "1970-01-01T00:00:00.123456789Z"];
   const rowsOf = async (type: string, ...values: readonly unknown[]) => {
     const table = new MemoryTable({ listedColumns: `v ${type}` });

@@ -21,7 +21,7 @@ const declared = (type: string, value: unknown): DecodedRecord => ({
   text: () => "",
 });
 
-test("a value that its column cannot store is in kafka_unfit", () => {
+test("a value that its Iceberg column cannot store goes to the column kafka_unfit", () => {
   const records = [
     declared("int64", 2n ** 63n),
     declared("timestamptz(3)", 2n ** 63n - 1n),
@@ -54,7 +54,7 @@ test("a record with many generated field names does not use up the table's colum
   assert.equal(evolveColumns(initialColumns, burst).columns.length, initialColumns.columns.length + 1);
 });
 
-test("the table writer waits for an unavailable registry only if the table has used one before", () => {
+test("the table writer waits for a missing schema registry only if earlier records of the table had a schema", () => {
   const table = { uuid: "u", location: "", topic: "t", topicId: "1", columns: [], lastColumnId: 0, nowMs: 0 };
   const prepareAfter = (record: DecodedRecord) => () => {
     const properties = registryUseProperties(

@@ -70,7 +70,7 @@ test("large numbers keep all their digits in a table", () => {
   assert.deepEqual(valuesIn(rows, "kafka_unfit"), ['{"huge":123456789012345678901234567890}']);
 });
 
-test("numbers are never rounded, and JSON objects and arrays are stored as their original text", () => {
+test("in an Iceberg table, numbers are never rounded, and JSON objects and arrays are stored as their original text", () => {
   const nested = '{ "a": 1.50, "b": [1e400, 1234567890123456.78], "a": "\\u00f8" }';
   const { rows } = written([`{"x":1234567890123456.78,"y":${nested}}`, '{"x":1e400}', '{"x":0.10000000000000001}']);
   assert.deepEqual(valuesIn(rows, "x"), [null, null, 0.1]);
@@ -78,7 +78,7 @@ test("numbers are never rounded, and JSON objects and arrays are stored as their
   assert.deepEqual(valuesIn(rows, "kafka_unfit"), ['{"x":1234567890123456.78}', '{"x":1e400}', null]);
 });
 
-test("fields with conflicting or reserved names, or beyond the column limit, get no column", () => {
+test("fields with conflicting or reserved names, or beyond the column limit, get no Iceberg column", () => {
   const { rows } = written(['{"city":"Oslo","City":"Bergen","kafka_offset":7,"":1,"__proto__":2}']);
   assert.deepEqual(valuesIn(rows, "city"), ["Oslo"]);
   assert.deepEqual(valuesIn(rows, "kafka_offset"), [0]);
@@ -92,7 +92,7 @@ test("fields with conflicting or reserved names, or beyond the column limit, get
   assert.equal(Object.keys(JSON.parse(String(valuesIn(wide, "kafka_unfit")?.[0]))).length, tableColumnsMax + 6);
 });
 
-test("a value that is nested too deeply to serialize is kept as text", () => {
+test("a value that is nested too deeply to serialize is stored as text in the Iceberg table", () => {
   const depth = 100_000;
   const value = `{"a":${"[".repeat(depth)}${"]".repeat(depth)}}`;
   const { rows } = written([value, '{"b":1}']);

@@ -105,7 +105,7 @@ test("an Iceberg manifest round-trips its entries, with 63-bit snapshot ids", as
   assert.equal(long?.readBigInt64LE(), 2n ** 62n);
 });
 
-test("a string column has bounds in UTF-8 order, unless its values are long", () => {
+test("a Parquet string column has lower and upper bounds in UTF-8 order, unless its values are long", () => {
   const column = { id: 1, name: "a", required: false, type: "string" } as const;
   // In UTF-16 the order of these two is the opposite.
   assert.equal(written([column], [["😀", "\uffff"]]).metrics.upper_bounds[0]?.value.toString(), "😀");
@@ -155,7 +155,7 @@ test("a row group of large, highly compressed rows is read in batches of limited
   assert.deepEqual(rows, [decodedPartBytesMax / 2 ** 20, decodedPartBytesMax / 2 ** 20, 4]);
 });
 
-test("large row groups are copied with their bounds, unless a column has another type", () => {
+test("large Parquet row groups are copied with their column bounds, unless a column's type has changed", () => {
   const of = [columns[2], columns[4], columns[7]] as Column[];
   const rows = Array.from({ length: 30_000 }, (_, row) => row);
   const values = [rows.map((row) => row - 5), rows.map((row) => (row === 7 ? null : `ø${row}`)), rows];

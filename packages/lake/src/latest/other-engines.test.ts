@@ -173,7 +173,7 @@ test("a rollback past a column's type widening is rejected; in an external catal
   assert.deepEqual(await table.rows(), [{ other: 1 }, { n: 1 }, { n: 0.5 }, { n: 3 }]);
 });
 
-test("a merge keeps the rows that a rollback restores while it runs", async () => {
+test("a file merge keeps the rows that a concurrent rollback restores", async () => {
   const table = new MemoryTable();
   for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
   const undo = await rollbackUpdates(table);
@@ -240,7 +240,7 @@ for (const [fault, column, isMerged] of [
     assert.equal((await listDataFilePaths(table)).includes(file.file_path), !isMerged);
   });
 
-test("a file merge leaves a position delete file in place if it has no Iceberg field ids", async () => {
+test("a file merge leaves a position delete file in place if the file has no Iceberg field ids", async () => {
   const table = new MemoryTable();
   for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
   const file = await foreignFile(table, "deletes", [
@@ -252,7 +252,7 @@ test("a file merge leaves a position delete file in place if it has no Iceberg f
   assert.ok((await listDataFilePaths(table)).includes(file.file_path));
 });
 
-test("in a latest-row table, a record replaces all rows of its key after another engine has added one", async () => {
+test("in a latest-row table, a record replaces all rows of its key after another engine has added a row with that key", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
   // After an upsert with an equality delete, the index also sees both rows.

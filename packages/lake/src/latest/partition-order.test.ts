@@ -31,7 +31,7 @@ for (const [one, other] of [
   [0, 1],
   [1, 0],
 ] as const) {
-  test(`a row whose key changes from partition ${one} to ${other} keeps the large value that it had at that time`, async () => {
+  test(`a row whose key changes from partition ${one} to ${other} keeps the unchanged large value of its old key`, async () => {
     const table = new MemoryTable({ isLatest: true });
     await table.send(row(one, 1, 1, "first"));
     await table.send(row(one, 2, 1, "second"), ...keyChange(2, [one, 1], [other, 2]), row(one, 2, 1, "another row"));
@@ -44,7 +44,7 @@ for (const [one, other] of [
     assert.deepEqual(await textsOf(table), { 1: "second", 2: "another row" });
   });
 
-  test(`a large value is reported if its key's deletion in partition ${one} was in an earlier commit`, async () => {
+  test(`an unchanged large value is marked as unknown if its old key in partition ${one} was deleted in an earlier commit`, async () => {
     const table = new MemoryTable({ isLatest: true });
     const change = keyChange(2, [one, 1], [other, 2]);
     await table.send(row(one, 1, 1, "first"), ...change.slice(0, 2), row(one, 2, 1, "another row"));

@@ -145,7 +145,7 @@ test("a data file is merged only when the smaller files together reach its size"
   assert.equal(selectFilesToMerge(Array.from({ length: 16 }, () => entry(12_000_000))).length, 5);
 });
 
-test("a large data file is rewritten when most of its rows are deleted, unless it is too large to read", () => {
+test("a large data file is rewritten when most of its rows are deleted, unless the file is too large to read", () => {
   const entry = (path: string, bytes: number) =>
     ({ data_file: { file_path: path, file_size_in_bytes: bytes, record_count: 4 } }) as ManifestEntry;
   const small = Array.from({ length: 16 }, (_, index) => entry(`small${index}`, 1000));

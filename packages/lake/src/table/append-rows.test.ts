@@ -102,7 +102,7 @@ test("a stale, missing or wrong version hint does not hide the latest commit", a
   assert.equal((await new FileMetadataStore(store.warehouse, "orders").load())?.number, last);
 });
 
-test("a table whose files were deleted no longer exists, even for a reader that has loaded it", async () => {
+test("a table whose files were deleted no longer exists, even for a reader that has already loaded the table", async () => {
   const store = new MemoryObjectStore();
   const { random } = worldOf(1);
   await newTable(store);

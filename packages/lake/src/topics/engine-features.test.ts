@@ -95,7 +95,7 @@ for (const [feature, change, warning] of [
   ["an unknown attribute", { collation: "de" }, /does not know.*: n\./],
   ["an unsupported type", { id: 99, type: "fixed[4]" }, /cannot write the types.*: n\./],
 ] as const)
-  test(`a column with ${feature} is reported, and commits keep it`, async () => {
+  test(`a column with ${feature} is reported, and commits preserve the column`, async () => {
     const table = await tableWithRow();
     assert.equal(await warnings(table), "");
     await commitThroughCatalog(table, await changeN(table, change));
@@ -104,7 +104,7 @@ for (const [feature, change, warning] of [
     assert.match(await warnings(table), warning);
   });
 
-test("a column type change that is not an Iceberg promotion is rejected; in an external catalog it stops commits and merges", async () => {
+test("a column type change that is not an Iceberg promotion is rejected; in an external catalog the change stops commits and merges", async () => {
   const table = new MemoryTable({ listedColumns: "n decimal(10,2)" });
   for (let n = 0; n < 4; n++) await table.send('{"n":12.30}');
   await commitThroughCatalog(table, await changeN(table, { type: "decimal(10,2)" }));
@@ -151,7 +151,7 @@ test("a column is not widened while the table has another branch, and the wider 
   assert.deepEqual(await table.rows(), [{ n: 1 }, { kafka_unfit: '{"n":0.5}' }]);
 });
 
-test("a branch from before a column was widened is rejected; in an external catalog it is reported", async () => {
+test("a branch from before a column was widened is rejected; in an external catalog the branch is reported", async () => {
   const table = await tableWithRow();
   const updates = await branch(table);
   await table.send('{"n":0.5}');
@@ -160,7 +160,7 @@ test("a branch from before a column was widened is rejected; in an external cata
   assert.match(await warnings(table), /n is NULL in the branch audit/);
 });
 
-test("a data file with the schema from before a column was widened is rejected; in an external catalog it is not merged", async () => {
+test("a data file with the schema from before a column was widened is rejected; in an external catalog the file is not merged", async () => {
   const table = await tableWithRow();
   const entries = (await entriesOf(table)).map(({ data_file }) => addedManifestEntry(data_file));
   await table.send('{"n":0.5}');
@@ -175,7 +175,7 @@ test("a data file with the schema from before a column was widened is rejected; 
   await assert.rejects(table.merge(), /column n is NULL in the rows of/);
 });
 
-test("a rollback that removes records is reported, even after later commits; one that only undoes a file merge is not", async () => {
+test("a rollback that removes records is reported, even after later commits; a rollback that only undoes a file merge is not", async () => {
   const table = await tableWithRow();
   const first = await rollbackUpdates(table);
   for (const n of [2, 3, 4]) await table.send(`{"n":${n}}`);
@@ -230,7 +230,7 @@ test("commits keep the fields of other engines in manifests, manifest lists, sum
   assert.equal((await table.metadata()).refs.main?.["min-snapshots-to-keep"], 500);
 });
 
-test("snapshot expiry honors retention settings, keeps staged snapshots, and removes a detached one that added a live file", async () => {
+test("snapshot expiry honors retention settings, keeps staged snapshots, and removes a detached snapshot that added a live file", async () => {
   const table = await tableWithRow();
   const [metadata, first] = [await table.metadata(), await snapshotOf(table)];
   const nowMs = first["timestamp-ms"] + 7_200_000;

@@ -84,7 +84,7 @@ test("an envelope gets its types from Avro and the header, from Connect's JSON s
   }
 });
 
-test("the table writer ignores a samsa.types header of another topic, and omits it from kafka_headers", async () => {
+test("the table writer ignores a samsa.types header of another topic, and omits the header from kafka_headers", async () => {
   const table = new MemoryTable();
   await table.send({ value: '{"day":1}', headers: typesHeader({ topic: "other", value: "struct<day date>" }) });
   assert.deepEqual([await table.columns(), await table.rows("kafka_headers")], [{ day: "long" }, [{ day: 1 }]]);
@@ -120,7 +120,7 @@ test("keys of SQL query results become table columns, in each key format and wit
   }
 });
 
-test("a truncate record deletes the earlier rows, also those without a key and those of other partitions", async () => {
+test("a truncate record deletes a table's earlier rows, also those without a key and those of other partitions", async () => {
   const table = new MemoryTable({ isLatest: true, recordsMax: 3 });
   const keyless = (id: number) => ({ ...change("r", { id, price: "NaN" }), key: null });
   await table.send(keyless(1), change("c", { id: 2 }), { ...change("c", { id: 3 }), partition: 1 });
@@ -136,7 +136,7 @@ test("a truncate record deletes the earlier rows, also those without a key and t
   assert.match(tableWarningsOf(await table.metadata()).join(), /truncated at the timestamp 4000/);
 });
 
-test("a CDC update or deletion without a key is reported", async () => {
+test("the table writer reports a CDC update or deletion without a key", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(...["c", "u", "d"].map((op) => ({ ...change(op, { id: 1 }), key: null })));
   const rows = await table.rows();

@@ -152,7 +152,7 @@ test("a recursive type is stored as JSON text from the first recursion on", asyn
   assert.deepEqual(await table.rows(), [{ n: 1, next: '{"n":2,"next":{"n":3,"next":null}}' }]);
 });
 
-test("a record with 10,000 fields has those beyond the column limit in kafka_unfit, and a struct that large is JSON text", async () => {
+test("a Protobuf type that doubles at each of 40 levels stays within the nested field limit, and deeper levels are JSON text", async () => {
   const table = new MemoryTable();
   const messages = Array.from({ length: 40 }, (_, n) => `message M${n} { M${n + 1} a = 1; M${n + 1} b = 2; }`);
   const encode = table.encoder("PROTOBUF", `syntax = "proto3"; ${messages.join(" ")} message M40 { int32 n = 1; }`);
@@ -163,7 +163,7 @@ test("a record with 10,000 fields has those beyond the column limit in kafka_unf
   assert.deepEqual(others, {});
 });
 
-test("with 10,000 fields, those beyond the column limit are in kafka_unfit, and such a struct is JSON text", async () => {
+test("of a record with 10,000 fields, those beyond the column limit go to kafka_unfit, and a struct that wide is JSON text", async () => {
   const table = new MemoryTable();
   const names = Array.from({ length: 10_000 }, (_, n) => `f${n}`);
   const wide = avroRecord("Wide", Object.fromEntries(names.map((name) => [name, "int"])));

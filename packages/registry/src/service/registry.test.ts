@@ -35,7 +35,7 @@ function keysOf(topic: FakeSchemasTopic): string[] {
   return topic.records.map(({ key }) => key);
 }
 
-test("restored schemas keep their ids and settings, and no old id is used again, also after a conflict", async () => {
+test("restored schemas keep their ids and settings, and no old schema id is reused, also after a conflict", async () => {
   const saved = new FakeSchemasTopic();
   await using lost = await openTestRegistry(saved);
   for (const subject of ["orders", "retired", "removed"]) await register(lost, subject, order(subject));
@@ -225,7 +225,7 @@ test("a registry that is not the primary returns the primary's address", async (
   await assert.rejects(register(registry, "a", order("a")), { name: "NotPrimaryError", primary });
 });
 
-test("schemas stored by other registries are parsed only when a similar one is registered, and invalid names stay usable", async () => {
+test("schemas stored by other registries are parsed only when a similar schema is registered, and invalid names stay usable", async () => {
   const topic = new FakeSchemasTopic();
   const textOf = (id: number) => JSON.stringify({ type: "record", name: `shop-db.Table${id}x`, fields: [] }, null, 1);
   for (let id = 1; id <= 100; id++) {

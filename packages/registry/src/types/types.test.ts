@@ -177,7 +177,7 @@ for (const schemaType of ["AVRO", "JSON", "PROTOBUF"] as const)
     }
   });
 
-test("a non-nullable field gets its default, and is required if it has none", () => {
+test("the registry's codec writes the default for null in a non-nullable field, and throws if the field has no default", () => {
   const fields = [
     { name: "a", type: "long", default: 7 },
     { name: "b", type: "long" },

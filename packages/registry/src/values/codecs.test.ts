@@ -62,7 +62,7 @@ test("each Avro default that the registry accepts is written, and read from reco
   }
 });
 
-test("Avro names that older registries stored, and those of Object.prototype, are written and read", () => {
+test("the Avro codec writes and reads names that older registries accepted, and names of Object.prototype's members", () => {
   const symbols = { type: "enum", name: "constructor", namespace: "", symbols: ["toString", "a-b"] };
   const inner = record(
     "shop-db.public.In",
@@ -111,7 +111,7 @@ test("empty Protobuf messages that expand to millions of fields are rejected", (
   assert.match(read(source, hex("0a00")), /^{"a":\[{"a":\[],"f0":\[]/);
 });
 
-test("an Avro record may be an instance of a class with getters, and is not changed", () => {
+test("the Avro encoder accepts a class instance with getters as a record, and does not modify the instance", () => {
   class Order {
     get a(): number {
       return 1;
@@ -121,12 +121,12 @@ test("an Avro record may be an instance of a class with getters, and is not chan
   for (const value of [new Order(), { a: 1 }]) assert.deepEqual(write(source, Object.freeze(value)), hex("0204"));
 });
 
-test("a Map is written as a map in all formats", () => {
+test("a JavaScript Map is encoded as a map in all schema formats", () => {
   for (const source of [avro({ type: "map", values: "int" }), proto("map<string, int32> a = 1;"), json({})])
     assert.equal(read(source, write(source, { a: new Map([["x", 1]]) })), '{"a":{"x":1}}');
 });
 
-test("a value that cannot be encoded exactly is rejected with its path", () => {
+test("the schema codecs reject a value that they cannot encode exactly, and name its path", () => {
   const refused: readonly (readonly [SchemaSource, object, RegExp])[] = [
     [avro("float"), { a: 1e39 }, /a is 1e\+39; the schema has float/],
     [avro("string"), { a: "\ud800" }, /half of a surrogate pair/],
@@ -203,7 +203,7 @@ test("a JSON Schema pattern run by the linear-time engine matches like a JavaScr
       );
 });
 
-test("a JSON Schema that the registry accepts validates values", () => {
+test("each JSON Schema that the registry accepts can be used to validate values", () => {
   const drafts = ["draft-04/", "draft-06/", "draft-07/", "draft/2019-09/", "draft/2020-12/", ""];
   const schemas = [
     ...drafts.map((draft, index) => ({
@@ -269,7 +269,7 @@ test("a Protobuf field with another wire type than in its schema is an error", (
   assert.equal(read(map, hex("0a060a016b1201781b08011c")), '{"a":{"k":"eA=="},"b":""}');
 });
 
-test("multipleOf of a JSON Schema compares decimal digits", () => {
+test("JSON Schema's multipleOf is checked with decimal arithmetic, without floating-point errors", () => {
   const cents = json({ type: "number", multipleOf: 0.01 });
   for (const price of [19.99, 0.07, -4.35, 0, 1e21]) write(cents, price);
   for (const price of [19.991, 1e-9]) assert.throws(() => write(cents, price), /must be multiple of 0\.01/);

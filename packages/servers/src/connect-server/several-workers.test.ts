@@ -36,7 +36,7 @@ interface Listed {
   readonly progress: { readonly records: number };
 }
 
-test("every worker serves every request with the user's permissions, and tasks move when a worker stops", async () => {
+test("every Connect worker serves every request with the user's permissions, and tasks move when a worker stops", async () => {
   await using node = await startNode({
     users,
     properties: {

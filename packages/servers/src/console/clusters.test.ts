@@ -34,7 +34,7 @@ async function serve(file: string, ...options: string[]): Promise<AsyncDisposabl
   };
 }
 
-test("each cluster has its own console URL, and an unreachable cluster does not block the others", async () => {
+test("each cluster has its own console URL, and an unreachable cluster does not block the other clusters", async () => {
   await using node = await startNode({ users: { shop: password }, topics: { orders: 1 } });
   const login = `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=x required username="shop" password="${password}";\n`;
   using directory = directoryWith({
@@ -68,7 +68,7 @@ test("each cluster has its own console URL, and an unreachable cluster does not 
   await waiting.catch(() => {});
 });
 
-test("users log in to each cluster separately and stay logged in to the others", async () => {
+test("console users log in to each cluster separately and stay logged in to the other clusters", async () => {
   await using node = await startNode({ users: { shop: password, store: password } });
   const reached = `bootstrap.servers=${node.bootstrapServers}\nsecurity.protocol=SASL_PLAINTEXT\n`;
   using directory = directoryWith({ clusters: "one=one\ntwo=two\n", one: reached, two: reached });
@@ -90,7 +90,7 @@ test("users log in to each cluster separately and stay logged in to the others",
   assert.deepEqual([(await request("one", "visitor")).name, (await request("two", "visitor")).name], ["shop", "store"]);
 });
 
-test("a clusters file without a cluster, or with one that cannot be located, is rejected", async () => {
+test("the console rejects a clusters file that names no cluster, or has an invalid cluster entry", async () => {
   using directory = directoryWith({
     ...{ empty: "", lost: "a=b.properties\n", bare: "a=bare\n", dots: "..=empty\n", token: "a=login\n" },
     ...{ space: "far away=bare\n", old: Buffer.from("\xc5bo=bare\n", "latin1") },

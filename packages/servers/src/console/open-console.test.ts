@@ -30,13 +30,13 @@ async function follow(address: string, feed: string, input: object): Promise<unk
   return (JSON.parse(data) as { readonly state: unknown }).state;
 }
 
-test("an embedded node serves the console if it is enabled", async (context) => {
+test("an embedded node serves the console if the console is enabled", async (context) => {
   await using without = await startNode();
   assert.equal(without.consoleAddress, undefined);
   await using node = await startNode({ topics: { orders: 2 }, consolePort: 0 });
   const address = node.consoleAddress ?? assert.fail("it has a page");
   assert.equal(consoleProcesses().length, 0, "nobody has looked yet");
-  await context.test("the console shows the cluster", async () => {
+  await context.test("an embedded node's console serves the data of the node's cluster", async () => {
     const page = await fetch(address);
     assert.equal(page.status, 200);
     assert.match(await page.text(), /<title>/);
@@ -60,7 +60,7 @@ test("an embedded node serves the console if it is enabled", async (context) => 
     assert.equal((await fetch(address)).status, 200);
     assert.equal(consoleProcesses().length, 2);
   });
-  await context.test("a console port that is in use is reported", async () => {
+  await context.test("a node reports that its console port is already in use", async () => {
     await assert.rejects(startNode({ consolePort: Number(new URL(address).port) }), /cannot listen/);
   });
   await node.stop();

@@ -28,19 +28,19 @@ test("a secured node serves the console to remote hosts over HTTPS with its own 
     return text(response);
   }
 
-  await context.test("users can log in to the console", async () => {
+  await context.test("users can log in to the console of a secured node", async () => {
     assert.match(await send("listTopics", {}), /NOT_SIGNED_IN/);
     assert.equal(await send("signIn", { name: "anna", password: "secret" }), '{"result":{"refusal":null}}');
     assert.match(cookie, /; Secure/);
     assert.match(await send("listTopics", {}), /"orders"/);
   });
 
-  await context.test("a plain HTTP request is redirected to HTTPS", async () => {
+  await context.test("a secured console redirects a plain HTTP request to HTTPS", async () => {
     const { status, headers } = await fetch(`http://${address.host}/topics?find=o`, { redirect: "manual" });
     assert.deepEqual([status, headers.get("location")], [307, `${address.origin}/topics?find=o`]);
   });
 
-  await context.test("monitoring endpoints need no client certificate", async () => {
+  await context.test("a secured node's monitoring endpoints need no client certificate", async () => {
     assert.equal((await fetch(`http://${address.host}/healthz`)).status, 200);
     assert.equal((await fetch(node.metricsAddress ?? "")).status, 401);
   });

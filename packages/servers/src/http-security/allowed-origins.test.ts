@@ -17,13 +17,13 @@ for (const { written, origin, isAllowed } of [
   { written: "https://shop.example", origin: "null", isAllowed: false },
   { written: "*", origin: "null", isAllowed: true },
 ]) {
-  test(`${written} ${isAllowed ? "allows" : "rejects"} the origin ${origin}`, () => {
+  test(`the allowed origins entry ${written} ${isAllowed ? "allows" : "rejects"} the origin ${origin}`, () => {
     assert.equal(isOriginAllowed(parseAllowedOrigins([written]), origin), isAllowed);
   });
 }
 
 for (const written of ["shop.example", "https://shop.example/page", "https://", "https:// a"]) {
-  test(`${written} is rejected as an invalid origin`, () => {
+  test(`the allowed origins entry ${written} is rejected as invalid`, () => {
     assert.throws(
       () => parseAllowedOrigins([written]),
       /is not the origin of a web page, such as https:\/\/shop\.example/,

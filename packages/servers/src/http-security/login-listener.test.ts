@@ -48,7 +48,7 @@ test("listeners that need certificates or tokens are not used for password login
   assert.equal(forUsers({ NODES: "SASL_SSL" }, { "ssl.client.auth": "required" })?.name, "NODES");
 });
 
-test("browser clients can use a token listener, but not one that requires a client certificate", () => {
+test("browser clients can use a token listener, but not a listener that requires a client certificate", () => {
   const tokens = {
     "listener.name.clients.sasl.enabled.mechanisms": "OAUTHBEARER",
     "listener.name.clients.oauthbearer.sasl.server.callback.handler.class":

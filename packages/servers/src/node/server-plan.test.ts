@@ -44,7 +44,7 @@ test("only the console runs by default, and a flag, a port or samsa.servers adds
   assert.equal(shown({ "samsa.registry.port": "-1" }, "registry"), "console 9080");
 });
 
-test("the tables server runs without a catalog port, and is required for the start only if requested with a port", () => {
+test("the tables server runs without a catalog port, and its failure stops the node's start only if it was requested with a port", () => {
   const tables = { "samsa.tables.location": "lake", "samsa.console.port": "-1" };
   assert.equal(shown({ ...tables, "samsa.tables.port": "-1" }, "tables"), "tables -1");
   assert.equal(shown(tables, "tables"), "tables 8181");
@@ -82,7 +82,7 @@ test("a server's command-line option sets its configuration key and enables the 
   assert.throws(() => start.parse(["--files", "a,b"], { from: "user" }), /without a comma/);
 });
 
-test("a server that would send passwords unencrypted stays on loopback, unless it was requested explicitly", () => {
+test("a server that would send passwords unencrypted stays on loopback, unless the server was requested explicitly", () => {
   const container = {
     listeners: "SASL_PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
     "inter.broker.listener.name": "SASL_PLAINTEXT",

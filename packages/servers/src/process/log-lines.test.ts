@@ -41,7 +41,7 @@ test("JSON log lines are one object per line, including errors and 64-bit values
   assert.equal(lines[0]?.indexOf("\n"), (lines[0]?.length ?? 0) - 1);
 });
 
-test("lines below the log level are not written", () => {
+test("messages below the log level are not logged", () => {
   const { lines, logger } = linesOf({ level: "warn" });
   logger.debug("d");
   logger.info("i");

@@ -15,7 +15,7 @@ function nameServer(addresses: Record<string, string[]>, fullNames: Record<strin
   return { lookup: find as typeof lookup, lookupService: name as unknown as typeof lookupService };
 }
 
-test("the fully qualified host name is advertised, not the short one", async () => {
+test("a node advertises its fully qualified host name, not the short name", async () => {
   const names = nameServer(
     { a: ["10.0.0.5"], "a.example.org": ["10.0.0.4", "10.0.0.5"] },
     { "10.0.0.5": "a.example.org" },
@@ -23,12 +23,12 @@ test("the fully qualified host name is advertised, not the short one", async () 
   assert.equal(await canonicalHostName("a", names), "a.example.org");
 });
 
-test("the IP address is advertised if reverse and forward DNS lookups do not match", async () => {
+test("a node advertises its IP address if reverse and forward DNS lookups do not match", async () => {
   assert.equal(await canonicalHostName("a", nameServer({ a: ["10.0.0.5"] }, {})), "10.0.0.5");
   const astray = nameServer({ a: ["10.0.0.5"], b: ["10.0.0.6"] }, { "10.0.0.5": "b" });
   assert.equal(await canonicalHostName("a", astray), "10.0.0.5");
 });
 
-test("a host name that does not resolve is kept", async () => {
+test("a node advertises its host name unchanged if the name does not resolve", async () => {
   assert.equal(await canonicalHostName("a", nameServer({}, {})), "a");
 });

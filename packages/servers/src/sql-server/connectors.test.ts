@@ -59,7 +59,7 @@ async function run(text: string) {
   return entity;
 }
 
-test("a connector is created, shown, described and dropped", async () => {
+test("SQL statements create, show, describe and drop a connector", async () => {
   const file = join(folder, "orders.jsonl");
   writeFileSync(file, '{"item":"a lamp"}\n');
   const create = `CREATE SOURCE CONNECTOR IF NOT EXISTS \`orders-in\` WITH ("connector.class"='file-source', file='${file}', topic='orders', "batch.size"=10);`;
@@ -100,13 +100,13 @@ test("a connector is created, shown, described and dropped", async () => {
   assert.equal((await run("DROP CONNECTOR IF EXISTS `orders-in`;"))["@type"], "warning_entity");
 });
 
-test("a rejected connector configuration is reported with the worker's errors", async () => {
+test("the SQL server reports a rejected connector configuration with the Connect worker's errors", async () => {
   const create = `CREATE SINK CONNECTOR calls WITH ("connector.class"='http', topics='orders', url='nowhere');`;
   await assert.rejects(run(create), /url.*not a URL that begins with http/s);
   assert.deepEqual(opened.worker.names, []);
 });
 
-test("users need permissions on the cluster, and log in to the worker themselves unless its URL has a login", async () => {
+test("SQL connector statements need cluster permissions, and use the user's login at the Connect worker unless the worker's URL has a login", async () => {
   const seen: (string | undefined)[] = [];
   const worker = createServer(({ headers }, response) => {
     seen.push(headers.authorization);

@@ -17,7 +17,7 @@ async function startQuery(session: ClientHttp2Session, statement = sql) {
   return { request, status: headers[":status"] };
 }
 
-test("each row is sent as its own HTTP chunk, even if many are buffered", async () => {
+test("the SQL server sends each row as its own HTTP chunk, even if many rows are buffered", async () => {
   await using server = await startTestSqlServer();
   await server.engine.execute(createOrders);
   const orders = await server.engine.inserter("orders");
@@ -31,7 +31,7 @@ test("each row is sent as its own HTTP chunk, even if many are buffered", async 
   session.destroy();
 });
 
-test("insert acknowledgements are sent complete, including those still buffered at the end", async () => {
+test("the SQL server sends all insert acknowledgements, including those still buffered when the stream ends", async () => {
   await using server = await startTestSqlServer();
   await server.engine.execute(createOrders);
   const session = connectHttp2(server.address);
@@ -49,7 +49,7 @@ test("insert acknowledgements are sent complete, including those still buffered 
   session.destroy();
 });
 
-test("queries per connection are limited, and cancelling one frees its slot", async () => {
+test("the SQL server limits the queries per connection, and cancelling a query frees its slot", async () => {
   await using server = await startTestSqlServer({ runningPerConnectionMax: 2 });
   await server.engine.execute(createOrders);
   const session = connectHttp2(server.address);

@@ -6,7 +6,7 @@ import { startTestSqlServer } from "./testing/test-sql-server.ts";
 
 const createOrders = "CREATE STREAM orders (id BIGINT, city VARCHAR) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');";
 
-test("statements are executed, and their status can be queried", async () => {
+test("the SQL server executes statements, and reports their status on request", async () => {
   await using server = await startTestSqlServer();
   const { status, type, body } = await server.post("/ksql", { ksql: createOrders, streamsProperties: {} });
   assert.deepEqual([status, type], [200, "application/vnd.ksql.v1+json"]);
@@ -17,7 +17,7 @@ test("statements are executed, and their status can be queried", async () => {
   assert.equal((await server.get("/status/stream/NOBODY/create")).status, 404);
 });
 
-test("the error of a failed statement includes its text and the results of earlier statements", async () => {
+test("the error of a failed SQL statement includes its text and the results of earlier statements", async () => {
   await using server = await startTestSqlServer();
   const failed = (await server.post("/ksql", { ksql: `${createOrders} DROP STREAM x;` })) as {
     readonly status: number;
@@ -37,7 +37,7 @@ test("the error of a failed statement includes its text and the results of earli
   assert.equal((body as { readonly error_code: number }).error_code, 40001);
 });
 
-test("a statement that cannot be executed gets a client error with the cause, never a server error", async () => {
+test("a SQL statement that cannot be executed gets a client error with the cause, never a server error", async () => {
   await using server = await startTestSqlServer({ bodyBytesMax: 1000, catchUpMs: 1 });
   const refused: readonly (readonly [path: string, body: unknown, code: number, message: RegExp])[] = [
     ["/ksql", { ksql: "SELECT * FROM orders;" }, 40002, /query-stream/],
@@ -85,7 +85,7 @@ test("the SQL server reports its info and health", async () => {
   assert.deepEqual([status, body], [503, { isHealthy: false, details }]);
 });
 
-test("cross-origin POST requests are rejected, and the Accept header selects the response format", async () => {
+test("the SQL server rejects cross-origin POST requests, and selects the response format by the Accept header", async () => {
   await using server = await startTestSqlServer();
   const show = { ksql: "SHOW TOPICS;" };
   for (const origin of ["http://example.org", "null", server.address])

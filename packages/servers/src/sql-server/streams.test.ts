@@ -16,7 +16,7 @@ async function startWithOrders(limits: Parameters<typeof startTestSqlServer>[0] 
   return { server, orders, [Symbol.asyncDispose]: () => server[Symbol.asyncDispose]() };
 }
 
-test("a query responds with one JSON array or with delimited lines", async () => {
+test("the SQL server returns query results as one JSON array or as delimited lines", async () => {
   await using started = await startWithOrders();
   const { server, orders } = started;
   await orders.insert({ id: 9007199254740993n, city: "Oslo" });
@@ -36,7 +36,7 @@ test("a query responds with one JSON array or with delimited lines", async () =>
   );
 });
 
-test("a table's rows include the key, and deleted rows are sent in formats that have tombstones", async () => {
+test("the rows of a SQL query over a table include the key, and deleted rows are sent in formats that have tombstones", async () => {
   await using server = await startTestSqlServer();
   const { engine } = server;
   await engine.execute("CREATE TABLE t (id INT PRIMARY KEY, v INT) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='JSON');");
@@ -139,7 +139,7 @@ test("a client that does not read applies backpressure to its query, which is ev
   socket.destroy();
 });
 
-test("inserted rows are stored and acknowledged in order, and an invalid row gets an error", async () => {
+test("the SQL server stores and acknowledges inserted rows in order, and returns an error for an invalid row", async () => {
   await using started = await startWithOrders({ insertsInFlightMax: 2 });
   const { server } = started;
   const rows = [
@@ -171,7 +171,7 @@ test("inserted rows are stored and acknowledged in order, and an invalid row get
   ]);
 });
 
-test("an oversized line ends the insert stream with an error", async () => {
+test("an oversized line ends the SQL server's insert stream with an error", async () => {
   await using started = await startWithOrders({ bodyBytesMax: 100 });
   const { server } = started;
   const text = await server.text("/inserts-stream", `{"target":"orders"}\n{"id":1}\n${"x".repeat(200_000)}`);
@@ -180,7 +180,7 @@ test("an oversized line ends the insert stream with an error", async () => {
   assert.equal((JSON.parse(second) as { readonly error_code: number }).error_code, 41300);
 });
 
-test("concurrent queries are limited per server and per connection", async () => {
+test("concurrent SQL queries are limited per server and per connection", async () => {
   await using started = await startWithOrders({ runningMax: 1 });
   const { server } = started;
   const sql = "SELECT * FROM orders EMIT CHANGES;";
@@ -197,7 +197,7 @@ test("concurrent queries are limited per server and per connection", async () =>
   );
 });
 
-test("an inserted row keeps the digits of its numbers, and is refused if it is not UTF-8", async () => {
+test("a row inserted through the SQL server keeps the digits of its numbers, and is refused if it is not UTF-8", async () => {
   await using started = await startWithOrders();
   const { server } = started;
   const city = "[1.10,1e400,9007199254740993]";

@@ -9,7 +9,7 @@ import { openCatalogFiles } from "./catalog-files.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 
-test("the object store uses the catalog's latest vended credentials, or else the user's", async (context) => {
+test("the object store uses the catalog's latest vended credentials, or else the configured credentials", async (context) => {
   const seen: IncomingMessage[] = [];
   const server = createServer((request, response) => {
     seen.push(request);
@@ -48,7 +48,7 @@ test("a remote catalog cannot select a local directory", () => {
   assert.throws(open("gs://lake/orders"), /Only s3:/);
 });
 
-test("catalog settings are validated at startup", () => {
+test("Iceberg catalog settings are validated at startup", () => {
   const settingsOf = (location: string, more: Record<string, string> = {}) =>
     parseTablesCatalogSettings(location, new Map(Object.entries(more)));
   const catalog = "samsa.tables.catalog";

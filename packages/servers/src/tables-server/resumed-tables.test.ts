@@ -69,7 +69,7 @@ async function compact(topic: string, offset: number): Promise<void> {
   }
 }
 
-test("a table that continues after compaction has removed a tombstone warns until it is rebuilt", async () => {
+test("a table that resumes after compaction has removed an unread tombstone warns until the table is rebuilt", async () => {
   await admin.topics.create([{ name: "paused", partitions: 1 }]);
   await producer.send("paused", { key: "a", value: "{}" });
   assert.deepEqual((await writeTable("paused")).warnings, []);
@@ -126,7 +126,7 @@ for (const [deleteRetentionMs, warns] of [
     assert.equal(compactionWarning.test((await writeTable(topic)).warnings.join()), warns);
   });
 
-test("a table that continues counts the deleted records of a partition that was added meanwhile", async () => {
+test("a resumed table counts the deleted records of a partition that was added while the table was stopped as missed", async () => {
   await admin.topics.create([{ name: "grown", partitions: 1 }]);
   await writeTable("grown");
   await admin.topics.addPartitions([{ name: "grown", partitions: 2 }]);

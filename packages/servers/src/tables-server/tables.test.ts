@@ -129,7 +129,7 @@ test("an engine that loads a table gets every acknowledged record, also those of
     assert.equal((await request("GET", `${orders}x`)).body.error.type, "NoSuchTableException");
   }));
 
-test("other query engines can modify an Iceberg table, but cannot change which records it has consumed", () =>
+test("other query engines can modify an Iceberg table, but cannot change the topic offsets that the table has stored", () =>
   withTables(async ({ kafka, add, ask: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
@@ -154,7 +154,7 @@ test("other query engines can modify an Iceberg table, but cannot change which r
     assert.match((await request("DELETE", orders)).body.error.message, /Create a table from a topic/);
   }));
 
-test("a table that belongs to another topic is refused until it is replaced", () =>
+test("a table that belongs to another topic is not written until the table is replaced", () =>
   withTables(async ({ kafka, tables, add, ask: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
@@ -228,7 +228,7 @@ test("a table can keep only the latest row of each key, and a tombstone deletes 
     assert.deepEqual(await latest(), ["b 0.5"]);
   }));
 
-test("while the object store is down, the table falls behind and reports its lag", () =>
+test("while the object store is down, an Iceberg table falls behind and reports its lag", () =>
   withTables(async ({ kafka, store, add, ask: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
@@ -244,7 +244,7 @@ test("while the object store is down, the table falls behind and reports its lag
     assert.deepEqual([(await state()).rows, (await state()).problem], [4, null]);
   }));
 
-test("the catalog rejects cross-origin requests", () =>
+test("the Iceberg catalog rejects cross-origin requests", () =>
   withTables(async ({ ask: request }) => {
     assert.equal((await request("GET", "/samsa/tables", undefined, { host: "evil.example" })).status, 403);
     assert.equal((await request("POST", orders, {}, { origin: "https://evil.example" })).status, 403);
@@ -282,7 +282,7 @@ test("users see the tables whose topics they may read, with a password or a toke
     }
   }, withAuthorizer));
 
-test("the catalog's routes and parameters have the statuses and error types of the specification", () =>
+test("the Iceberg catalog's routes and parameters return the status codes and error types of the REST specification", () =>
   withTables(async ({ kafka, tables, add, ask: send }) => {
     await add("orders");
     const outcome = async (...request: Parameters<typeof send>) => {
@@ -314,7 +314,7 @@ test("the catalog's routes and parameters have the statuses and error types of t
     }
   }));
 
-test("a table counts the records that were deleted before they were written to it", () =>
+test("an Iceberg table counts the records that were deleted from the topic before the table could store them", () =>
   withTables(async ({ kafka, store, add, ask: request }) => {
     await add("orders");
     await request("GET", orders);
@@ -356,7 +356,7 @@ test("a table of the latest rows keeps the previous value of a column that Debez
     ]);
   }));
 
-test("a table of an earlier release keeps its columns in a rebuild, and gets new ones in an upgrade", () =>
+test("a table of an earlier release keeps its columns in a rebuild, and gets new columns in an upgrade", () =>
   withTables(async ({ kafka, tables, add, ask: request }) => {
     await add("orders");
     const headers = { "samsa.types": '{"topic":"orders","value":"struct<at timestamptz(9) as text>"}' };
@@ -374,7 +374,7 @@ test("a table of an earlier release keeps its columns in a rebuild, and gets new
     assert.deepEqual(await after("?upgrade=true"), ["timestamptz", false, [cut]]);
   }));
 
-test("a node writes a table whose first partition is led by a node without tables", (context) =>
+test("a node writes a table whose first partition is led by a node without the tables server", (context) =>
   withTables(async ({ kafka, store, rows }) => {
     await kafka.producer().send("orders", { value: '{"n":1}' });
     const world = createRealWorld({ logger: silentLogger });
@@ -394,7 +394,7 @@ test("a node writes a table whose first partition is led by a node without table
     assert.equal((await rows("orders")).length, 1);
   }));
 
-test("a user whose topic names the table of another topic can neither read nor replace that table", () =>
+test("a user cannot read or replace another topic's table by configuring that table's name on the user's own topic", () =>
   withTables(async ({ kafka, tables, add, ask: request, rows }) => {
     const admin = kafka.admin();
     await admin.topics.create([{ name: "notes", partitions: 1 }]);

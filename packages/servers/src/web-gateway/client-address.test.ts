@@ -45,7 +45,7 @@ for (const [what, bytes] of [
   ["a negative length", Buffer.from([255, 255, 255, 255])],
   ["a truncated request", Buffer.from([0, 0, 0, 3, 0, 18, 0])],
 ] as const) {
-  test(`a connection that starts with ${what} is rejected`, () => {
+  test(`the web gateway rejects a connection that starts with ${what}`, () => {
     assert.throws(() => new ClientAddressInjector("1 proof 10.0.0.7").take([bytes]), { name: "ProtocolError" });
   });
 }

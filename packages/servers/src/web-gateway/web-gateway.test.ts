@@ -72,7 +72,7 @@ async function refusalOf(url: string, headers: Readonly<Record<string, string>> 
   return response.statusCode;
 }
 
-test("a browser client produces and consumes records", async (context) => {
+test("a browser client produces and consumes records through the web gateway", async (context) => {
   await using node = await startNode({ topics: { prices: 1 } });
   const { gateway, url } = await openGateway(
     context,
@@ -88,7 +88,7 @@ test("a browser client produces and consumes records", async (context) => {
   assert(gateway.stats.connections > 0);
 });
 
-test("only local origins may connect, unless others are configured", async (context) => {
+test("only local origins may connect to the web gateway, unless other origins are configured", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, findBrokers);
   for (const origin of ["http://localhost:5173", "http://127.0.0.1", "https://app.localhost"])
@@ -119,7 +119,7 @@ test("a browser client can reach only the cluster's brokers, by broker id", asyn
   );
 });
 
-test("an invalid frame closes only its own connection", async (context) => {
+test("an invalid WebSocket frame closes only its own connection to the web gateway", async (context) => {
   const broker = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, broker.findBrokers, { limits: { messageBytesMax: 1000 } });
   const good = await browserAt(`${url}/kafka`);
@@ -146,7 +146,7 @@ test("an invalid frame closes only its own connection", async (context) => {
   assert.match(lines.join("\n"), /more than 1000 bytes: samsa\.web\.max\.message\.bytes/);
 });
 
-test("the gateway rejects connections above its limit", async (context) => {
+test("the gateway rejects connections above its connection limit", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, findBrokers, { limits: { connectionsMax: 2 } });
   const browsers = [await browserAt(`${url}/kafka`), await browserAt(`${url}/kafka`)];
@@ -183,7 +183,7 @@ test("a browser client that does not read delays no other client, and its buffer
   assert.equal(received, bytes);
 });
 
-test("an unresponsive browser client is disconnected", async (context) => {
+test("the web gateway disconnects an unresponsive browser client", async (context) => {
   const broker = await playedBroker(context);
   const { clock } = createRealWorld({ logger: silentLogger });
   const looks: (() => void)[] = [];
@@ -226,7 +226,7 @@ test("browser clients get an error response while no broker is reachable", async
   assert.equal(await refusalOf(`${silent.url}/kafka/1`), 502);
 });
 
-test("requests that are not WebSocket upgrades get an HTTP response", async (context) => {
+test("the web gateway sends an HTTP response to requests that are not WebSocket upgrades", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url } = await openGateway(context, findBrokers);
   const http = url.replace("ws:", "http:");

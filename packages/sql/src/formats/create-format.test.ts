@@ -6,13 +6,13 @@ import { createRowFormat, parseFormatName } from "./create-format.ts";
 import { parseFormatColumns } from "./parse-columns.ts";
 import type { FormatSettings } from "./row-format.ts";
 
-test("format names are case-insensitive", () => {
+test("SQL format names are case-insensitive", () => {
   assert.equal(parseFormatName("Delimited"), "DELIMITED");
   assert.equal(parseFormatName("avro"), "AVRO");
   assert.throws(() => parseFormatName("JSNO"), { message: "Unknown format JSNO. Did you mean JSON?" });
 });
 
-test("a format rejects columns that it does not support", () => {
+test("a SQL format rejects columns that the format cannot serialize", () => {
   const cases: [settings: FormatSettings, part: "key" | "value", columns: string, message: RegExp][] = [
     [{ name: "JSON" }, "key", "k ARRAY<MAP<STRING, INT>>", /`K` is ARRAY<MAP<STRING, INTEGER>>\. Keys cannot/],
     [

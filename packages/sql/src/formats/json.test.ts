@@ -111,7 +111,7 @@ test("the JSON format serializes columns as ksqlDB does", () => {
   for (const [columns, value, json] of cases) assert.equal(write(columns, [value]), `{"V":${json}}`);
 });
 
-test("a JSON number that only its double makes whole loses its fraction with a report", () => {
+test("a JSON fraction that a double would round away is truncated for a BIGINT column, and the loss is reported", () => {
   for (const [text, whole] of [
     ["4503599627370497.5", 4503599627370497],
     ["0.99999999999999999999", 0],

@@ -19,7 +19,7 @@ test("the binary row encoding round-trips, and equal rows have equal bytes", () 
   );
 });
 
-test("version 1 of the binary row encoding has fixed bytes", () => {
+test("version 1 of the binary row encoding encodes sample rows to the recorded bytes", () => {
   const rows: [SqlValue, string][] = [
     [null, "00"],
     [false, "01"],

@@ -54,7 +54,7 @@ test("ROUND rounds halves towards positive infinity", () => {
   });
 });
 
-test("power, trigonometric and distance functions return the expected values", () => {
+test("SQRT, POWER, LOG, the trigonometric functions and GEO_DISTANCE compute their mathematical results", () => {
   check({
     "SQRT(2)": "DOUBLE: 1.4142135623730951",
     "CBRT(-27)": "DOUBLE: -3.0",
@@ -80,7 +80,7 @@ test("power, trigonometric and distance functions return the expected values", (
   });
 });
 
-test("GREATEST, LEAST and the functions that select one argument return the expected values", () => {
+test("GREATEST, LEAST, ELT, FIELD, COALESCE, IFNULL and NULLIF select among their arguments", () => {
   check({
     "GREATEST(1, NULL, 2.5)": "DECIMAL(11, 1): 2.5",
     "LEAST(9007199254740993, 9007199254740992)": "BIGINT: 9007199254740992",
@@ -101,7 +101,7 @@ test("GREATEST, LEAST and the functions that select one argument return the expe
   });
 });
 
-test("array functions return the expected values", () => {
+test("SQL array functions measure, search, combine, sort, slice and generate arrays", () => {
   check({
     "ARRAY_LENGTH(ARRAY[1, NULL])": "INTEGER: 2",
     "ARRAY_CONTAINS(ARRAY[1, 2], 2.0)": "BOOLEAN: true",
@@ -135,7 +135,7 @@ test("array functions return the expected values", () => {
   });
 });
 
-test("map functions return the expected values", () => {
+test("SQL map functions build and merge maps, and list their keys, values and entries", () => {
   check({
     "AS_MAP(ARRAY['a', 'b'], ARRAY[1, 2, 3])": "MAP<STRING, INTEGER>: {a=1, b=2}",
     "MAP_KEYS(MAP('b' := 1, 'a' := 2))": "ARRAY<STRING>: [b, a]",

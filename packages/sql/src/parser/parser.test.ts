@@ -46,7 +46,7 @@ test("a random syntax tree round-trips through printing and parsing", () => {
   fc.assert(property, { seed, numRuns: 2_000 });
 });
 
-test("a corrupted statement either parses or fails with a position in its text", () => {
+test("a corrupted SQL statement either parses or fails with a position in its text", () => {
   const pieces = fc.constantFrom(
     "",
     "'",
@@ -100,7 +100,7 @@ test("each syntax tree node has its position in the statement text", () => {
   ]);
 });
 
-test("statements at the length and depth limits are parsed and printed, and those beyond are rejected", () => {
+test("SQL statements at the length and depth limits are parsed and printed, and those beyond are rejected", () => {
   const chain = (operators: number) => `SELECT a${" + a".repeat(operators)} FROM t`;
   // The first operator of an expression does not count as chained.
   assert.equal(printStatement(parseOne(chain(chainedOperatorsMax + 1))).length, chain(chainedOperatorsMax + 1).length);

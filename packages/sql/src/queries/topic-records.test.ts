@@ -32,7 +32,7 @@ function kafkaWith(partitions: readonly { readonly end: number; readonly fetched
   } as unknown as Kafka;
 }
 
-test("a bounded read skips records that were produced after it started, and does not wait for them", async () => {
+test("a bounded read of a topic neither returns nor waits for records that are produced after the read started", async () => {
   const kafka = kafkaWith([
     { end: 0, fetched: 3 },
     { end: 2, fetched: 4 },

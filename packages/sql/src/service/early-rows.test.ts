@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { startNode } from "samsa";
 import { openSql } from "../program/open-sql.ts";
 
-test("a query starts at the end offsets that its topics had when it was submitted", async () => {
+test("a query starts at the end offsets that its topics had when the query was submitted", async () => {
   const stateDirectory = mkdtempSync(join(tmpdir(), "samsa-early-rows-"));
   await using node = await startNode();
   await using db = await openSql({ brokers: node.bootstrapServers, stateDirectory });

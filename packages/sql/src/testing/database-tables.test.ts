@@ -104,7 +104,7 @@ test("a CDC value that does not fit its column is NULL and reported, and the res
   );
 });
 
-test("SUM over a CDC table has 38 digits, a plain key and its own samsa.types header", async (context) => {
+test("the result topic of SUM over a CDC table has a DECIMAL with 38 digits, a KAFKA key and its own samsa.types header", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "1.00"));
   await executeStatements(
@@ -133,7 +133,7 @@ test("SUM over a CDC table has 38 digits, a plain key and its own samsa.types he
   );
 });
 
-test("stored queries and those with samsa.types.header=false write no types header, and HEADERS omits it", async (context) => {
+test("queries stored by earlier releases or with samsa.types.header=false write no types header, and HEADERS omits that header", async (context) => {
   const service = open(context);
   await executeStatements(
     service,
@@ -168,7 +168,7 @@ test("a stream over Debezium's envelope has a row with __op for each change", as
   assert.deepEqual(await queryRowsAsJson(service, "SELECT added FROM changes WHERE id = 2;"), ["[true]"]);
 });
 
-test("a truncate record deletes the rows of a table", async (context) => {
+test("a truncate record deletes the rows of a SQL table", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
   await executeStatements(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
@@ -179,7 +179,7 @@ test("a truncate record deletes the rows of a table", async (context) => {
     assert.deepEqual(await queryRowsAsJson(service, `SELECT id FROM ${table};`), ["[3]"]);
 });
 
-test("a truncate record does not delete rows of other partitions with the same timestamp, and reports them", async (context) => {
+test("a SQL table keeps and reports rows of other partitions that have the same timestamp as a truncate record", async (context) => {
   const service = open(context);
   for (const id of [1, 2, 3]) change(service, "c", id, order(id, "9.00"));
   write(service, null, { source: {}, op: "t" });
@@ -201,7 +201,7 @@ test("a truncate record does not delete rows of other partitions with the same t
   assert.match(reasons.join(), /same timestamp remain: 1/);
 });
 
-test("a renamed column and a new column of the primary key are reported, and a dropped column is not", async (context) => {
+test("a query over a CDC table reports a renamed column and a new primary key column, but not a dropped column", async (context) => {
   const service = open(context);
   const send = (key: object, after: object, keyType: string, value: string) =>
     write(
@@ -224,7 +224,7 @@ test("a renamed column and a new column of the primary key are reported, and a d
   );
 });
 
-test("a join with a CDC table repartitions it, because the connector serializes keys differently", async (context) => {
+test("a join with a CDC table repartitions the table, because the connector serializes keys differently", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
   await executeStatements(

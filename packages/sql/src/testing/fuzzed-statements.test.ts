@@ -14,7 +14,7 @@ const count = Number(process.env.SAMSA_DAMAGED ?? 2_000);
 /** CPU time for one text. Most need less than a millisecond. */
 const responseMsMax = 1_000;
 
-test("the seed statements of the fuzzer are valid", () => {
+test("the seed statements of the SQL fuzzer are valid", () => {
   for (const text of validStatements) planStatements(text);
 });
 

@@ -31,7 +31,7 @@ async function found(service: TestService, query: string): Promise<string[]> {
   return rows.map((row) => rowToJson(row, types));
 }
 
-test("INSERT without column names expects the key first, wherever it was declared", async () => {
+test("INSERT without column names expects the key first, wherever the key column was declared", async () => {
   const text = `CREATE STREAM t (id INT, k VARCHAR KEY) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON');
     INSERT INTO t VALUES ('key', 10);`;
   assert.deepEqual(await written(text, "t"), ['key {"ID":10}']);
@@ -113,7 +113,7 @@ test("SELECT * over a join of windowed sources has the window columns of both si
   await service.close();
 });
 
-test("a row with an invalid timestamp is skipped", async () => {
+test("a SQL query skips a row with an invalid timestamp", async () => {
   const service = openTestService();
   runStatements(
     service,

@@ -44,7 +44,7 @@ test("INSERT reports the digits and fields that it loses, and refuses invalid Ba
     await assert.rejects(executeStatements(service, `INSERT INTO s (raw) VALUES ('${text}');`), /not valid Base64/);
 });
 
-test("inserted objects report the fractions, digits and fields that they lose", async (context) => {
+test("an insert of JavaScript objects reports the fractions, digits and fields that the columns cannot store", async (context) => {
   const service = open(context);
   await executeStatements(service, createStream);
   const inserter = createRowInserter("s", {
@@ -92,7 +92,7 @@ for (const [format, [column, schemaType, schema]] of Object.entries(keySchemas))
     assert.equal(takeReasons(service), "");
   });
 
-test("a running query reports a renamed field, but not an added or a removed one", async (context) => {
+test("a running query reports a renamed field, but not an added or a removed field", async (context) => {
   const service = open(context);
   const serializer = (fields: string) =>
     registerTestSerializer(service, "t-value", "PROTOBUF", `syntax = "proto3"; message M { ${fields} }`);
@@ -110,7 +110,7 @@ test("a running query reports a renamed field, but not an added or a removed one
   assert.match(await write("int32 n = 1; string town = 2;"), /no field for CITY, which is NULL.*no column reads town/);
 });
 
-test("a JSON field fills only its own column if another column differs from it in case", async (context) => {
+test("a JSON field fills only its own column if the name of another column differs only in case", async (context) => {
   const service = open(context);
   await executeStatements(
     service,

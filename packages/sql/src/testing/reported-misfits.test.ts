@@ -121,7 +121,7 @@ const expressions: [expression: string, json: string, reasons: RegExp][] = [
   ["ARRAY_SORT(ARRAY[3e0, nan, 1e0, 2e0])", '[1.0,2.0,3.0,"NaN"]', none],
 ];
 
-test("expressions report the values that they change or replace by NULL", async (context) => {
+test("SQL expressions report the values that they change or replace by NULL", async (context) => {
   const service = await open(context, "STREAM t (i INT, b BIGINT, n INT, nan DOUBLE)");
   reasonsAfter(service, '{"i":2147483647,"b":9223372036854775807,"nan":"NaN"}');
   for (const [expression, json, reasons] of expressions) {
@@ -139,7 +139,7 @@ test("persistent queries and INSERT report an overflow and a function that fails
   assert.match(takeReasons(service), /^I: 2147483648 does not fit INT.*\nS: ENCODE failed/m);
 });
 
-test("aggregates report the values beyond their limit", async (context) => {
+test("aggregate functions report the values that they drop beyond their per-group limit", async (context) => {
   const service = await open(context, "STREAM t (s VARCHAR)");
   for (let n = 0; n <= 1_000; n++) reasonsAfter(service, { s: `${n}` });
   for (const name of ["COLLECT_LIST", "COLLECT_SET", "HISTOGRAM", "ATTR"]) {
@@ -167,7 +167,7 @@ test("GROUP BY skips and reports a row whose grouping column is NULL, also for k
   assert.equal(takeReasons(service), "a GROUP BY value is NULL");
 });
 
-test("a table reports a record without a key", async (context) => {
+test("a SQL table reports a record without a key", async (context) => {
   const query = "CREATE TABLE copy AS SELECT * FROM t;";
   const service = await open(context, "TABLE t (k VARCHAR PRIMARY KEY, n INT)", "", query);
   assert.match(reasonsAfter(service, { n: 1 }), /^The record has no key[^\n]*$/);
@@ -208,7 +208,7 @@ const textSchemas = {
 };
 
 for (const format of ["AVRO", "PROTOBUF"] as const)
-  test(`reading ${format} reports invalid UTF-8`, async (context) => {
+  test(`a SQL query that reads ${format} reports invalid UTF-8`, async (context) => {
     const service = await open(context, "STREAM t (s VARCHAR)", `VALUE_FORMAT = '${format}'`, copy);
     const serialize = await registerTestSerializer(service, "t-value", format, textSchemas[format]);
     const write = (s: string): string =>
@@ -231,7 +231,7 @@ const renames: [name: string, columns: string, properties: string, wrap: (fields
 ];
 
 for (const [name, columns, properties, wrap] of renames)
-  test(`a renamed field in ${name} is reported once, but not an optional or an added one`, async (context) => {
+  test(`a renamed field in ${name} is reported once, but not an optional or an added field`, async (context) => {
     const service = await open(context, `STREAM t (${columns})`, properties, copy);
     const write = (fields: object): string => reasonsAfter(service, wrap(fields));
     for (const fields of [{ other: 1 }, { city: "a" }, { other: 1 }, { town: "a", city: "a" }])

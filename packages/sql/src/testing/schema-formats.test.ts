@@ -106,7 +106,7 @@ test("JSON_SR resolves $ref, reads an open object as a string, and rejects a row
     await assert.rejects(executeStatements(service, `INSERT INTO s (id) VALUES (${id});`), /^Refusal: .*\bid\b/);
 });
 
-test("INSERT without a column writes the default of its Avro field", async (context) => {
+test("an INSERT that omits a column writes the default of the column's Avro field", async (context) => {
   const service = open(context);
   await produce(service, "AVRO", {
     type: "record",
@@ -221,7 +221,7 @@ test("WRAP_SINGLE_VALUE = FALSE reads and writes a schema without fields", async
   assert.deepEqual(hexOf(service, "J", "value"), ["000000000232"]);
 });
 
-test("PROTOBUF_NOSR has no schema id, and writes NULL by its nullable representation", async (context) => {
+test("PROTOBUF_NOSR writes no schema id, and writes NULL in the configured nullable representation", async (context) => {
   const cases = [
     ["", "0801", '[1,1,""]'],
     [", VALUE_PROTOBUF_NULLABLE_REPRESENTATION = 'OPTIONAL'", "0801", "[1,1,null]"],
@@ -284,7 +284,7 @@ test("a NULL that the output format cannot store is reported with its path", asy
   );
 });
 
-test("an integer SUM that overflows is reported, and is exact again when it fits", async (context) => {
+test("an integer SUM that overflows is reported, and is exact again when the sum fits its type", async (context) => {
   const service = open(context);
   await executeStatements(
     service,

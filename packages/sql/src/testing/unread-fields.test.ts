@@ -41,7 +41,7 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"] as const) {
   const keyColumn = format === "PROTOBUF" ? "geo STRUCT<x INT>" : "ROWKEY STRUCT<geo STRUCT<x INT>>";
   const keyFormats = `KEY_FORMAT = '${format}', VALUE_FORMAT = 'JSON'`;
 
-  test(`a renamed field inside a STRUCT of ${format} is reported, but not an added or a removed one`, async (context) => {
+  test(`a renamed field inside a STRUCT of ${format} is reported, but not an added or a removed field`, async (context) => {
     const service = await open(context, "STREAM t (geo STRUCT<x INT, y INT>)", `VALUE_FORMAT = '${format}'`);
     const write = async (geo: object) => reasonsAfter(service, null, await nested(service, "t-value", geo));
     assert.equal(await write({ x: 1 }), "");
@@ -56,7 +56,7 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"] as const) {
     assert.match(await write({ x: 1, y: 2 }), /^The key also has y, which the PRIMARY KEY lacks in .*`GEO`/);
   });
 
-  test(`a stream reports a renamed field of its ${format} keys, but not an added one`, async (context) => {
+  test(`a stream reports a renamed field of its ${format} keys, but not an added field`, async (context) => {
     const service = await open(context, `STREAM t (${keyColumn} KEY, n INT)`, keyFormats);
     const write = async (geo: object) => reasonsAfter(service, await nested(service, "t-key", geo), json({}));
     assert.equal(await write({ x: 1, y: 2 }), "");
@@ -64,7 +64,7 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"] as const) {
   });
 }
 
-test("a JSON_SR query warns of a property renamed in the schema, but not of one that a record omits or adds", async (context) => {
+test("a JSON_SR query warns of a property renamed in the schema, but not of a property that a record omits or adds", async (context) => {
   const service = await open(context, "STREAM t (n INT, x INT)", "VALUE_FORMAT = 'JSON_SR'");
   const write = async (properties: object, plain: object) =>
     reasonsAfter(
@@ -98,7 +98,7 @@ for (const [type, kept, changed, reason] of jsonKeys)
     assert.match(reasonsAfter(service, json(changed), json({})), reason);
   });
 
-test("a table reports DELIMITED keys that differ only beyond milliseconds", async (context) => {
+test("a table reports DELIMITED keys that differ only in fractions of a millisecond", async (context) => {
   const service = await open(context, "TABLE t (k TIMESTAMP PRIMARY KEY, n INT)", "FORMAT = 'DELIMITED'");
   assert.match(reasonsAfter(service, Buffer.from("2026-01-01T10:00:00.123456Z"), json(1)), /is truncated/);
 });
@@ -120,7 +120,7 @@ test("a stream over a CDC topic reports a renamed key column", async (context) =
   assert.match(reasonsAfter(service, json({ no: 1 }), change({ no: 1, city: "a" })), /key has no field for ID/);
 });
 
-test("a table reports Avro keys that differ only beyond milliseconds", async (context) => {
+test("a table reports Avro keys that differ only in fractions of a millisecond", async (context) => {
   const formats = "KEY_FORMAT = 'AVRO', VALUE_FORMAT = 'JSON'";
   const service = await open(context, "TABLE t (k TIMESTAMP PRIMARY KEY, n INT)", formats);
   const serialize = await registerTestSerializer(service, "t-key", "AVRO", {

@@ -32,7 +32,7 @@ test("dates, times and timestamps round-trip through strings", () => {
   }
 });
 
-test("a timestamp string can be partial and can have a time zone", () => {
+test("SQL parses a partial timestamp string, and a timestamp string with a time zone", () => {
   for (const [text, sameMoment] of [
     ["2018", "2018-01-01T00:00:00.000"],
     ["2018-04", "2018-04-01T00:00:00.000"],

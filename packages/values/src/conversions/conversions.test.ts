@@ -126,7 +126,7 @@ test("decoding to the string type keeps the record's text, or else formats the v
   assert.equal(createValuePrinter({ kind: "float32" })(Math.fround(12.3)), "12.3");
 });
 
-test("a field that the target lacks is ignored, unless the decoder is strict", () => {
+test("the value decoder ignores a field that the target type lacks, unless the decoder is strict", () => {
   assert.deepEqual(read('{"id":1,"at":"never"}', "struct<id int32,at date>", "struct<ID int64,other date>"), [1, null]);
   const type = parseType("struct<city string>");
   assert.equal(

@@ -46,7 +46,7 @@ test("parseJson returns bigints beyond 2^53, and __proto__ as a field", () => {
   ]);
 });
 
-test("invalid UTF-8 and deep nesting are syntax errors", () => {
+test("the JSON parser reports invalid UTF-8 and too deep nesting as syntax errors", () => {
   assert.throws(() => parseJson(Buffer.from([0x22, 0xff, 0x22])), /expected UTF-8/);
   assert.throws(() => parseJson(Buffer.from("[".repeat(100_000))), /nested more than 1000 levels/);
 });

@@ -39,7 +39,7 @@ async function readAll(kafka: Kafka, topic: string) {
   return records;
 }
 
-test("a tiered topic is restored from S3 to three nodes, while its leader is stopped", async () => {
+test("a restore of a tiered topic from S3 to three nodes keeps all records and offsets, even if the leader stops meanwhile", async () => {
   await using s3 = await S3Server.start();
   const properties = {
     "remote.log.storage.system.enable": "true",

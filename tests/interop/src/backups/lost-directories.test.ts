@@ -23,7 +23,7 @@ function clientProperties(directory: string, user: string, password: string): st
   return file;
 }
 
-test("after the loss of all directories, Java's consumer continues, old records decode and users log in", async (t) => {
+test("after all directories are lost and a backup is restored, Java's consumer continues, old records decode and users log in", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-lost-"));
   t.after(() => rmSync(directory, { recursive: true }));
   const location = join(directory, "backups");

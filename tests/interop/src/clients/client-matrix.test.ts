@@ -85,10 +85,13 @@ for (const [index, producer] of producers.entries()) {
       const expected = await expectedRecords(producer, where, records, sinceMs);
       count(`${producer.name} produces`, codec, expected.length);
       for (const reader of readers) {
-        await context.test(`${reader.name} consumes the records`, async () => {
-          await reader.check(where, expected);
-          count(`${reader.name} reads`, codec, expected.length);
-        });
+        await context.test(
+          `${reader.name} consumes the records that ${producer.name} produced with ${codec}`,
+          async () => {
+            await reader.check(where, expected);
+            count(`${reader.name} reads`, codec, expected.length);
+          },
+        );
       }
     });
   }

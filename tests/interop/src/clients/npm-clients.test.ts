@@ -38,7 +38,7 @@ async function createTopic(bootstrap: string, topic: string): Promise<void> {
   }
 }
 
-test("kafkajs administers topics, configs and offsets", async () => {
+test("kafkajs's admin client manages topics, configs and offsets on Samsa", async () => {
   await using node = await startNode();
   const admin = new kafkajs.Kafka({ brokers: [node.bootstrapServers], logLevel: kafkajs.logLevel.ERROR }).admin();
   await admin.connect();

@@ -156,7 +156,7 @@ test("feature levels of each release match Kafka's tool, and a feature can be do
   assert.match(await refused("features disable metadata.version"), /INVALID_UPDATE_VERSION/);
 });
 
-test("quorum add-controller adds voters from their configuration files, and they can be removed", async () => {
+test("quorum add-controller adds voters from their configuration files, and the voters can be removed again", async () => {
   const voters = async () => (await json<{ voters: { id: number }[] }>("quorum")).voters.map(({ id }) => id);
   for (const { setup } of nodes.slice(1))
     assert.match(await said(`quorum add-controller ${setup.configFile}`), /^Added controller/);
@@ -165,7 +165,7 @@ test("quorum add-controller adds voters from their configuration files, and they
   assert.deepEqual(await voters(), [1, 2]);
 });
 
-test("a permanently lost broker's partitions are reassigned from other replicas, and it is unregistered", async () => {
+test("a permanently lost broker's partitions are reassigned from other replicas, and the broker is unregistered", async () => {
   await nodes[2]?.broker.kill();
   const lagging = async () => (await json<Topic[]>("topics --under-replicated")).map(({ name }) => name);
   while (!(await lagging()).includes("orders"));

@@ -79,7 +79,7 @@ function workDirectory(t: TestContext) {
   return { cwd, start };
 }
 
-test("a development node with servers is healthy, and its failed work is reported until it is repaired", async (t) => {
+test("samsa health finds no problem on a development node, and reports failed connectors, queries and tables until they are repaired", async (t) => {
   const { cwd, start } = workDirectory(t);
   const [port, controllerPort] = await freePorts(2);
   mkdirSync(join(cwd, "files"));
@@ -104,25 +104,28 @@ test("a development node with servers is healthy, and its failed work is reporte
   await admin.topics.create([{ name: "orders" }, { name: "clicks" }]);
   await operator.finds();
 
-  await t.test("a connector that has failed on a record", async () => {
-    await operator.samsa([
-      "connect",
-      "add",
-      "copy",
-      "file-sink",
-      "file=copy.jsonl",
-      "topics=orders",
-      "value.converter=json",
-    ]);
-    await producer.send("orders", { value: "{no JSON" });
-    const finding = await operator.finds("connector-failed");
-    assert.match(finding.cause, /^The connector copy has failed: .*orders/);
-    await admin.records.delete([{ topic: "orders", partition: 0, offset: 1 }]);
-    await operator.follow(finding);
-    await operator.finds();
-  });
+  await t.test(
+    "samsa health reports a connector that has failed on a record, until the connector is repaired",
+    async () => {
+      await operator.samsa([
+        "connect",
+        "add",
+        "copy",
+        "file-sink",
+        "file=copy.jsonl",
+        "topics=orders",
+        "value.converter=json",
+      ]);
+      await producer.send("orders", { value: "{no JSON" });
+      const finding = await operator.finds("connector-failed");
+      assert.match(finding.cause, /^The connector copy has failed: .*orders/);
+      await admin.records.delete([{ topic: "orders", partition: 0, offset: 1 }]);
+      await operator.follow(finding);
+      await operator.finds();
+    },
+  );
 
-  await t.test("a query whose topic was deleted", async () => {
+  await t.test("samsa health reports a query whose topic was deleted, until the topic exists again", async () => {
     const statements = `CREATE STREAM clicks (page STRING) WITH (KAFKA_TOPIC='clicks', VALUE_FORMAT='JSON');
       CREATE STREAM pages AS SELECT page FROM clicks;`;
     await operator.samsa(["sql", "--execute", statements]);
@@ -133,7 +136,7 @@ test("a development node with servers is healthy, and its failed work is reporte
     await operator.finds();
   });
 
-  await t.test("a table whose folder is gone", async () => {
+  await t.test("samsa health reports a table whose folder is missing, until the folder is back", async () => {
     await operator.samsa(["topics", "create", "paid", "--table"]);
     renameSync(join(cwd, "lake"), join(cwd, "away"));
     writeFileSync(join(cwd, "lake"), "");
@@ -144,7 +147,7 @@ test("a development node with servers is healthy, and its failed work is reporte
     await operator.finds();
   });
 
-  await t.test("a backup that is three days old", async () => {
+  await t.test("samsa health reports a backup that is three days old, until a new backup is taken", async () => {
     const set = { "samsa.backup.last.timestamp": String(Date.now() - 3 * 86_400_000) };
     await admin.configs.alter([{ type: "broker", name: "", set }]);
     const finding = await operator.finds("backup-old");
@@ -154,7 +157,7 @@ test("a development node with servers is healthy, and its failed work is reporte
   });
 });
 
-test("a certificate that expires soon is renewed by the printed command, and a user without permissions is told so", async (t) => {
+test("samsa health prints a command that renews an expiring certificate, and tells a user about missing permissions", async (t) => {
   const { cwd, start } = workDirectory(t);
   // The node also listens on the next two ports.
   const ports = await freePorts(6);
@@ -177,7 +180,7 @@ test("a certificate that expires soon is renewed by the printed command, and a u
   await operator.finds();
 });
 
-test("health and --without work with Apache Kafka as the active controller, and when it is down", async (t) => {
+test("samsa health and its option --without work with an Apache Kafka controller, also while that controller is down", async (t) => {
   const founder = await setUpNode({ formatBy: "apache-kafka" });
   const [port] = await freePorts(1);
   const listeners = `PLAINTEXT://127.0.0.1:${port}`;
@@ -215,7 +218,7 @@ test("health and --without work with Apache Kafka as the active controller, and 
   await operator.finds("no-quorum", "node-down");
 });
 
-test("the console's port has /healthz while the node waits for its quorum, and nothing else is ready", async (t) => {
+test("while a node waits for its quorum, the console's port serves /healthz and nothing else is ready", async (t) => {
   const [port, controllerPort, absentPort, consolePort] = await freePorts(4);
   const setup = await setUpNode({
     properties: {

@@ -27,7 +27,7 @@ function writeSteadily(kafka: Kafka): () => Promise<number> {
   };
 }
 
-test("a node joins an Apache Kafka cluster, takes over its partitions and its quorum, and continues alone", async (context) => {
+test("a Samsa node joins an Apache Kafka cluster, takes over its partitions and its quorum, and continues alone", async (context) => {
   const setup = await setUpNode({ quorum: "standalone", formatBy: "apache-kafka" });
   context.after(() => removeSetup(setup));
   const old = await startBroker("apache-kafka", setup);

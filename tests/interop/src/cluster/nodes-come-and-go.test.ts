@@ -88,7 +88,7 @@ const voters = async () => (await kafka.admin().cluster.quorum()).voters.map(({ 
 const registered = async () =>
   (await kafka.admin().cluster.describe({ includeFenced: true })).brokers.map(({ id }) => id);
 
-test("start --join --brokers adds several brokers, of which one becomes a voter", async () => {
+test("samsa start --join --brokers adds several brokers, of which one becomes a voter", async () => {
   await joinNodes("large", ["--brokers", "2", "--controller"], /now a voter/);
   assert.deepEqual(await registered(), [1, 2, 3]);
   assert.deepEqual(await voters(), [1, 2]);
@@ -99,7 +99,7 @@ test("start --join --brokers adds several brokers, of which one becomes a voter"
   assert.match(await output("reassign --balance"), /^4 replicas are copied/m);
 });
 
-test("the balancer fills a new broker, replaces its replicas when it is lost, and removes its throttles", async () => {
+test("the balancer moves replicas to a new broker, replaces them when that broker is lost, and removes its throttles", async () => {
   const fourth = await joinNodes("small", [], /Samsa is ready/);
   await configureBalancer({ "interval.ms": "500", "heal.after.ms": "2000" });
   await until("the replicas are balanced", async () => (await replicaCounts()) === "3,3,3,3");
@@ -108,12 +108,12 @@ test("the balancer fills a new broker, replaces its replicas when it is lost, an
   await until("the throttles are removed", async () => (await throttles()).length === 0);
 });
 
-test("cluster remove unregisters a dead broker, and fails for an unknown one", async () => {
+test("samsa cluster remove unregisters a dead broker, and fails for an unknown broker", async () => {
   assert.equal(await output("cluster remove 4"), "Node 4 is removed.\n");
   assert.match(await refusal("cluster remove 4"), /^Node 4 is not in the cluster/);
 });
 
-test("cluster remove continues after a kill, and removes the replicas and the vote of a running node", async () => {
+test("samsa cluster remove resumes after a kill, and takes a running node out of all replica sets and the quorum", async () => {
   const interrupted = startDaemon(...commandOf("cluster remove 2 --throttle 1"));
   daemons.push(interrupted);
   await until("the copies have begun", async () => {
@@ -127,7 +127,7 @@ test("cluster remove continues after a kill, and removes the replicas and the vo
   await until("the throttles are removed", async () => (await throttles()).length === 0);
 });
 
-test("cluster remove refuses the only voter and a loss of replicas, unless that is accepted", async () => {
+test("samsa cluster remove refuses to remove the only voter, and refuses a loss of replicas unless the user accepts the loss", async () => {
   assert.match(await refusal("cluster remove 1"), /^Controller 1 is the only voter/);
   assert.match(await refusal("cluster remove 3"), /^No other broker can take .*--replication-factor 1\./);
   assert.equal(await replicaCounts(), "6,0,6,0");

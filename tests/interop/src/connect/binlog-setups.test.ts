@@ -151,7 +151,7 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING The offset is within a transaction of another server/);
   },
 
-  async "the check refuses a wrong database and missing privileges"(services) {
+  async "the binlog source's validation refuses a wrong database and missing privileges"(services) {
     const users = "CREATE USER blind@localhost, half@localhost, app@localhost; CREATE ROLE copier;";
     const grants = `GRANT REPLICATION SLAVE ON *.* TO blind@localhost, copier;
       ${flavor === "mysql" ? "GRANT REPLICATION CLIENT, RELOAD ON *.* TO copier;" : ""} GRANT SELECT ON checked.* TO half@localhost, copier;
@@ -171,7 +171,7 @@ const cases: Cases = {
     await eventuallyEquals(() => changes().map((change) => change.slice(1)), ["(id)1", "(id)2"]);
   },
 
-  async "the status names a key that a unique index has redefined"(services) {
+  async "the binlog source's status reports a table key that a unique index has redefined"(services) {
     const shop = await Shop.create(services, "rekeyed", "CREATE TABLE t (id int NOT NULL); INSERT INTO t VALUES (1)");
     await shop.add();
     const changes = await shop.follow("t");
@@ -184,7 +184,9 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING The key of rekeyed.t has changed/);
   },
 
-  async "the status names an empty list, and DDL that changes rows, also after a restart"(services) {
+  async "the binlog source's status reports an empty table list, and DDL that changes rows, also after a restart"(
+    services,
+  ) {
     const shop = await Shop.create(services, "early", "DO 1");
     await shop.add({ "table.include.list": "early.t" });
     await shop.untilStatus(/^RUNNING No table matches/);
@@ -202,7 +204,7 @@ const cases: Cases = {
     await shop.untilStatus(all);
   },
 
-  async "a logged statement fails the connector only if it changes a table that is read"(services) {
+  async "a statement-based binlog event fails the source only if the statement changes a captured table"(services) {
     const other = `CREATE DATABASE other; ${keyed("other.a", 1)} ${keyed("other.b", 1)}
       CREATE TRIGGER other.counted AFTER INSERT ON other.b FOR EACH ROW UPDATE other.a SET id = id + 1`;
     const shop = await Shop.create(services, "logged", `${keyed("t", 1)} ${other}`);
@@ -223,7 +225,9 @@ const cases: Cases = {
     await shop.untilStatus(/^FAILED.*A change of logged\.t is logged as a statement/);
   },
 
-  async "added, renamed and replaced tables get a snapshot, and changes keep their keys"(services) {
+  async "the binlog source takes a snapshot of added, renamed and replaced tables, and changes keep their keys"(
+    services,
+  ) {
     const shop = await Shop.create(services, "moved", keyed("t", 1) + keyed("added", 2) + keyed("next", 3));
     const settings = { "connector.class": flavor, url: services.server.url("moved"), "skipped.operations": "none" };
     await shop.add({ ...settings, "table.exclude.list": "moved.added,moved.next" });
@@ -246,7 +250,9 @@ const cases: Cases = {
     await eventuallyEquals(await shop.follow("added"), ["r(id)2"]);
   },
 
-  async "a restarted snapshot deletes the rows of its first attempt that no longer exist"(services) {
+  async "a restarted snapshot of the binlog source deletes the rows of its first attempt that no longer exist"(
+    services,
+  ) {
     const keyless = "CREATE TABLE keyless (id int); INSERT INTO keyless VALUES (1)";
     const shop = await Shop.create(services, "again", keyed("t", 1) + keyless);
     const tables = JSON.stringify(["again.keyless", "again.t"]);
@@ -258,7 +264,7 @@ const cases: Cases = {
     await eventuallyEquals(await shop.follow("keyless"), ["t()", "r()2"]);
   },
 
-  async "a transaction above 32 MB is written once, without its rolled-back rows"(services) {
+  async "the binlog source writes a transaction above 32 MB once, without its rolled-back rows"(services) {
     const table = "CREATE TABLE t (id int PRIMARY KEY, body mediumtext); INSERT INTO t VALUES (0, '')";
     const shop = await Shop.create(services, "large", table);
     await shop.add();
@@ -270,7 +276,7 @@ const cases: Cases = {
     await eventuallyEquals(changes, ["r(id)0", ...Array.from({ length: 71 }, (_, at) => `c(id)${at + 1}`)]);
   },
 
-  async "after RESET MASTER the connector fails, even if the new binlog has its GTID"(services) {
+  async "after RESET MASTER the binlog source fails, even if the new binlog has the stored GTID"(services) {
     const shop = await Shop.create(services, "restarted", `${resetBinlog}; ${keyed("t", 1)}`);
     await shop.add();
     const changes = await shop.follow("t");
@@ -308,7 +314,9 @@ const cases: Cases = {
     assert.deepEqual(empty, []);
   },
 
-  async "a partly written transaction that a failover has lost is reported, and the next one loses no rows"(services) {
+  async "the binlog source reports a partly written transaction that a failover has lost, and the next transaction loses no rows"(
+    services,
+  ) {
     const shop = await Shop.create(services, "failed", keyed("t", 1));
     await shop.add();
     const changes = await shop.follow("t");
@@ -322,7 +330,7 @@ const cases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3"]);
   },
 
-  async "an XA transaction is written at its commit, also after a restart"(services) {
+  async "the binlog source writes an XA transaction at its commit, also after a restart"(services) {
     const prepare = (xid: string, id: number): string =>
       `XA START '${xid}'; INSERT INTO t VALUES (${id}); XA END '${xid}'; XA PREPARE '${xid}';`;
     const shop = await Shop.create(services, "prepared", keyed("t", 1) + prepare("early", 2));
@@ -366,7 +374,9 @@ const cases: Cases = {
     assert.deepEqual(differences, []);
   },
 
-  async "a requested snapshot survives a restart, lets changes continue, and makes the copy equal"(services) {
+  async "a requested binlog source snapshot survives a restart, does not block changes, and makes the sink's table equal to the source"(
+    services,
+  ) {
     const rows = `CREATE TABLE t (id int PRIMARY KEY, v int, pad text); INSERT INTO t SELECT n, 0, REPEAT('x', 200) FROM ${numbersTableSql(5000)}`;
     const shop = await Shop.create(
       services,
@@ -416,7 +426,9 @@ const cases: Cases = {
     assert.equal(operations().split("t").length, 2, "a completed request is not repeated");
   },
 
-  async "a requested snapshot without a truncate record is reported by the command and the status"(services) {
+  async "the snapshot command and the binlog source's status warn if a requested snapshot has no truncate record"(
+    services,
+  ) {
     const shop = await Shop.create(
       services,
       "warned",
@@ -459,7 +471,7 @@ const mariadbCases: Cases = {
     await shop.untilStatus(/^RUNNING The binlog lacks the database unlogged/);
   },
 
-  async "the status names the tables that CREATE OR REPLACE DATABASE has dropped"(services) {
+  async "the binlog source's status names the tables that CREATE OR REPLACE DATABASE has dropped"(services) {
     const shop = await Shop.create(services, "replaced", keyed("t", 1));
     await shop.add();
     await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
@@ -467,7 +479,7 @@ const mariadbCases: Cases = {
     await shop.untilStatus(/^RUNNING .*replaced\.t was dropped/s);
   },
 
-  async "a system-versioned table keeps its key after an offset of the first release"(services) {
+  async "a system-versioned table keeps its key when the source resumes from an offset of the first release"(services) {
     const versioned = (table: string): string => `CREATE TABLE ${table} (id int PRIMARY KEY) WITH SYSTEM VERSIONING`;
     const shop = await Shop.create(services, "dated", versioned("t"));
     await shop.add({}, "STOPPED");
@@ -484,7 +496,9 @@ const mariadbCases: Cases = {
   },
 };
 
-test(`the source ${flavor} handles unusual setups and DDL`, { timeout: 900_000 }, async (context) => {
+test(`the ${flavor} source captures changes or reports the problem with unusual server setups and DDL`, {
+  timeout: 900_000,
+}, async (context) => {
   const [server, fixture] = await Promise.all([BinlogServer.start(), openConnectFixture(context)]);
   context.after(() => server.close());
   const worker = await fixture.startSamsa();

@@ -12,26 +12,29 @@ const cases = new Map<string, (create: Create, services: Services) => Promise<vo
 
 const items = "CREATE TABLE items (id int PRIMARY KEY, v varchar(10)); INSERT INTO items VALUES (1, 'a'), (2, 'b')";
 
-cases.set("rows that share a deferrable key within a transaction remain in the copy", async (create) => {
-  const shop = await create(`CREATE TABLE items (id int PRIMARY KEY DEFERRABLE INITIALLY DEFERRED, v text);
+cases.set(
+  "PostgreSQL rows that share a deferrable key within a transaction all remain in the sink's table",
+  async (create) => {
+    const shop = await create(`CREATE TABLE items (id int PRIMARY KEY DEFERRABLE INITIALLY DEFERRED, v text);
     ALTER TABLE items REPLICA IDENTITY FULL; INSERT INTO items SELECT g, 'v' || g FROM generate_series(1, 40) g`);
-  await shop.configure();
-  await shop.addSink("items");
-  await shop.untilCopied("items");
-  for (const statement of [
-    "UPDATE items SET id = 3 - id WHERE id < 3",
-    "UPDATE items SET id = id + 1",
-    "UPDATE items SET id = 10 WHERE v = 'v3'; UPDATE items SET id = 100 WHERE v = 'v3'",
-    "INSERT INTO items VALUES (20, 'new'); DELETE FROM items WHERE id = 20 AND v <> 'new'",
-    "INSERT INTO items VALUES (200, 'gone'); DELETE FROM items WHERE id = 200; DELETE FROM items WHERE id = 21",
-  ]) {
-    await shop.sql.unsafe(statement);
+    await shop.configure();
+    await shop.addSink("items");
     await shop.untilCopied("items");
-  }
-});
+    for (const statement of [
+      "UPDATE items SET id = 3 - id WHERE id < 3",
+      "UPDATE items SET id = id + 1",
+      "UPDATE items SET id = 10 WHERE v = 'v3'; UPDATE items SET id = 100 WHERE v = 'v3'",
+      "INSERT INTO items VALUES (20, 'new'); DELETE FROM items WHERE id = 20 AND v <> 'new'",
+      "INSERT INTO items VALUES (200, 'gone'); DELETE FROM items WHERE id = 200; DELETE FROM items WHERE id = 21",
+    ]) {
+      await shop.sql.unsafe(statement);
+      await shop.untilCopied("items");
+    }
+  },
+);
 
 cases.set(
-  "the header has the types of the columns, and NaN in a precise decimal is a bad record",
+  "the PostgreSQL source writes the column types to the samsa.types header, and NaN in a precise decimal is a bad record",
   async (create, { kafka }) => {
     const shop =
       await create(`CREATE TABLE items (id uuid PRIMARY KEY, price numeric(10,2), at timestamptz, raw bytea[]);
@@ -56,38 +59,41 @@ cases.set(
   },
 );
 
-cases.set("offsets of an earlier version and ALTERs that change no value cause no snapshot", async (create) => {
-  const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v varchar(10)) PARTITION BY RANGE (id);
+cases.set(
+  "the PostgreSQL source takes no snapshot for offsets of an earlier version, or for ALTERs that change no value",
+  async (create) => {
+    const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v varchar(10)) PARTITION BY RANGE (id);
     CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); INSERT INTO items VALUES (1, 'a');
     CREATE TABLE high (LIKE items INCLUDING ALL)`);
-  await shop.configure({ "column.exclude.list": "public.items.hidden" });
-  await shop.operations("items", "r1");
-  const whileStopped = async (change: () => Promise<unknown>, id: number): Promise<void> => {
-    await shop.stop();
-    await change();
-    await shop.sql.unsafe(`INSERT INTO items VALUES (${id}, 'new')`);
-    await shop.request("PUT", "/resume");
-    await shop.operations("items", `c${id}`);
-    await eventually(async () => assert.equal((await position()).samsa_unfinished, "[]"));
-  };
-  const position = async (): Promise<Record<string, unknown>> => {
-    const { offsets } = (await shop.request("GET", "/offsets")) as { offsets: { offset: Record<string, unknown> }[] };
-    return offsets.find(({ offset }) => "lsn" in offset)?.offset ?? {};
-  };
-  await whileStopped(async () => {
-    const { samsa_slot: _, samsa_database: __, ...offset } = await position();
-    await shop.request("DELETE", "/offsets");
-    await shop.request("PATCH", "/offsets", { offsets: [{ partition: { server: shop.name }, offset }] });
-  }, 2);
-  const harmless = `ALTER TABLE items ALTER v TYPE varchar(20), ADD note text, ADD hidden int DEFAULT 1;
+    await shop.configure({ "column.exclude.list": "public.items.hidden" });
+    await shop.operations("items", "r1");
+    const whileStopped = async (change: () => Promise<unknown>, id: number): Promise<void> => {
+      await shop.stop();
+      await change();
+      await shop.sql.unsafe(`INSERT INTO items VALUES (${id}, 'new')`);
+      await shop.request("PUT", "/resume");
+      await shop.operations("items", `c${id}`);
+      await eventually(async () => assert.equal((await position()).samsa_unfinished, "[]"));
+    };
+    const position = async (): Promise<Record<string, unknown>> => {
+      const { offsets } = (await shop.request("GET", "/offsets")) as { offsets: { offset: Record<string, unknown> }[] };
+      return offsets.find(({ offset }) => "lsn" in offset)?.offset ?? {};
+    };
+    await whileStopped(async () => {
+      const { samsa_slot: _, samsa_database: __, ...offset } = await position();
+      await shop.request("DELETE", "/offsets");
+      await shop.request("PATCH", "/offsets", { offsets: [{ partition: { server: shop.name }, offset }] });
+    }, 2);
+    const harmless = `ALTER TABLE items ALTER v TYPE varchar(20), ADD note text, ADD hidden int DEFAULT 1;
     ALTER TABLE items ALTER note SET DEFAULT 'none'; ALTER TABLE high ALTER v TYPE varchar(20), ADD note text, ADD hidden int;
     ALTER TABLE items ATTACH PARTITION high FOR VALUES FROM (100) TO (200)`;
-  await whileStopped(() => shop.sql.unsafe(harmless), 3);
-  await whileStopped(() => shop.sql.unsafe("VACUUM FULL items"), 4);
-  assert.deepEqual(await shop.operations("items", "c4"), ["r1", "c2", "c3", "c4"]);
-});
+    await whileStopped(() => shop.sql.unsafe(harmless), 3);
+    await whileStopped(() => shop.sql.unsafe("VACUUM FULL items"), 4);
+    assert.deepEqual(await shop.operations("items", "c4"), ["r1", "c2", "c3", "c4"]);
+  },
+);
 
-cases.set("ALTERs that change values of a partitioned table reach the copy", async (create) => {
+cases.set("ALTERs that change values of a partitioned PostgreSQL table reach the sink's table", async (create) => {
   const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v int) PARTITION BY RANGE (id);
     CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); INSERT INTO items VALUES (1, 1);
     CREATE TABLE high (LIKE items INCLUDING ALL); INSERT INTO high VALUES (100, 1)`);
@@ -119,22 +125,25 @@ cases.set("a truncate record precedes the snapshot of a table whose key is redef
   await shop.untilStatus(/RUNNING.*public.items no longer has a key/);
 });
 
-cases.set("the status names a redefined key if the table gets no truncate record", async (create) => {
-  for (const settings of [
-    { "snapshot.on.alter": "false" },
-    { "topic.creation.default.partitions": "2" },
-    { "topic.creation.default.cleanup.policy": "compact" },
-  ]) {
-    const shop = await create(items);
-    await shop.configure(settings);
-    await shop.operations("items", "r2");
-    await shop.sql.unsafe("ALTER TABLE items RENAME id TO code");
-    await shop.untilStatus(/RUNNING.*key of public.items has changed/);
-    // The server has one slot for each test.
-    await shop.request("DELETE", "");
-    await eventually(async () => assert.deepEqual(await shop.slots(), []));
-  }
-});
+cases.set(
+  "the PostgreSQL source's status reports a redefined key if the table gets no truncate record",
+  async (create) => {
+    for (const settings of [
+      { "snapshot.on.alter": "false" },
+      { "topic.creation.default.partitions": "2" },
+      { "topic.creation.default.cleanup.policy": "compact" },
+    ]) {
+      const shop = await create(items);
+      await shop.configure(settings);
+      await shop.operations("items", "r2");
+      await shop.sql.unsafe("ALTER TABLE items RENAME id TO code");
+      await shop.untilStatus(/RUNNING.*key of public.items has changed/);
+      // The server has one slot for each test.
+      await shop.request("DELETE", "");
+      await eventually(async () => assert.deepEqual(await shop.slots(), []));
+    }
+  },
+);
 
 cases.set("a truncate record precedes the snapshot after message.key.columns has redefined the key", async (create) => {
   const shop = await create(`${items}; ALTER TABLE items REPLICA IDENTITY FULL`);
@@ -156,21 +165,24 @@ cases.set("postgresql-sink refuses a truncate record while another partition has
   await shop.untilCopied("items");
 });
 
-cases.set("a replica identity without the key permits inserts, and a deletion gets no invented key", async (create) => {
-  const shop = await create(`${items}; ALTER TABLE items ALTER v SET NOT NULL, ADD CONSTRAINT by_v UNIQUE (v);
+cases.set(
+  "a PostgreSQL replica identity without the key permits inserts, and a deletion gets no invented key",
+  async (create) => {
+    const shop = await create(`${items}; ALTER TABLE items ALTER v SET NOT NULL, ADD CONSTRAINT by_v UNIQUE (v);
     ALTER TABLE items REPLICA IDENTITY USING INDEX by_v; CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE)`);
-  await shop.configure();
-  await shop.operations("items", "r2");
-  await shop.sql.unsafe("INSERT INTO items VALUES (3, 'c'); INSERT INTO deferred VALUES (1)");
-  await shop.operations("items", "c3");
-  assert.doesNotMatch(await shop.status(), /trace/);
-  await shop.sql.unsafe("UPDATE items SET v = 'd' WHERE id = 3; DELETE FROM items WHERE id = 1");
-  assert.deepEqual(await shop.operations("items", "d"), ["r1", "r2", "c3", "u3", "d"]);
-  await shop.untilStatus(/RUNNING.*replica identity of public.items lacks/);
-});
+    await shop.configure();
+    await shop.operations("items", "r2");
+    await shop.sql.unsafe("INSERT INTO items VALUES (3, 'c'); INSERT INTO deferred VALUES (1)");
+    await shop.operations("items", "c3");
+    assert.doesNotMatch(await shop.status(), /trace/);
+    await shop.sql.unsafe("UPDATE items SET v = 'd' WHERE id = 3; DELETE FROM items WHERE id = 1");
+    assert.deepEqual(await shop.operations("items", "d"), ["r1", "r2", "c3", "u3", "d"]);
+    await shop.untilStatus(/RUNNING.*replica identity of public.items lacks/);
+  },
+);
 
 cases.set(
-  "the status names a skipped TRUNCATE and lost bits, also after a restart, until it is cleared",
+  "the PostgreSQL source's status reports a skipped TRUNCATE and lost bits across restarts, until the warning is cleared",
   async (create) => {
     const shop = await create(
       `${items}; CREATE TABLE bits (id int PRIMARY KEY, b varbit); INSERT INTO bits VALUES (1, '01')`,
@@ -193,7 +205,7 @@ cases.set(
 );
 
 cases.set(
-  "a table that joins the include list gets a snapshot, and the status names one that returns",
+  "a table added to table.include.list gets a snapshot, and the status reports a table that was removed and added again",
   async (create) => {
     const shop = await create(`${items}; CREATE TABLE other (id int PRIMARY KEY); INSERT INTO other VALUES (1);
     CREATE PUBLICATION whole FOR ALL TABLES`);
@@ -209,7 +221,7 @@ cases.set(
 );
 
 cases.set(
-  "a new snapshot of unwrapped rows without a key replaces them, and varbit strings are exact",
+  "a new snapshot of unwrapped rows without a key replaces the earlier rows, and varbit strings are exact",
   async (create) => {
     const shop = await create(`CREATE TABLE items (b varbit(8)); ALTER TABLE items REPLICA IDENTITY FULL;
     INSERT INTO items VALUES ('0011'), (''), ('0011')`);
@@ -221,55 +233,64 @@ cases.set(
   },
 );
 
-cases.set("the status names dropped tables and partitions, also one that no survey has seen", async (create) => {
-  const parted = (table: string): string => `CREATE TABLE ${table} (id int PRIMARY KEY) PARTITION BY RANGE (id);
+cases.set(
+  "the PostgreSQL source's status names dropped tables and partitions, even a partition that existed only while the source was stopped",
+  async (create) => {
+    const parted = (table: string): string => `CREATE TABLE ${table} (id int PRIMARY KEY) PARTITION BY RANGE (id);
     CREATE TABLE ${table}_low PARTITION OF ${table} FOR VALUES FROM (0) TO (100); INSERT INTO ${table} VALUES (1);`;
-  const shop = await create(`${parted("a")} ${parted("b")} ${items}`);
-  await shop.configure({ "table.include.list": "public.a,public.b,public.items" });
-  await shop.operations("items", "r2");
-  await shop.sql.unsafe("INSERT INTO a VALUES (2)");
-  await shop.operations("a", "c2");
-  assert.doesNotMatch(await shop.status(), /trace/);
-  await shop.stop();
-  await shop.sql.unsafe("CREATE TABLE b_high PARTITION OF b DEFAULT; INSERT INTO b VALUES (100)");
-  await shop.sql.unsafe("DROP TABLE b_high, items; ALTER TABLE a DETACH PARTITION a_low");
-  await shop.request("PUT", "/resume");
-  for (const text of ["partition of public.a was", "partition of public.b was", "public.items was dropped"])
-    await shop.untilStatus(new RegExp(text));
-});
+    const shop = await create(`${parted("a")} ${parted("b")} ${items}`);
+    await shop.configure({ "table.include.list": "public.a,public.b,public.items" });
+    await shop.operations("items", "r2");
+    await shop.sql.unsafe("INSERT INTO a VALUES (2)");
+    await shop.operations("a", "c2");
+    assert.doesNotMatch(await shop.status(), /trace/);
+    await shop.stop();
+    await shop.sql.unsafe("CREATE TABLE b_high PARTITION OF b DEFAULT; INSERT INTO b VALUES (100)");
+    await shop.sql.unsafe("DROP TABLE b_high, items; ALTER TABLE a DETACH PARTITION a_low");
+    await shop.request("PUT", "/resume");
+    for (const text of ["partition of public.a was", "partition of public.b was", "public.items was dropped"])
+      await shop.untilStatus(new RegExp(text));
+  },
+);
 
-cases.set("the status names what the settings of the first release leave out", async (create) => {
-  const shop = await create(
-    `${items}; ALTER TABLE items ADD area polygon, ADD twice int GENERATED ALWAYS AS (id * 2) STORED`,
-  );
-  await shop.configure({
-    "include.unknown.datatypes": "false",
-    "reselect.generated.columns": "false",
-    "snapshot.on.alter": "false",
-  });
-  await shop.operations("items", "r2");
-  await shop.sql.unsafe("ALTER TABLE items ADD n int DEFAULT 7; INSERT INTO items VALUES (3)");
-  for (const text of ["items.area is left out", "lack the generated columns twice", "column n was added"])
-    await shop.untilStatus(new RegExp(text));
-});
+cases.set(
+  "the PostgreSQL source's status names the columns that the settings of the first release omit",
+  async (create) => {
+    const shop = await create(
+      `${items}; ALTER TABLE items ADD area polygon, ADD twice int GENERATED ALWAYS AS (id * 2) STORED`,
+    );
+    await shop.configure({
+      "include.unknown.datatypes": "false",
+      "reselect.generated.columns": "false",
+      "snapshot.on.alter": "false",
+    });
+    await shop.operations("items", "r2");
+    await shop.sql.unsafe("ALTER TABLE items ADD n int DEFAULT 7; INSERT INTO items VALUES (3)");
+    for (const text of ["items.area is left out", "lack the generated columns twice", "column n was added"])
+      await shop.untilStatus(new RegExp(text));
+  },
+);
 
-cases.set("the status names a slot that begins after Debezium's position", async (create) => {
-  const shop = await create(items);
-  await shop.configure();
-  await shop.operations("items", "r2");
-  await shop.stop();
-  await shop.request("PATCH", "/offsets", { offsets: [{ partition: { server: shop.name }, offset: { lsn: 1000 } }] });
-  await shop.request("PUT", "/resume");
-  await shop.untilStatus(/RUNNING.*begins after Debezium's position/);
-});
+cases.set(
+  "the PostgreSQL source's status reports a replication slot that begins after Debezium's position",
+  async (create) => {
+    const shop = await create(items);
+    await shop.configure();
+    await shop.operations("items", "r2");
+    await shop.stop();
+    await shop.request("PATCH", "/offsets", { offsets: [{ partition: { server: shop.name }, offset: { lsn: 1000 } }] });
+    await shop.request("PUT", "/resume");
+    await shop.untilStatus(/RUNNING.*begins after Debezium's position/);
+  },
+);
 
-cases.set("the status names the operations that a publication leaves out", async (create) => {
+cases.set("the PostgreSQL source's status names the operations that a publication leaves out", async (create) => {
   const shop = await create(`${items}; CREATE PUBLICATION part FOR ALL TABLES WITH (publish = 'insert')`);
   await shop.configure({ "publication.name": "part", "skipped.operations": "u" });
   await shop.untilStatus(/RUNNING.*part leaves out delete:/);
 });
 
-cases.set("a position of another database fails the connector", async (create) => {
+cases.set("the PostgreSQL source fails if its stored offset belongs to another database", async (create) => {
   const shop = await create(items);
   await shop.configure();
   await shop.operations("items", "r2");
@@ -281,26 +302,29 @@ cases.set("a position of another database fails the connector", async (create) =
   await shop.untilStatus(/FAILED.*belongs to another server or database/);
 });
 
-cases.set("slot.drop.on.stop drops the slot, and remove keeps only a publication of others", async (create) => {
-  const shop = await create(`${items}; CREATE PUBLICATION shared FOR ALL TABLES`);
-  const publications = async () =>
-    (await shop.sql.unsafe("SELECT pubname FROM pg_publication")).map(({ pubname }) => pubname);
-  await shop.configure({ "slot.drop.on.stop": "true" });
-  await shop.operations("items", "r2");
-  await shop.stop();
-  await eventually(async () => assert.deepEqual(await shop.slots(), []));
-  await shop.request("DELETE", "");
-  await eventually(async () => assert.deepEqual(await publications(), ["shared"]));
-  // The offsets of the removed connector remain, and another prefix has none.
-  await shop.configure({ "publication.name": "shared", "topic.prefix": "again" });
-  await eventually(async () => assert.deepEqual(await shop.slots(), ["active"]));
-  await shop.request("DELETE", "");
-  await eventually(async () => assert.deepEqual(await shop.slots(), []));
-  assert.deepEqual(await publications(), ["shared"]);
-});
+cases.set(
+  "slot.drop.on.stop drops the replication slot, and deleting the connector drops only the publication that it created",
+  async (create) => {
+    const shop = await create(`${items}; CREATE PUBLICATION shared FOR ALL TABLES`);
+    const publications = async () =>
+      (await shop.sql.unsafe("SELECT pubname FROM pg_publication")).map(({ pubname }) => pubname);
+    await shop.configure({ "slot.drop.on.stop": "true" });
+    await shop.operations("items", "r2");
+    await shop.stop();
+    await eventually(async () => assert.deepEqual(await shop.slots(), []));
+    await shop.request("DELETE", "");
+    await eventually(async () => assert.deepEqual(await publications(), ["shared"]));
+    // The offsets of the removed connector remain, and another prefix has none.
+    await shop.configure({ "publication.name": "shared", "topic.prefix": "again" });
+    await eventually(async () => assert.deepEqual(await shop.slots(), ["active"]));
+    await shop.request("DELETE", "");
+    await eventually(async () => assert.deepEqual(await shop.slots(), []));
+    assert.deepEqual(await publications(), ["shared"]);
+  },
+);
 
 cases.set(
-  "a routed table without a key is not doubled by a reset, and a new key transform is reported",
+  "an offset reset does not duplicate the rows of a routed table without a key, and a new key transform is reported",
   async (create, { worker, server }) => {
     const shop = await create(
       `${items}; CREATE TABLE log (v int); ALTER TABLE log REPLICA IDENTITY FULL; INSERT INTO log VALUES (1)`,
@@ -338,65 +362,77 @@ cases.set(
   },
 );
 
-cases.set("row-level security that hides rows is refused until the user bypasses it", async (create) => {
-  const shop = await create(`${items}; CREATE ROLE tenant LOGIN REPLICATION; GRANT SELECT ON items TO tenant;
+cases.set(
+  "the PostgreSQL source refuses a table whose rows are hidden by row-level security, until its user has BYPASSRLS",
+  async (create) => {
+    const shop = await create(`${items}; CREATE ROLE tenant LOGIN REPLICATION; GRANT SELECT ON items TO tenant;
     ALTER TABLE items ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON items USING (id = 1);
     CREATE PUBLICATION whole FOR ALL TABLES`);
-  const settings = { url: `${shop.url}?user=tenant`, "publication.name": "whole" };
-  await assert.rejects(shop.configure(settings), /row-level security hides rows of public.items/);
-  await shop.sql.unsafe("ALTER ROLE tenant BYPASSRLS");
-  await shop.configure(settings);
-  assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
-});
+    const settings = { url: `${shop.url}?user=tenant`, "publication.name": "whole" };
+    await assert.rejects(shop.configure(settings), /row-level security hides rows of public.items/);
+    await shop.sql.unsafe("ALTER ROLE tenant BYPASSRLS");
+    await shop.configure(settings);
+    assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
+  },
+);
 
-cases.set("verify-full accepts only the CA of the server's certificate", async (create, { server }) => {
-  const issuer = await makeCertificate({ name: "authority", days: 2, isAuthority: true });
-  const stranger = await makeCertificate({ name: "stranger", days: 2, isAuthority: true });
-  await server.enableTls(await makeCertificate({ name: "server", days: 2, hosts: ["127.0.0.1"], issuer }));
-  const shop = await create(items);
-  const trust = (ca: string) => shop.configure({ "database.sslmode": "verify-full", "database.sslrootcert": ca });
-  await assert.rejects(trust(stranger.cert), /certificate/);
-  await trust(issuer.cert);
-  assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
-});
+cases.set(
+  "with sslmode verify-full, the PostgreSQL source accepts only the CA of the server's certificate",
+  async (create, { server }) => {
+    const issuer = await makeCertificate({ name: "authority", days: 2, isAuthority: true });
+    const stranger = await makeCertificate({ name: "stranger", days: 2, isAuthority: true });
+    await server.enableTls(await makeCertificate({ name: "server", days: 2, hosts: ["127.0.0.1"], issuer }));
+    const shop = await create(items);
+    const trust = (ca: string) => shop.configure({ "database.sslmode": "verify-full", "database.sslrootcert": ca });
+    await assert.rejects(trust(stranger.cert), /certificate/);
+    await trust(issuer.cert);
+    assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
+  },
+);
 
-cases.set("a requested snapshot survives a restart, and removes rows that only the copy has", async (create) => {
-  const shop = await create(items);
-  await shop.configure();
-  await shop.addSink("items");
-  await shop.untilCopied("items");
-  await assert.rejects(shop.request("POST", "/snapshots", { table: "items" }), /400.*It reads: public\.items/);
-  await shop.stop();
-  await shop.sql.unsafe("TRUNCATE items; INSERT INTO items VALUES (3, 'c')");
-  await shop.request("POST", "/snapshots", { table: "public.items" });
-  await shop.request("PUT", "/resume");
-  await shop.untilCopied("items");
-  await shop.sql.unsafe("INSERT INTO items VALUES (4, 'd')");
-  await shop.untilCopied("items");
-  await shop.request("POST", "/snapshots", { table: "public.items", truncate: false });
-  assert.deepEqual(await shop.operations("items", "r4"), ["r1", "r2", "c3", "t", "r3", "c4", "r3", "r4"]);
-});
+cases.set(
+  "a requested PostgreSQL snapshot survives a restart, and removes rows that exist only in the sink's table",
+  async (create) => {
+    const shop = await create(items);
+    await shop.configure();
+    await shop.addSink("items");
+    await shop.untilCopied("items");
+    await assert.rejects(shop.request("POST", "/snapshots", { table: "items" }), /400.*It reads: public\.items/);
+    await shop.stop();
+    await shop.sql.unsafe("TRUNCATE items; INSERT INTO items VALUES (3, 'c')");
+    await shop.request("POST", "/snapshots", { table: "public.items" });
+    await shop.request("PUT", "/resume");
+    await shop.untilCopied("items");
+    await shop.sql.unsafe("INSERT INTO items VALUES (4, 'd')");
+    await shop.untilCopied("items");
+    await shop.request("POST", "/snapshots", { table: "public.items", truncate: false });
+    assert.deepEqual(await shop.operations("items", "r4"), ["r1", "r2", "c3", "t", "r3", "c4", "r3", "r4"]);
+  },
+);
 
-cases.set("changes during a requested snapshot are written, also if it is interrupted", async (create) => {
-  const shop = await create(`${items}; CREATE TABLE marks (id int PRIMARY KEY);
+cases.set(
+  "the PostgreSQL source writes changes during a requested snapshot, also if the snapshot is interrupted",
+  async (create) => {
+    const shop = await create(`${items}; CREATE TABLE marks (id int PRIMARY KEY);
     INSERT INTO items SELECT g, 'v' FROM generate_series(3, 30000) g`);
-  await shop.configure({ "snapshot.mode": "no_data" });
-  await eventually(async () => assert.deepEqual(await shop.slots(), ["active"]));
-  await shop.sql.unsafe("UPDATE items SET v = 'c' WHERE id = 1");
-  await shop.addSink("items");
-  await shop.operations("items", "u1");
-  await shop.request("POST", "/snapshots", { table: "public.items" });
-  await shop.operations("items", "t");
-  await shop.sql.unsafe(
-    "INSERT INTO items VALUES (0); DELETE FROM items WHERE id % 29999 = 0; INSERT INTO marks VALUES (1)",
-  );
-  await shop.operations("marks", "c1");
-  await shop.stop();
-  await shop.request("PUT", "/resume");
-  const changes = (await shop.operations("items", "r30000")).filter((each) => /^[cd]/.test(each));
-  assert.deepEqual(changes.toSorted(), ["c0", "d0", "d29999"]);
-  await shop.untilCopied("items");
-});
+    await shop.configure({ "snapshot.mode": "no_data" });
+    await eventually(async () => assert.deepEqual(await shop.slots(), ["active"]));
+    await shop.sql.unsafe("UPDATE items SET v = 'c' WHERE id = 1");
+    await shop.addSink("items");
+    await shop.operations("items", "u1");
+    await shop.request("POST", "/snapshots", { table: "public.items" });
+    await shop.operations("items", "t");
+    await shop.sql.unsafe(
+      "INSERT INTO items VALUES (0); DELETE FROM items WHERE id % 29999 = 0; INSERT INTO marks VALUES (1)",
+    );
+    await shop.operations("marks", "c1");
+    await shop.stop();
+    await shop.request("PUT", "/resume");
+    const changes = (await shop.operations("items", "r30000")).filter((each) => /^[cd]/.test(each));
+    assert.deepEqual(changes.toSorted(), ["c0", "d0", "d29999"]);
+    await shop.untilCopied("items");
+  },
+);
 
 cases.set("the status names a keyless table whose requested snapshot is interrupted", async (create) => {
   const shop = await create(`CREATE TABLE items (id int); ALTER TABLE items REPLICA IDENTITY FULL;
@@ -414,17 +450,20 @@ cases.set("the status names a keyless table whose requested snapshot is interrup
   await shop.untilStatus(/The snapshot of public.items begins again/);
 });
 
-cases.set("a requested snapshot of a compacted topic reports that it has no truncate record", async (create) => {
-  const shop = await create(items);
-  await shop.configure({ "topic.creation.default.cleanup.policy": "compact" });
-  await shop.addSink("items");
-  await shop.untilCopied("items");
-  const warning = /no truncate record, because .* is compacted/;
-  assert.match(JSON.stringify(await shop.request("POST", "/snapshots", { table: "public.items" })), warning);
-  await shop.untilStatus(warning);
-});
+cases.set(
+  "the PostgreSQL source reports that a snapshot requested for a compacted topic has no truncate record",
+  async (create) => {
+    const shop = await create(items);
+    await shop.configure({ "topic.creation.default.cleanup.policy": "compact" });
+    await shop.addSink("items");
+    await shop.untilCopied("items");
+    const warning = /no truncate record, because .* is compacted/;
+    assert.match(JSON.stringify(await shop.request("POST", "/snapshots", { table: "public.items" })), warning);
+    await shop.untilStatus(warning);
+  },
+);
 
-test("a PostgreSQL source writes the expected change events", {
+test("the PostgreSQL source captures changes or reports the problem with unusual keys, DDL and snapshots", {
   concurrency: true,
   timeout: 300_000,
 }, async (context) => {

@@ -6,7 +6,9 @@ import { type Cases, keyed, resetBinlog, Shop } from "./binlog-shop.ts";
 import { eventuallyEquals } from "./conditions.ts";
 
 export const mysqlCases: Cases = {
-  async "the check refuses server settings with the statement that changes them"(services) {
+  async "the MySQL source's validation refuses unsuitable server settings with the statement that changes them"(
+    services,
+  ) {
     const shop = await Shop.create(services, "refused", keyed("t", 1));
     await shop.sql.query("SET GLOBAL binlog_row_metadata = MINIMAL, GLOBAL binlog_row_value_options = PARTIAL_JSON");
     await assert
@@ -14,7 +16,9 @@ export const mysqlCases: Cases = {
       .finally(() => shop.sql.query("SET GLOBAL binlog_row_metadata = FULL, GLOBAL binlog_row_value_options = ''"));
   },
 
-  async "the check refuses a replica that logs no updates, binlog-do-db and filters of GTIDs"(services) {
+  async "the MySQL source's validation refuses a replica that logs no updates, binlog-do-db and GTID filters"(
+    services,
+  ) {
     const server = await BinlogServer.start({ "server-id": 2, "log-replica-updates": "OFF", "binlog-do-db": "other" });
     services.context.after(() => server.close());
     const source = `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${services.server.port}`;
@@ -23,7 +27,7 @@ export const mysqlCases: Cases = {
     await assert.rejects(shop.add({ "gtid.source.excludes": "a.*" }), /transactions of all servers are written/);
   },
 
-  async "a user without RELOAD connects with TLS, and needs GTIDs or LOCK TABLES"(services) {
+  async "a MySQL source whose user lacks RELOAD connects with TLS, and needs GTIDs or LOCK TABLES"(services) {
     const user = "CREATE USER hosted@localhost IDENTIFIED BY 'secret' REQUIRE SSL";
     const shop = await Shop.create(services, "hosted", `${keyed("t", 1)} ${user}`);
     const grant = (privilege: string) => shop.sql.query(`GRANT ${privilege} TO hosted@localhost`);
@@ -43,7 +47,9 @@ export const mysqlCases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
   },
 
-  async "changes continue while an open transaction keeps a requested snapshot from its lock"(services) {
+  async "the MySQL source keeps writing changes while an open transaction blocks the lock of a requested snapshot"(
+    services,
+  ) {
     const user = `CREATE USER locker@localhost;
       GRANT SELECT, LOCK TABLES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO locker@localhost`;
     const shop = await Shop.create(services, "busy", keyed("t", 1) + keyed("other", 1) + user);
@@ -66,7 +72,9 @@ export const mysqlCases: Cases = {
     await eventuallyEquals(afterTruncate, ["()", "(id)1", "(id)2"]);
   },
 
-  async "generated keys, functional indexes, tagged GTIDs and CREATE TABLE with SELECT are read"(services) {
+  async "the MySQL source handles generated keys, functional indexes, tagged GTIDs and CREATE TABLE with SELECT"(
+    services,
+  ) {
     const table = `SET sql_generate_invisible_primary_key = ON, binlog_rows_query_log_events = ON;
       CREATE TABLE t (id int, j json, KEY ((id + 1)), KEY ((CAST(j->'$.a' AS UNSIGNED ARRAY)))); INSERT INTO t VALUES (1, '{"a": [1]}')`;
     const shop = await Shop.create(services, "hidden", table);
@@ -81,7 +89,7 @@ export const mysqlCases: Cases = {
     await eventuallyEquals(changes, ["r(my_row_id)1", "u(my_row_id)2", "d(my_row_id)2"]);
   },
 
-  async "a session's partial JSON fails the connector only if its table is read"(services) {
+  async "a partial JSON update fails the MySQL source only if the updated table is captured"(services) {
     const json = (table: string): string =>
       `CREATE TABLE ${table} (id int PRIMARY KEY, j json); INSERT INTO ${table} VALUES (1, JSON_OBJECT('a', 1, 'b', REPEAT('x', 99)));`;
     const shop = await Shop.create(services, "partial", json("t") + json("other"));
@@ -94,7 +102,7 @@ export const mysqlCases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
   },
 
-  async "a purged binlog fails the connector"(services) {
+  async "a purged binlog fails the MySQL source"(services) {
     const shop = await Shop.create(services, "purged", keyed("t", 1));
     await shop.add();
     await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
@@ -108,7 +116,7 @@ export const mysqlCases: Cases = {
     await shop.untilStatus(/^FAILED.*no longer has the changes/);
   },
 
-  async "an unrelated server fails the connector, and with GTIDs a replica continues"(services) {
+  async "the MySQL source fails on an unrelated server, and continues on a replica if GTIDs are enabled"(services) {
     const tables = `SET sql_log_bin = 0; ${keyed("t", 1)} SET sql_log_bin = 1`;
     const replica = await BinlogServer.start({ "server-id": 2 });
     services.context.after(() => replica.close());

@@ -58,7 +58,7 @@ async function fieldTypes(index: string): Promise<Fields> {
 }
 
 const cases: Readonly<Record<string, () => Promise<void>>> = {
-  async "new fields get the types of their columns, and long keys and reserved names are accepted"() {
+  async "the OpenSearch sink maps new fields to their column types, and accepts long keys and reserved names"() {
     const columns = "text|double precision|numeric(10,2)|text|date|timestamp with time zone";
     const first = {
       id: "a",
@@ -92,7 +92,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     assert.equal((await search<Fields>("POST", "table_typed/_count", { query: { bool: { filter } } })).count, 1);
   },
 
-  async "an index of the first release keeps its ids, versions and types"() {
+  async "an OpenSearch index of the first release keeps its ids, versions and types"() {
     const key = { a: "x:y", b: "z" };
     const columns = "text|text|numeric(10,2)|real";
     const change = (price: string): Change => ({ key, after: { ...key, price, weight: 1 }, columns });
@@ -106,7 +106,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     assert.deepEqual(await fieldTypes("kept"), { a: "text", b: "text", price: "text", weight: "double" });
   },
 
-  async "the status names topics that share a table, and the last write of a row counts"() {
+  async "a row sink's status names topics that share a table, and the last write of a row wins"() {
     await send("a.users", [row(3), { op: "d", key: { id: 3 } }, row(1)]);
     const kinds = ["redis", "opensearch"] as const;
     for (const kind of kinds) await add(`${kind}-a`, kind, "a.users");
@@ -123,7 +123,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     assert.deepEqual(await copies.rowsInRedis("users"), ["1 5", "2 0"]);
   },
 
-  async "a row that moves to a new partition with lower offsets is still written"() {
+  async "a row sink still writes a row that moves to a new partition with lower offsets"() {
     await send("db.grown", [row(2), row(1)]);
     await add("grown", "opensearch", "db.grown");
     await eventuallyEquals(async () => Object.keys(await documents("grown")).length, 2);
@@ -136,7 +136,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await eventuallyEquals(() => copies.rowsInSearch("grown"), ["1 5"]);
   },
 
-  async "a record replaces a hash except for its unchanged large values, unless hash.replace is false"() {
+  async "the Redis sink replaces a hash except for its unchanged large values, unless hash.replace is false"() {
     const key = { id: 1 };
     await send("db.hashed", [{ key, after: { id: 1, a: "old", large: "kept" } }]);
     await add("replaced", "redis", "db.hashed", { "value.type": "hash" });
@@ -189,7 +189,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await assert.rejects(add("named", "redis", "db.users", { "key.format": `users:\${id}` }), /the same key/);
   },
 
-  async "a truncate record deletes only its own documents and keys"() {
+  async "a truncate record deletes only the OpenSearch documents and Redis keys of its own table"() {
     await send("db.keyless", [{ after: { id: 1 } }, { op: "t" }, { after: { id: 2 } }]);
     await send("db.keyed", [row(7)]);
     await add("mixed", "opensearch", "db.keyed", { "index.format": "mixed" });

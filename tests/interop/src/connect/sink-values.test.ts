@@ -304,11 +304,12 @@ test("sinks preserve the values and types of records", { timeout: 600_000 }, asy
     both: [{ ...unwrap, ...avro }, avro],
   } as const;
   for (const [name, settings] of Object.entries(tables)) {
-    await context.test(`a table arrives with its types, deletions and unchanged large values: ${name}`, () =>
-      checkTable(services, `orders_${name}`, settings),
+    await context.test(
+      `a database table reaches the sinks with its types, deletions and unchanged large values (${name})`,
+      () => checkTable(services, `orders_${name}`, settings),
     );
   }
-  await context.test("results of SQL queries have their key columns, types and deletions", () =>
+  await context.test("results of SQL queries reach the sinks with their key columns, types and deletions", () =>
     checkResults(services),
   );
 });

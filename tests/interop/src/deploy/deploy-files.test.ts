@@ -44,7 +44,7 @@ function ruleTest(failing: string | undefined) {
   };
 }
 
-test("promtool fires each alert for its fault only, and none for a healthy cluster", async (context) => {
+test("promtool fires each Prometheus alert only for its own fault, and no alert for a healthy cluster", async (context) => {
   const rules = join(deploy, "alerts.yml");
   assert.deepEqual(readFileSync(rules, "utf8").match(/(?<=alert: Samsa)\w+/g), Object.keys(faults));
   const directory = mkdtempSync(join(tmpdir(), "samsa-alerts-"));
@@ -57,7 +57,7 @@ test("promtool fires each alert for its fault only, and none for a healthy clust
   await run("promtool", ["test", "rules", file]);
 });
 
-test("systemd-analyze reports no problem in the unit", async () => {
+test("systemd-analyze reports no problem in Samsa's unit file", async () => {
   // It exits with 0 for unknown keys.
   const { stdout, stderr } = await run("systemd-analyze", ["verify", join(deploy, "samsa.service")]);
   assert.deepEqual(

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 
-test("the chart installs, rolls with slow followers, and scales to four nodes and back without a failed send", (context) => {
+test("the Helm chart installs, does a rolling restart with slow followers, and scales to four nodes and back without a failed send", (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-kubernetes-"));
   context.after(() => rmSync(directory, { recursive: true, force: true }));
   const asRoot = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];

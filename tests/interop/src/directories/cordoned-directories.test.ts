@@ -138,7 +138,7 @@ test("a statically cordoned log directory is reported and gets no new replicas",
   );
 });
 
-test("a directory cordoned with kafka-configs keeps its replicas, and new ones go elsewhere", async () => {
+test("a directory cordoned with kafka-configs keeps its replicas, and new replicas go to other directories", async () => {
   await cordon(first);
   await become({ first: { isCordoned: true, topics: ["a", "b", "c"] }, second: { isCordoned: false, topics: [] } });
   const created = await topics("--create", "--topic", "d", "--partitions", "3");
@@ -211,7 +211,7 @@ test("invalid changes of cordoned.log.dirs are rejected", async () => {
   }
 });
 
-test("directories can be uncordoned through the controller, and deleting the key restores the static value", async () => {
+test("directories can be uncordoned through the controller, and deleting cordoned.log.dirs restores the static value", async () => {
   await cordon(`[${first},${second}]`);
   await placing(errorCode.INVALID_REPLICATION_FACTOR);
   const byController = ofBroker(["--bootstrap-controller", setup.controller]);
@@ -229,7 +229,7 @@ test("directories can be uncordoned through the controller, and deleting the key
   });
 });
 
-test("a start fails with the path if cordoned.log.dirs names an unknown directory", async () => {
+test("a node fails to start, and names the path, if cordoned.log.dirs has an unknown directory", async () => {
   await stop();
   await assert.rejects(
     startBroker(brokerUnderTest, setup, { "cordoned.log.dirs": "/nowhere" }),

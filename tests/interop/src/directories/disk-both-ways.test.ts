@@ -90,7 +90,7 @@ const turns: readonly [BrokerKind, "stop" | "kill"][] = [
 describe("Samsa and Apache Kafka alternate on one log directory", { concurrency: 2 }, () => {
   for (const quorum of ["static", "standalone"] as const) {
     for (const formatBy of ["samsa", "apache-kafka"] as const) {
-      test(`a ${quorum} directory formatted by ${formatBy} is usable by both brokers in turn`, async (context) => {
+      test(`a ${quorum} directory formatted by ${formatBy} is usable by Samsa and Apache Kafka in turn`, async (context) => {
         const setup = await setUpNode({
           quorum,
           formatBy,
@@ -99,29 +99,32 @@ describe("Samsa and Apache Kafka alternate on one log directory", { concurrency:
         try {
           const model: Model = { records: new Map(), turn: 0 };
           for (const [index, [kind, how]] of turns.entries()) {
-            await context.test(`turn ${index + 1}: ${kind} uses the directory, then: ${how}`, async () => {
-              const broker = await startBroker(kind, setup);
-              try {
-                if (index === 0) {
-                  await createTopics(
-                    setup.bootstrap,
-                    Object.entries(topics).map(([name, configs]) => ({ name, configs })),
-                  );
+            await context.test(
+              `turn ${index + 1}: ${kind} can use the log directory that both brokers share (ended by: ${how})`,
+              async () => {
+                const broker = await startBroker(kind, setup);
+                try {
+                  if (index === 0) {
+                    await createTopics(
+                      setup.bootstrap,
+                      Object.entries(topics).map(([name, configs]) => ({ name, configs })),
+                    );
+                  }
+                  await produceAndCompare(setup, model);
+                  await changeMetadata(setup, index);
+                } finally {
+                  await end(broker, how);
                 }
-                await produceAndCompare(setup, model);
-                await changeMetadata(setup, index);
-              } finally {
-                await end(broker, how);
-              }
-              if (how === "stop") {
-                const seen = await dumpLogDirectory(setup.logDirectory);
-                const snapshots = globSync("__cluster_metadata-0/*.checkpoint", { cwd: setup.logDirectory }).length;
-                console.log(
-                  `  ${quorum}/${formatBy}, ${kind}: DumpLogSegments accepts ${seen.files} files, ${seen.batches} batches, ${seen.metadataRecords} metadata records, ${snapshots} snapshots`,
-                );
-                assert(seen.batches > 0 && seen.metadataRecords > 0 && snapshots > 0);
-              }
-            });
+                if (how === "stop") {
+                  const seen = await dumpLogDirectory(setup.logDirectory);
+                  const snapshots = globSync("__cluster_metadata-0/*.checkpoint", { cwd: setup.logDirectory }).length;
+                  console.log(
+                    `  ${quorum}/${formatBy}, ${kind}: DumpLogSegments accepts ${seen.files} files, ${seen.batches} batches, ${seen.metadataRecords} metadata records, ${snapshots} snapshots`,
+                  );
+                  assert(seen.batches > 0 && seen.metadataRecords > 0 && snapshots > 0);
+                }
+              },
+            );
           }
         } finally {
           removeSetup(setup);
@@ -131,7 +134,7 @@ describe("Samsa and Apache Kafka alternate on one log directory", { concurrency:
   }
 });
 
-test("a directory with an older metadata.version is rejected with a hint, and Apache Kafka can still use it", async () => {
+test("a directory with an older metadata.version is rejected with a hint, and Apache Kafka can still use the directory", async () => {
   const setup = await setUpNode({
     formatBy: "apache-kafka",
     releaseVersion: "3.6",

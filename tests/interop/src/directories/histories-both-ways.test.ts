@@ -305,19 +305,24 @@ describe("Samsa and Apache Kafka alternate on a directory whose topics have been
   concurrency: 2,
 }, () => {
   for (const formatBy of ["samsa", "apache-kafka"] as const) {
-    test(`both brokers read the same records and offsets from a directory formatted by ${formatBy}`, async (context) => {
+    test(`Samsa and Apache Kafka read the same records and offsets from a directory formatted by ${formatBy}`, async (context) => {
       const setup = await setUpNode({ formatBy, properties: unverifiedTransactions });
       const model = new Model();
       try {
         const order = formatBy === "samsa" ? turns : turns.slice(1).concat(turns.slice(1, 2));
         for (const [index, [kind, how]] of order.entries()) {
-          await context.test(`turn ${index + 1}: ${kind} reads the histories, then: ${how}`, async () => {
-            assert.equal(model.turn, index, "an earlier turn failed");
-            await takeTurn(setup, model, kind, how);
-            if (how === "kill") return;
-            const seen = await dumpLogDirectory(setup.logDirectory);
-            console.log(`  ${formatBy}, ${kind}: DumpLogSegments accepts ${seen.files} files, ${seen.batches} batches`);
-          });
+          await context.test(
+            `turn ${index + 1}: ${kind} reads the same records and offsets from topics changed over time (ended by: ${how})`,
+            async () => {
+              assert.equal(model.turn, index, "an earlier turn failed");
+              await takeTurn(setup, model, kind, how);
+              if (how === "kill") return;
+              const seen = await dumpLogDirectory(setup.logDirectory);
+              console.log(
+                `  ${formatBy}, ${kind}: DumpLogSegments accepts ${seen.files} files, ${seen.batches} batches`,
+              );
+            },
+          );
         }
       } finally {
         removeSetup(setup);

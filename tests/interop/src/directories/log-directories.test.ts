@@ -123,7 +123,7 @@ test("AlterReplicaLogDirs rejects invalid moves like Apache Kafka", async () => 
   await replicas.arrived("refused", other(here));
 });
 
-test("a future partition is created in the log directory that was requested for it", async () => {
+test("a partition that does not exist yet is later created in the log directory that was requested for it", async () => {
   const wanted = ["to-come-a", "to-come-b", "to-come-c", "to-come-d"];
   for (const [index, topic] of wanted.entries()) {
     const path = index % 2 === 0 ? second : first;

@@ -42,7 +42,7 @@ async function assertWhole({ bootstrap }: NodeSetup): Promise<void> {
   assert(stdout.toString() === expected, `${stdout.length} bytes instead of ${expected.length}, or others`);
 }
 
-test("Samsa moves a replica that Apache Kafka wrote to another log directory, and Apache Kafka can still use it", async () => {
+test("Samsa moves a replica that Apache Kafka wrote to another log directory, and Apache Kafka can still use the replica", async () => {
   const root = mkdtempSync(join(tmpdir(), "samsa-interop-"));
   const directories = [join(root, "first"), join(root, "second")];
   const setup = await setUpNode({

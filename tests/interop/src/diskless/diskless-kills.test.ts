@@ -143,7 +143,7 @@ async function orphans(location: string, environment: Record<string, string | un
   ];
 }
 
-test(`a diskless node loses nothing in ${kills} kills and ${twins} frozen twins`, async (context) => {
+test(`a diskless node loses no acknowledged record in ${kills} kills and ${twins} takeovers from a frozen instance`, async (context) => {
   const requested = process.env.SAMSA_DISKLESS_STORE;
   await using server = requested === "bucket" ? await S3Server.start() : undefined;
   await using hosts = await DisklessHosts.create(server ? "s3://lake/shop" : requested, server?.environment);

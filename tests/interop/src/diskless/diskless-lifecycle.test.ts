@@ -30,7 +30,7 @@ async function contentOf(bootstrap: string): Promise<unknown> {
   return { records, offsets: (await kafka.admin().groups.offsets("billing")).map(({ offset }) => offset) };
 }
 
-test("a directory is uploaded, and Apache Kafka returns the same records and offsets from its restore", async () => {
+test("Apache Kafka returns the same records and offsets from a directory that was uploaded for diskless mode and restored", async () => {
   await using hosts = await DisklessHosts.create();
   const settings = { "log.dirs": join(hosts.folder, "ordinary"), "offsets.topic.num.partitions": "2" };
   const ordinary = await hosts.start({ settings }, []);
@@ -69,7 +69,7 @@ test("a directory is uploaded, and Apache Kafka returns the same records and off
   }
 });
 
-test("ACLs, schemas, connectors, SQL and tables survive a kill with all local files deleted", async () => {
+test("ACLs, schemas, connectors, SQL and tables survive the kill of a diskless node with all local files deleted", async () => {
   await using hosts = await DisklessHosts.create();
   const names = ["registry", "connect", "sql", "tables"];
   const ports = await freePorts(names.length);
@@ -123,7 +123,7 @@ test("ACLs, schemas, connectors, SQL and tables survive a kill with all local fi
   assert.equal(await second.daemon.end("SIGTERM"), 0);
 });
 
-test("a start that fails its checks fences nobody, and the loser of a deployment stays alive but not ready", async () => {
+test("a diskless node that fails its startup checks fences no running node, and a replaced node stays alive but not ready", async () => {
   await using hosts = await DisklessHosts.create();
   const old = await hosts.start();
   const refused = async (host: 0 | 1, settings: Record<string, string>, pattern: RegExp, ...args: string[]) =>

@@ -126,7 +126,7 @@ describe("in a group of Samsa's and other clients, each partition has one consum
   concurrency: true,
 }, () => {
   for (const balance of ["range", "cooperative-sticky", "consumer"] as const) {
-    test(`each partition has one consumer with the assignor ${balance} (${brokerUnderTest})`, async () => {
+    test(`in a group of Samsa's and other clients, each partition has one consumer with the assignor ${balance} (${brokerUnderTest})`, async () => {
       const topic = `strangers-${balance}`;
       await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
       const group = new MemberGroup(setup.bootstrap, topic);
@@ -155,7 +155,7 @@ describe("a group migrates from another client to Samsa's and back, one instance
       ["leaves", "Samsa", 0],
       ["leaves", "Samsa", 1],
     ];
-    test(`a group migrates from ${client} and back (${brokerUnderTest})`, async () => {
+    test(`a group migrates from ${client} to Samsa's client and back (${brokerUnderTest})`, async () => {
       const topic = `moving-${client.replace(/\W/g, "")}`;
       await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
       const group = new MemberGroup(setup.bootstrap, topic);

@@ -216,30 +216,33 @@ test("groups and transactions survive when Samsa and Apache Kafka alternate on o
   const committed: Committed = { transfers: {} };
   const values: string[] = [];
   for (const [turn, [kind, how]] of turns.entries()) {
-    await context.test(`turn ${turn}: ${kind} continues the groups and transactions, then: ${how}`, async () => {
-      broker = await startBroker(kind, directory);
-      const connection = await openRawConnection(directory.bootstrap);
-      if (clients === undefined) {
-        await createTopics(directory.bootstrap, [{ name: topic, partitions: 2 }]);
-        clients = await begin(connection);
-      } else {
-        // The offsets of the open transaction are not visible yet, all others are.
-        await compareCommitted(connection, committed);
-        if (await endTransfer(connection, clients, turn)) {
-          committed.transfers = { [`${topic} 0`]: 100 + turn - 1 };
-          values.push(`begin of ${turn - 1}`, `end of ${turn}`);
+    await context.test(
+      `turn ${turn}: ${kind} continues the groups and transactions stored in the shared directory (ended by: ${how})`,
+      async () => {
+        broker = await startBroker(kind, directory);
+        const connection = await openRawConnection(directory.bootstrap);
+        if (clients === undefined) {
+          await createTopics(directory.bootstrap, [{ name: topic, partitions: 2 }]);
+          clients = await begin(connection);
+        } else {
+          // The offsets of the open transaction are not visible yet, all others are.
+          await compareCommitted(connection, committed);
+          if (await endTransfer(connection, clients, turn)) {
+            committed.transfers = { [`${topic} 0`]: 100 + turn - 1 };
+            values.push(`begin of ${turn - 1}`, `end of ${turn}`);
+          }
         }
-      }
-      await leadShares(connection, clients, turn);
-      Object.assign(committed, await goOn(connection, clients, turn));
-      await compareCommitted(connection, committed);
-      assert.deepEqual(await readCommitted(directory.bootstrap), values);
-      await beginTransfer(clients, turn);
-      connection.close();
-      await (how === "stop" ? broker.stop() : broker.kill());
-      broker = undefined;
-      if (kind === "samsa" && how === "stop")
-        console.log(`  DumpLogSegments reads ${await readByKafka(directory)} records of coordinators`);
-    });
+        await leadShares(connection, clients, turn);
+        Object.assign(committed, await goOn(connection, clients, turn));
+        await compareCommitted(connection, committed);
+        assert.deepEqual(await readCommitted(directory.bootstrap), values);
+        await beginTransfer(clients, turn);
+        connection.close();
+        await (how === "stop" ? broker.stop() : broker.kill());
+        broker = undefined;
+        if (kind === "samsa" && how === "stop")
+          console.log(`  DumpLogSegments reads ${await readByKafka(directory)} records of coordinators`);
+      },
+    );
   }
 });

@@ -207,7 +207,7 @@ describe("a group migrates between the classic and the consumer protocol while i
     ["franz-go", "cooperative-sticky"],
   ] as const;
   for (const [client, classic] of changing) {
-    test(`a group of ${client} changes its protocol from ${classic} (${brokerUnderTest})`, () =>
+    test(`a group of ${client} migrates from the classic protocol with ${classic} to the consumer protocol (${brokerUnderTest})`, () =>
       inGroup(`changing-${client}-${classic}`, (group, feed) => changeProtocol(group, feed, client, classic)));
   }
 });
@@ -223,7 +223,7 @@ describe("a static member that restarts keeps its partitions, without a rebalanc
   concurrency: groupsAtOnce,
 }, () => {
   for (const [client, balance] of restarted) {
-    test(`a static member of ${client} keeps its partitions with ${balance} (${brokerUnderTest})`, () =>
+    test(`a static member of ${client} keeps its partitions across a restart with ${balance} (${brokerUnderTest})`, () =>
       inGroup(`static-${client}-${balance}`, (group, feed) => restart(group, feed, client, balance)));
   }
 });

@@ -191,7 +191,7 @@ test("a streams application continues after its broker is killed and restarted",
   );
 });
 
-test("a streams instance with a different topology is rejected", async () => {
+test("a streams instance whose topology differs from its group's is rejected", async () => {
   const stranger = startInstance("stranger", "another-store");
   await stranger.said(/failed: .*Topology updates are not supported yet/);
   await until("the others go on", () => isShared(1));

@@ -46,7 +46,7 @@ export const adminScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: "missing topics get the same errors",
+    title: "admin calls for missing topics fail with the same errors",
     async run({ kafka, topic, attempt }) {
       const admin = kafka.admin({ retry: { retries: 1, initialRetryTime: 50 } });
       await admin.connect();
@@ -58,7 +58,7 @@ export const adminScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: "offsets of logs are listed, and records are deleted",
+    title: "topic offsets are listed, and records are deleted",
     async run({ admin, topic, attempt, createTopic, producer }) {
       await createTopic();
       const messages = [1, 2, 3].map((time) => ({ value: "v", timestamp: String(time * 1000) }));

@@ -70,7 +70,7 @@ export const consumerScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: "a TypeError stops the consumer for good, and run starts it again",
+    title: "a TypeError stops the consumer without a restart, until run is called again",
     isCore: true,
     async run(context) {
       await context.fill(3);
@@ -216,7 +216,7 @@ export const consumerScenarios: readonly Scenario[] = [
     },
   })),
   {
-    title: "a late resolveOffset that goes backwards moves the next fetch, but not the one in flight",
+    title: "a late resolveOffset that goes backwards moves the next fetch, but not the fetch in flight",
     async run(context) {
       await context.fill(3);
       const consumer = await context.consumer({ maxWaitTimeInMs: 2000 }, { events: [] });
@@ -362,7 +362,7 @@ export const consumerScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: "eachBatch that throws resolves nothing, and one that seeks is stale",
+    title: "an eachBatch handler that throws resolves no offset, and a seek makes the batch stale",
     async run(context) {
       await context.fill(3);
       const consumer = await context.consumer();
@@ -379,7 +379,7 @@ export const consumerScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: "a consumer that commits in transactions reads the records of an aborted one again",
+    title: "a consumer that commits in transactions reads the records of an aborted transaction again",
     isCore: true,
     async run(context) {
       const { topic, note } = context;
@@ -449,7 +449,7 @@ export const consumerScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: "transaction markers after the last message are resolved with it",
+    title: "transaction markers after the last message are resolved with that message",
     async run(context) {
       const { topic, admin } = context;
       await context.createTopic();
@@ -495,7 +495,7 @@ export const consumerScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: "a rebalance ends the batch at heartbeat, commits what is resolved, and keeps the pause",
+    title: "a rebalance ends the batch at heartbeat, commits what is resolved, and keeps partitions paused",
     async run(context) {
       const { topic, note } = context;
       await context.fill(3);
@@ -590,7 +590,7 @@ export const consumerScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: "subscribe counts even if the program does not await it",
+    title: "subscribe takes effect even if the program does not await it",
     async run(context) {
       const { kafka, topic } = context;
       await context.fill(1);
@@ -634,7 +634,7 @@ export const consumerScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: "a join that the group refuses is a crash, and run resolves",
+    title: "a refused group join crashes the consumer, and run resolves",
     async run(context) {
       await context.createTopic();
       const consumer = await context.consumer({ sessionTimeout: 2, heartbeatInterval: 1 }, { events: ["CRASH"] });

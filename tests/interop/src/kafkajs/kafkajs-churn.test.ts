@@ -37,7 +37,7 @@ after(async () => {
 });
 
 for (const handler of ["eachMessage", "eachBatch"] as const) {
-  test(`${handler} processes each record once and in order`, async (context) => {
+  test(`@samsa/kafkajs's ${handler} processes each record once and in order despite handler errors, rebalances and disconnects`, async (context) => {
     const topic = handler;
     const sockets = new Set<Socket>();
     const kafka = new Kafka({
@@ -127,7 +127,7 @@ for (const handler of ["eachMessage", "eachBatch"] as const) {
   });
 }
 
-test("while the broker is down a send fails within its retries, and afterwards the consumer continues without a gap", async (context) => {
+test("while the broker is down, a send of @samsa/kafkajs fails after its retries, and the consumer later continues without a gap", async (context) => {
   const topic = "outage";
   const kafka = new Kafka({ brokers: [setup.bootstrap], logLevel: 0, connectionTimeout: 10_000 });
   const [producer, consumer] = [kafka.producer({ retry: { retries: 2 } }), kafka.consumer({ groupId: topic })];

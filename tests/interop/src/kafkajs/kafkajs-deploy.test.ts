@@ -170,7 +170,7 @@ async function check(step: string, names: readonly string[]): Promise<void> {
   );
 }
 
-test("a rolling deploy and its rollback lose no record and no reply, and each partition has one reader", async () => {
+test("a rolling deploy from kafkajs to @samsa/kafkajs and its rollback lose no record and no reply, and each partition has one reader", async () => {
   const running = [start("old1"), start("old2")];
   await check("start", running);
   for (const next of ["new1", "new2", "old3", "old4"]) {

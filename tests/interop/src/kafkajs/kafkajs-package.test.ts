@@ -65,24 +65,24 @@ before(async () => {
 
 after(() => node?.stop());
 
-test("require and import work on the current Node and on Node 22, and the process ends after disconnect", async () => {
+test("@samsa/kafkajs loads with require and import on the current Node and on Node 22, and the process ends after disconnect", async () => {
   for (const command of [process.execPath, join(project, "node_modules/node22/bin/node")])
     for (const program of ["required.cjs", "imported.mjs"])
       assert.equal(await outputOf(project, [program], command), expected);
 });
 
-test("Jest runs and mocks the package without any configuration", async () => {
+test("Jest runs and mocks @samsa/kafkajs without any configuration", async () => {
   assert.match(await outputOf(project, ["node_modules/jest/bin/jest.js", "--runInBand"]), /Tests: +2 passed/);
 });
 
-test("pnpm installs the package", async () => {
+test("pnpm installs @samsa/kafkajs", async () => {
   const own = join(directory, "pnpm");
   await installProject(own, "pnpm", { dependencies: { kafkajs: adapter } });
   writeFiles(own, programs);
   assert.equal(await outputOf(own, ["imported.mjs"]), expected);
 });
 
-test("overrides gives the package to a library that depends on kafkajs", async () => {
+test("npm's overrides replace kafkajs by @samsa/kafkajs in a library that depends on kafkajs", async () => {
   const [library, own] = [join(directory, "library"), join(directory, "overrides")];
   writeFiles(library, {
     "package.json": JSON.stringify({ name: "library", version: "1.0.0", dependencies: { kafkajs: "^2.2.4" } }),
@@ -129,7 +129,7 @@ export async function main(consumer: Consumer = kafka.consumer({ groupId: "g", p
 }
 `;
 
-test("programs that compile with kafkajs's types compile with ours, and each of its types has its counterpart", async () => {
+test("programs that compile with kafkajs's types compile with @samsa/kafkajs, which has a counterpart of each type", async () => {
   const original = readFileSync(join(project, "node_modules/original/types/index.d.ts"), "utf8");
   const types = [...original.matchAll(/^export (?:type|interface|class|enum) (\w+)(<)?/gm)];
   const values = [...original.matchAll(/^export (?:const|var|enum) (\w+)/gm)];

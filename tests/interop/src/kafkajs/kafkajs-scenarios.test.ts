@@ -63,7 +63,7 @@ after(async () => {
 
 describe("kafkajs and @samsa/kafkajs", { concurrency: 4 }, () => {
   for (const [index, scenario] of scenarios.entries())
-    test(scenario.title, async () => {
+    test(`@samsa/kafkajs behaves like kafkajs: ${scenario.title}`, async () => {
       const [expected, actual] = await Promise.all([
         transcriptOf(scenario, kafkajs, `real${index}x`),
         transcriptOf(scenario, adapter as unknown as Library, `ours${index}x`),

@@ -145,7 +145,7 @@ for (const manager of ["npm", "pnpm"] as const) {
     before(() => installProject(project, manager, { dependencies: { ...dependencies, kafkajs: adapter } }));
 
     for (const { name, setup, path, decode, fields, producer, handler } of tracers) {
-      test(`${name} reports the handler's span as a child of the producer's`, async () => {
+      test(`with @samsa/kafkajs, ${name} reports the handler's span as a child of the producer's span`, async () => {
         const spans: Span[] = [];
         await using mock = createServer(async (request, response) => {
           const sent = await buffer(request);

@@ -156,7 +156,7 @@ export const producerScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: "a producer with the same transactionalId fences the first one",
+    title: "a producer with the same transactionalId fences the earlier producer",
     async run({ topic, attempt, createTopic, producer: connect }) {
       await createTopic();
       const first = await (await connect({ transactionalId: topic })).transaction();

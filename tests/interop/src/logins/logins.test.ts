@@ -69,12 +69,12 @@ for (const client of loginClients) {
   describe(client.name, () => {
     for (const login of logins) {
       let letInMs = 0;
-      test(`the client authenticates with ${login.mechanism}`, async () => {
+      test(`${client.name} authenticates with ${login.mechanism}`, async () => {
         const startedMs = performance.now();
         await client.listTopics(setup.bootstrap, login, setup.directory);
         letInMs = performance.now() - startedMs;
       });
-      test(`the client gets an authentication error for a wrong ${login.mechanism} password`, async () => {
+      test(`${client.name} gets an authentication error for a wrong ${login.mechanism} password`, async () => {
         const startedMs = performance.now();
         const refused = client.listTopics(setup.bootstrap, { ...login, password: wrong }, setup.directory);
         await assert.rejects(refused, (error) => {

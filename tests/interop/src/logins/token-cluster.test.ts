@@ -11,7 +11,7 @@ import { startTokenProvider, tokenListeners } from "./token-provider.ts";
 const lifetimeSeconds = 20;
 const timeoutMs = 60_000;
 
-test("Samsa and Apache Kafka nodes authenticate to each other with tokens, and again when these expire", async () => {
+test("Samsa and Apache Kafka nodes authenticate to each other with tokens, and again when the tokens expire", async () => {
   const provider = await startTokenProvider(lifetimeSeconds);
   const cluster = await RunningCluster.start({ nodes: 3, properties: tokenListeners(provider) });
   try {

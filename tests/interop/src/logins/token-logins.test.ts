@@ -138,9 +138,9 @@ const clients: readonly TokenClient[] = [
 
 for (const client of clients) {
   describe(client.name, () => {
-    test("the client authenticates with a valid OAUTHBEARER token", () => client.listTopics("shop"));
+    test(`${client.name} authenticates with a valid OAUTHBEARER token`, () => client.listTopics("shop"));
     for (const kind of ["stranger", "late"] as const)
-      test(`the client gets an authentication error for an invalid token: ${kind}`, async () => {
+      test(`${client.name} gets an authentication error for an invalid token: ${kind}`, async () => {
         const startedMs = performance.now();
         await assert.rejects(client.listTopics(kind), (error) => {
           // Some clients report it as the cause of another error.

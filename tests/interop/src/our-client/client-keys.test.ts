@@ -66,7 +66,7 @@ async function placesOf(name: PartitionerName, keys: readonly Buffer[], bootstra
   return stdout.toString().trimEnd().split("\n").map(Number);
 }
 
-test("keys have the partition that other clients give them", async () => {
+test("Samsa's client assigns keys to the same partitions as other clients", async () => {
   await using node = await startNode({ topics: { keys: partitions } });
   const keys = Array.from({ length: 300 }, (_, index) =>
     Buffer.from(crypto.getRandomValues(new Uint8Array(1 + (index % keyBytesMax)))),

@@ -95,13 +95,13 @@ test("a client re-authenticates before its session expires, without errors", asy
 
 describe("a client that fails to authenticate gets the reason", () => {
   for (const mechanism of passwords) {
-    test(`a wrong ${mechanism} password is reported`, () =>
+    test(`a client with a wrong ${mechanism} password gets an error with the reason`, () =>
       isRefused(
         { brokers: node.addresses.SASL_PLAINTEXT, sasl: { mechanism, ...user, password: "guessed" } },
         new RegExp(`^authentication with ${mechanism} at 127.0.0.1:\\d+ failed with SASL_AUTHENTICATION_FAILED`),
       ));
   }
-  test("an expired token is reported", () =>
+  test("a client with an expired token gets an error with the reason", () =>
     isRefused(
       {
         brokers: node.addresses.SASL_PLAINTEXT,
@@ -109,14 +109,14 @@ describe("a client that fails to authenticate gets the reason", () => {
       },
       /^authentication with OAUTHBEARER at 127.0.0.1:\d+ failed: .*invalid_token/,
     ));
-  test("a certificate from an untrusted CA is reported", () =>
+  test("a client gets an error with the reason if a certificate is from an untrusted CA", () =>
     isRefused(
       { brokers: node.addresses.SASL_SSL, tls: true, sasl: { mechanism: "PLAIN", ...user } },
       /the certificate of 127.0.0.1:\d+ is not signed by a trusted CA/,
     ));
-  test("a missing client certificate is reported", () =>
+  test("a client without the required certificate gets an error with the reason", () =>
     isRefused({ brokers: node.addresses.SSL, tls: { ca: node.ca } }, /127.0.0.1:\d+.*certificate/));
-  test("missing SASL credentials are reported", () =>
+  test("a client without the required SASL credentials gets an error with the reason", () =>
     isRefused(
       { brokers: node.addresses.SASL_PLAINTEXT, timeoutMs: 1000 },
       /127.0.0.1:\d+.*does it require authentication/,

@@ -67,7 +67,7 @@ async function lagOf({ group }: Queue): Promise<number> {
 
 const asTold = ({ value, deliveryCount }: ShareRecord<unknown, string>) => `${value} by delivery ${deliveryCount}`;
 
-test("each record goes to one share consumer, which accepts it when it requests the next one", async () => {
+test("each record goes to one share consumer, and is accepted when that consumer requests the next record", async () => {
   const queue = await queueOf(100);
   const seen: string[] = [];
   const consumers = Array.from({ length: 3 }, () => kafka.shareConsumer({ ...queue, recordsMax: 5 }));
@@ -109,7 +109,7 @@ test("after break or a throw, a share consumer's record is redelivered with its 
   assert.equal(await lagOf(queue), 0);
 });
 
-test("a record whose handler always throws is archived after five deliveries, and does not block others", async () => {
+test("a record whose handler always throws is archived after five deliveries, and does not block other records", async () => {
   const queue = await queueOf(20);
   const consumer = kafka.shareConsumer(queue);
   const seen: string[] = [];
@@ -128,7 +128,7 @@ test("a record whose handler always throws is archived after five deliveries, an
   assert.equal(seen.length, 24);
 });
 
-test("a share consumer renews the lock of a record whose processing outlasts it", async () => {
+test("a share consumer renews a record's lock if processing takes longer than the lock duration", async () => {
   const queue = await queueOf(3, { "share.record.lock.duration.ms": `${shortLockMs}` });
   const consumers = [kafka.shareConsumer(queue), kafka.shareConsumer(queue)];
   const seen: string[] = [];
@@ -168,7 +168,7 @@ test("without lock renewal, a late acknowledgement is reported to onRefused", as
   assert.deepEqual(refused, [{ topic: queue.topics, partition: 0, offset: 0 }]);
 });
 
-test("a closed share consumer releases its records at once, and record_limit leaves the rest to others", async () => {
+test("a closed share consumer releases its records at once, and record_limit leaves unrequested records to other consumers", async () => {
   const queue = await queueOf(10);
   const first = kafka.shareConsumer(queue);
   for await (const _ of first) {

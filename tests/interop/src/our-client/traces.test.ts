@@ -102,7 +102,7 @@ test("each record has one trace through the client, a stream with mapAsync and t
   });
 });
 
-test("the body of a consumer's loop is in its record's span, and the code after break is not", async () => {
+test("the body of a consumer's loop runs in the record's trace span, and the code after break does not", async () => {
   await sendInSpan("a", "loop");
   await sendInSpan("b", "loop");
   await using consumer = kafka.consumer({ topics: "loop", from: "earliest" });

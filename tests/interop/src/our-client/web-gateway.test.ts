@@ -89,7 +89,7 @@ describe("a web page authenticates through the WebSocket gateway", () => {
     await works({ mechanism: "SCRAM-SHA-256", username, password, tokenAuth: true });
   });
 
-  test("a web page without valid credentials does not get the gateway's own login", async () => {
+  test("a web page without valid credentials is not authenticated with the gateway's own login", async () => {
     await using page = new Kafka({ brokers: url, timeoutMs: 5000 });
     await assert.rejects(page.admin().topics.list(), /does it require authentication/);
     const sasl = { mechanism: "PLAIN", username: user.username, password: "wrong" } as const;

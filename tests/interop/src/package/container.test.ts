@@ -87,7 +87,7 @@ function startAsProcessOne(place: string) {
   return { daemon, child };
 }
 
-test("as PID 1 the node stops cleanly, and its data is in the volume", async (context) => {
+test("as PID 1 of a container, the node stops cleanly, and its data is in the volume", async (context) => {
   const place = newPlace(context);
   const { daemon, child } = startAsProcessOne(place);
   await daemon.said(/Samsa is ready/);
@@ -96,7 +96,7 @@ test("as PID 1 the node stops cleanly, and its data is in the volume", async (co
   assert(existsSync(join(place, "data/.kafka_cleanshutdown")));
 });
 
-test("as PID 1 the process exits on a signal, also before the node has started", async (context) => {
+test("as PID 1 of a container, the process exits on a signal, also before the node has started", async (context) => {
   const { daemon, child } = startAsProcessOne(newPlace(context));
   // The node sets its process name when its signal handlers are installed.
   const isNamed = () => child() !== 0 && readFileSync(`/proc/${child()}/comm`, "utf8").startsWith("samsa");
@@ -186,7 +186,7 @@ test("the Dockerfile's steps give an image whose servers respond on all exposed 
   assert(instructions("VOLUME").join(" ").split(" ").includes(folder), `the table in ${folder} is in a volume`);
 });
 
-test("the image has Kafka's scripts, with their names and options", async (context) => {
+test("the container image has Kafka's scripts, with their names and options", async (context) => {
   const { daemon, exec } = await startContainer(context, await installedPackage(), {
     variables: {},
   });

@@ -232,7 +232,7 @@ async function connectorsConnect(project: string): Promise<void> {
   await node.end("SIGTERM");
 }
 
-test("the package installed from the tarball of npm run pack", async (context) => {
+test("the package works when it is installed from the tarball of npm run pack", async (context) => {
   const file = await packSamsa(place);
   await context.test("the installed package takes at most 18 MB with its dependencies", async () => {
     const { stdout } = await run("du", ["-sb", "node_modules"], { cwd: await install("alone", file) });
@@ -245,7 +245,7 @@ test("the package installed from the tarball of npm run pack", async (context) =
   assert(!existsSync(join(project, "node_modules", ".bin", "node")), "the project's own Node stays");
   await context.test("the samsa command of the installed package works", () => commandServes(project));
   await context.test("the connectors of the installed package work", () => connectorsConnect(project));
-  await context.test("a program starts an embedded node, and leaves nothing behind when it is killed", () =>
+  await context.test("a program starts an embedded node, and leaves nothing behind when the program is killed", () =>
     programServes(project),
   );
   await context.test("a program runs streams from the installed package", async () => {
@@ -258,12 +258,15 @@ test("the package installed from the tarball of npm run pack", async (context) =
     const { stdout } = await run(process.execPath, ["asking.mjs"], { cwd: project });
     assert.equal(stdout.toString(), sqlProgramOutput);
   });
-  await context.test("require and import give the same exports, and stack traces show function names", async () => {
-    writeFileSync(join(project, "crashing.mjs"), crashing);
-    const { stderr } = await run(process.execPath, ["crashing.mjs"], { cwd: project, exitCodes: [1] });
-    assert.match(stderr, /at checkOption .*\n +at checkOptions .*\n +at resolveKafkaSettings .*\n +at new Kafka /);
-    assert(stderr.length < 3000, stderr);
-  });
+  await context.test(
+    "require and import give the same exports of the installed package, and stack traces show function names",
+    async () => {
+      writeFileSync(join(project, "crashing.mjs"), crashing);
+      const { stderr } = await run(process.execPath, ["crashing.mjs"], { cwd: project, exitCodes: [1] });
+      assert.match(stderr, /at checkOption .*\n +at checkOptions .*\n +at resolveKafkaSettings .*\n +at new Kafka /);
+      assert(stderr.length < 3000, stderr);
+    },
+  );
   await context.test("the installed package works in Jest", async () => {
     writeFileSync(
       join(project, "jest.test.js"),
@@ -296,7 +299,7 @@ test("the package installed from the tarball of npm run pack", async (context) =
 
 // npm builds the package again for this, which takes two minutes.
 if (process.env.SAMSA_INSTALL_FROM_GIT !== undefined)
-  test("the package installed from a git repository", async (context) => {
+  test("the package works when it is installed from a git repository", async (context) => {
     const project = await install("of-git", `git+file://${join(place, "repository")}`);
     const { dependencies } = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
     assert.deepEqual(Object.keys(dependencies), ["samsa"]);

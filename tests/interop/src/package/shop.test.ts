@@ -65,7 +65,7 @@ async function linesOf(program: string, ...args: string[]): Promise<string[]> {
   return (await run(program, args)).stdout.toString().split("\n").filter(Boolean);
 }
 
-test("the totals of PostgreSQL's orders are the same in Redis, DuckDB and the page", async (context) => {
+test("in the shop example, the totals of PostgreSQL's orders are the same in Redis, DuckDB and the page", async (context) => {
   const shop = await startShop("kept", { SHOP_CHANGES: "10" });
   context.after(() => shop.end("SIGINT"));
   const printed = (pattern: RegExp) => pattern.exec(shop.output())?.[1] ?? assert.fail(shop.output());
@@ -104,7 +104,7 @@ test("the totals of PostgreSQL's orders are the same in Redis, DuckDB and the pa
   assert.equal(await shop.end("SIGINT"), 0, shop.output());
 });
 
-test("a start reports an omitted server whose data is in the cluster", async () => {
+test("a node warns if it starts without the registry, Connect or SQL server although the cluster has that server's data", async () => {
   // Such a node has tables without any option, and the gateway has no data.
   for (const missing of ["registry", "connect", "sql"]) {
     const others = servers.filter((name) => name !== missing);
@@ -122,7 +122,7 @@ test("a start reports an omitted server whose data is in the cluster", async () 
   }
 });
 
-test("the shop leaves neither its table nor its replication slot in a running PostgreSQL", async (context) => {
+test("the shop example leaves neither its table nor its replication slot in a running PostgreSQL", async (context) => {
   const postgres = await PostgresServer.start();
   context.after(() => postgres.close());
   const url = postgres.url("postgres");

@@ -146,7 +146,7 @@ export KAFKA_ADVERTISED_LISTENERS=${advertised}
 };
 
 for (const [name, { variables, startScript, call, script, waitsFor, login }] of Object.entries(modules))
-  test(`the image starts as the Testcontainers module starts it: ${name}`, async (context) => {
+  test(`the container image starts with the commands of the Testcontainers module: ${name}`, async (context) => {
     const wait = `echo waiting; while [ ! -f ${startScript} ]; do sleep 0.1; done; ${call}${startScript}`;
     const container = await startContainer(context, global, { command: ["sh", "-c", wait], variables });
     await container.daemon.said(/waiting/);

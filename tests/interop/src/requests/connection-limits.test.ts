@@ -115,13 +115,17 @@ async function oneMoreThan(count: number, address: string) {
   return { waits: !isAnswered, answer, first };
 }
 
-test("a connection above max.connections waits, and is served when another one closes", testOptions, async () => {
-  const { waits, answer, first } = await oneMoreThan(connectionsMax, clients);
-  assert.ok(waits);
-  first?.close();
-  await answer;
-  closeAll();
-});
+test(
+  "a connection above max.connections waits, and is served when another connection closes",
+  testOptions,
+  async () => {
+    const { waits, answer, first } = await oneMoreThan(connectionsMax, clients);
+    assert.ok(waits);
+    first?.close();
+    await answer;
+    closeAll();
+  },
+);
 
 test(
   "at max.connections, the inter-broker listener still connects, and a client connection is closed",
@@ -149,7 +153,7 @@ test("a listener's own max.connections limits its connections", testOptions, asy
 });
 
 test(
-  "max.connections.per.ip counts connections of both listeners, and closes those above it",
+  "max.connections.per.ip counts connections of both listeners, and closes those above the limit",
   testOptions,
   async () => {
     await set({ "max.connections.per.ip": "3" });

@@ -77,10 +77,14 @@ async function fetch(topics: readonly string[], limits: Limits): Promise<number[
   return responses.map(({ partitions: [only] }) => Math.floor((only?.records?.length ?? 0) / valueBytes));
 }
 
-test(`a partition's bytes count toward min.bytes up to its limit (${brokerUnderTest})`, testOptions, async () => {
-  await filledTopic("cut", 3);
-  assert.deepEqual(await fetch(["cut"], { partitionMaxBytes: 700_000, minBytes: 650_000 }), [2]);
-});
+test(
+  `a partition's bytes count toward a fetch's min.bytes only up to the partition's fetch limit (${brokerUnderTest})`,
+  testOptions,
+  async () => {
+    await filledTopic("cut", 3);
+    assert.deepEqual(await fetch(["cut"], { partitionMaxBytes: 700_000, minBytes: 650_000 }), [2]);
+  },
+);
 
 test(
   `a batch that exceeds the remaining max.bytes counts toward min.bytes (${brokerUnderTest})`,
@@ -109,12 +113,16 @@ test(
   },
 );
 
-test(`an open transaction counts toward min.bytes when it ends (${brokerUnderTest})`, testOptions, async () => {
-  await filledTopic("open", 2, { producerId: 7, producerEpoch: 0, isTransactional: true });
-  const limits = { partitionMaxBytes: 1 << 20, minBytes: 500_000 };
-  const waiting = fetch(["open"], { ...limits, isolationLevel: 1 });
-  // With read_uncommitted, the fetch also returns records of open transactions.
-  assert.deepEqual(await fetch(["open"], limits), [2]);
-  await endTransaction(connection, "open", 7, true);
-  assert.deepEqual(await waiting, [2]);
-});
+test(
+  `an open transaction's records count toward a fetch's min.bytes once the transaction ends (${brokerUnderTest})`,
+  testOptions,
+  async () => {
+    await filledTopic("open", 2, { producerId: 7, producerEpoch: 0, isTransactional: true });
+    const limits = { partitionMaxBytes: 1 << 20, minBytes: 500_000 };
+    const waiting = fetch(["open"], { ...limits, isolationLevel: 1 });
+    // With read_uncommitted, the fetch also returns records of open transactions.
+    assert.deepEqual(await fetch(["open"], limits), [2]);
+    await endTransaction(connection, "open", 7, true);
+    assert.deepEqual(await waiting, [2]);
+  },
+);

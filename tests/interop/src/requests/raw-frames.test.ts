@@ -1089,7 +1089,7 @@ for (const row of cases) {
       for (const name of Object.keys(row.messages(version, sides[0]))) {
         // Kafka's controller resigns after an unknown operation on the controller's listener.
         if (name === "badOperation" && row.listener === "controller") continue;
-        await context.test(`version ${version} gets Kafka's response: ${name}`, async () => {
+        await context.test(`${row.request.name} version ${version} gets Kafka's response: ${name}`, async () => {
           const [ours, theirs] = await Promise.all(sides.map((side) => ask(row, version, name, side)));
           const judge =
             deliberate[`${row.request.name} ${name}${row.listener === "controller" ? " on the controller" : ""}`] ??
@@ -1206,7 +1206,7 @@ test("ApiVersions with an unknown version gets UNSUPPORTED_VERSION in version 0,
 });
 
 /** Not compared with Apache Kafka, which returns COORDINATOR_NOT_AVAILABLE until its internal topics exist. */
-test("FindCoordinator returns this broker, in every version", async () => {
+test("FindCoordinator returns the only broker, in every version", async () => {
   const side = sides[0];
   const { minVersion, maxVersion } =
     (await advertised(side, "broker")).get(findCoordinatorRequest.apiKey) ?? assert.fail("not served");
@@ -1234,7 +1234,7 @@ const garbage: Record<string, Buffer> = {
 };
 
 for (const [name, bytes] of Object.entries(garbage)) {
-  test(`${name} closes only that connection, on both brokers`, async () => {
+  test(`${name} closes only the sender's connection, on Samsa and on Apache Kafka`, async () => {
     for (const side of sides) {
       const connection = await openRawConnection(side.setup.bootstrap);
       connection.sendBytes(bytes);

@@ -119,7 +119,7 @@ async function outcomeOf(user: User, brokers: string, topic: string): Promise<st
 }
 
 for (const kind of ["samsa", "apache-kafka"] as const) {
-  test(`users and ACLs changed on one node apply on the others, with a ${kind} controller`, async () => {
+  test(`users and ACLs changed on one node apply on the other nodes, with a ${kind} controller`, async () => {
     await letLead(kind);
     const addresses = cluster.bootstrap.split(",");
     for (const [at, there] of [
@@ -159,7 +159,7 @@ for (const kind of ["samsa", "apache-kafka"] as const) {
   });
 }
 
-test("certificates are replaced without client errors", async () => {
+test("certificates of a mixed Samsa and Apache Kafka cluster are replaced without client errors", async () => {
   const ports = [...kinds.keys()].map((id) => Number(cluster.bootstrap.split(",")[id - 1]?.split(":")[1]));
   for (let round = 0; round < 2; round++) {
     const before = await Promise.all(ports.map((port) => nodes.shownSerial(port)));
@@ -186,7 +186,7 @@ test("certificates are replaced without client errors", async () => {
   }
 });
 
-test("no secret appears in logs, responses, dumps or process lists", async () => {
+test("no secret appears in logs, responses, dumps or process lists of a secured mixed cluster", async () => {
   const search = nodes.secretSearch([shop]);
   const file = nodes.clientFile(nodes.admin);
   const { stdout: processes } = await run("ps", ["-eo", "args"]);

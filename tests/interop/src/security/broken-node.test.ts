@@ -18,7 +18,7 @@ const pauseMs = 100;
 /** The maximum number of warnings and errors that one node may log in this time. */
 const linesMax = 60;
 
-test("a node with an expired certificate and one with a wrong password do not block the cluster", async (context) => {
+test("a node with an expired certificate and a node with a wrong password do not block the cluster", async (context) => {
   const nodes = await SecuredNodes.create(ids);
   const cluster = await RunningCluster.start({
     nodes: ids.length,

@@ -95,14 +95,14 @@ for (const { name, listTopics } of encryptedClients) {
       assert.match(error, /ssl|tls|certificate|handshake|alert|altname/i);
       assert(performance.now() - startedMs < atOnceMs, `at once: ${error}`);
     };
-    test("the client connects over TLS with and without a client certificate", async () => {
+    test(`${name} connects over TLS with and without a client certificate`, async () => {
       await listTopics(open, { ca: authority.cert }, setup.directory);
       await listTopics(strict, { ca: authority.cert, own: client }, setup.directory);
     });
-    test("the client rejects a broker certificate from an unknown CA", () => isRefused(open, { ca: stranger.cert }));
-    test("the client rejects a broker certificate for another host name", () =>
+    test(`${name} rejects a broker certificate from an unknown CA`, () => isRefused(open, { ca: stranger.cert }));
+    test(`${name} rejects a broker certificate for another host name`, () =>
       isRefused(open.replace("127.0.0.1", "localhost"), { ca: authority.cert }));
-    test("the client gets an error if its certificate is invalid or missing", async () => {
+    test(`${name} gets an error if its certificate is invalid or missing`, async () => {
       await isRefused(strict, { ca: authority.cert, own: stranger });
       await isRefused(strict, { ca: authority.cert });
     });

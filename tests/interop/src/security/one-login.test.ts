@@ -31,7 +31,7 @@ function project(context: TestContext, ...connection: readonly string[]) {
   return { cwd, samsa, start };
 }
 
-test("the client configuration from security init works for every command, and its ACLs apply", async (context) => {
+test("the client configuration from samsa security init works for every command, and its ACLs apply", async (context) => {
   const bootstrap = ["--bootstrap-server", `127.0.0.1:${port}`];
   const { cwd, samsa, start } = project(context, ...bootstrap, "--command-config", "secure/client.properties");
   await run(process.execPath, [main, "security", "init", "--port", String(port)], { cwd });
@@ -79,7 +79,7 @@ test("the client configuration from security init works for every command, and i
   assert.equal(await plain.end("SIGTERM"), 0);
 });
 
-test("every broker of --brokers reports the first broker's servers, and samsa tables succeeds without tables", async (context) => {
+test("every broker started with --brokers reports the first broker's servers, and samsa tables succeeds without tables", async (context) => {
   const first = port + 10;
   const { samsa: anywhere, start } = project(context);
   const ports = ["samsa.registry.port=0", "samsa.console.port=0"].flatMap((each) => ["--override", each]);
@@ -94,7 +94,7 @@ test("every broker of --brokers reports the first broker's servers, and samsa ta
   assert.equal(await cluster.end("SIGTERM"), 0);
 });
 
-test("a server that cannot start fails the start with its cause", async (context) => {
+test("a node fails to start, with the cause, if one of its servers cannot start", async (context) => {
   const { start } = project(context);
   const node = start(
     "--port",

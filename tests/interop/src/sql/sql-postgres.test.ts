@@ -73,7 +73,7 @@ async function judge(service: TestService, query: RandomQuery, name: string): Pr
   }
 }
 
-test(`${queryCount} queries return the same rows as PostgreSQL (seed ${seed})`, async () => {
+test(`${queryCount} SQL queries return the same rows as PostgreSQL (seed ${seed})`, async () => {
   const failures: string[] = [];
   for (let done = 0; done < queryCount; done += togetherMax) {
     const service = openTestService();

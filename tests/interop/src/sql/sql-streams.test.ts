@@ -17,7 +17,7 @@ const queryCount = isRecording ? 60 : 200;
 const room = join(import.meta.dirname, "..", "..", "..", "..", "packages", "sql");
 const timeoutMs = 600_000;
 
-test(`${queryCount} queries write the same records as equivalent Kafka Streams topologies`, async (context) => {
+test(`${queryCount} SQL queries write the same records as equivalent Kafka Streams topologies`, async (context) => {
   const seed = chosenSeed();
   context.diagnostic(`SAMSA_SEED=${seed}`);
   const { random } = createSimulation({ seed }).world("queries");

@@ -89,7 +89,7 @@ test(`Kafka Streams and Samsa share the tasks of one group, and resume each othe
     await run.order();
   }));
 
-test(`Samsa takes over a classic Kafka Streams group after its members left, and hands it back (${brokerUnderTest})`, () =>
+test(`Samsa takes over a classic Kafka Streams group after its members left, and hands the group back (${brokerUnderTest})`, () =>
   handOver("classic", async (run) => {
     const firstJava = run.startJava();
     await run.order();

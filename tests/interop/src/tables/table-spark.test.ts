@@ -49,7 +49,7 @@ test("Spark reads the columns of JSON records, including the record that was jus
   ]);
 });
 
-test("Spark reads the types of a schema", async () => {
+test("Spark reads an Iceberg table with the column types of the topic's schema", async () => {
   const value = await registry.avro<object>("sales-value", {
     type: "record",
     name: "Sale",

@@ -117,7 +117,7 @@ test("--columns declares the types of JSON fields, and --replace-table applies t
     ]);
 });
 
-test("the results of SQL queries have their keys as columns, in JSON and in Avro", async () => {
+test("Iceberg tables of SQL query results have the keys as columns, in JSON and in Avro", async () => {
   const statements = `CREATE STREAM sales (city VARCHAR, shop BIGINT, price DECIMAL(10,2))
       WITH (KAFKA_TOPIC='sales', VALUE_FORMAT='JSON', PARTITIONS=1);
     CREATE TABLE cities AS SELECT city, SUM(price) AS total FROM sales GROUP BY city;

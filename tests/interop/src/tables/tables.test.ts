@@ -52,7 +52,7 @@ test("each SELECT on an Iceberg table includes the record that was acknowledged 
   assert.deepEqual([table.name, table.rows, table.lag, table.unfitRows], ["orders", 21, 0, 0]);
 });
 
-test("a time travel query has no later record, and pyiceberg lists the files", async () => {
+test("a time travel query returns no record written after its snapshot, and pyiceberg lists the table's files", async () => {
   await place.topics("create", "history", "--table");
   const count = (at = "") =>
     readers.ask({ engine: "duckdb", catalog, sql: `SELECT count(*)::INT FROM samsa.kafka.history ${at}` });
@@ -78,7 +78,7 @@ const events = [
   null,
 ];
 
-test("columns have the names and types of the fields, and kafka_unfit holds values that do not fit", async () => {
+test("an Iceberg table's columns have the names and types of the fields, and kafka_unfit holds values that do not fit", async () => {
   await place.topics("create", "web.events-1");
   const producer = kafka.producer();
   const [first, ...others] = events;
@@ -100,7 +100,7 @@ test("columns have the names and types of the fields, and kafka_unfit holds valu
   assert.match(await place.tables("events"), /events +web\.events-1 +4 +2 /);
 });
 
-test("a schema determines the types, also of decimals and times", async () => {
+test("a topic's schema determines the Iceberg column types, also of decimals and times", async () => {
   const value = await registry.avro<object>("sales-value", {
     type: "record",
     name: "Sale",

@@ -130,7 +130,7 @@ test("Kafka's tools manage streams groups, their tasks and their offsets", async
   await follow("streams-group-tools");
 });
 
-test("Kafka's tools handle transactions, including a hanging one", async () => {
+test("Kafka's tools inspect transactions and abort a hanging transaction", async () => {
   // The open transaction comes first: the markers of the others are written at random times, and later offsets depend
   // on them.
   for (const name of ["open", "committed", "aborted"]) {

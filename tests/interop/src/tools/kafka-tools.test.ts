@@ -34,7 +34,7 @@ const configs = (...args: string[]) =>
   runKafkaTool("kafka.admin.ConfigCommand", ["--bootstrap-server", setup.bootstrap, ...args]);
 const quorum = (...args: string[]) => runKafkaTool("org.apache.kafka.tools.MetadataQuorumCommand", args);
 
-test("topics are created, listed, described, altered and deleted", async () => {
+test("Kafka's tools create, list, describe, alter and delete topics", async () => {
   const created = await topics(
     "--create",
     "--topic",
@@ -76,7 +76,7 @@ test("topics are created, listed, described, altered and deleted", async () => {
   assert.match(missing.text, /Topic 'orders' does not exist as expected/);
 });
 
-test("invalid topics are rejected with Kafka's error messages", async () => {
+test("Kafka's tools get Kafka's error messages for invalid topics", async () => {
   const cases: [string[], RegExp][] = [
     [["--topic", "bad name"], /Topic name is invalid|illegal topic name/i],
     [
@@ -100,7 +100,7 @@ test("invalid topics are rejected with Kafka's error messages", async () => {
   }
 });
 
-test("topic configs are altered and described with their synonyms", async () => {
+test("Kafka's tools alter topic configs and describe them with their synonyms", async () => {
   await topics("--create", "--topic", "settings");
   const topic = ["--entity-type", "topics", "--entity-name", "settings"];
   const altered = await configs("--alter", ...topic, "--add-config", "retention.ms=1000000,max.message.bytes=2000000");
@@ -133,7 +133,7 @@ test("topic configs are altered and described with their synonyms", async () => 
   );
 });
 
-test("broker configs are described and altered, per broker and for the cluster", async () => {
+test("Kafka's tools describe and alter broker configs, per broker and for the cluster", async () => {
   const one = ["--entity-type", "brokers", "--entity-name", "1"];
   const every = ["--entity-type", "brokers", "--entity-default"];
   assert.equal((await configs("--alter", ...one, "--add-config", "log.cleaner.threads=2")).exitCode, 0);
@@ -159,7 +159,7 @@ test("broker configs are described and altered, per broker and for the cluster",
   await configs("--alter", ...every, "--delete-config", "message.max.bytes");
 });
 
-test("the quorum is described through the broker and through the controller", async () => {
+test("Kafka's tools describe the quorum through the broker and through the controller", async () => {
   for (const way of [
     ["--bootstrap-server", setup.bootstrap],
     ["--bootstrap-controller", setup.controller],
@@ -180,7 +180,7 @@ test("the quorum is described through the broker and through the controller", as
   }
 });
 
-test("topic and broker configs are described through the controller", async () => {
+test("Kafka's tools describe topic and broker configs through the controller", async () => {
   const way = ["--bootstrap-controller", setup.controller];
   const altered = await runKafkaTool("kafka.admin.ConfigCommand", [
     ...way,
@@ -249,7 +249,7 @@ test("Kafka's tools look up offsets by timestamp", async () => {
   assert.match((await offsets("0")).text, /^performance:0:0$/m);
 });
 
-test("the cluster and its features are described", async () => {
+test("Kafka's tools describe the cluster and its features", async () => {
   const cluster = await runKafkaTool("org.apache.kafka.tools.ClusterTool", [
     "cluster-id",
     "--bootstrap-server",

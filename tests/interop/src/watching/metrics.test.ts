@@ -125,7 +125,7 @@ const families: Readonly<Record<string, string>> = {
   process: "open_fds resident_memory_bytes cpu_seconds_total",
 };
 
-test("every metric has samples, and the values match the load", async () => {
+test("every Prometheus metric has samples, and the values match the generated load", async () => {
   await using kafka = new Kafka({ brokers: nodes.map(({ setup }) => setup.bootstrap) });
   await kafka.admin().topics.create([{ name: "orders", partitions: 6 }]);
   const producer = kafka.producer();
@@ -184,7 +184,7 @@ test("promtool reports no problem in the metrics except for Kafka's own names", 
   assert.ok(exitCode === 0 || lines.length > 0);
 });
 
-test("the alerts for missing replicas fire when a node is killed, and no others", async () => {
+test("only the alerts for missing replicas fire when a node is killed", async () => {
   await until("nothing fires", async () => (await firing()).size === 0);
   await nodes[2]?.broker.kill();
   await until("both alerts fire", async () => (await firing()).size >= 2);

@@ -15,7 +15,7 @@ for (const kind of ["alone", "classic", "consumer"] as const) {
 
   describe(`a consumer that starts at latest (${kind})`, () => {
     for (const form of ["name", "pattern"]) {
-      test(`a consumer at latest reads a topic that is created later from its start, and an older one from its end (${form})`, () =>
+      test(`a consumer at latest reads a topic that is created later from its start, and an existing topic from its end (${form})`, () =>
         scene.play(async () => {
           const name = `late-${kind}-${form}`;
           await scene.createTopic(`${name}-old`, 5);
@@ -98,7 +98,7 @@ for (const protocol of ["classic", "consumer"] as const) {
   }
 }
 
-test("resuming all assigned partitions also resumes one that another member had in the meantime", () =>
+test("resuming all assigned partitions also resumes a partition that another member owned in the meantime", () =>
   scene.play(async () => {
     const topic = "resumed";
     await scene.createTopic(topic, 0, { partitions: 2 });

@@ -40,7 +40,7 @@ test("committing the first record of a batch from several fetch responses commit
     assert.equal(await committed(topic), 2);
   }));
 
-test("batches() delivers and commits the valid records before an undecodable one, and then throws", () =>
+test("batches() delivers and commits the valid records before an undecodable record, and then throws", () =>
   scene.play(async () => {
     const topic = "bad";
     await writeWithBadRecord(topic);

@@ -65,7 +65,7 @@ describe("with manual commits, nothing is committed automatically", () => {
   } as const;
   for (const [reader, read] of Object.entries(readers)) {
     for (const [kind, how] of Object.entries(kinds)) {
-      test(`${reader} commits nothing automatically (${kind})`, () =>
+      test(`with manual commits, a consumer that reads with ${reader} commits nothing automatically (${kind})`, () =>
         scene.play(async () => {
           const group = `${reader} ${kind}`;
           const consumer = scene.kafka.consumer({ ...options, ...how, group });
@@ -95,7 +95,7 @@ describe("a manual commit below the processed position is not raised", () => {
       await consumer.commit([]);
     },
     "of an offset": (consumer) => consumer.commitOffsets([{ topic, partition: 0, offset: 4 }]),
-    "of an offset that takes back a later one": async (consumer, records) => {
+    "of an offset below an earlier commit": async (consumer, records) => {
       await consumer.commit(records[7]);
       await consumer.commitOffsets([{ topic, partition: 0, offset: 2 }]);
       await consumer.commit(records[3]);
@@ -107,7 +107,7 @@ describe("a manual commit below the processed position is not raised", () => {
     },
   };
   for (const [kind, commit] of Object.entries(commits)) {
-    test(`a commit ${kind} keeps its offset`, () =>
+    test(`a manual commit ${kind} is not raised to the consumer's later position`, () =>
       scene.play(async () => {
         const consumer = scene.kafka.consumer({ ...options, group: kind });
         const { records, over } = await collect(consumer);
@@ -169,7 +169,7 @@ test("a manual commit in a batch commits only up to the record that the applicat
     assert.deepEqual(await kept(group), [8]);
   }));
 
-test("in `run`, commits include every processed record and none that is still being processed", () =>
+test("in `run`, commits include every processed record and no record that is still being processed", () =>
   scene.play(async () => {
     const group = "side by side";
     const consumer = scene.kafka.consumer({ ...options, group });

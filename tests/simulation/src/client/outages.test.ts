@@ -54,7 +54,7 @@ test("the client reconnects without errors after the broker closes idle connecti
     await kafka.close();
   }));
 
-test("while the group and transaction coordinators are unavailable, calls wait and then continue", () =>
+test("while the group and transaction coordinators are unavailable, client calls wait and then continue", () =>
   scene.play(async () => {
     await scene.createTopic("unfound", 2);
     const kafka = scene.connect();
@@ -142,7 +142,7 @@ for (const protocol of ["classic", "consumer"] as const) {
   }
 }
 
-test("while no broker is reachable, a client retries a few times a second, logs it, and then recovers", () =>
+test("while no broker is reachable, a client retries a few times a second, logs the outage, and then recovers", () =>
   scene.play(async () => {
     await scene.createTopic("away", 2);
     const { world, attemptsMs } = counting();

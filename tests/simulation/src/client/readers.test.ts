@@ -40,7 +40,7 @@ test("OffsetFetch is retried after a stale member epoch", () =>
     await over;
   }));
 
-test("a consumer whose position retention has deleted processes its buffered records and resumes at the log start", () =>
+test("a consumer processes its buffered records and resumes at the log start after retention has deleted its position", () =>
   scene.play(async () => {
     await scene.createTopic("kept", 3, { partitions: 2 });
     const consumer = scene.kafka.consumer({ group: "kept", topics: "kept", from: "earliest", value: text });
@@ -70,7 +70,7 @@ describe("a recreated topic is read from its first record", () => {
   };
   for (const [kind, { isPaused = false, ...options }] of Object.entries(kinds)) {
     for (const records of [2, 9]) {
-      test(`${kind} reads a topic of 5 records that is recreated with ${records}`, () =>
+      test(`a consumer (${kind}) reads from the first record after a topic of 5 records is recreated with ${records} records`, () =>
         scene.play(async () => {
           const topic = `again-${records}-${kind.replaceAll(" ", "-")}`;
           await scene.createTopic(topic, 0);

@@ -175,7 +175,7 @@ for (const level of [2, 1] as const) {
     before(() => play(connectAt(level)));
     after(() => play(kafka.close()));
 
-    test("records of an abandoned transaction are not sent with the next one", () =>
+    test("records of an abandoned transaction are not sent with the next transaction", () =>
       play(
         (async () => {
           const producer = kafka.producer({ transactionalId: `given up ${level}`, value: text });
@@ -206,7 +206,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("only transactionTimeoutMs limits a transaction's duration, and the next transaction succeeds after it", () =>
+    test("only transactionTimeoutMs limits a transaction's duration, and the next transaction succeeds after a timeout", () =>
       play(
         (async () => {
           const options = {
@@ -223,7 +223,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a producer that is fenced by another one with its transactional id can never write again", () =>
+    test("a producer that is fenced by another producer with the same transactional id can never write again", () =>
       play(
         (async () => {
           const [old, next] = [1, 2].map(() => kafka.producer({ transactionalId: `taken over ${level}`, value: text }));
@@ -262,7 +262,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a nested transaction of the same producer is rejected, and a concurrent one waits", () =>
+    test("a nested transaction of the same producer is rejected, and a concurrent transaction waits", () =>
       play(
         (async () => {
           const producer = kafka.producer({ transactionalId: `nested ${level}`, value: text });
@@ -314,7 +314,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a transaction begins soon after the markers of the last one are written", () =>
+    test("a transaction begins soon after the markers of the previous transaction are written", () =>
       play(
         (async () => {
           const hurried = connect("client");

@@ -15,7 +15,7 @@ async function readToEnd(options: ConsumerOptions<Buffer, string>): Promise<stri
   return read.toSorted().join("");
 }
 
-test("a consumer reads all partitions to their end, and a group continues there", () =>
+test("a consumer that reads to the end gets all partitions, and the next run of its group gets only new records", () =>
   scene.play(async () => {
     await scene.createTopic("orders", 0, { partitions: 3 });
     assert.equal(await readToEnd({ topics: "orders" }), "");

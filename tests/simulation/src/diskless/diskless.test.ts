@@ -40,7 +40,7 @@ async function readAll(kafka: Kafka, topic: string): Promise<Map<number, string>
   return values;
 }
 
-simulated("each kind of change survives a kill at the moment of its response", async (nodes) => {
+simulated("each kind of change survives if the diskless node is killed right after its response", async (nodes) => {
   const { kafka } = nodes;
   const admin = kafka.admin();
   const restart = async () => {
@@ -91,44 +91,47 @@ simulated("each kind of change survives a kill at the moment of its response", a
   assert(!(await admin.topics.list()).some(({ name }) => name === "stock"));
 });
 
-simulated("while the store is away producers get a retriable error, and stored records are read", async (nodes) => {
-  const { kafka, bucket } = nodes;
-  const { node, directory } = await nodes.start("one");
-  await kafka.admin().topics.create([{ name: "orders" }]);
-  await kafka.producer().send("orders", { value: "stored" });
-  await nodes.sleep(15_000);
-  const { lastObject } = directory.world.journal.status();
-  await nodes.sleep(70_000);
-  assert.equal(directory.world.journal.status().lastObject, lastObject, "an idle node writes no journal");
+simulated(
+  "while a diskless node's object store is down, producers get a retriable error, and stored records are read",
+  async (nodes) => {
+    const { kafka, bucket } = nodes;
+    const { node, directory } = await nodes.start("one");
+    await kafka.admin().topics.create([{ name: "orders" }]);
+    await kafka.producer().send("orders", { value: "stored" });
+    await nodes.sleep(15_000);
+    const { lastObject } = directory.world.journal.status();
+    await nodes.sleep(70_000);
+    assert.equal(directory.world.journal.status().lastObject, lastObject, "an idle node writes no journal");
 
-  const producers = ["a", "b"].map(() => kafka.producer());
-  await Promise.all(producers.map((producer) => producer.send("orders", { value: "before" })));
-  const commit = (offset: number) => kafka.admin().groups.alterOffsets("billing", [{ ...orders, offset }]);
-  await commit(1);
-  bucket.faultOf = () => "unavailable";
-  const committing = commit(2);
-  await nodes.sleep(1000);
-  const shown = await kafka
-    .admin()
-    .groups.offsets("billing", { timeoutMs: 3000 })
-    .catch(() => []);
-  assert(!shown.some(({ offset }) => offset === 2), "an offset that is not stored is not shown");
-  const waiting = producers.map((producer, index) => producer.send("orders", { value: `waiting ${index}` }));
-  const creation = kafka.admin().topics.create([{ name: "late" }]);
-  await nodes.sleep(40_000);
-  const refused = kafka.producer({ acks: 1, deliveryTimeoutMs: 6000 }).send("orders", { value: "refused" });
-  await assert.rejects(refused, /in-sync|NOT_ENOUGH_REPLICAS/);
-  assert.equal(await offsetAt(kafka, "orders", "latest"), 3);
-  for await (const { value } of kafka.consumer({ topics: "orders", from: "earliest", value: text }))
-    if (value === "before") break;
-  assert.deepEqual(node.reasonsAgainstReadiness(), []);
-  bucket.faultOf = () => undefined;
-  assert.deepEqual((await Promise.all(waiting)).map(({ offset }) => offset).sort(), [3, 4]);
-  await Promise.all([creation, committing]);
-  assert.equal((await readAll(kafka, "orders")).size, 5);
-});
+    const producers = ["a", "b"].map(() => kafka.producer());
+    await Promise.all(producers.map((producer) => producer.send("orders", { value: "before" })));
+    const commit = (offset: number) => kafka.admin().groups.alterOffsets("billing", [{ ...orders, offset }]);
+    await commit(1);
+    bucket.faultOf = () => "unavailable";
+    const committing = commit(2);
+    await nodes.sleep(1000);
+    const shown = await kafka
+      .admin()
+      .groups.offsets("billing", { timeoutMs: 3000 })
+      .catch(() => []);
+    assert(!shown.some(({ offset }) => offset === 2), "an offset that is not stored is not shown");
+    const waiting = producers.map((producer, index) => producer.send("orders", { value: `waiting ${index}` }));
+    const creation = kafka.admin().topics.create([{ name: "late" }]);
+    await nodes.sleep(40_000);
+    const refused = kafka.producer({ acks: 1, deliveryTimeoutMs: 6000 }).send("orders", { value: "refused" });
+    await assert.rejects(refused, /in-sync|NOT_ENOUGH_REPLICAS/);
+    assert.equal(await offsetAt(kafka, "orders", "latest"), 3);
+    for await (const { value } of kafka.consumer({ topics: "orders", from: "earliest", value: text }))
+      if (value === "before") break;
+    assert.deepEqual(node.reasonsAgainstReadiness(), []);
+    bucket.faultOf = () => undefined;
+    assert.deepEqual((await Promise.all(waiting)).map(({ offset }) => offset).sort(), [3, 4]);
+    await Promise.all([creation, committing]);
+    assert.equal((await readAll(kafka, "orders")).size, 5);
+  },
+);
 
-simulated("AlterConfigs keeps a topic tiered although it does not repeat the key", async (nodes) => {
+simulated("a diskless node keeps a topic tiered if AlterConfigs omits remote.storage.enable", async (nodes) => {
   const { node } = await nodes.start("one");
   await nodes.kafka.admin().topics.create([{ name: "orders", configs: { "segment.ms": "60000" } }]);
   const configs = [{ name: "remote.log.delete.on.disable", value: "true" }];
@@ -147,7 +150,7 @@ simulated("AlterConfigs keeps a topic tiered although it does not repeat the key
   });
 });
 
-simulated("a directory that had other brokers is refused", async (nodes) => {
+simulated("a diskless node refuses a directory of a cluster that had other brokers", async (nodes) => {
   const ordinary = await nodes.startOrdinary();
   await nodes.startOtherBroker();
   nodes.simulation.kill("other");
@@ -288,7 +291,7 @@ async function runSeed(nodes: DisklessNodes): Promise<void> {
   assert((await offsetAt(kafka, "orders", "earliest-local")) > 0, "copied segments have left the directory");
 }
 
-test("nothing that was acknowledged or read is lost in kills, freezes and deployments", async () => {
+test("a diskless node loses no acknowledged or consumed record in kills, freezes and deployments", async () => {
   for (let seed = 1; seed <= seeds; seed++) {
     const nodes = new DisklessNodes(seed);
     await nodes.simulation

@@ -111,7 +111,7 @@ test("a transactional producer whose epoch is exhausted continues with a new pro
     void over;
   }));
 
-test("clients that are idle beyond every expiration time resume where they were", () =>
+test("clients that are idle beyond every expiration time resume at their previous positions", () =>
   scene.play(async () => {
     const topic = "rested";
     await scene.createTopic(topic, 0);

@@ -89,7 +89,7 @@ async function play(t: CompactedCluster, absence: Absence): Promise<void> {
 
 for (const seed of chosenSeeds([2])) {
   for (const [index, [name, absence]] of Object.entries(absences).entries()) {
-    test(`all replicas give consumers the same records after one ${name} during compaction (seed ${seed})`, () => {
+    test(`all replicas give consumers the same records after one replica ${name} during compaction (seed ${seed})`, () => {
       const simulation = createSimulation({ seed: seed * 10 + index });
       return simulation.settle(play(new CompactedCluster(simulation), absence), { eventsMax });
     });

@@ -135,7 +135,7 @@ function withLog(body: (log: CommittedLog) => Promise<void>): Promise<void> {
 
 for (const [name, fill] of Object.entries(logs)) {
   for (const policy of ["delete", ""]) {
-    test(`${name}, cleanup.policy=${policy}: reads, searches and retention are the same in remote storage`, () =>
+    test(`${name}, cleanup.policy=${policy}: reads, searches and retention give the same results in remote storage as on local disk`, () =>
       withLog(async (log) => {
         await fill(log);
         await log.write(1);

@@ -176,7 +176,7 @@ test("the file sink appends to a CSV file in its existing layout and escapes for
   assert.equal(readFileSync(join(folder, "out.csv"), "utf8"), `name;id\nold;0\n'=1+1;-1\n"a;b";2\n`);
 });
 
-test("files are distributed among tasks, and an unreadable file does not block the others", async () => {
+test("files are distributed among the file source's tasks, and an unreadable file does not block other files", async () => {
   mkdirSync(join(folder, "inbox/other.csv"), { recursive: true });
   for (let number = 0; number < 9; number++) save(`inbox/part-${number}.csv`, `id\n${number}\n`);
   save("inbox/part-old.csv", Buffer.from("id\nR\xE9gion\n", "latin1"));
@@ -211,7 +211,7 @@ test("the file sink starts a new file with a header after rotation, deletion or 
   }
 });
 
-test("a source with several files rejects only the lines with invalid bytes", async () => {
+test("a file source with several files rejects only the lines with invalid bytes", async () => {
   const parts = ["é\n", Buffer.from([0x61, 0xff, 0xc3, 0x0a]), "two 😀\n"];
   save("invalid-8.txt", Buffer.concat(parts.map((part) => Buffer.from(part))));
   save("invalid-16.txt", utf16("é\na\uD800\ntwo 😀\n"));

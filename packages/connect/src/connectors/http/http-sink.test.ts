@@ -6,7 +6,7 @@ import { createSimulation, serveSimulatedHttp } from "@samsa/env/simulated";
 import { sleepOrThrow } from "../../tasks/task-context.ts";
 import { httpSink } from "./http-sink.ts";
 
-test("the HTTP sink reports an unresponsive endpoint after 10 seconds and delivers once it responds", async () => {
+test("the HTTP sink reports an unresponsive endpoint after 10 seconds and delivers once the endpoint responds", async () => {
   const simulation = createSimulation({ seed: 1 });
   const settle = <Result>(work: Promise<Result>) => simulation.settle(work, { eventsMax: 10_000 });
   let requests = 0;

@@ -67,7 +67,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     await waitUntil(kafka, () => /offsets 1 to 2 of trimmed-0 were deleted/.test(traceOf("resumed")));
   });
 
-  test("the mirror stores its start offset with auto.offset.reset=latest, and copies all records of a topic created later", async () => {
+  test("the mirror with auto.offset.reset=latest stores its start offset, and copies all records of a topic created later", async () => {
     await write("new-1", "old");
     await clusters.mirror("latest", { topics: "new-.*", "consumer.auto.offset.reset": "latest" });
     const { worker, kafka } = clusters.target;
@@ -97,7 +97,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     assert.equal((await groups.offsets("moved"))[0]?.offset, 10);
   });
 
-  test("the mirror copies all records of a topic that is recreated while it runs or is stopped", async () => {
+  test("the mirror copies all records of a topic that is recreated while the mirror runs or is stopped", async () => {
     const { worker, reaches } = clusters.target;
     const recreate = async (values: string): Promise<void> => {
       await clusters.source.admin().topics.delete(["recreated"]);

@@ -11,7 +11,7 @@ import type { TargetColumn } from "./target-columns.ts";
 const written = (value: unknown, name: string, schema?: Schema, length?: number) =>
   JSON.stringify(toPostgresValue({ value, schema, type: schema && typeOfSchema(schema) }, { name, length }, "c"));
 
-test("values are formatted as PostgreSQL expects for the column type", () => {
+test("the PostgreSQL sink formats values as PostgreSQL expects for the column type", () => {
   assert.equal(written("deadbeef", "bytea"), '"\\\\xdeadbeef"');
   assert.equal(written(Buffer.from("deadbeef", "hex"), "bytea"), '"\\\\xdeadbeef"');
   assert.equal(written("Cg==", "bit", undefined, 4), '"1010"');
@@ -29,13 +29,13 @@ test("values are formatted as PostgreSQL expects for the column type", () => {
   assert.equal(written(["null", null], "_jsonb"), '["null",null]');
 });
 
-test("a value that does not fit its column is rejected with its path, the value and the reason", () => {
+test("the PostgreSQL sink rejects a value that does not fit its column, with its path, the value and the reason", () => {
   assert.throws(() => written(["a", "\0"], "_text"), { message: /^c\[1\]: "\\u0000" has the character U\+0000/ });
   assert.throws(() => written("+300000-01-01T00:00:00Z", "timestamp"), { message: /^c: "\+300000.* is outside/ });
   assert.throws(() => written(Buffer.from([255]), "text"), /is not UTF-8/);
 });
 
-test("a new column's type comes from the source column, the schema or the value", () => {
+test("the PostgreSQL sink takes a new column's type from the source column, the schema or the value", () => {
   const type = (value: unknown, schema?: Schema, sourceType?: string) =>
     columnTypeOf({ value, schema, type: schema && typeOfSchema(schema), sourceType });
   assert.equal(type("12.30", undefined, "numeric(10,2)"), "numeric(10,2)");

@@ -60,7 +60,7 @@ test("a truncate record is not parsed as a row, and an unknown operation is reje
   assert.throws(() => changeOf(record({ id: 1 }, { after: null, source, op: "u" })), /no row/);
 });
 
-test("a column with a numeric name such as 2024 gets the right type", () => {
+test("a row sink gives a column with a numeric name such as 2024 its own type, not another column's", () => {
   const columns = formatSourceColumns([
     ["id", "integer"],
     ["2024", "date"],
@@ -69,14 +69,14 @@ test("a column with a numeric name such as 2024 gets the right type", () => {
   assert.deepEqual([row?.get("id")?.sourceType, row?.get("2024")?.sourceType], ["integer", "date"]);
 });
 
-test("a JSON string key is unquoted only with decode.keys", () => {
+test("a row sink unquotes a JSON string key only with decode.keys", () => {
   const textOf = (key: string, decodesKeys: boolean) =>
     formatRowKey(rowChangeOf(record(key, {}), decodesKeys)?.key ?? new Map());
   assert.deepEqual([textOf('"Oslo"', true), textOf('"Oslo"', false)], ["Oslo", '"Oslo"']);
   assert.equal(textOf('"a" or "b"', true), '"a" or "b"');
 });
 
-test("numbers with a logical date or time schema are converted to dates and times", () => {
+test("a row sink converts numbers with a logical date or time schema to dates and times", () => {
   const timestamp = "io.debezium.time.MicroTimestamp";
   for (const [name, value, expected] of [
     [timestamp, 1797761472123456, "2026-12-20T10:11:12.123456Z"],

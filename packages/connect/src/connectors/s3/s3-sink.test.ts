@@ -138,7 +138,7 @@ test("the S3 sink stores no record twice if a bad record follows a complete obje
   );
 });
 
-test("an object that is due for rotation is written after an outage, without further records", async () => {
+test("the S3 sink writes an object that is due for rotation after an outage, even without further records", async () => {
   const store = new MemoryStore();
   let isAway = true;
   store.disturb = () => {
@@ -154,7 +154,7 @@ test("an object that is due for rotation is written after an outage, without fur
   assert.deepEqual(store.lines, ['{"id":1}']);
 });
 
-test("topics that a transform routes to one name share a folder without overwriting each other's objects", async () => {
+test("topics that a transform routes to one name share an S3 folder without overwriting each other's objects", async () => {
   const store = new MemoryStore();
   await using worker = await opened(store);
   for (const topic of ["eu.sales", "us.sales"]) await write(worker, topic, [{ topic }]);
@@ -169,7 +169,7 @@ test("topics that a transform routes to one name share a folder without overwrit
   ]);
 });
 
-test("objects of a recreated topic do not overwrite earlier objects", async () => {
+test("S3 objects of a recreated topic do not overwrite earlier objects", async () => {
   const store = new MemoryStore();
   await using worker = await opened(store);
   let writes = 0;
@@ -188,7 +188,7 @@ test("objects of a recreated topic do not overwrite earlier objects", async () =
   assert.deepEqual(store.lines, ['{"life":1}', '{"life":2}', '{"life":3}']);
 });
 
-test("an object that is stored after its topic was recreated commits no offset for the new topic", async () => {
+test("an S3 object that is stored after its topic was recreated commits no offset for the new topic", async () => {
   const store = new MemoryStore();
   let attempts = 0;
   store.disturb = () => {

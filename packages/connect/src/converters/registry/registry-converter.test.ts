@@ -77,7 +77,7 @@ const order = {
 };
 
 for (const name of ["avro", "json-schema", "protobuf"])
-  test(`${name}: a change event keeps its values and logical types`, async () => {
+  test(`the ${name} converter keeps a change event's values and logical types`, async () => {
     const converter = converterNamed(name);
     const value = { before: null, after: order, op: "c" };
     const bytes = await converter.toBytes("orders", { schema: envelope, value });
@@ -93,7 +93,7 @@ function meaningOf({ schema }: Data): unknown {
   return [schema?.name, after?.name, after?.fields?.map(({ field, type, name }) => [field, type, name])];
 }
 
-test("protobuf: a null list or map is written as an empty one, which is logged once for each field", async () => {
+test("the Protobuf converter writes a null list or map as empty, and logs this once for each field", async () => {
   const converter = converterNamed("protobuf");
   const schema = struct({
     tags: { type: "array", items: { type: "string" }, optional: true },
@@ -110,7 +110,7 @@ test("protobuf: a null list or map is written as an empty one, which is logged o
   assert.match(warnings.join("\n"), /^The field tags of nulls is null[^\n]*\nThe field sizes of nulls is null[^\n]*$/);
 });
 
-test("null is replaced with the field's default only if that is configured", async () => {
+test("the registry converter replaces null with the field's default only if configured to", async () => {
   const schema: Schema = {
     type: "struct",
     fields: [{ type: "string", field: "note", optional: true, default: "none" }],
@@ -125,7 +125,7 @@ test("null is replaced with the field's default only if that is configured", asy
   }
 });
 
-test("schemaless values share one inferred schema that evolves, also after a restart", async () => {
+test("the registry converter infers one evolving schema for schemaless values, also after a restart", async () => {
   const bytes: (Buffer | null)[] = [];
   const values = [
     { id: 1, price: 8, note: null },
@@ -151,7 +151,7 @@ test("a JSON Schema inferred from schemaless values can gain fields later", asyn
   assert.equal(schema.match(/"additionalProperties":false/g)?.length, 2);
 });
 
-test("an already registered schema is used for schemaless values", async () => {
+test("the registry converter uses an already registered schema for schemaless values", async () => {
   const fields = [
     { name: "size", type: { type: "enum", name: "Size", symbols: ["S", "M"] } },
     { name: "price", type: { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 } },
@@ -237,7 +237,7 @@ for (const name of ["avro", "protobuf", "json-schema"])
     ]);
   });
 
-test("dropping a property unknown to the JSON Schema, or microseconds of Protobuf timestamps, is reported", async () => {
+test("the registry converter reports dropping a property unknown to the JSON Schema, or microseconds of Protobuf timestamps", async () => {
   const lossOf = async (name: string, id: number, data: Buffer | number[]) =>
     (await converterNamed(name).fromBytes("lossy", Buffer.from([0, 0, 0, 0, id, ...data]))).loss;
   const items = { type: "object", properties: { id: { type: "integer" } } };
@@ -309,7 +309,7 @@ test("a Protobuf schema that is extended for schemaless values keeps its field n
   await assert.rejects(written("recursive", "int32 a = 1; int32 b = 2; M next = 3;", { b: 7 }), /other numbers/);
 });
 
-test("a schemaless number that a registered float would round needs a double", async () => {
+test("the Avro converter keeps a schemaless number exact even if the registered float field would round it", async () => {
   const fields = [{ name: "size", type: "float" }];
   registry.add("floats-value", JSON.stringify({ type: "record", name: "R", fields }));
   const converter = converterNamed("avro");
@@ -319,13 +319,13 @@ test("a schemaless number that a registered float would round needs a double", a
   }
 });
 
-test("a refused schemaless value does not change the schema of later values", async () => {
+test("a schemaless value that the registry converter refuses does not change the schema of later values", async () => {
   const converter = converterNamed("avro");
   await assert.rejects(async () => converter.toBytes("refused", { value: { "a b": 1, a_b: 2 } }), /exists already/);
   assert.ok(await converter.toBytes("refused", { value: { id: 1 } }));
 });
 
-test("a Date or bytes in place of a struct are refused", async () => {
+test("the registry converter refuses a Date or bytes in place of a struct", async () => {
   for (const other of [new Date(5), Buffer.of(1)]) {
     const value = { items: [other, { id: 1 }] };
     await assert.rejects(async () => converterNamed("avro").toBytes("mixed", { value }), /is not an object/);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseDurationMs, parseSettingValue, parseSizeInBytes } from "./amounts.ts";
 
-test("durations and sizes are parsed only if they have a unit", () => {
+test("the console parses durations and sizes only if they have a unit", () => {
   const day = 86_400_000;
   const durations = [
     "14d",

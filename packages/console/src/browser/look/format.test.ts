@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formatBytes, formatCount, formatDuration } from "./format.ts";
 
-test("sizes, durations and counts are formatted for reading", () => {
+test("the console formats sizes, durations and counts with readable units", () => {
   assert.deepEqual([0, 1, 1023, 1536, 12_582_912].map(formatBytes), [
     "0 bytes",
     "1 byte",

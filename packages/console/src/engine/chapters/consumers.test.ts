@@ -55,7 +55,7 @@ test("consumers chapter: new orders arrive when all are processed, and early act
   assert.equal(frames.at(-1)?.state.made.length, 12);
 });
 
-test("consumers chapter: the first consumer gets new records if it finishes before the second one reads", async () => {
+test("consumers chapter: the first consumer gets new records if it finishes before the second consumer reads", async () => {
   const { last } = await play(...Array.from({ length: 6 }, () => ["work"] as const), ["book"]);
   assert.deepEqual(last.outcomes, { book: "all" });
 });

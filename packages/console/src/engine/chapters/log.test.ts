@@ -45,7 +45,7 @@ test("log chapter: appends continue after the truncation", async () => {
   assert.deepEqual(words(last), ["once", "upon", "again"]);
 });
 
-test("log chapter: the same commands in another order give another value", async () => {
+test("log chapter: the same commands in another order give a different final state", async () => {
   const { last } = await play(["append", "+2"], ["append", "×3"], ["swap"]);
   assert.equal(last.state.value, 6);
   assert.equal(last.state.copied?.value, 2);

@@ -15,7 +15,7 @@ function shown({ replicas, state }: SimulationFrame<SegmentsChapterState>) {
   };
 }
 
-test("segments chapter: a full segment is followed by a new one", async () => {
+test("segments chapter: a full segment is followed by a new segment", async () => {
   const { last } = await play(["write"]);
   assert.deepEqual(shown(last), { files: [0, 3], words: ["day 1", "day 2", "day 3", "day 4", "day 5"] });
   assert.deepEqual(last.done, ["segment"]);

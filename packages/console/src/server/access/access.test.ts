@@ -27,7 +27,7 @@ after(() => running?.[Symbol.asyncDispose]());
 const orders = { resourceType: "TOPIC", resourceName: "orders" } as const;
 const allowed = { ...orders, patternType: "LITERAL", host: "*", operation: "READ", permissionType: "ALLOW" } as const;
 
-test("a SCRAM user is added, listed and removed", async () => {
+test("the console's server adds, lists and removes a SCRAM user", async () => {
   const { context } = running;
   assert.deepEqual(await setPassword.handle(context, { name: "alice", password: "secret" }), []);
   const [alice, ...others] = await listUsers.handle(context, {});
@@ -37,7 +37,7 @@ test("a SCRAM user is added, listed and removed", async () => {
   assert.equal((await removeUser.handle(context, { name: "alice" })).length, 1);
 });
 
-test("the permission check names the ACL that decides", async () => {
+test("the console's permission check names the ACL that allows or denies the operation", async () => {
   const { context } = running;
   const ask = (principal: string) => explainAccess.handle(context, { ...orders, operation: "READ", principal });
   assert.deepEqual(await ask("User:alice"), { isAllowed: false, because: "no-rule", rule: null, elsewhere: [] });

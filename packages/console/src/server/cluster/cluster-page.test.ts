@@ -24,7 +24,7 @@ before(async () => {
 
 after(() => running?.[Symbol.asyncDispose]());
 
-test("a single node is described with its controller, replicas and log directories", async () => {
+test("the cluster page describes a single node with its controller, replicas and log directories", async () => {
   const { context, node } = running;
   const { leaderId, replicas } = await describeQuorum.handle(context, {});
   assert.equal(leaderId, 1);
@@ -45,7 +45,7 @@ test("a single node is described with its controller, replicas and log directori
   assert.deepEqual(await listReassignments.handle(context, {}), []);
 });
 
-test("an open transaction is listed until it ends", async () => {
+test("the cluster page lists an open transaction until the transaction ends", async () => {
   const { context } = running;
   const producer = context.kafka.producer({ transactionalId: "billing" });
   await producer.transaction(async (transaction) => {
@@ -60,7 +60,7 @@ test("an open transaction is listed until it ends", async () => {
   assert.deepEqual((await listOpenTransactions.handle(context, {})).transactions, []);
 });
 
-test("a hanging transaction is found and aborted, and a healthy one is left alone", async () => {
+test("the cluster page finds and aborts a hanging transaction, but not a healthy transaction", async () => {
   const { context, node } = running;
   await leaveTransactionOpen(node.port, "hung", Date.now() - hourMs);
   const { hanging, missing } = await findHangingTransactions.handle(context, {});

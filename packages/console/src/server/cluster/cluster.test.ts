@@ -24,7 +24,7 @@ test("the cluster's health message names the affected broker or partition", () =
   });
 });
 
-test("cluster changes are reported once, newest first", () => {
+test("the console lists each cluster change once, newest first", () => {
   const changes = new ClusterChangeTracker(0);
   const topics = [orders(partition(0, 1, [1])), { name: "paid", partitions: [] }];
   changes.lookAtBrokers([1, 2], 1);

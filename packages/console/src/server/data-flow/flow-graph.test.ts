@@ -12,7 +12,7 @@ function graphOf(pairs: string): FlowGraph {
   };
 }
 
-test("the lineage of a node has everything upstream and downstream, also in cycles, but no siblings", () => {
+test("in the data flow graph, a node's lineage has everything upstream and downstream, also in cycles, but no siblings", () => {
   const graph = graphOf("ab bc cd de ed bx yd");
   const idsOf = (seeds: readonly string[], nodesMax: number) => {
     const { nodes, edges, total } = selectLineageSubgraph(graph, seeds, nodesMax);
@@ -28,7 +28,7 @@ test("the lineage of a node has everything upstream and downstream, also in cycl
   );
 });
 
-test("an edge's rate covers the last minute, and is unknown for a new or reset counter", () => {
+test("in the data flow graph, an edge's rate covers the last minute, and is unknown for a new or reset counter", () => {
   const rates = new EdgeRates();
   const rateAt = (seconds: number, count: number) => rates.add(seconds * 1000, new Map([["edge", count]])).get("edge");
   assert.deepEqual(

@@ -46,7 +46,7 @@ function progressOf(group: string): Promise<GroupProgress> {
   });
 }
 
-test("groups are listed without their lag, which is measured for selected groups", async () => {
+test("the console lists groups without their lag, and measures the lag only for selected groups", async () => {
   const { context } = running;
   const { groups, missing } = await listGroups.handle(context, {});
   assert.deepEqual([groups, missing], [[{ name: "billing", type: "classic", state: "Empty" }], []]);
@@ -128,7 +128,7 @@ test("the console finds groups that have lag and no members, or are far behind",
   assert.deepEqual([others, missing, known], [[], [], total]);
 });
 
-test("offsets and groups can be deleted, and a refusal includes the reason", async () => {
+test("the console deletes offsets and groups, and gives the reason if a deletion is refused", async () => {
   const { context } = running;
   const partitions = [{ topic: "orders", partition: 1 }];
   assert.deepEqual(await deleteGroupOffsets.handle(context, { group: "billing", partitions }), []);

@@ -78,7 +78,7 @@ test("copying the newest records can keep their partitions and timestamps", asyn
   );
 });
 
-test("a copy that is impossible fails with the reason", async () => {
+test("the console's copy of records fails with the reason if the copy is impossible", async () => {
   const copy = (to: string, options: object = {}) =>
     collectFeedStates(copyRecords, running.context, { topic: "dead", from: start(2), to, ...options });
   await assert.rejects(copy("missing"), { code: "UNKNOWN_TOPIC_OR_PARTITION" });

@@ -29,17 +29,17 @@ const extentOf = ({ status, rowCount, rows }: SqlRunState) => [
   rows.at(-1)?.values[0],
 ];
 
-test("a pull query stops at 10,000 rows and reports the limit", async () => {
+test("in the console, a pull query stops at 10,000 rows and reports the limit", async () => {
   assert.deepEqual(extentOf(await resultOf(false, 3)), ["done", 9000, 9000, "0", "8999"]);
   assert.deepEqual(extentOf(await resultOf(false, 5)), ["limit", 10_000, 10_000, "0", "9999"]);
 });
 
-test("a push query keeps its newest 10,000 rows, or fewer if they are long", async () => {
+test("in the console, a push query keeps its newest 10,000 rows, or fewer if the rows are long", async () => {
   assert.deepEqual(extentOf(await resultOf(true, 5)), ["done", 15_000, 10_000, "5000", "14999"]);
   assert.deepEqual(extentOf(await resultOf(true, 1, "x".repeat(1_000_000))), ["done", 3000, 8, "2992", "2999"]);
 });
 
-test("the rows before a query's error are kept", async () => {
+test("the console keeps the rows that a SQL query returned before it failed", async () => {
   const result = await resultOf(false, 1, "", new Error("The server has stopped."));
   assert.deepEqual([...extentOf(result), result.error], ["failed", 3000, 3000, "0", "2999", "The server has stopped."]);
 });

@@ -42,7 +42,7 @@ test("a text search looks in the key, value and headers, or only in the selected
   assert.deepEqual(found(part), ["0:0"]);
 });
 
-test("compressed records are searched too, also in batches that inflate to megabytes", async () => {
+test("the console's search covers compressed records, also in batches that inflate to megabytes", async () => {
   for (const compression of ["none", "gzip", "snappy", "lz4", "zstd"] as const) {
     const producer = running.context.kafka.producer({ compression });
     const large = JSON.stringify(Array.from({ length: 80_000 }, (_, index) => index * 7));
@@ -52,7 +52,7 @@ test("compressed records are searched too, also in batches that inflate to megab
   assert.deepEqual(found(await collectFeedStates(search, running.context, input)), ["0:4", "0:3", "0:2", "0:1", "0:0"]);
 });
 
-test("a search that reaches its match limit reports that, and the next one continues there", async () => {
+test("a search reports reaching its match limit, and the next search continues after the last match", async () => {
   const producer = running.context.kafka.producer();
   for (let index = 0; index < 1200; index++) producer.send("many", { value: `row ${index}` });
   await producer.flush();
@@ -86,7 +86,7 @@ test("a search finds records of aborted transactions only on request", async () 
   assert.deepEqual(found(all), ["0:2", "0:0"]);
 });
 
-test("a filter finds records by their content", async () => {
+test("the console's search filter finds records by their content", async () => {
   const input = { topic: "many", from: start(1) };
   const states = await collectFeedStates(search, running.context, {
     ...input,
@@ -127,7 +127,7 @@ test("records with a schema are searched in their decoded form", async () => {
   assert.deepEqual(await find({ text: "absent" }), []);
 });
 
-test("a search continues with a warning if the registry fails and only 64-bit keys may have a schema", async () => {
+test("a search continues with a warning if the registry fails and only 8-byte keys, which may be plain numbers, look like they have a schema", async () => {
   const producer = running.context.kafka.producer();
   const key = Buffer.alloc(8);
   key.writeBigInt64BE(1_790_000_000_000n);

@@ -36,7 +36,7 @@ test("the console's exact lag counts only readable records, and says when the co
   );
 });
 
-test("beyond its read limit, the console's exact lag estimates the rest from offsets", async () => {
+test("beyond its read limit, the console's exact lag estimates the unread records from offsets", async () => {
   const batch = { producerId: 0, compression: compression.NONE, leavesHeader: false };
   const compacted = { ...batch, records: [0, 1, 2, 3].map((timestamp) => ({ timestamp, isCompacted: timestamp > 0 })) };
   const partition = new FakePartition(0, [compacted, compacted, compacted]);

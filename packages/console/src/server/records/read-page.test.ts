@@ -47,7 +47,7 @@ function merged(logs: readonly (readonly FakeRecord[])[], direction: PagingDirec
   }
 }
 
-test("paging in both directions matches what a consumer reads, despite concurrent writes and deletions", async () => {
+test("paging through records in both directions matches what a consumer reads, despite concurrent writes and deletions", async () => {
   const logs = fc.array(fc.array(arbitraryLogEvent, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
   const moves = fc.array(move, { minLength: 1, maxLength: 30, size: "max" });
   const walk = async (
@@ -90,7 +90,7 @@ test("paging in both directions matches what a consumer reads, despite concurren
   });
 });
 
-test("a page returns the records before a corrupt batch, and then the error", async () => {
+test("a page of records returns the records before a corrupt batch, and then the error", async () => {
   const partition = new FakePartition(0, [plainRecords, plainRecords]);
   partition.grow(2);
   const reader = new FakeReader([partition], 1, false);

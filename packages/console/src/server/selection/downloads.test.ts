@@ -55,7 +55,7 @@ test("a 10 MB record is shown truncated, and can be downloaded in full", async (
   assert.equal((await ask("readRecord", { topic: "things", partition: 0, offset: 0 })).result, null);
 });
 
-test("producing invalid base64, or to a missing topic, is rejected", async () => {
+test("the console refuses to produce invalid base64, or to produce to a missing topic", async () => {
   const nowhere = await ask("produceRecord", { topic: "missing", key: null, value: null, headers: [] });
   assert.equal(nowhere.error.code, "UNKNOWN_TOPIC_OR_PARTITION");
   const { error } = await ask("produceRecord", { topic: "things", key: null, value: "a b", headers: [] });
@@ -116,7 +116,7 @@ test("an export contains all or the newest matches of a search, oldest first", a
   assert.equal((await exported({ topic: "matches", format: "csv", from, filter: "total >" })).statusCode, 422);
 });
 
-test("an export of records with schemas", async (context) => {
+test("an export of records with schemas keeps their bytes, and needs the registry only for a search", async (context) => {
   const producer = running.context.kafka.producer();
   const withSchema = (byte: number) => Buffer.of(0, 0, 0, 0, 1, 0x81, 0x81, byte);
   for (const byte of [1, 2]) await producer.send("typed", { key: withSchema(9), value: withSchema(byte) });
@@ -153,18 +153,21 @@ test("an export of records with schemas", async (context) => {
     return own.inject({ url: `/export?${new URLSearchParams({ input })}`, headers: { host: "localhost" } });
   };
 
-  await context.test("keeps the bytes, because a 64-bit integer can begin like a schema id", async () => {
-    const { key, keyBase64, valueBase64 } = (await exportWithRegistry(0, { limit: 1 })).json();
-    assert.equal(key, '{"total":9}');
-    assert.equal(Buffer.from(keyBase64, "base64").readBigInt64BE(), 25_264_393n);
-    assert.deepEqual(Buffer.from(valueBase64, "base64"), withSchema(1));
-  });
+  await context.test(
+    "an export keeps the raw bytes of decoded records, because a 64-bit integer can begin like a schema id",
+    async () => {
+      const { key, keyBase64, valueBase64 } = (await exportWithRegistry(0, { limit: 1 })).json();
+      assert.equal(key, '{"total":9}');
+      assert.equal(Buffer.from(keyBase64, "base64").readBigInt64BE(), 25_264_393n);
+      assert.deepEqual(Buffer.from(valueBase64, "base64"), withSchema(1));
+    },
+  );
 
-  await context.test("has the matches of a search if the registry is slow", async () => {
+  await context.test("an export contains the matches of a search even if the schema registry is slow", async () => {
     assert.match((await exportWithRegistry(3000, { filter: "total > 1" })).payload, /^{"partition":0,"offset":1,.*\n$/);
   });
 
-  await context.test("fails if a search needs a registry that does not respond", async () => {
+  await context.test("an export fails if its search needs a schema registry that does not respond", async () => {
     for (const query of [{ filter: "total > 1" }, { text: "total", newest: 1 }]) {
       const { statusCode, payload } = await exportWithRegistry(undefined, query);
       assert.notEqual(statusCode, 200);
@@ -172,18 +175,24 @@ test("an export of records with schemas", async (context) => {
     }
   });
 
-  await context.test("fails only with a search if the registry refuses the request", async () => {
-    const refusing = { prepare: () => Promise.reject(new Error("Unauthorized")) };
-    const { statusCode, payload } = await exportWithRegistry(0, { filter: "total > 1" }, refusing);
-    assert.notEqual(statusCode, 200);
-    assert.match(payload, /cannot be searched: Unauthorized/);
-    assert.equal((await exportWithRegistry(0, { limit: 1 }, refusing)).json().valueEncoding, "base64");
-  });
+  await context.test(
+    "if the schema registry refuses requests, an export with a search fails and an export without a search succeeds",
+    async () => {
+      const refusing = { prepare: () => Promise.reject(new Error("Unauthorized")) };
+      const { statusCode, payload } = await exportWithRegistry(0, { filter: "total > 1" }, refusing);
+      assert.notEqual(statusCode, 200);
+      assert.match(payload, /cannot be searched: Unauthorized/);
+      assert.equal((await exportWithRegistry(0, { limit: 1 }, refusing)).json().valueEncoding, "base64");
+    },
+  );
 
-  await context.test("has base64 without a search if the registry does not respond", async () => {
-    for (const query of [{ limit: 1 }, { newest: 1 }])
-      assert.equal((await exportWithRegistry(undefined, query)).json().valueEncoding, "base64");
-  });
+  await context.test(
+    "an export without a search has base64 values if the schema registry does not respond",
+    async () => {
+      for (const query of [{ limit: 1 }, { newest: 1 }])
+        assert.equal((await exportWithRegistry(undefined, query)).json().valueEncoding, "base64");
+    },
+  );
 });
 
 test("a value that is produced as JSON loses the header that names its previous schema", async (context) => {

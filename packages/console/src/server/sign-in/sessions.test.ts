@@ -22,7 +22,7 @@ async function signedIn() {
   return { sessions, secret, pass, login, visits };
 }
 
-test("a session ends half an hour after it was last used", async () => {
+test("a console session ends half an hour after it was last used", async () => {
   const { sessions, secret, pass, visits } = await signedIn();
   await pass(25);
   assert.equal(sessions.of(secret)?.context.userName, "anna");
@@ -33,7 +33,7 @@ test("a session ends half an hour after it was last used", async () => {
   assert.equal(visits.open, 0);
 });
 
-test("a session lasts twelve hours at most", async () => {
+test("a console session lasts twelve hours at most", async () => {
   const { sessions, secret, pass } = await signedIn();
   for (let hour = 0; hour < 24; hour++) {
     await pass(29);
@@ -42,7 +42,7 @@ test("a session lasts twelve hours at most", async () => {
   }
 });
 
-test("a session ends when its Kafka login ends, or when the user signs out", async () => {
+test("a console session ends when its Kafka login ends, or when the user signs out", async () => {
   const first = await signedIn();
   const session = first.sessions.of(first.secret);
   first.login.abort();

@@ -58,12 +58,15 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     assert.deepEqual((await anna.ask("visitor")).result, { signsIn: true, name: null, refusal: null, clusters: null });
   });
 
-  await context.test("a wrong name and a wrong password have the same error", async () => {
-    const wrongPassword = (await anna.signIn("anna", "guess")).result.refusal;
-    assert.match(String(wrongPassword), /user name or the password is wrong/);
-    assert.equal((await anna.signIn("nobody", "anna-secret")).result.refusal, wrongPassword);
-    assert.equal(anna.cookie, "");
-  });
+  await context.test(
+    "the console's sign-in gives the same error for a wrong user name and a wrong password",
+    async () => {
+      const wrongPassword = (await anna.signIn("anna", "guess")).result.refusal;
+      assert.match(String(wrongPassword), /user name or the password is wrong/);
+      assert.equal((await anna.signIn("nobody", "anna-secret")).result.refusal, wrongPassword);
+      assert.equal(anna.cookie, "");
+    },
+  );
 
   await context.test("each user sees only the topics they are authorized for", async () => {
     for (const [user, name] of [
@@ -83,7 +86,7 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     });
   });
 
-  await context.test("an authorization error names the missing permission", async () => {
+  await context.test("the console's authorization error names the missing permission", async () => {
     const [refusal] = (await anna.ask("deleteTopic", { topic: "orders" })).result as {
       message: string;
       cure: string[];
@@ -99,13 +102,17 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     { ...describe, resourceType: "CLUSTER", resourceName: "kafka-cluster" },
   ]);
 
-  await context.test("a refused record or subject names the missing permission on its topic", async () => {
-    const hintOf = async (path: string, input: object) => (await anna.ask(path, input)).error.cure?.slice(5).join(" ");
-    const record = { topic: "orders", key: null, value: "", headers: [] };
-    assert.equal(await hintOf("produceRecord", record), "Write --topic orders");
-    assert.equal(await hintOf("setCompatibility", { subject: "orders-key", level: "NONE" }), "Write --topic orders");
-    assert.equal(await hintOf("describeSubject", { subject: "shop.Order" }), "Describe --topic _schemas");
-  });
+  await context.test(
+    "the console names the missing topic permission when a record or a subject is refused",
+    async () => {
+      const hintOf = async (path: string, input: object) =>
+        (await anna.ask(path, input)).error.cure?.slice(5).join(" ");
+      const record = { topic: "orders", key: null, value: "", headers: [] };
+      assert.equal(await hintOf("produceRecord", record), "Write --topic orders");
+      assert.equal(await hintOf("setCompatibility", { subject: "orders-key", level: "NONE" }), "Write --topic orders");
+      assert.equal(await hintOf("describeSubject", { subject: "shop.Order" }), "Describe --topic _schemas");
+    },
+  );
 
   await context.test("an export is refused with status 403 if the user may not read the topic", async () => {
     await kafka.producer().send("orders", { value: "a" });
@@ -118,13 +125,16 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     );
   });
 
-  await context.test("the data flow has no warning for groups that the user may list but not describe", async () => {
-    await kafka.admin().groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 0 }]);
-    const { missing } = (await anna.ask("readDataFlow")).result;
-    assert.deepEqual(missing, []);
-  });
+  await context.test(
+    "the data flow graph has no warning for groups that the user may list but not describe",
+    async () => {
+      await kafka.admin().groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 0 }]);
+      const { missing } = (await anna.ask("readDataFlow")).result;
+      assert.deepEqual(missing, []);
+    },
+  );
 
-  await context.test("a session ends when its user signs out, and is not shared with other users", async () => {
+  await context.test("a console session ends when its user signs out, and is not shared with other users", async () => {
     const { cookie } = anna;
     await anna.ask("signOut");
     assert.match(anna.cookie, /=$/);

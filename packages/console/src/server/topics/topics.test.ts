@@ -46,7 +46,7 @@ test("a topic's activity is measured from the timestamps of its records", async 
   assert.deepEqual(missing, []);
 });
 
-test("a topic is created, altered, emptied and deleted, and a refusal includes the reason", async () => {
+test("the console creates, alters, empties and deletes a topic, and gives the reason if a change is refused", async () => {
   const { context } = running;
   const { health, brokers } = await describeCluster.handle(context, {});
   assert.deepEqual([health.state, brokers.length, brokers[0]?.isServing], ["good", 1, true]);

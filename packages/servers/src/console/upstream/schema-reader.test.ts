@@ -17,7 +17,7 @@ test("a value with a JSON Schema keeps all digits of its numbers when it is deco
   assert.equal(schemas.read(bytes)?.text, json);
 });
 
-test("preparing a value rejects if the registry refuses the login, but not for a schema that the user may not read", async (context) => {
+test("the console's schema reader fails if the registry refuses the login, but not for a schema that the user may not read", async (context) => {
   const registry = new FakeRegistry();
   const port = await registry.listen(createRealWorld({ logger: silentLogger }));
   context.after(() => registry.close());
@@ -55,11 +55,17 @@ test("a value edited in the console is encoded with its subject's latest schema 
     },
   );
 
-  await context.test("a missing Protobuf type is replaced by the first one only if it was the first, too", async () => {
-    addProtobuf("others-value", "message Other { string id = 1; }");
-    assert.equal(await writeEdited("others-value", '{"id":"b"}', events, "000a0161"), "000a0162");
-    await assert.rejects(writeEdited("others-value", '{"id":"b"}', events, "02020a0161"), /no message shop.Cancelled/);
-  });
+  await context.test(
+    "if the latest Protobuf schema lacks an edited value's message type, its first type is used only for a value of the old schema's first type",
+    async () => {
+      addProtobuf("others-value", "message Other { string id = 1; }");
+      assert.equal(await writeEdited("others-value", '{"id":"b"}', events, "000a0161"), "000a0162");
+      await assert.rejects(
+        writeEdited("others-value", '{"id":"b"}', events, "02020a0161"),
+        /no message shop.Cancelled/,
+      );
+    },
+  );
 
   await context.test("an edited value is refused if it has Protobuf fields that its schema lacks", async () => {
     await assert.rejects(writeEdited("events-value", '{"id":"b"}', events, "000a01611005"), /would be lost/);
@@ -90,7 +96,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   );
 
   await context.test(
-    "an edited value is refused if JSON would give a kind to a google.protobuf.Value without one",
+    "an edited value is refused if it has an empty google.protobuf.Value, which JSON would change",
     async () => {
       const fields = "string id = 1; google.protobuf.Value v = 2; google.protobuf.Struct s = 3; double d = 4;";
       const id = addProtobuf("kinds-value", `import "google/protobuf/struct.proto"; message M { ${fields} }`);
@@ -103,7 +109,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   );
 
   await context.test(
-    "an edited value is refused if a plain entry in a Struct would move the unedited entries",
+    "an edited Protobuf Struct is refused if a new entry in plain JSON form would move the unedited entries to another path",
     async () => {
       const messages = 'import "google/protobuf/struct.proto"; message S { google.protobuf.Struct s = 1; }';
       const id = addProtobuf("structs-value", messages);
@@ -117,27 +123,33 @@ test("a value edited in the console is encoded with its subject's latest schema 
     },
   );
 
-  await context.test("an edited value with a JSON Schema is refused if it has a member twice", async () => {
-    const id = registry.add("twice-value", "{}", { schemaType: "JSON" });
-    const hex = Buffer.from('{"a":1,"a":2}').toString("hex");
-    await assert.rejects(writeEdited("twice-value", '{"a":2,"b":3}', id, hex), /a member twice/);
-  });
+  await context.test(
+    "an edited value with a JSON Schema is refused if the original JSON has a duplicate key",
+    async () => {
+      const id = registry.add("twice-value", "{}", { schemaType: "JSON" });
+      const hex = Buffer.from('{"a":1,"a":2}').toString("hex");
+      await assert.rejects(writeEdited("twice-value", '{"a":2,"b":3}', id, hex), /a member twice/);
+    },
+  );
 
   const addAvro = (subject: string, type: unknown) =>
     registry.add(subject, JSON.stringify({ type: "record", name: "R", fields: [{ name: "a", type }] }));
 
-  await context.test("an unedited value keeps its bytes, unless the subject has only other schemas", async () => {
-    const id = addAvro("ids-key", "int");
-    addAvro("ids-key", "long");
-    const other = addAvro("doubles-key", "double");
-    const original = Buffer.of(0, 0, 0, 0, id, 2);
-    registry.intercept = ({ path }) =>
-      path.includes("missing-key") ? [404, { error_code: 40401, message: "Subject not found" }] : undefined;
-    for (const subject of ["ids-key", "missing-key"])
-      assert.deepEqual(await schemas.write(subject, '{"a":1}', original), original);
-    assert.equal((await schemas.write("doubles-key", '{"a":1}', original))[4], other);
-    await assert.rejects(schemas.write("missing-key", '{"a":2}', original), /no schema missing-key/);
-  });
+  await context.test(
+    "a resent value that was not edited keeps its bytes, unless the target subject exists and lacks the value's schema",
+    async () => {
+      const id = addAvro("ids-key", "int");
+      addAvro("ids-key", "long");
+      const other = addAvro("doubles-key", "double");
+      const original = Buffer.of(0, 0, 0, 0, id, 2);
+      registry.intercept = ({ path }) =>
+        path.includes("missing-key") ? [404, { error_code: 40401, message: "Subject not found" }] : undefined;
+      for (const subject of ["ids-key", "missing-key"])
+        assert.deepEqual(await schemas.write(subject, '{"a":1}', original), original);
+      assert.equal((await schemas.write("doubles-key", '{"a":1}', original))[4], other);
+      await assert.rejects(schemas.write("missing-key", '{"a":2}', original), /no schema missing-key/);
+    },
+  );
 
   await context.test(
     "an edited value with invalid UTF-8 is refused until the replacement character is removed",

@@ -90,7 +90,7 @@ test("users see the tables whose topics they may read, with any write error", as
     assert.deepEqual(columns[0], { name: "n", type: "long" });
   });
   await context.test(
-    "a table is refused without read permission on its topic, even if all users share the catalog's login",
+    "the console refuses to show a table without read permission on its topic, even if all users share the catalog's login",
     async () => {
       const shared = await loggedIn("mia", url.replace("//", "//admin:admin@"));
       assert.equal((await shared("orders")).result.table.rows, 1);
@@ -101,13 +101,13 @@ test("users see the tables whose topics they may read, with any write error", as
       }
     },
   );
-  await context.test("a table that cannot be written reports the cause", async () => {
+  await context.test("the console shows the cause if a table cannot be written", async () => {
     tables.setTopics(known);
     let response = await admin("other");
     while (response.result?.table?.problem == null) response = await admin("other");
     assert.match(response.result.table.problem, /belongs to the topic orders/);
   });
-  await context.test("a topic without a table yet reports whether a table is enabled for it", async () => {
+  await context.test("for a topic that has no table yet, the console reports whether a table is enabled", async () => {
     assert.deepEqual((await admin(unwritten)).result, { table: null, isRequested: false });
     await configs.alter([{ type: "topic", name: unwritten, set: { "samsa.table.name": "later" } }]);
     assert.deepEqual((await admin(unwritten)).result, { table: null, isRequested: true });

@@ -25,7 +25,7 @@ const record = (name: string, fields: Readonly<Record<string, string>>) => ({
   fields: Object.entries(fields).map(([name, type]) => ({ name, type })),
 });
 
-test("trailing slashes, repeated parameters and unknown formats are accepted, and references are resolved", async (context) => {
+test("the registry's REST API accepts trailing slashes, repeated parameters and unknown formats, and resolves references", async (context) => {
   const { url, request } = await start(context);
   const client = new Registry({ url });
   const inner = record("Inner", { id: "int" });
@@ -37,7 +37,7 @@ test("trailing slashes, repeated parameters and unknown formats are accepted, an
   assert.deepEqual(await request("GET", "/schemas/ids/2/schema?format=other"), ["Inner"]);
 });
 
-test("a subject inherits the compatibility level and normalize separately", async (context) => {
+test("a subject inherits the global compatibility level and the global normalize setting independently", async (context) => {
   const { request } = await start(context);
   await request("PUT", "/config/a", { normalize: false });
   await request("PUT", "/config/b", { compatibility: "NONE" });
@@ -46,7 +46,7 @@ test("a subject inherits the compatibility level and normalize separately", asyn
   assert.deepEqual(await request("GET", "/config/b"), { compatibilityLevel: "NONE", normalize: true });
 });
 
-test("a client keeps schema ids and references separate for each context", async (context) => {
+test("a registry client keeps schema ids and references separate for each context", async (context) => {
   const { url } = await start(context);
   const client = new Registry({ url });
   const plain = await client.avro("a-value", record("R", { cents: "int", count: "int" }));

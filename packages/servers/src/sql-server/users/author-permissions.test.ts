@@ -73,7 +73,7 @@ async function untilState(user: SqlService, topic: string, requested: RegExp): P
   while (!requested.test((await queriesOf(user)).get(topic) ?? "")) await new Promise((next) => setTimeout(next, 20));
 }
 
-test("ACLs control what users see and do, and a query stops only when its author loses permissions", async () => {
+test("ACLs control what SQL users see and do, and a query stops only when its author loses permissions", async () => {
   const [anna, ben, server] = [authenticate("anna"), authenticate("ben"), authenticate("server")];
   const over = (name: string) =>
     `CREATE STREAM ${name} (id VARCHAR KEY, cents INT) WITH (KAFKA_TOPIC='${name}', VALUE_FORMAT='JSON');`;

@@ -16,7 +16,7 @@ import { createAuthenticator } from "./login.ts";
 
 const users = { server: "1", anna: "über:2" };
 
-test("requests run as the logged-in user, and health probes need no login", async (context) => {
+test("the SQL server runs requests as the logged-in user, and its health probes need no login", async (context) => {
   await using node = await startNode({
     users,
     topics: { orders: 1, secrets: 1 },

@@ -60,7 +60,7 @@ test("a call that matches no overload is rejected with a list of the overloads",
   assert.throws(() => called("total()"), /TOTAL aggregates several rows/);
 });
 
-test("the function registry lists its functions", () => {
+test("the SQL function registry lists its functions", () => {
   assert.deepEqual(registry.names(), ["PICK", "TOTAL"]);
   assert.deepEqual(
     [registry.isAggregate("TOTAL"), registry.isAggregate("PICK"), registry.isAggregate("X")],

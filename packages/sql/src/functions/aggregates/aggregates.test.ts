@@ -14,7 +14,7 @@ function resultOf(call: string, columns: string, rows: readonly Row[]): SqlValue
 /** Rows with a single column. */
 const column = (...values: SqlValue[]): Row[] => values.map((value) => [value]);
 
-test("each aggregate function returns the expected value for a group of rows", () => {
+test("COUNT, SUM, AVG, TOPK and the other aggregate functions compute their result over a group of rows", () => {
   const cases: [call: string, columns: string, rows: readonly Row[], result: SqlValue][] = [
     ["COUNT(*)", "v INT", column(1, null), 2],
     ["COUNT(v)", "v INT", column(1, null), 1],
@@ -84,7 +84,7 @@ test("each aggregate function returns the expected value for a group of rows", (
     assert.deepStrictEqual(resultOf(call, columns, rows), result, `${call} over ${columns}`);
 });
 
-test("aggregate functions have the expected result types", () => {
+test("the result type of an aggregate function follows from its argument types", () => {
   const types: [call: string, columns: string, type: string][] = [
     ["SUM(v)", "v INT", "INTEGER"],
     ["SUM(v)", "v DECIMAL(5, 2)", "DECIMAL(5, 2)"],

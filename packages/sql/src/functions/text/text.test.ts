@@ -8,7 +8,7 @@ function check(table: Readonly<Record<string, string>>): void {
   assert.deepEqual(found, table);
 }
 
-test("string functions return the expected values", () => {
+test("SQL string functions change case, search, replace, trim, split and hash strings", () => {
   check({
     "CHR(75)": "K",
     "CHR(128512)": "😀",
@@ -34,7 +34,7 @@ test("string functions return the expected values", () => {
   });
 });
 
-test("functions for both STRING and BYTES return the expected values", () => {
+test("CONCAT, LEN, LPAD, RPAD, SPLIT and SUBSTRING work on both STRING and BYTES", () => {
   check({
     "CONCAT('a', NULL, 'b', 'c')": "abc",
     "CONCAT_WS(', ', 'a', NULL, 'b')": "a, b",
@@ -75,7 +75,7 @@ test("the MASK functions replace the selected characters", () => {
   });
 });
 
-test("BYTES conversion functions return the expected values", () => {
+test("TO_BYTES, FROM_BYTES and ENCODE convert between encodings, and INT_FROM_BYTES and similar functions decode binary values", () => {
   check({
     "FROM_BYTES(TO_BYTES('1aB2', 'hex'), 'base64')": "GrI=",
     "FROM_BYTES(TO_BYTES('1aB2', 'hex'), 'hex')": "1AB2",
@@ -99,7 +99,7 @@ test("BYTES conversion functions return the expected values", () => {
   assert.match(evaluateSql("UUID()"), /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
 });
 
-test("the REGEXP functions return the expected values", () => {
+test("the REGEXP functions extract matches, replace matches and split strings at matches", () => {
   check({
     "REGEXP_EXTRACT('t(es)t.', 'a test, a tester')": "test,",
     "REGEXP_EXTRACT('t(es)t(x)?', 'a test', 1)": "es",

@@ -8,7 +8,7 @@ function check(table: Readonly<Record<string, string>>): void {
   assert.deepEqual(found, table);
 }
 
-test("dates, times and timestamps are formatted and parsed with patterns", () => {
+test("SQL functions format and parse dates, times and timestamps with patterns", () => {
   check({
     "FORMAT_DATE(FROM_DAYS(17662), 'dd-MMM-yyyy''T''')": "11-May-2018T",
     "FORMAT_DATE(FROM_DAYS(17662), 'HH')":

@@ -93,7 +93,7 @@ function immediately(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
-test("if several servers create the same name concurrently, all servers agree on one winner", async () => {
+test("if several SQL servers create the same name concurrently, all servers agree on which statement succeeded", async () => {
   for (let seed = 0; seed < 30; seed++) {
     const random = randomOf(seed);
     const topic = new ModelTopic(async () => {
@@ -116,7 +116,7 @@ test("if several servers create the same name concurrently, all servers agree on
   }
 });
 
-test("a statement that could not be stored fails, and the next statement is accepted", async () => {
+test("a SQL statement that could not be stored fails, and the next statement is accepted", async () => {
   const topic = new ModelTopic(immediately);
   const server = new Server(topic);
   await server.log.open();
@@ -148,7 +148,7 @@ test("a closed statement log leaves no request waiting", async () => {
   await assert.rejects(server.make("A", "me"), /shutting down/);
 });
 
-test("a recreated statement topic accepts no statements from servers that read the old one", async () => {
+test("a recreated statement topic accepts no statements from servers that read the deleted topic", async () => {
   const server = new Server(new ModelTopic(immediately));
   await server.log.open();
   await server.make("A", "me");
@@ -157,7 +157,7 @@ test("a recreated statement topic accepts no statements from servers that read t
   await assert.rejects(server.make("B", "me"), /until it is restarted/);
 });
 
-test("a server that reads a statement of a newer release keeps replaying, and rejects new statements", async () => {
+test("a SQL server that reads a statement of a newer release keeps replaying, and rejects new statements", async () => {
   const topic = new ModelTopic(immediately);
   const [server, other] = [new Server(topic), new Server(topic)];
   topic.values.push(JSON.stringify({ version: 1, after: -1, id: "w", statement: "A", properties: {} }));

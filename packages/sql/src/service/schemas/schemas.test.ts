@@ -123,7 +123,7 @@ test("columns are inferred from the schema registry, and INSERT uses the topic's
   await db.run`ASSERT NOT EXISTS SCHEMA SUBJECT 'visits-value';`;
 });
 
-test("a schema can be registered before its topic exists", async () => {
+test("a SQL stream's schema can be registered before its topic exists", async () => {
   await new Registry({ url }).avro("planned-value", {
     type: "record",
     name: "Plan",
@@ -244,7 +244,7 @@ for (const format of ["AVRO", "JSON_SR"]) {
   });
 }
 
-test("on a SQL server without a user-defined function, the queries that depend on it fail", async () => {
+test("on a SQL server without a user-defined function, the queries that depend on the function fail", async () => {
   const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "replaced" };
   {
     await using first = await openSql({ ...options, functions: [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")] });
@@ -271,7 +271,7 @@ test("on a SQL server without a user-defined function, the queries that depend o
   assert.deepEqual([...failed].sort(), ["ADDED", "DOWNSTREAM", "REMOVED"]);
 });
 
-test("if a server cannot execute a DROP, the dropped stream's query fails there instead of writing its rows again", async () => {
+test("if a server cannot execute a DROP, the dropped stream's query fails on that server instead of writing its rows again", async () => {
   const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "dropped" };
   const functions = [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")];
   {

@@ -79,7 +79,7 @@ async function eventsOf(topic: string, count: number): Promise<(Document | null)
 }
 
 for (const [name, config] of Object.entries<Config>({ rows: {}, strings: { "connector.class": debezium } })) {
-  test(`the copy has the bytes of all BSON types, with documents as ${name}`, async () => {
+  test(`the MongoDB source and sink copy all BSON types byte for byte, with documents as ${name}`, async () => {
     const all = collection(name, "all");
     await all.insertMany(extremeDocuments, { forceServerObjectId: true });
     const documents = [{ _id: "empty", time: new Timestamp({ t: 0, i: 0 }) }];
@@ -100,7 +100,7 @@ for (const [name, config] of Object.entries<Config>({ rows: {}, strings: { "conn
   });
 }
 
-test("Debezium's class writes its keys and its envelope, with stored images", async () => {
+test("under Debezium's class name, the MongoDB source writes Debezium's keys and envelope, with pre- and post-images", async () => {
   const users = collection("app", "users");
   await users.insertOne({ _id: new ObjectId("65ab00000000000000000001"), visits: Long.ONE, old: 1.5 });
   const config = {
@@ -124,7 +124,7 @@ test("Debezium's class writes its keys and its envelope, with stored images", as
   await remove("dbz");
 });
 
-test("a replacement that changes the type of _id deletes the old key", async () => {
+test("a MongoDB replacement that changes the type of _id deletes the old key", async () => {
   const retyped = collection("retyped", "items");
   await retyped.insertOne({ _id: 1 });
   await copy("retyped", ["items"]);
@@ -141,7 +141,7 @@ test("a replacement that changes the type of _id deletes the old key", async () 
   await remove("retyped", "retyped-copy");
 });
 
-test("a deletion in the sink keeps a document whose key has the same values in other columns", async () => {
+test("a deletion in the MongoDB sink keeps a document whose key has the same values in other columns", async () => {
   await using producer = kafka.producer();
   await producer.send("pairs", { key: '{"from":1,"to":2}', value: "{}" });
   await producer.send("pairs", { key: '{"to":1,"from":2}', value: null });
@@ -150,7 +150,7 @@ test("a deletion in the sink keeps a document whose key has the same values in o
   await remove("pairs");
 });
 
-test("an event above 16 MiB arrives whole, and a record above its topic's limit is FAILED", async () => {
+test("a MongoDB change event above 16 MiB arrives whole, and a record above its topic's size limit fails the source", async () => {
   await mongo.client.db("large").createCollection("files", { changeStreamPreAndPostImages: { enabled: true } });
   await collection("large", "files").insertOne({ _id: 1, text: "a".repeat(9_000_000) });
   await copy("large", ["files"], { "capture.mode": "change_streams_update_full_with_pre_image" });
@@ -162,7 +162,7 @@ test("an event above 16 MiB arrives whole, and a record above its topic's limit 
   await remove("large", "large-copy");
 });
 
-test("with truncate records, the copy follows drops and renames, also while the connector is stopped", async () => {
+test("with truncate records, the MongoDB sink follows dropped and renamed collections, also while the connector is stopped", async () => {
   const database = mongo.client.db("ddl");
   const allEqual = async () => {
     for (const name of ["a", "b", "c"]) await copyEquals("ddl", "ddl-copy", name);
@@ -189,7 +189,7 @@ test("with truncate records, the copy follows drops and renames, also while the 
   await remove("ddl", "ddl-copy");
 });
 
-test("the status names a dropped collection and a view, and a newly listed collection gets a snapshot", async () => {
+test("the MongoDB source's status names a dropped collection and a view, and a newly listed collection gets a snapshot", async () => {
   for (const name of ["a", "b"]) await collection("lists", name).insertOne({ _id: 1 });
   await mongo.client.db("lists").createCollection("view", { viewOn: "a", pipeline: [] });
   await copy("lists", ["a", "b"], { "collection.include.list": "lists.a,lists.view" });
@@ -203,7 +203,7 @@ test("the status names a dropped collection and a view, and a newly listed colle
   await remove("lists", "lists-copy");
 });
 
-test("documents arrive in PostgreSQL, Redis, SQL and a table", async (context) => {
+test("MongoDB documents reach PostgreSQL, Redis, a SQL query and an Iceberg table", async (context) => {
   const [port = 0] = await freePorts(1);
   const server: Daemon = startDaemon("redis-server", ["--port", String(port), "--save", "", "--bind", "127.0.0.1"]);
   await server.said(/Ready to accept connections/);
@@ -249,7 +249,7 @@ test("documents arrive in PostgreSQL, Redis, SQL and a table", async (context) =
   await remove("crm", "text", "pg", "pg2", "cache");
 });
 
-test("rows of PostgreSQL become documents with BSON's types, and keep unchanged large values", async () => {
+test("the MongoDB sink writes PostgreSQL rows as documents with BSON types, and keeps unchanged large values", async () => {
   const sql = postgres.connect("postgres");
   const uuid = "123e4567-e89b-42d3-a456-426614174000";
   await sql.unsafe(`CREATE TABLE orders (id bigint PRIMARY KEY, price numeric(10,2), huge numeric, placed timestamptz,
@@ -275,7 +275,7 @@ test("rows of PostgreSQL become documents with BSON's types, and keep unchanged 
   await remove("shop", "orders");
 });
 
-test("missing privileges are refused with the statement that grants them", async () => {
+test("a MongoDB connector without the required privileges is refused with the statement that grants them", async () => {
   const admin = mongo.client.db("admin");
   await admin.command({ createUser: "app", pwd: "pw-of-users", roles: [] });
   const url = mongo.url("own", "app");
@@ -289,7 +289,7 @@ test("missing privileges are refused with the statement that grants them", async
   await remove("own");
 });
 
-test("a restored server is FAILED if it lacks a written change, and reported if a snapshot cannot be verified", async () => {
+test("after MongoDB is restored from a backup, the source fails if a captured change is missing, and warns if it cannot verify its snapshot", async () => {
   const insert = (name: string, _id: number) => collection(name, "notes").insertOne({ _id });
   const start = async (name: string): Promise<void> => {
     await insert(name, 1);
@@ -322,7 +322,7 @@ test("a restored server is FAILED if it lacks a written change, and reported if 
   await remove("intact", "behind", "quiet");
 });
 
-test("a lost resume token and a recreated server are FAILED, and a standalone server is refused", async (context) => {
+test("the MongoDB source fails on a lost resume token or a recreated server, and refuses a standalone server", async (context) => {
   await collection("lost", "notes").insertOne({ _id: 1 });
   await copy("lost", ["notes"]);
   await copyEquals("lost", "lost-copy", "notes");

@@ -47,7 +47,7 @@ async function check(name: string, options: Omit<SourceCheckOptions, "cluster"> 
 const asTexts = (rows: readonly unknown[]): string[] => rows.map((row) => JSON.stringify(row));
 
 for (const name of ["file-source", "FileStreamSourceConnector"])
-  test(`${name} passes the test kit`, () => {
+  test(`the source ${name} reads each line despite restarts, a large record and a recreated topic`, () => {
     const file = join(folder, `${name}.txt`);
     writeFileSync(file, "");
     return check(name, {
@@ -58,13 +58,13 @@ for (const name of ["file-source", "FileStreamSourceConnector"])
   });
 
 for (const name of ["file-sink", "FileStreamSinkConnector"])
-  test(`${name} passes the test kit`, () => {
+  test(`the sink ${name} writes each record despite restarts, a large record and a recreated topic`, () => {
     const file = join(folder, `${name}.jsonl`);
     const read = () => (existsSync(file) ? readFileSync(file, "utf8").split("\n") : []);
     return check(name, { topic: name, config: { file }, read });
   });
 
-test("webhook passes the test kit", async () => {
+test("the webhook source delivers each record despite restarts, a large record and a recreated topic", async () => {
   const [port = 0] = await freePorts(1);
   const post = (body: string): Promise<number> =>
     fetch(`http://127.0.0.1:${port}`, { method: "POST", body, headers: { authorization: "s3cret" } }).then(
@@ -78,7 +78,7 @@ test("webhook passes the test kit", async () => {
   await check("webhook", { topic: "hooks", config, add, isPushed: true });
 });
 
-test("http passes the test kit", async (context) => {
+test("the HTTP sink delivers each record despite restarts, a large record and a recreated topic", async (context) => {
   const bodies: string[] = [];
   const service = createServer(async (request, response) => {
     bodies.push(await text(request));
@@ -90,7 +90,7 @@ test("http passes the test kit", async (context) => {
   await check("http", { topic: "requests", config: { url }, read: () => bodies });
 });
 
-test("s3 passes the test kit", async () => {
+test("the S3 sink stores each record despite restarts, a large record and a recreated topic", async () => {
   const objects = new Map<string, string>();
   const store: Pick<ObjectStore, "put" | "list"> = {
     async put(key, content) {
@@ -113,7 +113,7 @@ for (const [name, prefix] of [
   ["mirror", ""],
   ["MirrorSourceConnector", "other."],
 ] as const)
-  test(`${name} passes the test kit`, async () => {
+  test(`the connector ${name} mirrors each record despite restarts, a large record and a recreated topic`, async () => {
     await using other = await startNode({ topics: { [name]: 1 } });
     await using kafka = new Kafka(other.clientOptions);
     const producer = kafka.producer();
@@ -124,7 +124,7 @@ for (const [name, prefix] of [
     await check(name, { topic: prefix + name, config: { ...config, topics: name }, add });
   });
 
-test("postgresql and postgresql-sink pass the test kit", async (context) => {
+test("the PostgreSQL source and sink deliver each row despite restarts, a large record and a recreated topic", async (context) => {
   const server = await PostgresServer.start();
   const sql = server.connect("postgres");
   context.after(() => sql.end().then(() => server.close()));
@@ -144,7 +144,7 @@ for (const [name, version] of [
   ["mariadb", undefined],
   ["mysql", "8.4"],
 ] as const)
-  test(`${name} passes the test kit`, async (context) => {
+  test(`the ${name} source delivers each row despite restarts, a large record and a recreated topic`, async (context) => {
     const server = await BinlogServer.start({}, version);
     const connection = await server.connect();
     context.after(() => connection.end().then(() => server.close()));
@@ -155,7 +155,7 @@ for (const [name, version] of [
     });
   });
 
-test("mongodb and mongodb-sink pass the test kit", async (context) => {
+test("the MongoDB source and sink deliver each document despite restarts, a large record and a recreated topic", async (context) => {
   const server = await MongodbServer.start();
   context.after(() => server.close());
   await check("mongodb", {
@@ -173,7 +173,7 @@ test("mongodb and mongodb-sink pass the test kit", async (context) => {
   await check("mongodb-sink", { topic: "documents", config: { url: server.url("copy") }, read, isExactlyOnce: true });
 });
 
-test("redis and opensearch pass the test kit", async (context) => {
+test("the Redis and OpenSearch sinks store each record despite restarts, a large record and a recreated topic", async (context) => {
   const sinks = await RedisAndSearchSinks.start();
   context.after(() => sinks.close());
   await check("redis", {
@@ -186,7 +186,7 @@ test("redis and opensearch pass the test kit", async (context) => {
   });
 });
 
-test("only the connectors that copy no records are not checked", () => {
+test("the connector test kit is run on every built-in connector that copies records", () => {
   const others = plugins.filter(({ name }) => !checked.has(name)).map(({ name }) => name.split(".").at(-1));
   assert.deepEqual(others, ["MirrorCheckpointConnector", "MirrorHeartbeatConnector"]);
 });

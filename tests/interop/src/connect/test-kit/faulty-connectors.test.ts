@@ -43,14 +43,16 @@ function checkMap(fault: string, config = {}): Promise<void> {
 }
 
 describe("the test kit", { concurrency: true }, () => {
-  test("accepts a correct source and a correct sink", () => Promise.all([checkList("none"), checkMap("none")]).then());
+  test("the connector test kit accepts a correct source and a correct sink", () =>
+    Promise.all([checkList("none"), checkMap("none")]).then());
 
-  test("accepts a correct sink whose keys are text", () => checkMap("text", { "key.converter": "text" }));
+  test("the connector test kit accepts a correct sink whose keys are text", () =>
+    checkMap("text", { "key.converter": "text" }));
 
-  test("rejects a source that ignores its offset", () =>
+  test("the connector test kit rejects a source that ignores its offset", () =>
     assert.rejects(checkList("forgets"), /check of restarts. These records are written twice/));
 
-  test("rejects a source whose offset is ahead of its records, and one that cuts a large record", async () => {
+  test("the connector test kit rejects a source whose offset is ahead of its records, and a source that truncates a large record", async () => {
     await Promise.all([
       assert.rejects(checkList("skips", 4000), /check of restarts. These records are missing or changed: 7, 8/),
       assert.rejects(checkList("cuts", 4000), /check of large records. These records are missing or changed: 26\./),
@@ -60,8 +62,8 @@ describe("the test kit", { concurrency: true }, () => {
   for (const [fault, title, message] of [
     ["buffers", "resolves before it has stored the records", /first start. These records are missing/],
     ["appends", "doubles a repeated write", /restarts. These records are written twice/],
-    ["cuts", "cuts a large record", /large records. These records are missing or changed: 11\./],
+    ["cuts", "truncates a large record", /large records. These records are missing or changed: 11\./],
     ["offsets", "identifies records without the topic's id", /recreated topics. These records are missing/],
   ] as const)
-    test(`rejects a sink that ${title}`, () => assert.rejects(checkMap(fault), message));
+    test(`the connector test kit rejects a sink that ${title}`, () => assert.rejects(checkMap(fault), message));
 });

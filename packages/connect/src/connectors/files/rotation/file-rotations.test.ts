@@ -157,7 +157,7 @@ for (const seed of seeds)
     assert.equal(folder.problem, "");
   });
 
-test("a running file source finishes a deleted file and reads lines appended to a rotated one", async () => {
+test("a running file source finishes a deleted file and reads lines appended to a rotated file", async () => {
   await using folder = new Folder("app.log");
   folder.write("app.log", "one\n");
   await folder.poll();
@@ -221,7 +221,7 @@ test("the file source reports a file that was rotated and compressed while it wa
   assert.match(folder.problem, /Lines after byte 4 .* app\.log\.1\.gz/);
 });
 
-test("the file source reports files as unread if they were rotated after a compressed one", async () => {
+test("the file source reports rotated files as unread if they are newer than a compressed file", async () => {
   await using folder = new Folder("app.log");
   folder.write("app.log", "one\n");
   await folder.poll();
@@ -233,7 +233,7 @@ test("the file source reports files as unread if they were rotated after a compr
   assert.match(folder.problem, /files that were rotated after it/);
 });
 
-test("the file source still reports lines that were lost while it was stopped after another restart", async () => {
+test("the file source's report of lines lost during a stop survives another restart", async () => {
   const cases: readonly (readonly [change: (folder: Folder) => void, expected: RegExp])[] = [
     [(folder) => fs.rmSync(folder.pathOf("app.log")), /deleted or moved while .* after byte 4/],
     [(folder) => folder.replace("app.log", "other\n"), /replaced or truncated while .* after byte 4/],
@@ -254,7 +254,7 @@ test("the file source still reports lines that were lost while it was stopped af
   }
 });
 
-test("deleting a fully read file is not reported as data loss", async () => {
+test("the file source reports no data loss if a fully read file is deleted", async () => {
   await using folder = new Folder("*.txt");
   for (const name of ["a.txt", "b.txt"]) folder.write(name, "one\n");
   await folder.poll();
@@ -265,7 +265,7 @@ test("deleting a fully read file is not reported as data loss", async () => {
   assert.equal(folder.problem, "");
 });
 
-test("stopping the source before it finishes a replaced file is reported as data loss", async () => {
+test("stopping the file source before it finishes a replaced file is reported as data loss", async () => {
   await using folder = new Folder("app.log");
   folder.write("app.log", "one\n");
   await folder.poll();
@@ -305,7 +305,7 @@ test("after a restart, the file source follows two rotations to names such as ap
   assert.deepEqual([folder.values, folder.problem], [["one", "two", "three", "four"], ""]);
 });
 
-test("the file source reports a file that is renamed so that it belongs to another task", async () => {
+test("the file source reports a file that is renamed so that the file belongs to another task", async () => {
   await using folder = new Folder("*.txt", { tasks: 2 });
   const [first = {}] = splitIntoTasks(2);
   const other = ["b.txt", "c.txt", "d.txt", "e.txt"].find(
@@ -318,7 +318,7 @@ test("the file source reports a file that is renamed so that it belongs to anoth
   assert.match(folder.problem, /first 4 bytes are read twice/);
 });
 
-test("a large file that is overwritten by a longer one with the same tail is read again", async () => {
+test("the file source reads a large file again if a longer file with the same tail overwrites it", async () => {
   const large = `${"x".repeat(2_200_000)}\n`.repeat(2);
   await using folder = new Folder("prices.txt");
   for (const content of [`12\n${large}`, `99\n${large}more\n`]) {
@@ -336,7 +336,7 @@ test("the file source reads an unterminated last line after five minutes without
   assert.deepEqual(folder.values, ["one", "two"]);
 });
 
-test("the file source keeps a line as one record if its writer pauses in the middle of it", async () => {
+test("the file source keeps a line as one record if the writer pauses in the middle of the line", async () => {
   const cases = [
     ["app.log", "", "price=12", "99.50\n", "price=1299.50"],
     ["out.txt", "\n", "price=12", "99.50\n", "price=1299.50"],

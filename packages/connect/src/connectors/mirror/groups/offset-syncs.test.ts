@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { OffsetSyncStore } from "./offset-syncs.ts";
 
-test("translated group offsets skip no record, and repeat none within a contiguous range", () => {
+test("translated group offsets skip no record, and repeat no record within a contiguous range", () => {
   const steps = fc.array(fc.record({ gap: fc.nat(2), markers: fc.nat(2), length: fc.integer({ min: 1, max: 4 }) }), {
     minLength: 1,
     maxLength: 20,

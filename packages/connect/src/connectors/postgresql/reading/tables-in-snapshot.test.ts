@@ -20,7 +20,7 @@ function restarted({ isRequested = false } = {}): TablesInSnapshot {
   return loading;
 }
 
-test("a restarted snapshot emits all deletes of a keyed table and skips rows that have changed since", () => {
+test("a restarted snapshot emits all deletes of a keyed table and skips rows that have changed since the first attempt", () => {
   const loading = restarted();
   assert.deepEqual(
     loading.admit({ shape: keyed, change, transactionId: 99 }, records, () => truncate),
@@ -58,7 +58,7 @@ test("a snapshot's truncate record is written once, before the first later chang
   assert.deepEqual([read.takeTruncate(keyed), admit(read, 100)], [true, records]);
 });
 
-test("changes of a keyless table are written before its requested snapshot, which contains them", () => {
+test("changes of a keyless table are written before its requested snapshot, which includes these changes", () => {
   const loading = restarted({ isRequested: true });
   assert.deepEqual(
     loading.admit({ shape: keyless, change, transactionId: 99 }, records, () => truncate),

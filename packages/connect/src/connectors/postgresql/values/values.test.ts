@@ -83,7 +83,7 @@ test("each PostgreSQL type decodes to the same value as in Debezium", () => {
   }
 });
 
-test("a numeric without a declared scale is encoded with its own scale, in two's complement", () => {
+test("a PostgreSQL numeric without a declared scale is encoded with its own scale, in two's complement", () => {
   const bytes = (text: string) => {
     const { scale, value } = read("numeric", text) as { scale: number; value: Buffer };
     return [scale, value.toString("hex")];
@@ -161,7 +161,7 @@ test("in every handling mode, the declared type of a PostgreSQL column decodes i
     }
 });
 
-test("a value that its schema cannot represent is rejected, also inside an array", () => {
+test("a PostgreSQL value that its schema cannot represent is rejected, also inside an array", () => {
   const misfitOf = (name: string, text: string, modes = debezium, modifier = -1) =>
     codecOfType(type(name), modifier, modes)?.misfitOf?.(text) ?? "fits";
   assert.match(misfitOf("numeric", "NaN", debezium, numeric(10, 2)), /^NaN, .*decimal.handling.mode=string/);

@@ -15,7 +15,7 @@ test("large config values are displayed with readable units", () => {
   );
 });
 
-test("a config change's command names the same resource as the page", () => {
+test("the equivalent command for a config change names the same resource as the console page", () => {
   const change = { type: "topic", name: "orders", setting: "cleanup.policy" } as const;
   assert.equal(
     buildAlterConfigCommand({ ...change, value: "compact,delete" }).join(" "),

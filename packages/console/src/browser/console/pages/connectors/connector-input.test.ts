@@ -7,7 +7,7 @@ import type { ConnectorSetting } from "./setting-field.tsx";
 const known = [{ name: "url", type: "PASSWORD" }] as unknown as readonly ConnectorSetting[];
 const form = { name: " shop ", plugin: "redis", values: { topics: "orders" }, others: "" };
 
-test("the connector form sends its fields and lines, and its command omits passwords", () => {
+test("the connector form sends its fields and additional settings, and the equivalent command omits passwords", () => {
   const values = { ...form.values, url: "redis://:secret@db" };
   const { input, command, problem } = buildConnectorRequest({ ...form, values, others: "transforms = a\n\n" }, known);
   const settings = { topics: "orders", transforms: "a" };

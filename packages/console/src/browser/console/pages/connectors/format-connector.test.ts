@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Connector, extractTraceMessages, formatConnectorLag } from "./format-connector.ts";
 
-test("only the messages of a Java stack trace are shown, without its frames", () => {
+test("the connector page shows only the messages of a Java stack trace, without the frames", () => {
   const trace = [
     "org.apache.kafka.connect.errors.ConnectException: Tolerance exceeded in error handler",
     "\tat org.apache.kafka.connect.runtime.WorkerSinkTask.execute(WorkerSinkTask.java:206)",

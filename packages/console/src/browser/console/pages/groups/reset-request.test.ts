@@ -7,7 +7,7 @@ const nowMs = Date.parse("2026-12-31T12:00:00Z");
 const of = (way: OffsetResetMode, value = "", places = "") =>
   parseOffsetResetRequest("billing", { way, value, places }, nowMs);
 
-test("each kind of offset reset gives the right target and command", () => {
+test("the offset reset form builds the target and the equivalent command for each kind of reset", () => {
   const expected: [OffsetResetMode, string, unknown, string][] = [
     ["earliest", "", { to: "earliest" }, "--to-earliest"],
     ["latest", "", { to: "latest" }, "--to-latest"],
@@ -27,14 +27,14 @@ test("each kind of offset reset gives the right target and command", () => {
   }
 });
 
-test("an offset reset selects topics and partitions with the syntax of the command", () => {
+test("the offset reset form selects topics and partitions with the command line's syntax", () => {
   const requested = of("earliest", "", "orders paid:0,2");
   assert(typeof requested !== "string");
   assert.deepEqual(requested.topics, [{ name: "orders" }, { name: "paid", partitions: [0, 2] }]);
   assert.match(requested.command.join(" "), /--topic orders --topic paid:0,2 --to-earliest/);
 });
 
-test("an offset reset accepts the CSV that the command exports", () => {
+test("the offset reset form accepts the CSV that the reset command exports", () => {
   const requested = of("list", '"orders",0,5\npaid,1,7\n');
   assert(typeof requested !== "string");
   const offsets = [

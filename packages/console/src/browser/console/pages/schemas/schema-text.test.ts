@@ -14,7 +14,7 @@ test("a formatted schema keeps its numbers and the spaces in its strings", () =>
   ]);
 });
 
-test("the difference for a new last field is one added line", () => {
+test("the schema diff shows a new last field as one added line", () => {
   const changed = diffSchemas(record(id), record(`${id},{"name":"b","type":"int"}`)).filter(
     ({ change }) => change !== "same",
   );

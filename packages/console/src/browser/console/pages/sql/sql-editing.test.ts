@@ -15,7 +15,7 @@ const names: SqlCompletionNames = {
   keywords: ["CASE", "FROM", "ORDER"],
 };
 
-test("completion offers the columns of the statement's sources, sources after FROM, and nothing in strings", () => {
+test("SQL completion offers the columns of the statement's sources, sources after FROM, and nothing in strings", () => {
   const at = (text: string) =>
     sqlCompletions(names, text.replace("|", ""), text.indexOf("|"), false).options.map((option) => option.text);
   assert.deepEqual(at("SELECT c| FROM orders; SELECT 1 FROM `other one`"), ["CITY", "CASE", "CEIL("]);
@@ -25,7 +25,7 @@ test("completion offers the columns of the statement's sources, sources after FR
     assert.deepEqual(at(text), [], text);
 });
 
-test("the query of a topic uses its stream, or creates one with an unused name", () => {
+test("the suggested SQL query for a topic uses the topic's stream, or creates a stream with an unused name", () => {
   assert.equal(buildTopicQuery(names, "other"), "SELECT * FROM `other one` EMIT CHANGES;");
   assert.match(
     buildTopicQuery(names, "Orders"),
@@ -42,7 +42,7 @@ const result: SqlRunState = {
   ],
 };
 
-test("saved results keep all digits, tell NULL from an empty string, and contain no formulas", () => {
+test("saved SQL results keep all digits, distinguish NULL from an empty string, and contain no spreadsheet formulas", () => {
   assert.equal(
     formatSqlResultFile(result, "csv"),
     `"ID","'=PRICE","NOTE","'@deleted"\r\n9007199254740993,-12.30,"'=1+1,""a""\n",false\r\n2,,"",true\r\n`,
@@ -53,7 +53,7 @@ test("saved results keep all digits, tell NULL from an empty string, and contain
   );
 });
 
-test("the file name of a result says if rows are missing", () => {
+test("the file name of a saved SQL result says if rows are missing", () => {
   assert.equal(sqlResultFileName(result, "csv"), "result.csv");
   for (const status of ["limit", "stopped", "failed", "running"] as const)
     assert.equal(sqlResultFileName({ ...result, status }, "csv"), "result-incomplete-first-2-rows.csv");

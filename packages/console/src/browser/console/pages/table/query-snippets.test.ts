@@ -5,7 +5,7 @@ import { buildQuerySnippets } from "./query-snippets.ts";
 
 const address = "http://localhost:8181";
 
-test("without a login, the query snippets name the catalog and the table", () => {
+test("without a login, the table page's query snippets name the catalog and the table", () => {
   const [duckdb = "", pandas = "", spark = ""] = buildQuerySnippets({
     address,
     table: "shop.orders-eu",

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formatLogPosition, parseLogPosition, parsePartitionFilter, parseRecordLocation } from "./address.ts";
 
-test("a log position survives a round trip through the URL", () => {
+test("a log position survives a round trip through the topic page's URL", () => {
   const places = [
     "start",
     "end",
@@ -15,7 +15,7 @@ test("a log position survives a round trip through the URL", () => {
   for (const text of [null, "", "nowhere", "time:", "offset:-1", "1:2:3"]) assert.equal(parseLogPosition(text), "end");
 });
 
-test("a record location and partitions are parsed from the URL, and invalid text is ignored", () => {
+test("a record location and partitions are parsed from the topic page's URL, and invalid text is ignored", () => {
   assert.deepEqual(parseRecordLocation("3:12"), { partition: 3, offset: 12 });
   assert.equal(parseRecordLocation("time:12"), undefined);
   assert.deepEqual(parsePartitionFilter("0,12,x"), new Set([0, 12]));

@@ -62,7 +62,7 @@ test("the produce form loads a value with a schema as JSON, unless it is truncat
   assert.equal(editableJsonOf({ base64: "YQ==", size: 1 }, []), undefined);
 });
 
-test("a key with a schema keeps its bytes after its type was changed and changed back", () => {
+test("in the produce form, a key with a schema keeps its bytes after its format is changed and changed back", () => {
   const bytes = Buffer.from("00000000010a", "hex");
   const stored = bytes.toString("base64");
   for (const kind of ["text", "hex", "null"] as const) {
@@ -73,7 +73,7 @@ test("a key with a schema keeps its bytes after its type was changed and changed
   }
 });
 
-test("hex shows the stored bytes of a part, also after an edit and if they look like a text", () => {
+test("the produce form's hex view shows the stored bytes of a key or value, also after an edit and if the bytes look like text", () => {
   const avro = Buffer.from("\0\0\0\0\x01\x28a text in this field");
   for (const part of [bytesToDraftPart(Buffer.from("cafe")), { ...bytesToDraftPart(avro, '"a"'), text: '"b"' }])
     assert.equal(

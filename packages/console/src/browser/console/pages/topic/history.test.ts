@@ -21,7 +21,7 @@ test("the topic's time axis counts new records across all partitions", () => {
   assert.deepEqual(recordsPerInterval([]), []);
 });
 
-test("offsets are interpolated between two sampled times, and clamped outside them", () => {
+test("the topic's time axis interpolates offsets between two sampled times, and clamps offsets outside the samples", () => {
   assert.deepEqual(
     [...interpolateOffsets(history, 1500)],
     [

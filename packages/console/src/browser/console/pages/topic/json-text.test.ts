@@ -8,7 +8,7 @@ const laidOut = (text: string) =>
     ?.map((token) => token.text)
     .join("");
 
-test("JSON is indented like JSON.stringify does it", () => {
+test("the console indents JSON as JSON.stringify does", () => {
   const value = { a: [1, { b: null }, [], {}], "c:,{": 'x "quoted" \\ \n', d: true, e: -1.5 };
   for (const text of [JSON.stringify(value), JSON.stringify(value, undefined, 7), "[]", '"x"', "3"])
     assert.equal(laidOut(text), JSON.stringify(JSON.parse(text), undefined, 2));
@@ -20,14 +20,14 @@ test("formatting JSON preserves 64-bit numbers, duplicate keys and unusual numbe
   assert.equal(formatJsonOnOneLine(' { "a" : [ 9007199254740993 , " x " ] } '), '{"a":[9007199254740993," x "]}');
 });
 
-test("text that is not JSON is not formatted", () => {
+test("the console does not format text that is not JSON", () => {
   for (const text of ["", "{", "{a:1}", "hello", "1 2", "NaN"]) {
     assert.equal(tokenizeJson(text), undefined);
     assert.equal(formatJsonOnOneLine(text), undefined);
   }
 });
 
-test("truncated JSON is formatted as far as it goes", () => {
+test("the console formats truncated JSON up to the point of truncation", () => {
   const text = JSON.stringify({ id: 9, list: [1, 'a " \\ b', { c: null }], end: "text" });
   for (let length = 1; length < text.length; length++) {
     const cut = text.slice(0, length);

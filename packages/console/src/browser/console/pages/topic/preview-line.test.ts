@@ -9,7 +9,7 @@ function lineOf(bytes: Buffer, size = bytes.length): string {
     .join("");
 }
 
-test("a value's preview is a single line", () => {
+test("the record list previews a value on a single line", () => {
   assert.equal(lineOf(Buffer.from('{\n "a": 9007199254740993\n}')), '{"a":9007199254740993}');
   assert.equal(lineOf(Buffer.from('{"a": "cut'), 5000), '{"a": "cut');
   assert.equal(lineOf(Buffer.from("two\r\nlines")), "two lines");

@@ -5,12 +5,12 @@ import { decodeTextParts } from "./record-text.ts";
 
 const of = (text: string) => decodeTextParts(new TextEncoder().encode(text));
 
-test("plain text in any language is displayed unchanged", () => {
+test("the console displays a record's plain text in any language unchanged", () => {
   for (const text of ["grüße", "שלום", "日本語", "👩‍💻", "a\tb\nc", "<script>"]) assert.deepEqual(of(text), [{ text }]);
   assert.deepEqual(of(""), []);
 });
 
-test("invisible and bidirectional control characters are displayed by name", () => {
+test("the console displays invisible and bidirectional control characters by name", () => {
   assert.deepEqual(of("a\u202eb\u0000"), [
     { text: "a" },
     { text: "U+202E", mark: "character" },
@@ -19,7 +19,7 @@ test("invisible and bidirectional control characters are displayed by name", () 
   ]);
 });
 
-test("invalid UTF-8 bytes are displayed one by one, where a decoder would reject them", () => {
+test("the console displays invalid UTF-8 byte by byte, exactly where a strict decoder rejects the bytes", () => {
   const cases = [
     [0xff, 0x61],
     [0xc0, 0x80],

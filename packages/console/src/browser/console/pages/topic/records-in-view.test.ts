@@ -90,7 +90,7 @@ test("a topic with more records than the list has rows still shows its first and
   assert.equal(rowOf(view, 0), 0);
 });
 
-test("the record list counts new records until the user follows them, and skips a large backlog", async () => {
+test("the record list counts new records until the user chooses to show them, and skips a large backlog", async () => {
   const log = new Log(0, 100);
   const view = await viewOf(log);
   log.end = 130;
@@ -125,7 +125,7 @@ test("the record list follows a busy log even if each response is already outdat
   assert.equal(view.rows().moved, 0);
 });
 
-test("the record list reports a failed request, and continues with the next one", async () => {
+test("the record list reports a failed request, and continues with the next request", async () => {
   const log = new Log(0, 1000);
   const view = await viewOf(log);
   const { read } = log;

@@ -44,13 +44,13 @@ test("a value's display format is guessed from its bytes", () => {
   assert.equal(guessDisplayFormat(Uint8Array.from([...encode("nearly all text"), 0xff])), "text");
 });
 
-test("64-bit integers are displayed exactly", () => {
+test("the console displays 64-bit integer values with all digits", () => {
   for (const value of [9_223_372_036_854_775_807n, -9_223_372_036_854_775_808n, 9_007_199_254_740_993n])
     assert.equal(decodeNumberAsText(int64(value), "int64"), String(value));
   assert.equal(decodeNumberAsText(float64(0.1), "float64"), "0.1");
   assert.deepEqual(possibleDisplayFormats(int64(1n)), ["json", "text", "int64", "float64", "hex"]);
 });
 
-test("binary values are displayed as lines of hex", () => {
+test("the console displays binary values as lines of hex", () => {
   assert.equal(formatHexDump(decodeBase64("AEE=")), `000000  ${"00 41".padEnd(47)}  ·A`);
 });

@@ -13,7 +13,7 @@ test("empty fields of the new topic form use the brokers' defaults", () => {
   });
 });
 
-test("partitions, replicas and configs of a new topic appear in its command", () => {
+test("the new topic form's equivalent command has the entered partitions, replicas and configs", () => {
   const { input, command } = parseNewTopicForm({
     ...empty,
     partitions: "3",
