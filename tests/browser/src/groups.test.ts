@@ -109,7 +109,7 @@ test("a reset is previewed again when the members have left, and its undo restor
   await page.getByText("Stop its applications.").waitFor();
   await page.getByRole("table", { name: "What changes" }).waitFor();
   await records.next();
-  await consumer.commit();
+  await records.return?.();
   await consumer.close();
   const last = (await committedBy("mails")) ?? assert.fail("the group has committed");
   await page.getByRole("button", { name: "Reset 1 partition" }).click();
