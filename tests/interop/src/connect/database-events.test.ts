@@ -438,10 +438,10 @@ cases.set("the status names a keyless table whose requested snapshot is interrup
   const shop = await create(`CREATE TABLE items (id int); ALTER TABLE items REPLICA IDENTITY FULL;
     INSERT INTO items VALUES (1)`);
   await shop.configure();
-  await shop.operations("items", "r1");
-  // The snapshot waits for this lock.
+  await shop.operations("items", "r");
+  // The snapshot waits for this transaction.
   await shop.sql.begin(async (sql) => {
-    await sql.unsafe("LOCK items");
+    await sql.unsafe("SELECT pg_current_xact_id()");
     await shop.request("POST", "/snapshots", { table: "public.items" });
     await eventually(async () => assert.match(JSON.stringify(await shop.request("GET", "/offsets")), /isRekeyed/));
     await shop.stop();
