@@ -32,6 +32,10 @@ export function withDistinctKeys(
   return { records, properties: encodings.length === 0 ? {} : { [encodingsProperty]: encodings.join() } };
 }
 
+export function withoutEncodingPrefix(key: string): string {
+  return key.replace(encodingPrefix, "");
+}
+
 function isBase64OfBinary(text: string): boolean {
   if (text.length % 4 !== 0 || /[^A-Za-z0-9+/=]/.test(text)) return false;
   const form = toTextOrBase64(Buffer.from(text, "base64"));

@@ -68,6 +68,13 @@ export class MemoryTable {
       ...{ versions: this.#versions, clock: this.#world.clock, random: this.#world.random, logger: silentLogger },
       reader: {
         read: (from, how) => this.#read(from, how),
+        offsetsAt: async (timestampMs) =>
+          new Map(
+            this.#partitions.flatMap((all, partition) => {
+              const found = all.find(({ timestamp }) => timestamp >= timestampMs);
+              return found === undefined ? [] : [[partition, found.offset]];
+            }),
+          ),
         partitions: async () => [],
         deleteRetentionMs: async () => 0,
       },

@@ -3,6 +3,7 @@ import { isNestedType, mapTypeMembers, type Type } from "@samsa/values";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
 import { sharedKeysWarning } from "../latest/key-encodings.ts";
+import { misorderedRecordsWarning } from "../latest/late-records.ts";
 import { findMissingOrderColumn } from "../latest/required-columns.ts";
 import { isRecordTruncated, lastTruncateRecords } from "../latest/truncations.ts";
 import { outdatedBranchProblems, rollbackProblem } from "../table/replaced-columns.ts";
@@ -75,6 +76,7 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
     rollbackWarning(metadata),
     compactionWarning(metadata),
     sharedKeysWarning(metadata),
+    misorderedRecordsWarning(metadata),
     ...outdatedBranchProblems(metadata),
     requiredValuesWarning(metadata),
     ...ignoredFeatureWarnings(metadata),
@@ -88,6 +90,6 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
     unapplied &&
       `${unapplied} updates or deletions have no key, so they changed no row. Each is a row with the change in kafka_unfit. The source table needs a primary key.`,
     truncatedMs &&
-      `The source table was truncated at the timestamp ${truncatedMs}, and the topic has several partitions. Rows of that millisecond in other partitions were kept.`,
+      `The source table was truncated at the timestamp ${truncatedMs}, and the topic has several partitions. Rows of that millisecond in other partitions were kept, as are older records that become readable later.`,
   ].flatMap((note) => note || []);
 }

@@ -7,6 +7,7 @@ import type { ParquetFileWriter } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
 import { withDistinctKeys } from "../latest/key-encodings.ts";
 import { KeyIndex } from "../latest/key-index.ts";
+import { addedPartitionsProperties, withoutLateRecordsOfDeletedKeys } from "../latest/late-records.ts";
 import { type LatestRecordsPerKey, selectLatestRecordsPerKey } from "../latest/latest-records.ts";
 import { PartitionOrder } from "../latest/partition-order.ts";
 import { findMissingOrderColumn, lacksKeyColumn } from "../latest/required-columns.ts";
@@ -40,7 +41,7 @@ export interface RecordAppenderOptions {
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
   readonly versions: TableMetadataStore;
-  readonly reader: Pick<TopicReader, "read" | "partitions" | "deleteRetentionMs">;
+  readonly reader: Pick<TopicReader, "read" | "offsetsAt" | "partitions" | "deleteRetentionMs">;
   readonly values: ValueReader;
   readonly keysMax: () => number;
   readonly clock: Clock;
@@ -120,6 +121,7 @@ export class RecordAppender {
         ...compaction,
         ...properties,
         ...registryUseProperties(metadata, values, all, scanned?.rows),
+        ...addedPartitionsProperties(metadata, progress),
         ...warningProperties(metadata, all, { names, partitions: progress.ends.size }),
       },
     };
@@ -133,7 +135,8 @@ export class RecordAppender {
     return committed;
   }
 
-  async #read(metadata: TableMetadata, { behind, ends }: TableProgress, listed: FieldTypes): Promise<NextRecords> {
+  async #read(metadata: TableMetadata, progress: TableProgress, listed: FieldTypes): Promise<NextRecords> {
+    const { behind, ends } = progress;
     const { name, topic, versions, reader } = this.#options;
     const values = valueReaderForTable(name, metadata, this.#options.values);
     const [mapping, isLatest] = [typeMappingVersionOf(metadata), keepsOnlyLatestRows(metadata)];
@@ -152,11 +155,12 @@ export class RecordAppender {
       const read = this.#order.cut(all, ends);
       if (read === undefined) continue;
       const table = { warehouse: versions.warehouse, metadata, index: this.#keys };
-      const { records: keyed, properties } = withDistinctKeys(metadata, read.records);
-      const records = await fillUnchangedValues(table, keyed, { isLimited: all.records.length > from.size });
+      const keyed = withDistinctKeys(metadata, read.records);
+      const current = await withoutLateRecordsOfDeletedKeys(table, keyed.records, { reader, decoder, progress });
+      const records = await fillUnchangedValues(table, current.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
         this.#rowsMax *= 2;
-        return { ...all, ...read, records, properties };
+        return { ...all, ...read, records, properties: { ...keyed.properties, ...current.properties } };
       }
       this.#rowsMax = Math.ceil(all.records.length / 4);
     }

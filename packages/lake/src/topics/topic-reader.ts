@@ -24,7 +24,7 @@ interface PartitionRead {
 
 export interface TopicReadOptions {
   readonly decoder: Pick<RecordDecoder, "prepare" | "decode">;
-  /** Returns true if it has written the record's row. Then the record is not decoded. */
+  /** Returns true if the record must not be decoded, for example because it has written the record's row. */
   readonly scan?: (partition: number, record: RawRecord) => boolean;
   /** Lowers the limit of one commit. */
   readonly rows?: number;
@@ -71,6 +71,17 @@ export class TopicReader {
     if (topic === undefined || topic.error !== undefined) throw topic?.error ?? new Error(`${name} is missing`);
     if (topic.id !== topicId) throw new LakeError("missing", `The topic ${name} was deleted and created again.`);
     return topic.partitions.map(({ partition }) => ({ topic: name, partition }));
+  }
+
+  /** The first offset with at least this timestamp, in each partition that has one. Rejects like `ranges`. */
+  async offsetsAt(timestampMs: number): Promise<ReadonlyMap<number, number>> {
+    const offsets = new Map<number, number>();
+    // Negative timestamps have special meanings.
+    for (const found of await this.#kafka.admin().records.offsets(await this.partitions(), Math.max(0, timestampMs))) {
+      if (found.error !== undefined) throw found.error;
+      if (found.offset >= 0) offsets.set(found.partition, found.offset);
+    }
+    return offsets;
   }
 
   /** How long compaction keeps tombstones. Rejects with `KafkaError`. */

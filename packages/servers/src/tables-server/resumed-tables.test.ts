@@ -137,3 +137,18 @@ test("a resumed table counts the deleted records of a partition that was added w
   assert.deepEqual([rows, missedRecords], [1, 2]);
   assert.match(warnings.join(), /missed up to 2 records.* deleted keys/);
 });
+
+test("a restarted table does not bring back a deleted key whose older record was behind an open transaction", async () => {
+  await admin.topics.create([{ name: "grown", partitions: 1 }]);
+  await producer.send("grown", { partition: 0, key: "a", value: "{}" });
+  await writeTable("grown");
+  await admin.topics.addPartitions([{ name: "grown", partitions: 2 }]);
+  const timestamp = Date.now();
+  await kafka.producer({ transactionalId: "open" }).transaction(async (transaction) => {
+    for (const key of ["a", "b"]) await transaction.send("grown", { partition: 0, key, value: "{}", timestamp });
+    await kafka.producer().send("grown", { partition: 1, key: "a", value: null, timestamp: timestamp + 1 });
+    assert.equal((await writeTable("grown")).rows, 0);
+  });
+  while (!(await hasKey("grown", "b"))) assert.deepEqual((await writeTable("grown")).warnings, []);
+  assert(!(await hasKey("grown", "a")));
+});
