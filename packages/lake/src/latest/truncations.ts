@@ -6,10 +6,10 @@ import { kafkaMetadataColumns } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
 import { isDeleteManifest, readCurrentManifests, readDeletedRows } from "../table/live-files.ts";
-import { nameMappingIdsOf } from "../table/table-metadata.ts";
+import { nameMappingIdsOf, type TableMetadata } from "../table/table-metadata.ts";
+import type { Warehouse } from "../table/warehouse.ts";
 import { partitionedTableError } from "./key-index.ts";
 import type { LatestRecordsPerKey } from "./latest-records.ts";
-import type { LatestRowsTable } from "./unchanged-values.ts";
 
 type Origin = Pick<DecodedRecord, "partition" | "offset" | "timestampMs">;
 
@@ -29,7 +29,7 @@ export function isRecordTruncated(truncations: readonly Origin[], { partition, o
 
 /** Adds the table's rows that the truncations delete. Rejects with `ObjectStoreError`, or with `LakeError`. */
 export async function withTruncatedRowsDeleted(
-  { warehouse, metadata }: Omit<LatestRowsTable, "index">,
+  { warehouse, metadata }: { readonly warehouse: Warehouse; readonly metadata: TableMetadata },
   latest: LatestRecordsPerKey,
   truncations: readonly Origin[],
 ): Promise<LatestRecordsPerKey> {

@@ -19,3 +19,21 @@ for (const [type, large] of [
       assert.deepEqual(await table.rows(), [{ ...before, n }]);
     }
   });
+
+for (const [name, removal] of [
+  ["a tombstone", { key: "1", value: null }],
+  ["a deletion", { key: "1", value: '{"op":"d","source":{},"before":{},"after":null}' }],
+  ["a truncate record", { value: null, headers: { "__samsa.truncate": "true" } }],
+] as const)
+  test(`a new row does not get the large value of the row that ${name} has removed in the same commit`, async () => {
+    const table = new MemoryTable({ isLatest: true });
+    const rowWith = (large: string) => ({ key: "1", value: JSON.stringify({ large }) });
+    const [stored, unchanged] = [rowWith("removed"), rowWith(defaultUnavailablePlaceholder)];
+    await table.send(stored);
+    for (const before of [[], [stored]]) {
+      await table.send(...before, removal, unchanged, unchanged);
+      assert.deepEqual(await table.rows(), [{ kafka_unfit: unchanged.value }]);
+    }
+    await table.send(removal, rowWith("new"), unchanged);
+    assert.deepEqual(await table.rows(), [{ large: "new" }]);
+  });

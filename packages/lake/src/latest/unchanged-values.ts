@@ -21,6 +21,7 @@ import { inChangeOrder, oldKeyDeletions, oldKeyOf } from "./key-changes.ts";
 import type { KeyIndex } from "./key-index.ts";
 import { isNewer, type RecordPosition } from "./latest-records.ts";
 import { fillNestedPlaceholders, hasNestedPlaceholder } from "./rows-as-text.ts";
+import { isRecordTruncated } from "./truncations.ts";
 
 export interface LatestRowsTable {
   readonly warehouse: Warehouse;
@@ -56,12 +57,15 @@ export async function fillUnchangedValues(
   const deletedRows = new Map<DecodedRecord, Previous | undefined>(
     Array.from(deletions.values(), (each) => [each, undefined]),
   );
+  /** These stay in `previous`, because the old key of a row is deleted before the record with its new key comes. */
+  const removed = new Set<Previous | undefined>();
   const previousOf = (record: DecodedRecord): Previous | undefined => {
     const [oldKey, deletion] = [oldKeyOf(record), deletions.get(record)];
     if (deletion !== undefined) return deletedRows.get(deletion);
     const found = previous.get(oldKey ?? record.key ?? "");
+    if (oldKey === undefined) return removed.has(found) ? undefined : found;
     // Without its deletion, the old key's row in another partition can be an earlier or a later one.
-    return oldKey === undefined || found?.partition === record.partition ? found : undefined;
+    return found?.partition === record.partition ? found : undefined;
   };
   const completed: DecodedRecord[] = [];
   let bytes = 0;
@@ -74,12 +78,14 @@ export async function fillUnchangedValues(
     if (bytes > bytesMax) return undefined;
     const whole = values.length === 0 ? record : { ...record, fields: new Map([...(record.fields ?? []), ...values]) };
     completed.push(whole);
+    if (whole.isTruncation === true)
+      for (const [key, row] of previous) if (isRecordTruncated([whole], { ...row, offset: -1 })) previous.delete(key);
     if (whole.key === null) continue;
     const before = previous.get(whole.key);
     if (deletedRows.has(record)) deletedRows.set(record, before);
-    // The old key of a row is deleted before the record with its new key comes.
-    const isRow = whole.fields !== undefined && whole.isTombstone !== true && !isDeletionEnvelope(whole);
-    if (isRow && (before === undefined || isNewer(whole, before))) previous.set(whole.key, whole);
+    if (before !== undefined && !isNewer(whole, before)) continue;
+    if (whole.isTombstone === true || isDeletionEnvelope(whole)) removed.add(before);
+    else if (whole.fields !== undefined) previous.set(whole.key, whole);
   }
   return completed;
 }
