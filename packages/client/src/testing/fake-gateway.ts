@@ -74,10 +74,6 @@ export class FakeGateway {
     return this.#pairs.size;
   }
 
-  get openPaths(): string[] {
-    return Array.from(this.#pairs, ({ path }) => path);
-  }
-
   /** Ends all connections without a word. */
   cut(): void {
     for (const { page } of this.#pairs) page.terminate();

@@ -23,7 +23,7 @@ const unknownSchemasMax = 10;
 export type RegistryOption = string | boolean | undefined;
 
 /** In `samsa produce --registry orders`, the word after the option is the topic. `include` replaces a topic. */
-export function parseRegistryAndTopic(
+export function takeTopicFromRegistryOption(
   registry: RegistryOption,
   topic: string | undefined,
   include?: string,

@@ -18,7 +18,7 @@ import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { chooseTopics, compileAnchoredPattern } from "../cluster-command/topic-names.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { createTerminalWarningLogger } from "../terminal/warnings.ts";
-import { ClusterSchemaRegistry, parseRegistryAndTopic, type RegistryOption } from "./cluster-registry.ts";
+import { ClusterSchemaRegistry, type RegistryOption, takeTopicFromRegistryOption } from "./cluster-registry.ts";
 import {
   createJsonRecordFormatter,
   createRecordFormatter,
@@ -112,7 +112,7 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command, "--consumer.config");
   command.action(async (name: string | undefined, options: ConsumeOptions) => {
     refuseFormatter(options);
-    const { registry, topic } = parseRegistryAndTopic(options.registry, name ?? options.topic, options.include);
+    const { registry, topic } = takeTopicFromRegistryOption(options.registry, name ?? options.topic, options.include);
     const { key, keyDeserializer, value, valueDeserializer } = options;
     const [ofRegistry, properties] = splitOffRegistryProperties(
       propertiesFromPairsAndFile(

@@ -16,7 +16,7 @@ import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { readLines, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { createTerminalWarningLogger } from "../terminal/warnings.ts";
-import { ClusterSchemaRegistry, parseRegistryAndTopic, type RegistryOption } from "./cluster-registry.ts";
+import { ClusterSchemaRegistry, type RegistryOption, takeTopicFromRegistryOption } from "./cluster-registry.ts";
 import { createLineParser, readerPropertyKeys, withSchemaEncoding } from "./produce-lines.ts";
 import { loadSchemaEncoders, registryOptionsFromProperties, splitOffRegistryProperties } from "./registry-values.ts";
 
@@ -91,7 +91,7 @@ export function define(command: Command, terminal: Terminal): void {
   command.action(async (name: string | undefined, options: ProduceOptions) => {
     if (options.lineReader !== undefined)
       throw new StartError("--line-reader is not supported: Java classes cannot be loaded.");
-    const { registry, topic: named } = parseRegistryAndTopic(options.registry, name ?? options.topic);
+    const { registry, topic: named } = takeTopicFromRegistryOption(options.registry, name ?? options.topic);
     const topic = requireArgument(named, "samsa produce TOPIC");
     const { timeout: lingerMs, requestTimeoutMs, ...cluster } = options;
     // A missing topic is created if the brokers have auto.create.topics.enable, as with Kafka's producer.

@@ -15,6 +15,7 @@ export function delayJoinUntilTableCatchesUp<Key, Value>(
   const { steps, repartitionTopics, awaitedTables } = topology;
   const parents = steps.filter(({ name }) => name === table.step.name).flatMap(parentStepNames);
   const [topic] = steps.flatMap((step) => (step.kind === "source" && parents.includes(step.name) ? step.topics : []));
-  if (topic === undefined || !repartitionTopics.has(topic)) throw new Error(`${table.step.name} is not repartitioned`);
+  if (topic === undefined || !repartitionTopics.has(topic))
+    throw new Error(`the table ${table.step.name} can only be awaited if it reads a repartition topic`);
   awaitedTables.set(topic, sourceTopic);
 }

@@ -140,7 +140,7 @@ function valueColumns(
     throw new Error(
       envelope === "DEBEZIUM"
         ? "The values of the topic are not rows in Debezium's envelope."
-        : "The values of the topic have no fields. List the columns, or add WRAP_SINGLE_VALUE = FALSE for a single one.",
+        : "The values of the topic have no fields. List the columns, or add WRAP_SINGLE_VALUE = FALSE for a single column.",
     );
   const operation =
     envelope === "DEBEZIUM" && kind === "STREAM" ? [{ name: operationColumnName, type: varcharType }] : [];
