@@ -29,6 +29,6 @@ for (const [format, name] of [
   test(`the native CRC-32C module loads when the package is bundled as ${format}`, async () => {
     const outfile = join(directory, name);
     buildSync({ entryPoints: [packed], outfile, format, bundle: true, platform: "node", logLevel: "error" });
-    const { nativeCrc32 } = await import(outfile);
-    assert.equal(nativeCrc32().crc32c("123456789"), 0xe3069283);
+    const { loadNativeCrc32 } = await import(outfile);
+    assert.equal(loadNativeCrc32().crc32c("123456789"), 0xe3069283);
   });
