@@ -7,7 +7,7 @@ import type { Terminal } from "./terminal/terminal.ts";
 
 export interface ClusterCommand {
   readonly description: string;
-  readonly load: () => Promise<{ readonly define: (command: Command, terminal: Terminal) => void }>;
+  readonly load: () => Promise<{ readonly defineCommand: (command: Command, terminal: Terminal) => void }>;
 }
 
 export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
@@ -107,6 +107,6 @@ export async function addClusterCommands(
 ): Promise<void> {
   for (const [name, { description, load }] of Object.entries(commands)) {
     const command = program.command(name).description(description);
-    if (isCalled(name)) (await load()).define(command, terminal);
+    if (isCalled(name)) (await load()).defineCommand(command, terminal);
   }
 }

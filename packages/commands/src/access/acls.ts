@@ -32,7 +32,7 @@ interface AclsOptions extends ClusterOptions, AclOptions {
 
 const actions = ["list", "add", "remove", "explain"] as const;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: true });
   command
     .option("--topic <name>", "a topic, * for all; all resource options may be repeated", collectRepeatedOption)

@@ -31,7 +31,7 @@ type Token = Awaited<ReturnType<Tokens["create"]>>;
 
 const actions = ["describe", "create", "renew", "expire"] as const;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: true });
   command
     .option(

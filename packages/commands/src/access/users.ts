@@ -28,7 +28,7 @@ interface UsersOptions extends ClusterOptions {
 const actions = ["list", "add", "remove"] as const;
 const mechanisms: readonly Mechanism[] = ["SCRAM-SHA-256", "SCRAM-SHA-512"];
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: false });
   command
     .addOption(new Option("--mechanism <name>", "only this SCRAM mechanism; by default all").choices(mechanisms))

@@ -23,7 +23,7 @@ interface ApplyOptions extends ClusterOptions {
 const fileBytesMax = 16 * 1024 * 1024;
 const signs = { create: "+", change: "~", delete: "-" };
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .argument("[file]", "a YAML file with topics, acls and quotas")
     .option("--yes", "apply the plan without a confirmation; with --export, replace an existing file")

@@ -28,7 +28,7 @@ interface BackupOptions extends ClusterOptions {
   readonly force?: true;
 }
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .argument("<location>", "a folder, or s3://BUCKET/PREFIX")
     .option("--keep <count>", "afterwards delete all but this many backups (default: keep all)", parseWholeNumber)

@@ -47,7 +47,7 @@ interface RestoreRun {
 /** The old cluster may have given out ids after the backup, to producers that are still running. */
 const producerIdMargin = 1_000_000;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   const addNames = (text: string, names: readonly string[] = []) => [
     ...names,
     ...text.split(",").map((name) => name.trim()),

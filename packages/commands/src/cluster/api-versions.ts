@@ -23,7 +23,7 @@ interface ApiVersions {
 
 const versionsApi = { request: apiVersionsRequest, response: apiVersionsResponse };
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
   addOutputOptions(command);
   command.action((options: ClusterOptions) =>

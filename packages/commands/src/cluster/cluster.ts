@@ -22,7 +22,7 @@ interface ClusterCommandOptions extends ClusterOptions, RemoveNodeOptions {
 
 const actions = ["cluster-id", "list-endpoints", "unregister", "remove"] as const;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: false });
   command
     .option("--id <broker>", "remove, unregister: the id of the node", parseWholeNumber)

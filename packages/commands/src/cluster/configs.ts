@@ -35,7 +35,7 @@ interface ConfigsOptions extends ClusterOptions, QuotaEntityOptions {
 
 const actions = ["describe", "alter"] as const;
 const types = ["topic", "broker", "group", "client-metrics", "broker-logger"] as const;
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: true });
   command
     .option(

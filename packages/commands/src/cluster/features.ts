@@ -34,7 +34,7 @@ interface FeaturesOptions extends ClusterOptions {
 const changes = ["upgrade", "downgrade", "disable"] as const;
 const actions = ["describe", ...changes, "version-mapping", "feature-dependencies"] as const;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: false });
   command
     .option("--feature <name=level>", "upgrade, downgrade, disable: a feature; may be repeated", collectRepeatedOption)

@@ -36,7 +36,7 @@ type Quorum = Awaited<ReturnType<Admin["cluster"]["quorum"]>>;
 const silentMsMax = 5000;
 const actions = ["describe", "add-controller", "remove-controller"] as const;
 
-export function define(command: Command, terminal: Terminal, voterOf: VoterConfigReader): void {
+export function defineCommand(command: Command, terminal: Terminal, voterOf: VoterConfigReader): void {
   addCommandActions(command, actions, { asFlags: false });
   command
     .option("--status", "describe: the leader and the voters (default)")

@@ -41,7 +41,7 @@ const actions = [
 ] as const;
 const maxTransactionTimeoutMinutes = 15;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: false });
   command
     .option("--transactionalId, --transactional-id <id>", "describe, forceTerminateTransaction: whose")

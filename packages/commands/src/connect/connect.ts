@@ -30,7 +30,7 @@ interface ConnectOptions extends ServerOptions {
 const startMsMax = 10_000;
 const pollIntervalMs = 200;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addServiceOptions(command).action(async (_: unknown, called: Command) => {
     await using worker = await opened(called, terminal);
     const { options, service } = worker;

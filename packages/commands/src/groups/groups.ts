@@ -33,7 +33,7 @@ interface GroupsOptions extends ClusterOptions, DescribeGroupOptions, ResetOffse
 
 const actions = ["list", "describe", "delete", "delete-offsets", "remove-member", "reset-offsets"] as const;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: true });
   command
     .option("--group <name>", "the group; may be repeated", collectRepeatedOption)

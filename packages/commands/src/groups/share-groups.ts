@@ -29,7 +29,7 @@ interface ShareGroupsOptions extends ClusterOptions, DescribeShareGroupOptions, 
 
 const actions = ["list", "describe", "delete", "delete-offsets", "reset-offsets"] as const;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: true });
   command
     .option("--group <name>", "the share group; may be repeated", collectRepeatedOption)

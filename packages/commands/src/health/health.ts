@@ -27,7 +27,7 @@ interface HealthOptions extends NodeStopCheckOptions {
 /** The share of `--timeout` after which a node that does not respond counts as down. */
 const nodeTimeoutShare = 1 / 6;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .option("--without <ids>", "check only whether these nodes may stop now, such as 2 or 2,5", parseNodeIds)
     .option("--wait [seconds]", "with --without: wait until they may, or at most this long", parseWholeNumber)

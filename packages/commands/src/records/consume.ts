@@ -62,7 +62,7 @@ type Options = ConsumerOptions<DecodedValue, DecodedValue>;
 const isolationLevels = ["read_uncommitted", "read_committed"] as const;
 const withoutEffect = ["--skip-message-on-error", "--enable-systest-events"];
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .argument("[topic]", "the topic to read")
     .option("--topic <name>", "same as the argument")

@@ -52,7 +52,7 @@ const withoutEffect = [
   "--socket-buffer-size <bytes>",
 ];
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .argument("[topic]", "the topic to write to")
     .option("--topic <name>", "same as the argument")

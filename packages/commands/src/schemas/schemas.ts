@@ -48,7 +48,7 @@ const levels = ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_T
 const noLevel = "DEFAULT";
 const defaultTimeoutMs = 30_000;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: false });
   addServerOptions(command, serverKinds.registry)
     .option("--registry <url>", "the address of the registry; by default that of the cluster")

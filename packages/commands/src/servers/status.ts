@@ -14,7 +14,7 @@ interface Row {
   readonly address: string | null;
 }
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
   addOutputOptions(command);
   command.action((options: ClusterOptions) =>

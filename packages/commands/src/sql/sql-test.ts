@@ -9,7 +9,7 @@ interface SqlTestOptions {
   readonly json?: true;
 }
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .argument("<path...>", "test files, or directories of them")
     .option("--functions <directory>", "a directory with user-defined functions", (path) =>

@@ -13,7 +13,7 @@ import { SqlSession } from "../sql-prompt/sql-session.ts";
 import { StatementReader } from "../sql-prompt/statement-reader.ts";
 import { readLines, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { define as defineTest } from "./sql-test.ts";
+import { defineCommand as defineTest } from "./sql-test.ts";
 
 interface SqlOptions extends ServerOptions {
   readonly execute?: string;
@@ -22,7 +22,7 @@ interface SqlOptions extends ServerOptions {
   readonly json?: true;
 }
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addServerOptions(command, serverKinds.sql)
     .argument("[address]", "the address of the SQL server; by default that of the cluster")
     .option("-e, --execute <statements>", "run these statements and exit")

@@ -24,7 +24,7 @@ interface TablesOptions extends ServerOptions {
   readonly yes?: true;
 }
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addServiceOptions(command.argument("[names...]", "the tables; all by default")).action(
     async (names: readonly string[], options: TablesOptions) => {
       await using found = await findCatalog(options, terminal).catch((error: unknown) => {

@@ -7,7 +7,7 @@ import { PassThrough } from "node:stream";
 import { json } from "node:stream/consumers";
 import { messageOf } from "@samsa/env";
 import { Command } from "commander";
-import { define } from "../sql/sql.ts";
+import { defineCommand } from "../sql/sql.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface Request {
@@ -86,7 +86,7 @@ export async function callSqlCommand(args: readonly string[], input: string | Bu
 
 async function run(terminal: Terminal, args: readonly string[]): Promise<number> {
   const command = new Command("sql").exitOverride().configureOutput({ writeErr: () => {} });
-  define(command, terminal);
+  defineCommand(command, terminal);
   await command.parseAsync([...args], { from: "user" });
   return 0;
 }

@@ -15,7 +15,7 @@ interface DeleteRecordsOptions extends ClusterOptions {
 
 type Before = TopicPartition & { readonly offset: number };
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .argument(
       "[places...]",

@@ -21,7 +21,7 @@ interface ElectOptions extends ClusterOptions {
   readonly pathToJsonFile?: string;
 }
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .argument("[places...]", "topics or partitions, such as orders or orders:0,2; by default all")
     .addOption(
@@ -78,7 +78,7 @@ async function chosen(
   const texts = [...args, ...(topic === undefined ? [] : [`${topic}${ofTopic}`])];
   const isNamed = texts.length > 0 || file !== undefined;
   if (isNamed && allTopicPartitions === true)
-    throw new StartError("--all-topic-partitions cannot be combined with names.");
+    throw new StartError("--all-topic-partitions cannot be combined with topic names.");
   if (!isNamed && allTopicPartitions !== true && options.electionType === "unclean")
     throw new StartError(
       "Specify partitions or --all-topic-partitions: an unclean election loses the records that the new leader does not have.",

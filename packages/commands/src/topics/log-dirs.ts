@@ -19,7 +19,7 @@ interface LogDirsOptions extends ClusterOptions {
 
 const actions = ["describe"] as const;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: true });
   command
     .option("--broker-list <ids>", "only these brokers, such as 1,2")

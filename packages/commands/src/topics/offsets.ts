@@ -38,7 +38,7 @@ const namedTimes: Readonly<Record<string, At>> = {
   "-6": "earliest-pending-upload",
 };
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .argument("[topics...]", "the topics; by default all")
     .option("--topic <pattern>", "same as the argument")

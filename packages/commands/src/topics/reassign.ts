@@ -71,7 +71,7 @@ const noneInProgress = "No reassignment is in progress.";
 const metadataDelayMsMax = 5000;
 const actions = ["list", "verify", "cancel", "generate", "execute"] as const;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   const path = (value: string) => resolveFromCallerDirectory(value);
   const ids = (value: string, previous: readonly number[] = []) => [...previous, parseWholeNumber(value)];
   addCommandActions(command, actions, { asFlags: true });

@@ -36,7 +36,7 @@ interface RemoteStorageOptions extends RecoverTopicsOptions {
 }
 
 /** `restore` comes from the package that can open stores. */
-export function define(command: Command, terminal: Terminal, restore?: Restore): void {
+export function defineCommand(command: Command, terminal: Terminal, restore?: Restore): void {
   const words = new Argument("[topics...]", "the topics; by default all that use remote storage");
   words.argChoices = [recoverWord, restoreWord];
   command

@@ -50,7 +50,7 @@ const keepForeverConfigs = {
 
 const actions = ["list", "describe", "create", "alter", "delete"] as const;
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: true });
   command
     .option("--topic <name>", "the topic, or a pattern except for create", collectRepeatedOption)

@@ -1,12 +1,12 @@
 /** `samsa remote-storage`, whose `restore` reads a store and writes a directory on this machine. */
 import { resolve } from "node:path";
 import { resolveFromCallerDirectory, StartError } from "@samsa/commands/calling";
-import { define as defineRemoteStorage, type RestoreResult } from "@samsa/commands/remote-storage";
+import { defineCommand as defineRemoteStorage, type RestoreResult } from "@samsa/commands/remote-storage";
 import type { Terminal } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, ObjectStoreError, silentLogger } from "@samsa/env";
 import type { Command } from "commander";
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   defineRemoteStorage(command, terminal, (location, directory) => restore(terminal, location, directory));
 }
 

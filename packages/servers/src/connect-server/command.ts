@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { defineServerCommand } from "../server-setup/server-command.ts";
 import { connectServer } from "./definition.ts";
 
-export function define(command: Command): void {
+export function defineCommand(command: Command): void {
   for (const { flags, description, isPath } of connectServer.options ?? [])
     command.option(flags, `${description}; may be repeated`, (value: string, previous: readonly string[] = []) => [
       ...previous,
@@ -12,6 +12,6 @@ export function define(command: Command): void {
     ]);
   command.option("--endpoint <host:port>", "where clients reach the worker, as the states of connectors name it");
   defineServerCommand(command, connectServer, async (context, options) =>
-    (await import("./open.ts")).open(context, options),
+    (await import("./open.ts")).openServer(context, options),
   );
 }

@@ -20,7 +20,7 @@ import { readWorkerProperties } from "./worker-properties.ts";
 
 const { version } = packageJson;
 
-export async function open(
+export async function openServer(
   { world, host, own, sessions, certificate, siblings, http }: ServerContext,
   options: ConnectSettings & Pick<ServerCommandOptions, "commandConfig" | "endpoint">,
 ): Promise<OpenedServer> {

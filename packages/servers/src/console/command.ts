@@ -46,7 +46,7 @@ interface ConsoleOptions extends ClusterOptions {
   readonly clusters?: string;
 }
 
-export function define(command: Command, terminal: Terminal): void {
+export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .option("--port <number>", "the port of the console", parseWholeNumber, consoleServer.defaultPort)
     .option("--host <address>", "the address to bind to; 0.0.0.0 for all", "127.0.0.1")

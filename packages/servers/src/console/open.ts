@@ -13,7 +13,7 @@ import { consolePagesDirectory } from "./pages-directory.ts";
 /** More than a few browsers with many tabs need. */
 const connectionsMax = 500;
 
-export async function open(context: ServerContext, { isReadOnly }: ConsoleSettings): Promise<OpenedServer> {
+export async function openServer(context: ServerContext, { isReadOnly }: ConsoleSettings): Promise<OpenedServer> {
   const { node, world, users, voucher, certificate, siblings, hosts } = context;
   if (node === undefined) throw new Error("This console server can only run as part of a node.");
   const connection = (): KafkaOptions => ({ clientId: "samsa", allowAutoTopicCreation: false, ...users.connection() });

@@ -16,7 +16,7 @@ export interface ServerDefinition<Settings = unknown> {
   readonly name: string;
   /** For messages, such as "schema registry". */
   readonly title: string;
-  /** The folder whose `open.ts` exports `open`. */
+  /** The folder whose `open.ts` exports `openServer`. */
   readonly folder: string;
   readonly processTitle: string;
   readonly defaultPort: number;

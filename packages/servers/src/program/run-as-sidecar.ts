@@ -41,12 +41,12 @@ export async function runAsSidecar({ name, log }: ProgramOptions): Promise<void>
   const logger = log === undefined ? logToNode() : createStdoutLogWriter(log.logLevel, log.logFormat);
   try {
     // The bundler includes each file that matches, so no second list of servers is needed.
-    const { open } = (await import(`../${definition.folder}/open.ts`)) as { readonly open: ServerOpener };
+    const { openServer } = (await import(`../${definition.folder}/open.ts`)) as { readonly openServer: ServerOpener };
     const certificate = receiveCertificateFromNode();
     const message = await setupMessage();
     const setup = setupOf(name, message, message.hasCertificate ? await certificate : undefined, logger);
     await runServer(definition, setup, async (context) => {
-      const server = await open(context, message.settings);
+      const server = await openServer(context, message.settings);
       // From here on the server stops cleanly.
       process.off("disconnect", exit);
       return server;

@@ -10,7 +10,7 @@ import { createAuthenticator } from "./login.ts";
 import { readRegistryProperties } from "./registry-properties.ts";
 import { createRegistryServer } from "./server.ts";
 
-export async function open(
+export async function openServer(
   { world, host, own, sessions, certificate, node, http }: ServerContext,
   options: Pick<ServerCommandOptions, "commandConfig" | "endpoint"> & { readonly peerKey?: string | undefined },
 ): Promise<OpenedServer> {

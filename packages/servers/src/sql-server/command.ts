@@ -11,7 +11,7 @@ export interface SqlServerOptions extends SqlSettings, Pick<ServerCommandOptions
   readonly connect?: string;
 }
 
-export function define(command: Command): void {
+export function defineCommand(command: Command): void {
   command
     .option(
       "--service-id <id>",
@@ -29,6 +29,6 @@ export function define(command: Command): void {
       resolveFromCallerDirectory(path),
     );
   defineServerCommand<ServerCommandOptions & SqlServerOptions>(command, sqlServer, async (context, options) =>
-    (await import("./open.ts")).open(context, options),
+    (await import("./open.ts")).openServer(context, options),
   );
 }

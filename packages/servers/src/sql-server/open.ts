@@ -12,7 +12,7 @@ import { createQueryForwarder } from "./sql-requester.ts";
 import { loadAcls } from "./users/load-acls.ts";
 import { createAuthenticator } from "./users/login.ts";
 
-export async function open(context: ServerContext, options: SqlServerOptions): Promise<OpenedServer> {
+export async function openServer(context: ServerContext, options: SqlServerOptions): Promise<OpenedServer> {
   const { world, own, sessions, certificate, siblings, http } = context;
   const { serviceId, endpoint } = options;
   const tls = certificate && (() => certificate.clientTls);

@@ -13,7 +13,7 @@ import { openCatalog } from "./open-catalog.ts";
 import { openWarehouse } from "./open-warehouse.ts";
 import { createTablesServer } from "./server.ts";
 
-export async function open(
+export async function openServer(
   { world, own, sessions, node, siblings, http }: ServerContext,
   settings: TablesSettings,
 ): Promise<OpenedServer> {

@@ -19,7 +19,7 @@ export interface GatewayCommandOptions extends ClusterOptions, LogCommandOptions
   readonly metrics?: string;
 }
 
-export function define(command: Command): void {
+export function defineCommand(command: Command): void {
   const { connectionsMax, messageBytesMax } = defaultGatewayLimits;
   command
     .option("--port <number>", "the port for web pages", parseWholeNumber, webGatewayServer.defaultPort)

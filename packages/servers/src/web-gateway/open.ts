@@ -16,7 +16,7 @@ export interface GatewayBrokers {
 /** How often the node gets the gateway's metrics. */
 const reportMs = 1000;
 
-export async function open(context: ServerContext, settings: WebGatewaySettings): Promise<OpenedServer> {
+export async function openServer(context: ServerContext, settings: WebGatewaySettings): Promise<OpenedServer> {
   const { node, users, world } = context;
   if (node === undefined) throw new Error("This gateway server can only run as part of a node.");
   const tls = users.connection().tls === undefined ? undefined : node.certificate && clientTls(node.certificate);

@@ -101,7 +101,7 @@ export function changeEventValueReader(
     if (data !== null && hasMongoDocumentStrings(plain)) throw new Error(mongoDocumentStringsMessage);
     if (data !== null) read({ plain: data, type: type && rowTypeOfEnvelope(type), isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t")
-      throw new Error(`The change event with op '${plain.op}' has no row in its field after.`);
+      throw new Error(`The change event with op '${plain.op}' has no row in its field 'after'.`);
     if (operationAt >= 0) row[from + operationAt] = plain.op;
   };
 }

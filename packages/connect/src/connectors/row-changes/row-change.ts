@@ -91,7 +91,7 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
       ? rowOf(row, fieldSchema(value.schema, name), types.value, sourceTypesOf(names.columns, row))
       : undefined;
   if (op !== "d" && op !== "t" && !isPlainObject(after))
-    throw new RecordRefused(record, "the change event has no row in its field after");
+    throw new RecordRefused(record, "the field 'after' of the change event has no row");
   return {
     ...common,
     isEnvelope: true,
