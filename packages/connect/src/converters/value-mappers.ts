@@ -40,6 +40,8 @@ export interface FieldMapper {
   readonly from: string;
   /** By default the same name. */
   readonly to?: string;
+  /** The name that is read if `from` has no value. */
+  readonly alias?: string | undefined;
   readonly change: ValueMapper;
 }
 
@@ -48,14 +50,21 @@ const hasMembers = (value: unknown): value is object =>
 
 export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
   // Other names are read directly, so that the getters of a class work.
-  const steps = fields.map(({ from, to = from, change }) => ({ from, to, change, isInherited: from in {} }));
+  const steps = fields.map(({ from, to = from, alias, change }) => ({
+    from,
+    to,
+    alias,
+    change,
+    isInherited: from in {},
+  }));
   return (value) => {
     if (!hasMembers(value) || Array.isArray(value)) return throwConversionError(value, "is not an object");
     const given = (isMap(value) ? Object.fromEntries(value) : value) as PlainObject;
     const changed: Record<string, unknown> = {};
-    for (const { from, to, change, isInherited } of steps) {
+    for (const { from, to, alias, change, isInherited } of steps) {
       try {
-        setOwnField(changed, to, change(isInherited ? getOwnField(given, from) : given[from]));
+        const found = isInherited ? getOwnField(given, from) : given[from];
+        setOwnField(changed, to, change(alias === undefined ? found : (found ?? getOwnField(given, alias) ?? found)));
       } catch (error) {
         throw within(error, from);
       }
@@ -101,4 +110,10 @@ export function dateValueMapper({ type, name }: Schema): ValueMapper {
 /** Without a schema, an object with `toJSON` stands for its result. Dates and bytes have types of their own. */
 export function jsonFormOf(value: unknown): unknown {
   return hasMembers(value) && "toJSON" in value && typeof value.toJSON === "function" ? value.toJSON() : value;
+}
+
+/** Like `jsonFormOf`, where fields are expected: if the result of `toJSON` has none, the object's properties count. */
+export function structFormOf(value: unknown): unknown {
+  const form = jsonFormOf(value);
+  return form === value || isPlainObject(form) || Object.keys(value as object).length === 0 ? form : value;
 }

@@ -33,6 +33,8 @@ export interface AnnotatedMap extends MapType, Annotations {
 
 export interface AnnotatedStruct extends StructType, Annotations {
   readonly fields: readonly AnnotatedField[];
+  /** The first and last number of each range that a Protobuf message reserves. */
+  readonly reserved?: readonly (readonly number[])[] | undefined;
 }
 
 interface AnnotatedUnion extends UnionType, Annotations {

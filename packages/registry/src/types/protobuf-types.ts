@@ -64,7 +64,8 @@ export function typeOfProtobufMessage(message: Type, graph: Graph = new SchemaTy
     const connect = annotationsOf(metaOf(message, "message_meta"));
     const name = connect.name ?? (namelessMessage.test(message.name) ? undefined : message.fullName.slice(1));
     const fields = graph.limited(message.fieldsArray.map((field) => fieldOf(field.resolve(), graph)));
-    return applyConnectAnnotations({ kind: "struct", fields }, { ...connect, name });
+    const reserved = message.reserved?.filter((each) => typeof each !== "string");
+    return applyConnectAnnotations({ kind: "struct", fields, ...(reserved && { reserved }) }, { ...connect, name });
   });
 }
 

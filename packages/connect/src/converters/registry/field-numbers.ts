@@ -20,10 +20,17 @@ export function withFieldNumbers(type: AnnotatedType, versions: readonly Annotat
   const names = namesOf(type.fields);
   const numbers = numbersByName([messages.find((fields) => namesOf(fields) === names) ?? [], ...messages].flat());
   let highest = messages.flat().reduce((max, { number = 0 }) => Math.max(max, number), 0);
+  const reserved = earlier.flatMap((each) => (each.kind === "struct" ? (each.reserved ?? []) : []));
+  const unusedAfter = (number: number): number => {
+    const [, last] = reserved.find(([first = 0, last = 0]) => first <= number + 1 && number < last) ?? [];
+    return last === undefined ? number + 1 : unusedAfter(last);
+  };
   const fields = type.fields.map((field) => {
     const name = sanitizeName(field.name);
     const types = known.get(name)?.map((each) => each.type) ?? [];
-    return { ...field, number: numbers.get(name) ?? ++highest, type: withFieldNumbers(field.type, types) };
+    const number = numbers.get(name) ?? unusedAfter(highest);
+    highest = Math.max(highest, number);
+    return { ...field, number, type: withFieldNumbers(field.type, types) };
   });
   return { ...type, fields };
 }

@@ -6,14 +6,14 @@ import { sanitizeName } from "@samsa/registry/types";
 import { isExactNumber, isMap, parseFloatExactly, printUnquotedJson } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
 import { logicalTypeNames, timestampSchema } from "../../connector/logical-names.ts";
-import { isDate, jsonFormOf, mapEntriesOf, throwConversionError } from "../value-mappers.ts";
+import { isDate, jsonFormOf, mapEntriesOf, structFormOf, throwConversionError } from "../value-mappers.ts";
 
 const depthMax = 50;
 const optional = true;
 
 /** Returns `known` itself if the value fits. Throws if the value is too deep. `isSanitized`: the format replaces characters in names. */
 export function widenSchema(known: Schema | undefined, given: unknown, isSanitized: boolean, depth = 0): Schema {
-  const value = jsonFormOf(given);
+  const value = known?.type === "struct" ? structFormOf(given) : jsonFormOf(given);
   if (depth > depthMax) throw new Error(`The value is nested more than ${depthMax} levels deep.`);
   if (value === null || value === undefined) return known ?? { type: "string", optional };
   if (ArrayBuffer.isView(value)) return among(known, ["bytes"], "bytes");
@@ -57,11 +57,13 @@ function structWith(known: Schema | undefined, value: object, isSanitized: boole
     throwConversionError([...(value as Iterable<unknown>)], "is not an array");
   const entries = mapEntriesOf(value);
   for (const [key, each] of entries) {
-    const field = String(key);
-    const name = isSanitized && !fields.has(field) ? registeredNameOf(field, fields, entries) : field;
-    const present = fields.get(name);
     // Null says nothing about the type.
     if (each === null || each === undefined) continue;
+    const given = String(key);
+    const name = isSanitized && !fields.has(given) ? knownNameOf(given, fields, entries) : given;
+    const present = fields.get(name);
+    // The field keeps the original name, since the writer also reads the sanitized one.
+    const field = name !== given && sanitizeName(name) === given ? name : given;
     const schema = widenSchema(present, each, isSanitized, depth + 1);
     if (schema === present && name === field) continue;
     hasChanged = true;
@@ -71,15 +73,16 @@ function structWith(known: Schema | undefined, value: object, isSanitized: boole
   return { type: "struct", ...(depth > 0 ? { optional } : {}), ...named(known), fields: [...fields.values()] };
 }
 
-/** A registered schema has the sanitized name. Without a letter, that could stand for any other name. */
-function registeredNameOf(
-  field: string,
+/** A name and its sanitized form, which registered schemas have, are one field. Without a letter, that form could stand for any name. */
+function knownNameOf(
+  given: string,
   fields: ReadonlyMap<string, SchemaField>,
   entries: readonly (readonly [unknown, unknown])[],
 ): string {
-  const name = sanitizeName(field);
-  const isFree = fields.get(name)?.field === name && !entries.some(([key]) => key === name);
-  return isFree && /[a-z]/i.test(name) ? name : field;
+  const sanitized = sanitizeName(given);
+  const name = sanitized === given ? [...fields.keys()].find((each) => sanitizeName(each) === given) : sanitized;
+  if (name === undefined || !/[a-z]/i.test(sanitized)) return given;
+  return fields.get(name)?.field === name && !entries.some(([key]) => key === name) ? name : given;
 }
 
 function named(known: Schema | undefined): Pick<Schema, "name"> {

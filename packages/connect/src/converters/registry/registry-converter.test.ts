@@ -391,3 +391,39 @@ test("an Avro schema that is extended for schemaless values keeps its logical ty
   await converterNamed("avro").toBytes("logical", { value: { f0: 5, added: 1 } });
   assert.deepEqual(JSON.parse(newestSchemaOf("logical")).fields.slice(0, -1), fields);
 });
+
+test("schemaless values are written under a name that the format replaces, and under its replacement", async () => {
+  for (const name of ["avro", "protobuf"]) {
+    const converter = converterNamed(name);
+    const written = async (...rows: object[]) =>
+      (await converter.fromBytes("", await converter.toBytes(`${name}-spellings`, { value: { rows } }))).value;
+    assert.deepEqual(await written({ a_b: 1 }, { "a-b": 2 }), { rows: [{ a_b: 1 }, { a_b: 2 }] });
+    assert.deepEqual(await written({ a_b: 3 }), { rows: [{ a_b: 3 }] });
+    await assert.rejects(written({ a_b: 1, "a-b": 2 }), /exists already|duplicate name/);
+  }
+});
+
+test("a schemaless object whose toJSON returns a text is written with its properties if the schema has a struct", async () => {
+  class Price {
+    readonly cents = 5;
+    toJSON(): string {
+      return "0.05";
+    }
+  }
+  const converter = converterNamed("avro");
+  await converter.toBytes("prices", { value: { price: { cents: 1 } } });
+  const bytes = await converter.toBytes("prices", { value: { price: new Price() } });
+  assert.deepEqual((await converter.fromBytes("", bytes)).value, { price: { cents: 5 } });
+});
+
+test("the JSON Schema converter refuses a text in a schemaless list of bytes, which readers would take for base64", async () => {
+  const value = { parts: ["AAAA", Buffer.of(1)] };
+  await assert.rejects(async () => converterNamed("json-schema").toBytes("parts-mixed", { value }), /is not bytes/);
+});
+
+test("new Protobuf fields do not get reserved numbers", async () => {
+  const text = 'syntax="proto3"; message M { int32 a = 1; reserved 4 to 5, 2, 3, 100 to max; reserved "old"; }';
+  registry.add("reserved-value", text, { schemaType: "PROTOBUF" });
+  await converterNamed("protobuf").toBytes("reserved", { value: { a: 1, b: 2 } });
+  assert.match(newestSchemaOf("reserved"), / b = 6;/);
+});

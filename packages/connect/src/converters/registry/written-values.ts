@@ -7,7 +7,9 @@ import {
   jsonFormOf,
   listMapper,
   mapEntriesOf,
+  structFormOf,
   structMapper,
+  throwConversionError,
   type ValueMapper,
 } from "../value-mappers.ts";
 import { physicalTypeOf, typeOfDecodedValues } from "./registry-types.ts";
@@ -26,8 +28,9 @@ interface WriteOptions {
 /** `type` is that of the registered schema. */
 export function registryValueWriter(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
   const change = presentWriterOf(schema, physicalTypeOf(type), options);
+  const formOf = schema.type === "struct" ? structFormOf : jsonFormOf;
   return (original) => {
-    const value = options.isInferred ? jsonFormOf(original) : original;
+    const value = options.isInferred ? formOf(original) : original;
     const given = value === undefined || (value === null && options.replacesNull) ? (schema.default ?? null) : value;
     return given === null ? null : change(given);
   };
@@ -60,7 +63,8 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
           const write = registryValueWriter(field, written.type, options);
           const change =
             written.hasPresence === false ? reportingNull(write, () => options.onLostNull(field.field)) : write;
-          return { from: field.field, to: written.property ?? written.name, change };
+          const alias = options.isInferred && written.name !== field.field ? written.name : undefined;
+          return { from: field.field, to: written.property ?? written.name, alias, change };
         }),
       );
     case "list":
@@ -81,6 +85,9 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
       return (value) => (typeof value === "bigint" || isExactNumber(value) ? exactly(value) : value);
     }
     default: {
+      // Readers of JSON would take a text for base64.
+      if (options.isInferred && schema.type === "bytes")
+        return (value) => (typeof value === "string" ? throwConversionError(value, "is not bytes") : value);
       const ofDate = dateValueMapper(schema);
       if (type.encoding !== "message") return ofDate;
       const encode = encoding(typeOfDecodedValues(type), type);
