@@ -58,11 +58,12 @@ export const castTransform: TransformPlugin = defineTransformPlugin({
       return (record) => (record[side].value === null ? record : { ...record, [side]: castWhole(record[side]) });
     }
     const pairs = spec.map((each) => parseColonPair(each, "spec"));
+    const named = pairs.map(([name]) => name);
     const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false)] as const);
     const schemas = new SchemaUpdateCache();
     return (record) => {
       if (record[side].value === null) return record;
-      const data = { ...record[side], value: requireStructValue(record[side], "Cast", replacesNull) };
+      const data = { ...record[side], value: requireStructValue(record[side], "Cast", replacesNull, named) };
       const changed = casters.flatMap(([name, castField]): NamedFieldData[] => {
         const field = fieldDataOf(data, name);
         return data.schema !== undefined && field.schema === undefined ? [] : [{ name, ...castField(field) }];

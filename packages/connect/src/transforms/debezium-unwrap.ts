@@ -135,7 +135,7 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
       const topic = topicOf(before);
       lastDeletions.set(record, topic);
       if (mode === "drop" && !keepsTombstones) return undefined;
-      if (topic !== undefined && hasOnlyKey(before, record.key, route)) report?.(guessedRoute);
+      if (topic !== undefined && mayBeFiller(record, before, route)) report?.(guessedRoute);
       if (mode === "drop") return undefined;
       const routed = routedDeletion(record, topic, report);
       if (mode === "tombstone") return { ...routed, value: { value: null } };
@@ -152,13 +152,12 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
         return found === undefined ? [] : [{ key: name, ...found }];
       });
       const record = more.length === 0 ? given : { ...given, headers: [...given.headers, ...more] };
-      // Rows that are routed by a field are in other topics.
-      if (route === "" && isKeptTruncate(record.value))
-        return {
-          ...record,
-          value: { value: null },
-          headers: [...record.headers, { key: truncateHeaderName, value: true }],
-        };
+      if (isKeptTruncate(record.value)) {
+        const headers = [...record.headers, { key: truncateHeaderName, value: true }];
+        if (route === "") return { ...record, value: { value: null }, headers };
+        report?.(unroutedTruncate);
+        return undefined;
+      }
       const after = fieldDataAtPath(record.value, ["after"]);
       if (after?.value !== null && after !== undefined) return unwrapped(record, after, false);
       return fieldDataAtPath(record.value, ["op"])?.value === "d" ? ofDeletion(record, report) : undefined;
@@ -169,21 +168,22 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
 const unroutedDeletion =
   "A deletion has no value for route.by.field, so the transform unwrap leaves it in its original topic, and copies may keep that row. The source must send the whole old row, as with REPLICA IDENTITY FULL, and its topic must not be compacted.";
 const guessedRoute =
-  "The transform unwrap has routed a deletion whose old row has only defaults and empty values besides its key, so route.by.field may name the wrong topic, and copies may keep that row. The source must send the whole old row, as with REPLICA IDENTITY FULL.";
+  "The transform unwrap has routed a deletion by a value of route.by.field that may be the column's default or an empty value. Unless the table has REPLICA IDENTITY FULL, the deletion may be in the wrong topic, and copies may keep that row.";
+const unroutedTruncate =
+  "The transform unwrap has dropped a truncate record, which has no value for route.by.field, so copies keep the table's earlier rows.";
 const missingOldRow =
   "The transform unwrap has dropped a deletion without its old row, such as a tombstone after compaction, so copies may lack its __deleted=true. Set delete.tombstone.handling.mode=rewrite-with-tombstone to keep such deletions.";
 
-const emptyValues: readonly unknown[] = [null, "", 0, "0", false, [], {}, Buffer.alloc(0)];
+const emptyValues: readonly unknown[] = [0, "0", false, {}];
 
-/** Sources put defaults and empty values into the columns that the database has not sent. False if `route` is in the key. */
-function hasOnlyKey(before: Data, key: Data, route: string): boolean {
-  const isKey = (name: string): boolean => fieldDataAtPath(key, [name]) !== undefined;
-  const isFiller = ({ schema, value }: Data): boolean =>
-    [schema?.default, ...emptyValues].some((filler) => isDeepStrictEqual(filler, value));
-  return (
-    !isKey(route) &&
-    Object.keys(before.value as object).every((name) => isKey(name) || isFiller(fieldDataOf(before, name)))
-  );
+/** PostgreSQL's sources put defaults and empty values into the columns that are not in the replica identity. */
+function mayBeFiller({ key, value: event, offset }: ConnectRecord, before: Data, route: string): boolean {
+  if (fieldDataAtPath(event, ["source", "connector"])?.value !== "postgresql") return false;
+  if (fieldDataAtPath(key, [route]) !== undefined) return false;
+  // Sinks do not get the defaults from plain JSON or from the registry's formats.
+  if (offset !== undefined && !before.schema?.fields?.some((field) => field.default !== undefined)) return true;
+  const { schema, value } = fieldDataOf(before, route);
+  return [schema?.default, ...emptyValues].some((filler) => isDeepStrictEqual(filler, value));
 }
 
 /** The last record of each partition, if it is a deletion. Its tombstone follows it, unless compaction has removed it. */

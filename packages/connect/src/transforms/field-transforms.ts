@@ -56,7 +56,9 @@ const extractField = defineTransformPlugin({
       if (data.value === null) return record;
       for (const name of path) {
         const value =
-          data.value === null ? null : requireStructValue(data, "ExtractField", config["replace.null.with.default"]);
+          data.value === null
+            ? null
+            : requireStructValue(data, "ExtractField", config["replace.null.with.default"], [name]);
         const found = fieldDataOf({ ...data, value }, name);
         if (found.schema === undefined && data.schema !== undefined)
           throw new Error(`The record has no field ${config.field}.`);
@@ -147,13 +149,14 @@ const replaceField = defineTransformPlugin({
   },
   create({ exclude, include, renames, "replace.null.with.default": replacesNull }, side) {
     const names = new Map(renames.map((each) => parseColonPair(each, "renames")));
+    const named = [...include, ...names.keys()];
     const isKept = (name: string) => !exclude.includes(name) && (include.length === 0 || include.includes(name));
     const rename = (name: string) => (isKept(name) ? (names.get(name) ?? name) : undefined);
     const schemas = new SchemaUpdateCache();
     return (record, report) => {
       const data = record[side];
       if (data.value === null) return record;
-      const value = requireStructValue(data, "ReplaceField", replacesNull);
+      const value = requireStructValue(data, "ReplaceField", replacesNull, named);
       const changed = withRenamedFields({ ...data, value }, rename, schemas);
       if (names.size > 0 && Object.keys(changed.value as object).length < Object.keys(value).filter(isKept).length)
         report?.(sameNames("ReplaceField", "Remove the other field with exclude."));
@@ -190,7 +193,7 @@ const valueToKey = defineTransformPlugin({
     return (record, report) => {
       // Rows with a key replace those of an earlier snapshot, and a compacted topic would refuse this record.
       if (record.value.value === null) return isTruncateMarker(record) ? undefined : record;
-      const value = requireStructValue(record.value, "ValueToKey", replacesNull);
+      const value = requireStructValue(record.value, "ValueToKey", replacesNull, fields);
       const key = Object.fromEntries(fields.map((field) => [field, fieldDataOf({ value }, field).value]));
       const changed = schemas.apply(record.value, key, change);
       if (!fields.some((field) => Object.hasOwn(value, field))) report?.(missing);

@@ -93,7 +93,7 @@ const headerFrom = defineTransformPlugin({
     return (record) => {
       const data = record[side];
       if (data.value === null) return record;
-      const given = { ...data, value: requireStructValue(data, "HeaderFrom", replacesNull) };
+      const given = { ...data, value: requireStructValue(data, "HeaderFrom", replacesNull, fields) };
       const added = fields.map((field, index) => ({ key: headers[index] ?? field, ...fieldDataOf(given, field) }));
       const all = { ...record, headers: [...record.headers, ...added] };
       return isMoved ? { ...all, [side]: withRenamedFields(given, unlessMoved, schemas) } : all;

@@ -8,7 +8,7 @@ import { isPlainObject, type PlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
 import { typeOfData } from "../connector/types.ts";
-import { jsonFormOf } from "../converters/value-mappers.ts";
+import { structFormOf } from "../converters/value-mappers.ts";
 
 export interface NamedFieldData extends Data {
   readonly name: string;
@@ -28,16 +28,25 @@ export const replaceNullSetting = {
 export const isClassInstance = (value: unknown): value is PlainObject =>
   isPlainObject(value) && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null;
 
-/** Returns the value as converters read it. */
-function plainValueOf({ schema, value }: Data): unknown {
-  if (schema === undefined) return jsonFormOf(value);
+/** Returns the value as converters read it, but with the properties in `named` even if `toJSON` omits or changes them. */
+function plainValueOf({ schema, value }: Data, named: readonly string[]): unknown {
+  if (schema === undefined) {
+    const form = structFormOf(value);
+    if (form === value || !isPlainObject(form)) return form;
+    return { ...form, ...Object.fromEntries(Object.entries(value as object).filter(([name]) => named.includes(name))) };
+  }
   if (schema.fields === undefined || !isClassInstance(value)) return value;
   return Object.fromEntries(schema.fields.flatMap(({ field }) => (field in value ? [[field, value[field]]] : [])));
 }
 
-/** Throws if the value has no fields. `replacesNull`: fields that are null get their defaults. */
-export function requireStructValue(data: Data, what: string, replacesNull = false): PlainObject {
-  const value = plainValueOf(data);
+/** Throws if the value has no fields. `replacesNull`: fields that are null get their defaults. `named`: the fields that the transform reads. */
+export function requireStructValue(
+  data: Data,
+  what: string,
+  replacesNull = false,
+  named: readonly string[] = [],
+): PlainObject {
+  const value = plainValueOf(data, named);
   if (!isPlainObject(value))
     throw new Error(
       `${what} needs a record with fields, and this one is ${value === null ? "null" : `a ${typeof value}`}.`,

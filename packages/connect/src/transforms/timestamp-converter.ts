@@ -123,7 +123,7 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
       if (field === "") return { ...record, [side]: { schema: given.schema && schema, value: converted(given) } };
       const data = {
         ...given,
-        value: requireStructValue(given, "TimestampConverter", config["replace.null.with.default"]),
+        value: requireStructValue(given, "TimestampConverter", config["replace.null.with.default"], [field]),
       };
       const found = fieldDataOf(data, field);
       if (data.schema !== undefined && found.schema === undefined) return record;

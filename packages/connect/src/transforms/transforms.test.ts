@@ -233,22 +233,40 @@ test("MaskField reports that it does not mask the fields within Debezium's envel
   assert.equal(applied(mask, recordOf(order)).problems, "");
 });
 
-test("unwrap reports a deletion that it routes by the placeholder of an unknown old value", () => {
-  const problemsOf = (record: ConnectRecord) => applied({ type: "unwrap", "route.by.field": "shop" }, record).problems;
-  assert.match(problemsOf(deletion(1, { id: 1, shop: 0, name: "", note: null })), /route.by.field/);
-  assert.equal(problemsOf(deletion(1, { id: 1, shop: 0, name: "lamp" })), "");
-  assert.equal(problemsOf({ ...deletion(1, { shop: 0 }), key: { value: { shop: 0 } } }), "");
-  const before = {
-    type: "struct",
-    field: "before",
-    fields: [{ field: "shop", type: "string", default: "east" }],
-  } as const;
-  const typed = (shop: string): ConnectRecord => {
-    const record = deletion(1, { id: 1, shop });
-    return { ...record, value: { ...record.value, schema: { type: "struct", fields: [before] } } };
+test("unwrap reports a deletion from PostgreSQL whose route.by.field may be a default or an empty value", () => {
+  const isReported = (shop: unknown, field?: Partial<Schema>, more = {}, connector = "postgresql") => {
+    const before = { id: 1, shop, code: "in the identity's index", note: null };
+    const fields = [{ type: "string", ...field, field: "shop" }] as const;
+    const schema: Schema | undefined = field && {
+      type: "struct",
+      fields: [{ type: "struct", field: "before", fields }],
+    };
+    const value = { schema, value: { op: "d", source: { connector }, before, after: null } };
+    const record = { ...keyed({ id: 1 }, null), value, ...more };
+    return /wrong topic/.test(applied({ type: "unwrap", "route.by.field": "shop" }, record).problems);
   };
-  assert.match(problemsOf(typed("east")), /route.by.field/);
-  assert.equal(problemsOf(typed("west")), "");
+  const inSource = { offset: undefined };
+  assert.equal(isReported("east"), true, "without a schema");
+  assert.equal(isReported("east", {}), true, "with a schema that may have lost its defaults");
+  assert.equal(isReported("east", { default: "east" }), true);
+  assert.equal(isReported(0, {}, inSource), true);
+  assert.equal(isReported("west", { default: "east" }), false);
+  assert.equal(isReported("east", {}, inSource), false);
+  assert.equal(isReported("east", undefined, { key: { value: { shop: "east" } } }), false);
+  assert.equal(isReported(0, undefined, {}, "mariadb"), false);
+});
+
+test("unwrap reports a truncate record that it drops because of route.by.field", () => {
+  const truncate = recordOf({ op: "t", before: null, after: null, source: { snapshot: "true" } });
+  const { results, problems } = applied({ type: "unwrap", "route.by.field": "shop" }, truncate);
+  assert.deepEqual(results, [undefined]);
+  assert.match(problems, /truncate record/);
+});
+
+test("Cast does not read an empty text as the decimal zero in bytes", () => {
+  const record = declared("struct<price decimal(10,2) as bytes>", { price: "" });
+  assert.deepEqual(chainOf({ type: "Cast", spec: "price:string" })(record)?.value.value, { price: "" });
+  assert.deepEqual(chainOf({ type: "Cast", spec: "price:int32" })(record)?.value.value, { price: null });
 });
 
 test("TimestampConverter keeps a declared time before 1970 in its day", () => {
@@ -298,5 +316,30 @@ test("transforms keep what converters read from getters and toJSON", () => {
   for (const apply of [custom, chainOf({ type: "Flatten" }), chainOf({ type: "ReplaceField", exclude: "other" })]) {
     assert.match(written(apply(recordOf(new Order(), true))), /"id":"7"/);
     assert.equal(written(apply(recordOf({ price: new Price() }))), '{"price":"12.30"}');
+  }
+});
+
+test("transforms read the properties that their settings name, even if toJSON omits or changes them", () => {
+  for (const json of [{}, { id: "u7" }, "user 7"]) {
+    class User {
+      readonly id = 7;
+      toJSON(): unknown {
+        return json;
+      }
+    }
+    const resultOf = (settings: Readonly<Record<string, string>>) => chainOf(settings)(recordOf(new User()));
+    assert.deepEqual(resultOf({ type: "ValueToKey", fields: "id" })?.key.value, { id: 7 });
+    assert.equal(
+      resultOf({ type: "HeaderFrom", fields: "id", headers: "id", operation: "copy" })?.headers[0]?.value,
+      7,
+    );
+    for (const [settings, expected] of [
+      [{ type: "ExtractField", field: "id" }, 7],
+      [{ type: "Cast", spec: "id:string" }, { id: "7" }],
+      [{ type: "ReplaceField", renames: "id:number" }, { number: 7 }],
+      [{ type: "ReplaceField", include: "id" }, { id: 7 }],
+      [{ type: "TimestampConverter", field: "id", "target.type": "unix" }, { id: 7 }],
+    ] as const)
+      assert.deepEqual(resultOf(settings)?.value.value, expected);
   }
 });
