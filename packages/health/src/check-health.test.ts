@@ -42,7 +42,7 @@ function verdict(state: ClusterState, ...nodeIds: number[]): string {
   return [mayStop ? "may stop" : "wait", ...obstacles.map(({ kind }) => kind)].join(" ");
 }
 
-test("the health check forbids stopping a node while a partition would fall below min.insync.replicas and another replica can catch up", () => {
+test("the health check forbids stopping a node until another replica has caught up enough to keep min.insync.replicas", () => {
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3], 2), 4), "may stop");
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2], 2), 4), "wait below-min-insync-replicas");
   assert.equal(verdict(withPartition([4, 2, 3], [2, 3], 2), 4), "may stop");
@@ -51,7 +51,7 @@ test("the health check forbids stopping a node while a partition would fall belo
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3]), 4), "wait unknown");
 });
 
-test("the health check allows stopping a node although a partition has too few replicas to stay available, and reports the partition", () => {
+test("the health check allows stopping a node, but names the partitions that have too few replicas to stay available", () => {
   assert.equal(verdict(withPartition([4], [4], 1), 4), "may stop no-leader");
   assert.equal(verdict(withPartition([4, 2], [4, 2], 2), 4), "may stop below-min-insync-replicas");
 });
@@ -111,7 +111,7 @@ test("the health check forbids stopping an unresponsive, unfenced node if a part
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2], 2, 4), 4), "wait below-min-insync-replicas");
 });
 
-test("the retention advice for low disk space states the size of the topic's largest partition on any node", () => {
+test("the health check's advice for low disk space states the size of the topic's largest partition", () => {
   const directory = (partition: number, sizeInBytes: number) => {
     const replicas = [{ topic: "t", partition, sizeInBytes, offsetLag: 0, isFuture: false }];
     return [{ path: "/data", totalBytes: 2 ** 40, usableBytes: partition * 2 ** 39, isCordoned: false, replicas }];

@@ -217,7 +217,7 @@ test("a reader's buffers stay valid after their eviction from the tail cache", a
   held.release();
 });
 
-test("a batch that is a small part of its request frame is copied out of the frame", async () => {
+test("the log copies a small batch instead of retaining the large request buffer that contains it", async () => {
   const t = await TestLog.open();
   await t.settle(t.start(buildTestBatch({ values: ["a"] }), { frameBytes: 100_000 }));
   assert(t.pool.bytesHeld < 200_000);
@@ -268,7 +268,7 @@ test("a duplicate of any of a producer's last five batches returns its original 
   assert.strictEqual((await send(6)).baseOffset, 6);
 });
 
-test("a producer's pipelined batches are validated against its queued batches", async () => {
+test("a batch's sequence number is checked against the producer's batches that are still queued for writing", async () => {
   const t = await TestLog.open();
   const send = (baseSequence: number) =>
     t.start(buildTestBatch({ values: ["v"], producerId: 7, producerEpoch: 0, baseSequence }));
@@ -367,7 +367,7 @@ test("truncation removes whole batches with their index entries, leader epochs a
   );
 });
 
-test("a read during a truncation does not affect the results of later reads", async () => {
+test("a log read that overlaps a truncation does not corrupt later reads", async () => {
   const t = await TestLog.open({ tailCacheBytesMax: 0 });
   for (let index = 0; index < 6; index++) await t.append(buildTestBatch({ values: ["old"] }));
   let isCut = false;

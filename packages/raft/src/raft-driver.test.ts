@@ -372,7 +372,7 @@ test("time retention deletes old Raft snapshots", async () => {
   assert.deepEqual(client.latestSnapshot(), { offset: 3, epoch: 1 });
 });
 
-test("a Raft shutdown waits for a cleanup in progress", async () => {
+test("a Raft shutdown waits for a running deletion of old snapshots and segments", async () => {
   const { memory, log, client } = await firstRun({ retention: { retentionBytes: 0, retentionMs: -1 } });
   for (const text of ["a", "b"]) {
     const last = client.append(1, words(text));
@@ -404,7 +404,7 @@ test("a Raft replica's startup removes the partial snapshots of an unclean shutd
   await assert.rejects(run(memory, log), MissingSnapshotError);
 });
 
-test("a snapshot beyond the log end offset replaces the Raft log", async () => {
+test("a Raft replica discards its log if its snapshot is beyond the log end offset", async () => {
   const memory = new MemoryWorld();
   const name = "00000000000000000542-0000000002.checkpoint";
   memory.files.set(`${directory}/${name}`, fixture(`static/${name}`));
@@ -467,7 +467,7 @@ test("a Raft snapshot on a full disk leaves no file, and a later snapshot succee
   assert.deepEqual(faults, []);
 });
 
-test("a Raft cleanup that is interrupted between deleting the log and the snapshots is completed by the next cleanup", async () => {
+test("a metadata log cleanup that deleted segments but not their snapshots is completed by the next cleanup", async () => {
   const { memory, log, client } = await firstRun({ retention: { retentionBytes: 0, retentionMs: -1 } });
   for (const text of ["a", "b"]) {
     const last = client.append(1, words(text));

@@ -67,7 +67,7 @@ test("a failed write to a folder store leaves no file, and can be retried", asyn
   assert.equal((await settle(store.get("v1"))).toString(), "b");
 });
 
-test("a folder store's running listing omits an object that is deleted meanwhile, and includes an added object with a later key", async () => {
+test("a folder store's listing in progress omits an object deleted meanwhile, and includes a new object with a later key", async () => {
   const simulation = createSimulation({ seed: 1 });
   const store = new FolderStore(simulation.world("host").files, "/store");
   const listed = async (): Promise<string[]> => {

@@ -260,7 +260,7 @@ test("listeners share max.connections, and an inter-broker connection evicts the
   await brokers.close();
 });
 
-test("lowering max.connections closes only the excess connections, and closes no connection to make room for waiting clients", async () => {
+test("lowering max.connections closes only the connections above the new limit", async () => {
   const logger = collectLines();
   const world = createRealWorld({ logger });
   const limits = { ...options.limits, connectionsMax: 4 };

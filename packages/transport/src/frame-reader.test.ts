@@ -161,7 +161,7 @@ test("with lower limits FrameReader still delivers whole frames, allocates less 
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("a FrameReader that discards input keeps the socket's read buffer until the connection closes", () => {
+test("a FrameReader that discards input does not return the socket's read buffer to the pool until it is stopped", () => {
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
   const options = { pool, scratch: createSharedReadBuffer(), frameBytesMax: 1 << 20 };
   const frames: SharedBuffer[] = [];

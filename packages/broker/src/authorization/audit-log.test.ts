@@ -86,7 +86,7 @@ test("the audit log omits authorized-operations checks and denials that do not f
   assert.equal(lines.length, 1);
 });
 
-test("the authorizer builds no audit log message for an allowed operation unless that log level is enabled", () => {
+test("the authorizer formats no audit log line for an allowed operation while that log level is off", () => {
   const { lines, check } = audited({ writesDebug: false });
   const unread: AuthorizedResource = {
     type: "TOPIC",

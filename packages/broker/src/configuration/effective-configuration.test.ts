@@ -193,7 +193,7 @@ function passes({ simulation }: TestNode, durationMs: number): Promise<void> {
   return sleep(simulation.world(testNodeHost).clock, durationMs);
 }
 
-test("an invalid broker configuration set through the controller listener breaks neither the node nor its restart", () =>
+test("a node keeps running and can restart after an invalid broker config was set through the controller listener", () =>
   withTestNode(async (node) => {
     const key = "max.connections.per.ip.overrides";
     const errors = () => node.lines.filter((line) => line.includes("could not be applied") && line.includes(key));
@@ -209,7 +209,7 @@ test("an invalid broker configuration set through the controller listener breaks
     assert.strictEqual(errors().length, 2);
   }));
 
-test("a valid dynamic broker config that conflicts with other settings is not applied to the logs", () =>
+test("an unusable log.roll.ms that is set through the controller listener does not make logs roll", () =>
   withTestNode(async (node) => {
     await node.createTopic("t");
     assert.strictEqual(await alter(await node.connect("controller"), thisBroker, "log.roll.ms", "0"), errorCode.NONE);

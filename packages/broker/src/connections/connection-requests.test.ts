@@ -131,7 +131,7 @@ test("requests queued behind a waiting fetch do not pause producers, by count or
   assert.deepStrictEqual([budget.full, budget.bytesHeld], [false, 0]);
 });
 
-test("a connection counts once against queued.max.requests, until its oldest request starts to wait for records", () => {
+test("a connection with several queued fetches takes one slot of queued.max.requests, and frees it when the first fetch waits", () => {
   const budget = new RequestMemoryBudget({ requestsMax: 2, bytesMax: 10_000 });
   const [producer, first, second] = [connect({ budget }), connect({ budget }), connect({ budget })];
   producer.receive(apiKey.PRODUCE);
@@ -192,7 +192,7 @@ test("above the memory limit for blocked requests, the connections with the most
   assert.deepStrictEqual([budget.bytesHeld, pool.outstanding], [requestBytes, outstanding + 1]);
 });
 
-test("a request's diagnostics event has its duration, and is only published if the channel had a subscriber when the request began", () => {
+test("a request's duration is published on the diagnostics channel only if a subscriber existed when the request began", () => {
   let nowMs = 1000;
   const clock: Clock = {
     nowMs: () => nowMs,

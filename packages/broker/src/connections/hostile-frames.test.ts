@@ -79,7 +79,7 @@ const mutationsPerSample = 6;
 const unregisterBrokerKey = 64;
 
 for (const role of ["broker", "controller"] as const) {
-  test(`recorded requests of another cluster, also corrupted ones, do not crash the ${role} listener`, () =>
+  test(`valid and corrupted requests recorded from another cluster do not crash the ${role} listener`, () =>
     withTestNode(async ({ connect, createTopic, lines }) => {
       await createTopic("bystander");
       let handled = 0;

@@ -162,7 +162,7 @@ for (const protocol of ["classic", "consumer"] as const) {
     }));
 }
 
-test("all brokers name the same coordinator, also while its internal topic is created, and only that broker acts as coordinator", () =>
+test("FindCoordinator returns the same broker on every node, and only that broker acts as the coordinator", () =>
   withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
     const clients = await Promise.all(brokers.map((id) => cluster.client(id)));
     for (const keyType of [0, 1]) {

@@ -64,7 +64,7 @@ function withTopic(partitions: number, body: (client: TestClient, test: TestNode
   });
 }
 
-test("a partition counts toward a fetch's min.bytes up to its max.bytes, as if the last batch were truncated", () =>
+test("a partition's available bytes count toward a fetch's min.bytes only up to the partition's max.bytes", () =>
   withTopic(1, async (client, { simulation }) => {
     await produce(client, 0, 3);
     assert.deepStrictEqual(await fetch(client, [0], { partitionMaxBytes: 700_000, minBytes: 650_000 }), [2]);
@@ -99,7 +99,7 @@ test("a fetch that reaches the log end with less than min.bytes waits for more r
     assert.deepStrictEqual(await waiting, [2]);
   }));
 
-test("a transaction that was open when a fetch began counts toward min.bytes when the transaction ends", () =>
+test("a waiting fetch counts the records of an open transaction toward min.bytes once the transaction ends", () =>
   withTestNode(
     async ({ createTopic, connect, simulation }) => {
       await createTopic("t", { partitions: 2, configs });

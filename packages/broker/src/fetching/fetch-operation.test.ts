@@ -92,7 +92,7 @@ function heldBytes(named: readonly number[]): [number, number] {
   return [held, unsentFetchBytes.held];
 }
 
-test("a fetch holds only the buffers that its response includes, until the response is sent", () => {
+test("a fetch releases record buffers that are not in its response at once, and the others when the response is sent", () => {
   assert.deepEqual(heldBytes([0, 1, 2]), [30, 0]);
   assert.deepEqual(heldBytes([1]), [10, 0]);
   assert.deepEqual(heldBytes([0, 2]), [20, 0]);

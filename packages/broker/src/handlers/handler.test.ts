@@ -33,7 +33,7 @@ function slotNoting(events: string[]): RequestSlot {
   };
 }
 
-test("a response that cannot be encoded in its version fails the request, and the handler's after-send callback still runs", () => {
+test("a response that cannot be encoded fails its request, and the handler's completion callback still runs", () => {
   const events: string[] = [];
   const exchange = new RequestExchange<object, MetadataResponse>(slotNoting(events), {}, metadataResponse);
   exchange.respond({ brokers: [{ nodeId: 2 ** 40, host: "h", port: 1 }] }, () => void events.push("sent"));

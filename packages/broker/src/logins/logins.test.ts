@@ -83,7 +83,7 @@ async function refusal(work: Promise<void>): Promise<string> {
   return assert.fail("it was let in");
 }
 
-test("the broker accepts a user's forwarded IP address only from the node's own web servers", async () => {
+test("the broker trusts a forwarded client IP address only if one of the node's own HTTP servers sent it", async () => {
   const seen = new Set<string>();
   const authorizer: Authorizer = { allows: ({ remoteAddress }) => seen.add(remoteAddress) !== undefined };
   await withLogins(
@@ -267,7 +267,7 @@ const unsignedTokens = {
   "listener.name.plaintext.oauthbearer.sasl.server.callback.handler.class": `${tokens}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`,
 };
 
-test("a token's SASL session expires no later than the token, and another token of the same user renews the session", () =>
+test("an OAUTHBEARER session ends when its token expires, unless the same user re-authenticates with a new token", () =>
   withLogins(
     async ({ connect, simulation, lines }) => {
       const { clock } = simulation.world("client");

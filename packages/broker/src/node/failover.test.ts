@@ -82,7 +82,7 @@ for (const [condition, crash] of Object.entries(crashes))
       await cluster.until(() => fencedAt(cluster, 4).includes(1));
     }));
 
-test("a broker that is killed shortly after another broker is not fenced before its session expires", () =>
+test("when two brokers are killed in quick succession, the second is not fenced before its session expires", () =>
   withCluster(separate, async (cluster) => {
     cluster.kill(1);
     await cluster.until(() => fencedAt(cluster, 4).includes(1));
@@ -91,7 +91,7 @@ test("a broker that is killed shortly after another broker is not fenced before 
     assert.deepStrictEqual(fencedAt(cluster, 4), [1]);
   }));
 
-test("a running broker whose advertised port refuses the controller's connections is not fenced when its own connections close", () => {
+test("a running broker is not fenced when its connections close, even if the controller cannot reach its advertised port", () => {
   const connections: { destroy(): void }[] = [];
   let probes = 0;
   const withConnect = (change: (port: number) => number) => (world: World) => {

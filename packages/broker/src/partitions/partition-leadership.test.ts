@@ -94,7 +94,7 @@ test("the leader asks the controller to remove a lagging replica from the ISR, a
   assert.strictEqual(scenario.highWatermark, 200);
 });
 
-test("a replica that always reaches the log end of its previous fetch stays in the ISR", () => {
+test("a follower that is always one fetch behind a growing log stays in the ISR", () => {
   const scenario = new Scenario();
   scenario.fetch(2, 100);
   for (let round = 0; round < 10; round++) {
@@ -183,7 +183,7 @@ test("a replica with an offline or full log directory neither holds back the hig
   assert.strictEqual(scenario.leadership.expandInSyncSet(100, 100), undefined);
 });
 
-test("depending on the error code, a rejected ISR change is dropped, waits for metadata or is retried", () => {
+test("the error code of a rejected ISR change decides whether the leader drops it, retries it or waits for new metadata", () => {
   const scenario = new Scenario({ isr: [1] });
   scenario.fetch(2, 100);
   const response = (change: IsrChange, error: number) =>

@@ -54,7 +54,7 @@ for (const leader of [nodeId, 2, -1]) {
   });
 }
 
-test("a caller that waits for an offset's commit is notified once and asynchronously, also when the leadership ends", async () => {
+test("a callback that waits for the high watermark runs once and asynchronously, also when the leadership ends", async () => {
   const { store, settle, world } = await openTestLogStore(nodeId);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
   const partition = new Partition({

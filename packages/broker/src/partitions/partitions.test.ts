@@ -69,7 +69,7 @@ function withTopic(before: MetadataImage, name: keyof typeof topicIds): { delta:
   return { delta, image: delta.apply(before.provenance) };
 }
 
-test("a caller that waits for the queued metadata images to be applied does not wait for images that arrive later", async () => {
+test("waiting for queued metadata images to be applied does not include images that arrive later", async () => {
   const { settle, store, partitions, replicaDirectories } = await setUp();
   const first = withTopic(emptyMetadataImage, "a");
   const second = withTopic(first.image, "b");
@@ -117,7 +117,7 @@ test("an error in applying a metadata image without new partitions is thrown to 
   await settle(store.close());
 });
 
-test("retention of a newly opened log waits until the topic's metadata is visible and Iceberg tables have set their holds", async () => {
+test("retention deletes nothing from a newly opened log until the broker knows whether the topic has an Iceberg table", async () => {
   const heldFrom = (): number | undefined => partitions.get("a", 0)?.log.heldFrom;
   const whenVisible: (number | undefined)[] = [];
   const { settle, store, partitions } = await setUp((): void => void whenVisible.push(heldFrom()));

@@ -113,7 +113,7 @@ test("without remote storage, a topic with remote.storage.enable=true is unavail
   await simulation.settle(whole(), { eventsMax: 1_000_000 });
 });
 
-test("a new topic with the name of an unavailable tiered topic gets a separate log", async () => {
+test("a topic that reuses the name of an unavailable tiered topic does not reuse that topic's log", async () => {
   const simulation = createSimulation({ seed: 1 });
   const whole = async () => {
     await writeDirectory(simulation);

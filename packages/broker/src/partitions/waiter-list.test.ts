@@ -79,7 +79,7 @@ test("removed waiters are freed by minor garbage collections, however old their 
   assert(ofWaiterList < 5e5, `a list holds ${ofWaiterList} bytes of those who have left`);
 });
 
-test("a Set retains removed members over minor garbage collections, which is why WaiterList exists", () => {
+test("unlike WaiterList, a JavaScript Set retains removed members across minor garbage collections", () => {
   const ofSet = heldBytes(
     "const set = new Set()",
     "for (const member of members) set.add(member); for (const member of members) set.delete(member);",

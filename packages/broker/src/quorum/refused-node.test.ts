@@ -9,7 +9,7 @@ import { testNodeConfig, testNodeHost, withTestNode } from "../node/test-node.ts
 import { formatSimulatedNode, simulatedControllerPort, simulatedNodeConfig } from "../simulated/index.ts";
 import { connectToQuorum } from "./quorum-connections.ts";
 
-test("a node that a controller rejects logs the rejection once", () =>
+test("a node logs its rejection by a controller only once", () =>
   withTestNode(
     async ({ simulation }) => {
       const warnings: string[] = [];

@@ -373,7 +373,7 @@ test("each broker backs up _schemas before it uploads a segment, and a failing b
   });
 });
 
-test("when tiered storage is enabled again, each replica cancels pending remote deletions before it deletes local segments", async () => {
+test("no record is lost when tiered storage is enabled again while its remote segments are being deleted", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     const alter = (set: Record<string, string>) =>
@@ -394,7 +394,7 @@ test("when tiered storage is enabled again, each replica cancels pending remote 
   });
 });
 
-test("a new leader does not report a deleted remote segment as corrupt before it has read the deletion's metadata record", async () => {
+test("a new leader with outdated remote log metadata does not report a deleted remote segment as corrupt", async () => {
   const nodes = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] } as const;
   const t = new TieredCluster({}, nodes, { partitions: 1, replicationFactor: 1 });
   await t.run(async () => {

@@ -233,7 +233,7 @@ async function writeTransactions(simulation: Simulation, kafka: Kafka): Promise<
 }
 
 for (const lost of ["cluster", "directory"])
-  test(`transactions whose markers are not in remote storage keep their outcome after the loss of the ${lost}`, () =>
+  test(`a transaction whose marker was not yet uploaded stays committed or aborted after the loss of the ${lost}`, () =>
     run(async (simulation) => {
       await withCluster(simulation, "first", ({ kafka }) => writeTransactions(simulation, kafka));
       await simulation.world("first").files.removeTree("/data/orders-0");
@@ -259,7 +259,7 @@ for (const lost of ["cluster", "directory"])
       });
     }));
 
-test("a topic recovery reports the open transactions of a remote segment whose manifest lacks their outcome", () =>
+test("recovering a topic from remote storage reports transactions whose outcome is unknown", () =>
   run(async (simulation) => {
     await withCluster(simulation, "first", ({ kafka }) => writeTransactions(simulation, kafka));
     const store = new FolderStore(simulation.world(bucketHost).files, "/bucket");

@@ -236,7 +236,7 @@ async function pageOf(node: Node): Promise<string> {
   return page;
 }
 
-test("with remote.copy.lag, segments are uploaded when they are old enough or have newer data behind them", () =>
+test("a segment is uploaded once it is older than remote.copy.lag.ms or remote.copy.lag.bytes behind the log end", () =>
   withOldRecords(async (kafka, simulation) => {
     const alter = (set: Record<string, string>) =>
       kafka.admin().configs.alter([{ type: "topic", name: "orders", set }]);

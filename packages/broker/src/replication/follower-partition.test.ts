@@ -62,7 +62,7 @@ function batchAt(baseOffset: number, epoch: number, ...values: readonly string[]
   return batch;
 }
 
-test("a follower skips batches from a leader epoch that it does not know yet, and all later batches", async () => {
+test("a follower stops appending at the first batch from a leader epoch newer than the one it knows", async () => {
   const { log, take, close } = await openFollower();
   const records = Buffer.concat([batchAt(0, 2, "a"), batchAt(1, leaderEpoch, "b"), batchAt(2, leaderEpoch + 1, "c")]);
   await take({ records, highWatermark: 1, logStartOffset: 0 });
@@ -78,7 +78,7 @@ test("an empty follower appends the whole batch that contains the leader's log s
   await close();
 });
 
-test("a follower backs off only from the partition whose fetch response is invalid", async () => {
+test("a follower appends nothing from a fetch response with an invalid offset, and backs off", async () => {
   const { log, followed, take, close } = await openFollower();
   const nonsense = batchAt(0, leaderEpoch, "a");
   nonsense.writeBigInt64BE(2n ** 62n, 0);

@@ -9,7 +9,7 @@ import { IsrChangeQueue } from "./isr-change-queue.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
 
-test("a retriable ISR error delays no other partition, and no change is sent after the leadership is lost", async () => {
+test("an AlterPartition retry for one partition delays no other partition, and a former leader sends no ISR change", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock, logger } = simulation.world("broker");
   const changes = new IsrChangeQueue({ clock, logger, nodeId: 1, brokerEpoch: () => 1 });

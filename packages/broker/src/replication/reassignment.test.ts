@@ -52,12 +52,12 @@ async function moveUnderLoad({ from, to, valueBytes, backlog }: Move) {
   return times;
 }
 
-test("a new replica far behind a leader with 6 MB/s of traffic catches up, although its fetcher has an idle partition", async () => {
+test("a new replica catches up with a leader that receives 6 MB/s, even if it shares its fetcher with an idle partition", async () => {
   const { copyMs } = await moveUnderLoad({ from: [1, 3], to: [2, 3], valueBytes: 600_000, backlog: 10 });
   assert(copyMs < 2000, `the copy took ${copyMs} ms`);
 });
 
-test("Produce with acks=1 is not stalled when a new replica joins the ISR without completing the reassignment", async () => {
+test("Produce with acks=1 continues when a new replica joins the ISR in the middle of a reassignment", async () => {
   const { sendMsMax } = await moveUnderLoad({ from: [1, 3, 4], to: [2, 3], valueBytes: 1, backlog: 1 });
   assert(sendMsMax < 2000, `a record took ${sendMsMax} ms`);
 });

@@ -268,7 +268,7 @@ test("a consumer is redirected to the replica in its rack, which serves records 
   await cluster.stop();
 });
 
-test("raising the replication throttle rate shortens the delay for bytes that exceeded the old rate", () => {
+test("raising the replication throttle rate shortens a delay that is already in progress", () => {
   const quota = new ReplicationQuota(createSimulation({ seed: 1 }).world("host").clock);
   quota.rate = 1;
   quota.record(1000);

@@ -52,7 +52,7 @@ test("admin.topics creates, adds partitions to, describes and deletes topics, wi
   assert(!(await topics.list()).some(({ name }) => name === "new"));
 });
 
-test("admin.configs alters configs by key, and a rejected change does not affect other resources", async () => {
+test("admin.configs.alter changes single keys, and a rejected change does not affect other resources", async () => {
   const { configs } = kafka.admin();
   const altered = await configs.alter([
     { type: "topic", name: "orders", set: { "retention.ms": "5000000000" } },

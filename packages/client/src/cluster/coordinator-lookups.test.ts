@@ -7,7 +7,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { KafkaError } from "../kafka-error.ts";
 import { CoordinatorLookups } from "./coordinator-lookups.ts";
 
-test("five concurrent lookups of one coordinator share four FindCoordinator requests per second, and all succeed", async () => {
+test("concurrent lookups of an unavailable coordinator send at most four FindCoordinator requests per second in total", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("client");
   const searches = new CoordinatorLookups(clock);

@@ -7,7 +7,7 @@ import { startNode } from "samsa";
 import { Kafka } from "../kafka.ts";
 import { Deadline } from "./deadline.ts";
 
-test("the client refreshes a topic that it knows only from a Metadata response for all topics once that topic is used", async () => {
+test("a metadata refresh updates the topics that the client uses, but not topics that it has only listed", async () => {
   await using node = await startNode({ topics: { written: 1, read: 1, other: 1 } });
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const { cluster } = kafka;

@@ -20,7 +20,7 @@ after(async () => {
   await node?.stop();
 });
 
-test("the URL of a gateway reaches any broker, and the URL with a broker id reaches that broker", () => {
+test("a gateway URL without a broker id connects to any broker, and one with a broker id connects to that broker", () => {
   const [any] = parseBrokerAddresses("wss://shop.example.org/kafka/?via=eu", undefined);
   assert.deepEqual(any, { host: "shop.example.org", port: 443, url: "wss://shop.example.org/kafka/?via=eu" });
   const third = gatewayAddressOf(any?.url ?? "", 3, { host: "10.0.0.3", port: 9092 });

@@ -23,7 +23,7 @@ async function startBroker(simulation: Simulation, host: string, isRefused: () =
   return simulation.settle(broker.listen(), { eventsMax: 100 });
 }
 
-test("an authentication failure is fatal for the client only if no login has succeeded before", async () => {
+test("the client retries a failed authentication only if an earlier login has succeeded", async () => {
   const simulation = createSimulation({ seed: 1 });
   let refusals = 1;
   const broker = await startBroker(simulation, "broker", () => refusals-- > 0);
@@ -61,7 +61,7 @@ test("a login that one broker rejects does not affect other brokers, and a login
   await connect();
 });
 
-test("expiring SASL credentials are requested from the application for each login", async () => {
+test("the client calls the application's SASL credentials function for each login", async () => {
   const simulation = createSimulation({ seed: 1 });
   const sent: string[] = [];
   const broker = new ScriptedBroker(simulation.world("broker"))

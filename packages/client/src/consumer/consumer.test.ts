@@ -139,7 +139,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     });
   }
 
-  test("close() stops a consumer at its first record, in a loop over batches, and in a nested loop", async () => {
+  test("closing two consumers inside their nested loops does not deadlock", async () => {
     const group = await ofItsOwn("close-nested");
     const outer = kafka.consumer(group);
     const inner = kafka.consumer({ ...options, topics: group.topics });
@@ -187,7 +187,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     assert.equal(await committedOffset(group.group), 1);
   });
 
-  test("a consumer loop that has ended does not affect later calls of `close()`", async () => {
+  test("a consumer's `close()` waits for a running handler, also after an earlier `for await` loop has ended", async () => {
     const group = await ofItsOwn("close-after-loop", 1);
     const consumer = kafka.consumer(group);
     for await (const _ of consumer) break;

@@ -107,7 +107,7 @@ test("a record whose handler fails goes to the dead letter topic, and its partit
   }
 });
 
-test("bad records of any size and age block no good record, and `onBadRecord` gets every bad record", async () => {
+test("a bad record that is too large or too old for the dead letter topic does not block the consumer's next records", async () => {
   const admin = kafka.admin();
   await admin.topics.create([
     { name: "odd", partitions: 1, configs: { "max.message.bytes": "3000000" } },

@@ -56,7 +56,7 @@ test("calls made before, during and after the loading of a lazy module keep thei
   assert.equal(stand.waiting, 7);
 });
 
-test("a lazily loaded object can be iterated with for await, and can be the value of a promise", async () => {
+test("the proxy of a lazily loaded module can be awaited, and iterated with for await, before the module has loaded", async () => {
   const { loading, stand } = setUp();
   const same = await Promise.resolve(stand);
   const read: string[] = [];

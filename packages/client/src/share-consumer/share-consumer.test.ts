@@ -145,7 +145,7 @@ async function play(
   await simulation.settle(playing(), { eventsMax: 1_000_000 });
 }
 
-test("a share consumer acknowledges in its next ShareFetch or, after a delay, in ShareAcknowledge, and releases unfinished records on close", () =>
+test("a share consumer sends acknowledgements with its next ShareFetch, or in a ShareAcknowledge after a delay", () =>
   play(async ({ consumer, sleep, heard: received }) => {
     for await (const { value } of consumer) {
       if (value === "4") await sleep(200);

@@ -78,7 +78,7 @@ test("a classic group above group.max.size rebalances when a coordinator loads i
   assert.deepEqual(errors, [errorCode.NONE, errorCode.GROUP_MAX_SIZE_REACHED]);
 });
 
-test("a classic group limits its pending member ids, and releases them when their sessions expire", async () => {
+test("too many unfinished joins of a classic group get GROUP_MAX_SIZE_REACHED until their sessions expire", async () => {
   const bed = await bedWith();
   const send = async () => (await join(bed, "g", { apiVersion: 9 })).errorCode;
   const first = send();

@@ -105,7 +105,7 @@ test("a new coordinator loads uncommitted records and serves requests without wa
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["a"]);
 });
 
-test("a coordinator that must wait for its log to be committed serves only read-only requests while it waits", async () => {
+test("a new coordinator that requires a committed log serves only read-only requests until its log is committed", async () => {
   const coordinator = bed({ needsCommittedLog: true });
   await coordinator.pass();
   coordinator.log.isAlone = true;
@@ -117,7 +117,7 @@ test("a coordinator that must wait for its log to be committed serves only read-
   assert.deepStrictEqual(await coordinator.run({ ...read, isReport: true }, undefined), ["a"]);
 });
 
-test("a coordinator's append that the log rejects fails only its request, and the coordinator's own records are retried", async () => {
+test("a rejected append fails a client's coordinator request, but is retried if the coordinator itself started it", async () => {
   const coordinator = bed();
   await coordinator.pass();
   void coordinator.run(write, "a");
@@ -159,7 +159,7 @@ test("a coordinator rejects records that its log cannot accept, without affectin
   assert.deepStrictEqual(await coordinator.run(read, undefined), []);
 });
 
-test("a coordinator request that waits for other requests fails when leadership is lost", async () => {
+test("a coordinator request whose response is still pending gets NOT_COORDINATOR when the coordinator closes", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const never: CoordinatorOperation<Texts, string, void, Response> = {
@@ -215,7 +215,7 @@ test("a coordinator applies transactional records at their commit marker, both l
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["kept"]);
 });
 
-test("a coordinator's responses for later records still wait when an earlier transaction marker is committed", async () => {
+test("committing a transaction marker does not release the coordinator's responses for later, uncommitted records", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const responses: Response[] = [];
@@ -228,7 +228,7 @@ test("a coordinator's responses for later records still wait when an earlier tra
   assert.deepStrictEqual(responses, [["behind"]]);
 });
 
-test("a coordinator's response that depends on a transaction marker waits for that marker's commit only", async () => {
+test("a coordinator's response waits for the commit of the transaction marker that it reflects, but not for later records", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const responses: Response[] = [];

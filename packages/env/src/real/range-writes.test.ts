@@ -110,7 +110,7 @@ test("a peer that has half-closed its connection still gets the whole file range
   await closed;
 });
 
-test("a deleted file is closed although a peer stalls during its sendfile, and the peer gets all bytes later", async (context) => {
+test("a deleted file is closed even if a peer stalls during its sendfile, and the peer still gets all bytes", async (context) => {
   const { path, file, range } = fileOf(context);
   const { connection, write, readAll } = await connected();
   const [first, second] = [range(), range(5, 100_000)];
@@ -127,7 +127,7 @@ test("a deleted file is closed although a peer stalls during its sendfile, and t
   assert((await readAll()).equals(Buffer.concat([content, content.subarray(5, 100_005)])));
 });
 
-test("hundreds of files that are closed with unsent sendfile ranges keep few descriptors, and their bytes arrive", async (context) => {
+test("closing hundreds of files with pending sendfile ranges leaves few descriptors open, and all bytes still arrive", async (context) => {
   const { path } = fileOf(context);
   const { connection, write, readAll } = await connected();
   const descriptors = (): number => fs.readdirSync("/proc/self/fd").length;
@@ -177,7 +177,7 @@ function sentUpToOf(path: string): number {
   return position;
 }
 
-test("a file counts as completely sent by sendfile if the extended attribute with the sent position is unreadable", (context) => {
+test("a file whose sendfile position cannot be read from its extended attribute is treated as completely sent", (context) => {
   const [sent, unsent] = [fileOf(context), fileOf(context)];
   sent.range(100, 5000).release();
   const program = `const { realFileSystem } = await import(${JSON.stringify(import.meta.resolve("./file-system.ts"))});

@@ -243,7 +243,7 @@ test("in a simulated crash, a directory sync preserves the name and a file sync 
   assert.equal(simulation.faultCounts["crash-lost-name"], 1);
 });
 
-test("in a simulated crash, a rename between directories survives in both directories or in neither", async () => {
+test("after a simulated crash, a rename between two directories is either complete or undone", async () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= 40; seed++) {
     const { simulation, world, settle } = oneHost(seed);

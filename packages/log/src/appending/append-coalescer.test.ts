@@ -33,7 +33,7 @@ test("the append coalescer gives each partition its own appends, never synchrono
   assert.deepStrictEqual(written, ["a: 1 2 4", "b: 3"]);
 });
 
-test("an append joins a running coalesced write if its partition is not written yet, and otherwise waits for the next write", async () => {
+test("an append that arrives during a round of coalesced writes is written in that round unless its partition was already written", async () => {
   const { turns, written, writer, runTurns } = fixture();
   let b = -1;
   let later = -1;

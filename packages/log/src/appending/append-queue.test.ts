@@ -19,7 +19,7 @@ function fillDisk(t: TestLog) {
 }
 
 for (const isSlow of [false, true]) {
-  test(`a new producer's later batches wait for its first batch, which failed on a full disk${isSlow ? " (slow disk)" : ""}`, async () => {
+  test(`a new producer's later batches are rejected until its first batch, which failed on a full disk, is retried${isSlow ? " (slow disk)" : ""}`, async () => {
     const t = await TestLog.open({ isSlow });
     const full = fillDisk(t);
     const refused = await t.settle(Promise.all([t.start(fromProducer(4)), t.start(fromProducer(6))]));
@@ -46,7 +46,7 @@ test("a transaction with a new producer epoch must start at sequence 0, whicheve
   assert.strictEqual(await send(2, 2, 1), 0, "older clients number their batches across transactions");
 });
 
-test("a producer that abandoned its first batch continues with a new epoch", async () => {
+test("after a producer's first batch failed, a later sequence is rejected, but sequence 0 of a new epoch is accepted", async () => {
   const t = await TestLog.open();
   const full = fillDisk(t);
   await t.append(fromProducer(0));
@@ -95,7 +95,7 @@ test("a clean shutdown truncates the bytes that a failed write left after the lo
   assert.strictEqual((await t.settle(t.world.files.status(logPath)))?.size, sizeInBytes);
 });
 
-test("a failed write rejects all batched appends, even more than fit into the arguments of one function call", async () => {
+test("a failed write rejects all of its coalesced appends without a stack overflow, however many they are", async () => {
   const t = await TestLog.open({
     config: { ...smallTestLogConfig, segmentBytes: 1 << 30, segmentIndexBytes: 1 << 26 },
   });
@@ -134,7 +134,7 @@ test("a batch is indexed with the log config that applied when the batch was que
   assert.strictEqual(t.world.files.readWholeNow("/data/t-0/00000000000000000000.index").length, 0);
 });
 
-test("an append made from an append callback completes after the appends that failed meanwhile", async () => {
+test("an append made inside an append callback completes after earlier appends that have failed", async () => {
   const t = await TestLog.open();
   const request = { owner: undefined, leaderEpoch: 0, origin: "client" } as const;
   const reported: string[] = [];

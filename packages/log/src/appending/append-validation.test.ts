@@ -198,7 +198,7 @@ test("append validation reports at most 100 record errors for a batch", () => {
   assert(withoutKeys.errorMessage?.includes("100 or more record errors"));
 });
 
-test("append validation counts decompressed bytes, and defers batches that decompress to a large size", () => {
+test("a batch that decompresses to a large size is validated asynchronously", () => {
   const spent: number[] = [];
   const turns = { spend: (bytes: number) => spent.push(bytes) };
   const judge = (records: Buffer) => {
@@ -227,7 +227,7 @@ test("append validation counts decompressed bytes, and defers batches that decom
 
 const codecs = [compression.GZIP, compression.SNAPPY, compression.LZ4, compression.ZSTD] as const;
 
-test("append validation is deferred for a small batch whose records would block the event loop", () => {
+test("a small batch whose records would block the event loop is validated asynchronously", () => {
   const stuffed = (codec: 1 | 4, stored: Buffer): Buffer => {
     const empty = buildTestBatch({ values: ["a"], compression: codec, timestamp: nowMs });
     const batch = Buffer.concat([empty.subarray(0, recordBatchHeaderBytes), stored]);

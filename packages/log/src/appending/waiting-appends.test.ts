@@ -242,7 +242,7 @@ test("a power failure during decompression loses only unacknowledged batches", a
   }
 });
 
-test("requests for decompression memory wait in order, and a sole request may exceed the budget", () => {
+test("decompression memory is granted in request order, and a single request may exceed the budget if no other holds memory", () => {
   const memory = new MemoryBudget(100);
   const granted: string[] = [];
   memory.take(250, () => granted.push("a"));
@@ -306,7 +306,7 @@ for (const isGranted of [false, true]) {
   });
 }
 
-test("a new producer's later batches wait for a first batch that a truncation rejected", async () => {
+test("a new producer's later batches are rejected after a truncation has failed its first batch", async () => {
   const t = await TestLog.open({ config });
   await t.append(buildTestBatch({ values: ["a"] }));
   await t.append(buildTestBatch({ values: ["b"] }));

@@ -53,13 +53,13 @@ test("consecutive slow file calls mark the log directory as slow", () => {
   assert.strictEqual(calls, 7);
 });
 
-test("a larger file call may take longer before the disk counts as slow, and a call over the size limit is asynchronous", () => {
+test("a file call of up to 1 MiB may run synchronously, and a larger call may not", () => {
   const { pace } = paced();
   assert(pace.isQuick(1024 * 1024));
   assert(!pace.isQuick(1024 * 1024 + 1));
 });
 
-test("during log loading, a shorter delay marks the disk as slow, and synchronous file calls resume sooner", () => {
+test("during startup, a file call of 6 ms marks the disk as slow, but only for 100 ms", () => {
   const loading = paced(startupDiskLatencyLimits);
   for (let count = 0; count < 100; count++) loading.call(0.1);
   assert.ok(loading.pace.isQuick(0));

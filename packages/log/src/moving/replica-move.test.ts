@@ -363,7 +363,7 @@ test("a log that is fully truncated during its move is copied again", async () =
   await t.settle(t.store.close());
 });
 
-test("a replica move keeps a log end offset that is beyond the last batch", async () => {
+test("a move between log directories keeps the log end offset if the log ends with an offset gap", async () => {
   const t = await filled(5);
   await t.settle(t.log.advanceEndTo(9));
   await t.move("/two");
@@ -467,7 +467,7 @@ test("a failure of a replica move's source directory fails the partition, but no
   await t.settle(t.store.close());
 });
 
-test("a source directory failure after the controller has assigned the destination does not promote the incomplete future log", async () => {
+test("an incomplete future log does not become the replica if the source directory fails late in the move", async () => {
   const t = await filled(10);
   t.agrees = false;
   await t.move("/two");
@@ -593,7 +593,7 @@ for (const operation of ["rename", "open", "truncate"] as const) {
   });
 }
 
-test("a future log that a full disk left partly truncated does not survive a shutdown", async () => {
+test("a shutdown marks a future log for deletion if its truncation failed on a full disk", async () => {
   const t = await filled(30);
   t.agrees = false;
   await t.move("/two");
@@ -618,7 +618,7 @@ test("creating the future log's directory is retried on a full disk", async () =
   await t.settle(t.store.close());
 });
 
-test("a failure of a replica move's destination directory while appends wait does not fail the source directory", async () => {
+test("the source log directory stays online if a replica move's destination fails while appends are waiting", async () => {
   const t = await filled(30);
   t.agrees = false;
   await t.move("/two");
@@ -678,7 +678,7 @@ for (const what of ["read", "search", "scrub"] as const) {
   });
 }
 
-test("an error on the old files after the directory swap does not undo the replica move", async () => {
+test("a replica stays in its new log directory if closing its old files fails after the move", async () => {
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");

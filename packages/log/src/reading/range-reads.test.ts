@@ -121,7 +121,7 @@ test("small reads, and reads that end above the high watermark, are copied into 
   assert.equal(await isRange({ upTo: 9 }), false);
 });
 
-test("a power failure during the truncation of batches sent with sendfile leaves at least the batches below the truncation point", async () => {
+test("a power failure while a segment sent with sendfile is truncated loses no batch below the truncation point", async () => {
   for (let seed = 0; seed < 60; seed++) {
     const t = await opened(smallTestLogConfig, { seed });
     await appendBatches(t, [500, 500, 500, 500]);
@@ -136,7 +136,7 @@ test("a power failure during the truncation of batches sent with sendfile leaves
   }
 });
 
-test("a truncation of batches sent with sendfile that fails on a full disk leaves no temporary segment copy, and succeeds after a restart", async () => {
+test("a log truncation that fails on a full disk leaves no temporary segment copy, and succeeds after a restart", async () => {
   const t = await opened(smallTestLogConfig);
   await appendBatches(t, Array(12).fill(1000));
   const before = await t.values();

@@ -103,7 +103,7 @@ test("recovery neither validates nor truncates below the recovery point", async 
   assert.strictEqual(t.log.logEndOffset, 12);
 });
 
-test("recovery restores from the batches the leader epochs that the checkpoint lacks", async () => {
+test("recovery rebuilds leader epochs that are missing in the checkpoint file from the log's batches", async () => {
   const t = await openWithBatches(2);
   await t.append(buildTestBatch({ values: ["n"] }), { leaderEpoch: 5 });
   await t.flush();

@@ -40,14 +40,14 @@ test("a local log that restarts after the last remote segment has the remote lea
   assert.deepStrictEqual(await t.values(200), ["200:new"]);
 });
 
-test("a truncation below the local segments keeps the log start offset and the earlier leader epochs", async () => {
+test("truncating a tiered log below its local start offset keeps the log start offset and the earlier leader epochs", async () => {
   const t = await begunAt200();
   await t.settle(t.log.truncateTo(120));
   assert.deepStrictEqual(offsetsOf(t), [10, 120, 120]);
   assert.deepStrictEqual(t.log.leaderEpochs, [{ epoch: 0, startOffset: 10 }]);
 });
 
-test("local retention keeps records that replaced truncated records, although the truncated records were uploaded", async () => {
+test("after a truncation, local retention does not treat new records at previously uploaded offsets as uploaded", async () => {
   const t = await TestLog.open({ config: tiered });
   t.log.updateConfig({ ...tiered, localRetentionBytes: 1 });
   const append = async (): Promise<void> => {

@@ -102,7 +102,7 @@ test("a segment that cannot be deleted on a full disk stays in the log, and is d
   assert.strictEqual(t.log.logStartOffset, 9);
 });
 
-test("the retention check skips partitions with nothing to delete without waiting", async () => {
+test("the retention check of a partition completes synchronously if there is nothing to delete", async () => {
   const t = await filled(10, { retentionMs: 10_000_000, retentionBytes: 1_000_000 });
   assert.strictEqual(t.log.enforceRetention(t.world.clock.nowMs()), undefined);
   t.log.updateConfig({ ...smallTestLogConfig, retentionMs: 1000 });

@@ -45,7 +45,7 @@ test("the index cache evicts the least recently used index, and does not count e
   assert.deepStrictEqual([third.unloads, second.unloads, large.unloads], [1, 2, 0]);
 });
 
-test("a hit in the index cache does not access the other cached indexes", () => {
+test("adding an index to the index cache does not scan the other cached indexes", () => {
   const cache = new IndexCache({ bytesMax: 1e9 });
   const many = Array.from({ length: 100 }, () => new FakeIndex(8));
   for (const index of many) cache.used(index as unknown as IndexFile);

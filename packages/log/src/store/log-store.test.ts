@@ -116,7 +116,7 @@ test("a clean start that truncates at a corrupt header does not modify bytes tha
   assert.deepStrictEqual([sent.sizeNow(), (await t.text(path)).length < sizeInBytes], [sizeInBytes, true]);
 });
 
-test("the log store reports its data as complete after a process kill, but not after other unclean shutdowns", async () => {
+test("the log store reports no data loss after a process kill, but possible loss after a power failure or on a copied disk", async () => {
   const t = new TestStore(["/one", "/two"]);
   const files = () => t.simulation.files("disk");
   const epochAfter = async (end: (name: string) => void, meanwhile = () => {}): Promise<number> => {
@@ -143,7 +143,7 @@ test("the log store reports its data as complete after a process kill, but not a
   assert.deepStrictEqual([after.intactSinceEpoch, after.previousBrokerEpoch], [-1, 43], "a clean stop");
 });
 
-test("checkpoints are written periodically, so little progress is lost in a kill", async () => {
+test("the log store writes its checkpoint files periodically, not only at shutdown", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const log = await t.create("a", 0);
@@ -583,7 +583,7 @@ test("for a partition in two log directories, an incomplete copy is deleted, and
   await assert.rejects(t.open(), /a-0 is in \/one and in \/two/);
 });
 
-test("a log without a topic id gets a topic id once, and keeps that id", async () => {
+test("a topic id can be assigned to a log only once, and survives a restart", async () => {
   const t = new TestStore(["/data"]);
   await t.settle(t.world.files.makeDirectory("/data/a-0"));
   const log = (await t.open()).get("a", 0);
@@ -662,7 +662,7 @@ test("a log recreated with the name of a deleted log starts at offset 0, also af
 });
 
 for (const size of [100, 900, 2500]) {
-  test(`a power failure after a truncation leaves no offset gap if segments reappear (values of ${size} bytes)`, async () => {
+  test(`the log has no offset gap if a power failure brings back truncated segments (values of ${size} bytes)`, async () => {
     for (let seed = 1; seed <= 40; seed++) {
       const t = new TestStore(["/data"], seed);
       await t.open();
@@ -716,7 +716,7 @@ test("on a full disk, a required write of the recovery points fails, and a perio
   await t.settle(directory.writeRecoveryPoints());
 });
 
-test("a roll that fails on a full disk leaves no segment that hides later appends to the previous segment", async () => {
+test("records appended after a segment roll failed on a full disk survive a restart", async () => {
   const t = new TestStore(["/one"]);
   await t.open();
   const log = await t.create("a", 0);

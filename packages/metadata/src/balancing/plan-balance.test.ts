@@ -35,7 +35,7 @@ test("the balancer replaces a lost replica on another machine, not on a cordoned
   assert.deepEqual(shown(moves), ["0 6,1 lost-broker"]);
 });
 
-test("the balancer gives a broker that writes no Iceberg tables no leader of a table topic, and replicas only as a last resort", () => {
+test("the balancer keeps leaders of Iceberg topics off brokers that write no tables, and avoids such brokers for replicas", () => {
   const brokers = [broker(1, { writesTables: true }), broker(2), broker(3)];
   const table = { isTable: true };
   const all = partitions([[1, 2], table], [[1, 2], table], [[1], table], [[1], table]);
@@ -106,7 +106,7 @@ test("offline brokers pause the balancer only if they are on several machines", 
   assert.deepEqual([pausing("host-2"), pausing("host-3")], [[], [2, 3]]);
 });
 
-test("a stored batch of balancer moves is parsed as empty if it is invalid or names a setting that is not a throttle", () => {
+test("the balancer ignores its stored moves if their JSON is invalid or names a setting that is not a throttle", () => {
   const other = '{"moves":[],"throttles":[{"type":"topic","name":"t","key":"retention.ms","value":"-1"}]}';
   for (const text of [undefined, "null", "{", '{"moves":[null]}', '{"moves":[{"topic":1}],"throttles":[]}', other])
     assert.deepEqual(parseBalancerBatch(text), { moves: [], throttles: [] });

@@ -99,7 +99,7 @@ test("DescribeConfigs hides the values of passwords and of unknown keys", () => 
   assert(!JSON.stringify(described).includes("hunter2"));
 });
 
-test("a new topic's configs are described as written, with their source and without internal keys", () => {
+test("a CreateTopics response lists each config's value as it was given, with its source, and omits internal keys", () => {
   const created = createdTopicConfigs(new Map([["retention.ms", " 5000 "]]), broker);
   assert.equal(created.length, 37);
   const of = (name: string) => created.find((config) => config.name === name);

@@ -63,7 +63,7 @@ test("an empty metadata log gets the bootstrap records in one transaction, in Ka
   assert.strictEqual(raft.batches.length, 2);
 });
 
-test("a controller's activation on a non-empty metadata log writes nothing but the abort of an open transaction", () => {
+test("a controller that becomes active on an existing metadata log writes no records except to abort an open transaction", () => {
   const bed = createControllerTestBed();
   const records = trackAppendedRecords(bed);
   bed.raft.changeLeader({ leaderId: 2, epoch: 2 });

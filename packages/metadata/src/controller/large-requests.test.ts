@@ -124,7 +124,7 @@ async function createAssignable(bed: ControllerTestBed, partitions: number) {
   };
 }
 
-test("a replica repeated in AssignReplicasToDirs gets a response each time, and one record for its last directory", async () => {
+test("AssignReplicasToDirs that names a replica many times responds to each entry, and records only the last directory", async () => {
   const bed = createControllerTestBed();
   const assign = await createAssignable(bed, 1);
   const before = bed.raft.records().length;

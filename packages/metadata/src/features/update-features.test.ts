@@ -107,7 +107,7 @@ test("UpdateFeatures changes kraft.version through Raft before the other feature
   assert.match(back.errorMessage ?? "", /Can't downgrade the version of this feature\.$/);
 });
 
-test("enabling eligible leader replicas again removes min.insync.replicas from individual brokers", async () => {
+test("enabling eligible leader replicas removes per-broker overrides of min.insync.replicas", async () => {
   const bed = createControllerTestBed();
   await bed.addBroker(1);
   await update(bed, [["eligible.leader.replicas.version", 0, safeDowngrade]]);

@@ -41,7 +41,7 @@ test("an aborted metadata transaction leaves the image unchanged", () => {
   assert.deepStrictEqual(names(replay), ["c"]);
 });
 
-test("a metadata transaction that begins inside a batch publishes the earlier records first, but allows no snapshot inside that batch", () => {
+test("records before a metadata transaction in the same batch are published, but no snapshot is taken inside that batch", () => {
   const updates = new MetadataLogReplayer().replayBatch(batch(0, [feature("a"), begin, feature("b"), end]));
   assert.deepStrictEqual(
     updates.map(({ image, batchAligned }) => [

@@ -73,7 +73,7 @@ test("a reassignment adds the new replicas, and once those are in sync removes t
   assert.deepStrictEqual(await inProgress(bed), []);
 });
 
-test("a leader whose AlterPartition completes its own removal gets NEW_LEADER_ELECTED", async () => {
+test("AlterPartition returns NEW_LEADER_ELECTED if it completes a reassignment that removes the leader", async () => {
   const bed = await brokers(3);
   const topicId = await createTopic(bed, "t", [[1, 2]]);
   await reassign(bed, [[3, 2]]);

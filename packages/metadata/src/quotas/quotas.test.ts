@@ -64,7 +64,7 @@ test("AlterClientQuotas rejects an invalid entity", async () => {
   assert.deepEqual(described(bed), []);
 });
 
-test("the controller mutation quota allows a burst of eleven seconds' worth, which the last request may exceed", async () => {
+test("the controller mutation quota admits requests until eleven seconds' worth of mutations is used up", async () => {
   const bed = createControllerTestBed();
   await alter(bed, { user: null }, { controller_mutation_rate: 2 });
   const image = committedImage(bed);

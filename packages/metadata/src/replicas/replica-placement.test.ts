@@ -42,7 +42,7 @@ test("replica placement uses distinct brokers, live leaders, and fenced brokers 
   );
 });
 
-test("three partitions on three racks of three brokers use every broker once and every rack per partition", () => {
+test("replica placement on three racks gives each partition one replica per rack, and uses all brokers evenly", () => {
   const cluster = Array.from({ length: 9 }, (_, id) => ({ id, rack: "abc"[id % 3] ?? null, fenced: false }));
   const { replicas } = placeReplicas(cluster, { partitions: 3, replicationFactor: 3 }, seededRandom(7));
   assert(replicas !== undefined);

@@ -47,7 +47,7 @@ test("a topic recovered from remote storage gets its topic id, its leader epoch 
   assert.equal((await create("other", recoveredTopicSettings({ topicId, leaderEpoch: 7 })))?.errorCode, 36);
 });
 
-test("a client cannot choose a new topic's id, and a topic recovery with an invalid id or leader epoch is rejected", async () => {
+test("CreateTopics rejects a topic id chosen by a client, and a recovered topic with an invalid id or leader epoch", async () => {
   const { create } = await bedWithBroker();
   const refused = await create("orders", recoveredTopicSettings({ topicId, leaderEpoch: 7 }), true);
   assert.match(refused?.errorMessage ?? "", /Unknown topic config name: samsa\.(topic\.id|leader\.epoch)/);

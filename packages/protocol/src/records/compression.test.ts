@@ -166,7 +166,7 @@ test("bytes after an lz4 frame are ignored, as in Kafka", () => {
   assert(decompress(compression.LZ4, Buffer.concat([frame, Buffer.from("more")]), { bytesMax }).equals(text));
 });
 
-test("an lz4 frame with large, nearly empty blocks is sized by its sequences, not by its block size", () => {
+test("the size bound of an lz4 frame follows its actual content, not its declared maximum block size", () => {
   const small = Buffer.alloc(5000, "ab");
   const frame = Buffer.from(lz4.compressFrameSync(small));
   const largeBlocks = withFlags(Buffer.concat([frame.subarray(0, 5), Buffer.from([0x70]), frame.subarray(6)]), 0x60);

@@ -163,7 +163,7 @@ test("zstd output never exceeds the bound computed from its headers, with and wi
   assert.strictEqual(zstdContentBytesMax(Buffer.concat([skippable, zstdCompressSync(Buffer.alloc(0))])), 0);
 });
 
-test("the size estimate of zstd data stops early at very many blocks or frames", () => {
+test("the decompressed size of zstd data with 100,000 blocks or frames is reported as unbounded", () => {
   const header = Buffer.from("28b52ffd0000", "hex");
   const lastBlock = Buffer.from("010000", "hex");
   const blocks = (count: number): Buffer => Buffer.concat([header, Buffer.alloc(3 * count), lastBlock]);
@@ -177,7 +177,7 @@ test("the size estimate of zstd data stops early at very many blocks or frames",
   }
 });
 
-test("the size in a gzip trailer is used only if it is plausible", () => {
+test("an impossibly large decompressed size in a gzip trailer is ignored", () => {
   const stored = gzipSync(Buffer.alloc(5000));
   assert.strictEqual(declaredDecompressedBytes(compression.GZIP, stored), 5000);
   stored.writeUInt32LE(0xffffffff, stored.length - 4);

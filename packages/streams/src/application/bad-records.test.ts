@@ -13,7 +13,7 @@ test("a disk error stops a streams application, regardless of onBadRecord", () =
   assert.throws(() => handleBadRecord(error, "skip", context), error);
 });
 
-test("a failing timer stops a streams application only with onBadRecord: stop", () => {
+test("a processor's failing timer stops a streams application with onBadRecord: stop, and is otherwise logged as a warning", () => {
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
   const context = { logger, send: () => assert.fail("there is no record to send") };

@@ -56,7 +56,7 @@ function instanceWith(
   return instance;
 }
 
-test("a streams instance does not retry a pending commit under its new membership after it has lost its tasks", async () => {
+test("a streams instance abandons a pending offset commit when it loses its tasks", async () => {
   const refused = Promise.withResolvers<void>();
   const instance = instanceWith(async (now) => {
     if (now().offsets.length === 0) return;

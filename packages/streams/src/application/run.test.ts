@@ -91,7 +91,7 @@ test("streams instances share the tasks, and the tasks of a closed instance move
   await expectCounts("shared", { a: 3, b: 1, c: 1, d: 2 });
 });
 
-test("a streams instance does not report the state running while it waits for another instance to release tasks", async () => {
+test("a streams instance is not in the state 'running' while it waits for another instance to release tasks", async () => {
   await createTopics("waiting", 4);
   // The first one hears late that it has to give tasks away.
   const change = { type: "group", name: "waiting", set: { "streams.heartbeat.interval.ms": "1000" } } as const;
@@ -328,7 +328,7 @@ test("a streams application skips a bad record, or sends it unchanged to the dea
   }
 });
 
-test("a changed topology keeps its aggregates and starts once the old version has stopped", async () => {
+test("a streams application with a changed topology starts once its old version has stopped, and keeps its aggregates", async () => {
   await createTopics("grown", 1);
   const first = await start("grown", counting("grown"));
   await send("grown-in", "a", "b", "a");
@@ -345,7 +345,7 @@ test("a changed topology keeps its aggregates and starts once the old version ha
   await expectCounts("grown", { a: 3, b: 1 });
 });
 
-test("a streams application takes over a group whose stored topology has other co-partition groups", async () => {
+test("a streams application starts although its empty group has a stored topology with different co-partition groups", async () => {
   await createTopics("alike", 1);
   const builder = new Builder();
   const rows = builder.table("alike-out", texts);
@@ -392,7 +392,7 @@ test("a topology with new steps before an unnamed store either keeps the store's
   await expectCounts("moved", { a: 2 });
 });
 
-test("an aggregation never continues from the state of another topic's aggregation", async () => {
+test("a topology change that gives a store's generated name to another aggregation fails the start unless the store is reset", async () => {
   await make({ "old-in": 1, "new-in": 1, "taken-out": 1 });
   const countAll = (...topics: string[]): Builder => {
     const builder = new Builder({ key: text, value: text });

@@ -98,7 +98,7 @@ test("an asynchronous event sourcing decider causes an error instead of a reject
   }
 });
 
-test("a processor cannot forward a result without a key after the input record has been processed", () => {
+test("forward() of processValues throws if it is called after its input record has been processed", () => {
   const builder = new Builder(texts);
   const late: (() => void)[] = [];
   const stream = builder.stream<string, string>("in");

@@ -35,7 +35,7 @@ test("forEach and peek await their function, and keep the order of records", asy
   assert.deepEqual(events, ["peek aaaa", "peek b", "forEach aaaa", "forEach b", "peek cc", "forEach cc"]);
 });
 
-test("a join after an asynchronous peek sees the table as it was when the joined record arrived", async () => {
+test("a stream-table join after an asynchronous peek uses the table's rows from the time when the record arrived", async () => {
   const builder = new Builder(texts);
   const rows = builder.table<string, string>("rows");
   const peeked = builder.stream<string, string>("in").peek(work);

@@ -122,7 +122,7 @@ test("a streams application stops when the suppress buffer is full and may not e
   assert.throws(() => input.send({ key: "b", value: "x" }), /calm-store buffers 2 changes .* increase the limit/);
 });
 
-test("a suppress that could never emit or serialize its rows is rejected when the topology is built", () => {
+test("building a topology fails if a suppress step could never emit or serialize its rows", () => {
   const refusedBy = (message: RegExp) => (error: unknown) =>
     KafkaError.is(error) && error.code === "BAD_OPTION" && message.test(error.message);
   const stream = new Builder().stream("in", texts);

@@ -64,7 +64,7 @@ test("a sink can use a custom partitioner and choose the topic for each record",
   assert.throws(() => stream.repartition({ partitions: 0 }), /partitions is 0/);
 });
 
-test("terminal steps print a stream's records or write them to the logger", () => {
+test("forEach gets each record of a stream, and print writes each record to the logger with a label", () => {
   const builder = new Builder();
   const stream = builder.stream("in", texts);
   const seen: string[] = [];

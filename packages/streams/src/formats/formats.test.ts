@@ -200,7 +200,7 @@ for (const [name, { encode, decode, values }] of Object.entries(table) as [strin
   });
 }
 
-test("the changelog header of suppress has version 3", () => {
+test("changelog records of the suppress buffer have a header with format version 3", () => {
   assert.deepEqual(formats.suppressBufferHeader, { key: "v", value: Buffer.of(3) });
 });
 

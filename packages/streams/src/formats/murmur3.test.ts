@@ -32,7 +32,7 @@ function unsigned(word: MutableUint64): bigint {
   return BigInt.asUintN(64, (BigInt(word.high) << 32n) | BigInt(word.low >>> 0));
 }
 
-test("murmur3's mutable 64-bit integer adds, multiplies and rotates like a native 64-bit integer", () => {
+test("MutableUint64 adds, multiplies and rotates like a native 64-bit integer", () => {
   const word = fc.record({ high: fc.integer(), low: fc.integer() });
   fc.assert(
     fc.property(word, word, fc.integer({ min: 1, max: 31 }), (a, b, bits) => {

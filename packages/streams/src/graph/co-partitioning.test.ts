@@ -47,7 +47,7 @@ test("topics that are joined through a third topic must be co-partitioned too", 
   assert.throws(() => checkCoPartitioning(builder.topology, (topic) => partitions[topic] ?? 0), /one has 3, two has 4/);
 });
 
-test("the co-partitioning check finds all joined topics through suppress and cogroup", () => {
+test("co-partition groups include the topics that are joined after suppress or by cogroup", () => {
   const builder = new Builder();
   const held = builder.table("rows", texts).suppress({ forMs: 5 });
   const stream = builder.stream("in", texts).rekey((value) => value, texts);

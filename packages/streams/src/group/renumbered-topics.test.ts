@@ -58,7 +58,7 @@ for (const [name, step] of Object.entries(steps)) {
   });
 }
 
-test("an additional internal topic of the same step is not reported as renumbered", () => {
+test("adding a source topic to an aggregation does not report its internal topics as renumbered", () => {
   const count = (...topics: string[]) => {
     const builder = new Builder({ key: text, value: text });
     builder.stream(topics).groupByKey().count();

@@ -144,7 +144,7 @@ test("a state directory is refused if another process uses it or its format is u
   await assert.rejects(open(directory), isRefused(/has format 3, but this version supports 2/));
 });
 
-test("a task's local state that was unused for a day is deleted at the start and when its task is reassigned", async (t) => {
+test("a task's local state is deleted if it has been unused for a day, both at startup and when the task is assigned again", async (t) => {
   const directory = newDirectory(t);
   const longAgo = new Date(Date.now() - 25 * 60 * 60 * 1000);
   const age = (task: string): void => utimesSync(join(directory, task, "data.mdb"), longAgo, longAgo);
@@ -164,7 +164,7 @@ test("a task's local state that was unused for a day is deleted at the start and
   await storage.close();
 });
 
-test("a store without a changelog survives a day without use, and the task's other stores are cleared", async (t) => {
+test("the cleanup of unused local state clears stores that have a changelog, and keeps stores that have none", async (t) => {
   const directory = newDirectory(t);
   const key = Buffer.from("key");
   const options = { storesWithoutChangelog: () => ["only here"] };

@@ -15,7 +15,7 @@ class WatchedTable extends RowHashTable {
   }
 }
 
-test("a short range scan of a state store sorts only the new keys, regardless of the total number of keys", () => {
+test("repeated range scans of a state store sort only the keys added since the previous scan", () => {
   const rows = 5000;
   const { random } = createSimulation({ seed: 1 }).world("state");
   const table = new WatchedTable(createKeyHashFunction(random));

@@ -8,7 +8,7 @@ import { defineWindowStore, type Windowed } from "./window-store.ts";
 
 const window = (key: string, startMs: number): Windowed<string> => ({ key, startMs, endMs: startMs + 10 });
 
-test("a window store drops a window one retention period behind the newest window, and sends each write to the changelog", () => {
+test("a window store expires a window once the newest window is one retention period later", () => {
   const definition = defineWindowStore({ key: windowStoreKeyType(text, 10), value: text, sizeMs: 10, retentionMs: 30 });
   const emitted: (string | null)[] = [];
   const store = definition.open({

@@ -59,7 +59,7 @@ test("mutating an aggregate does not change results that were emitted earlier", 
   );
 });
 
-test("a mutated aggregate is subtracted from its old group and added to its new one", () => {
+test("regrouping a table moves a row from its old group to its new one, even if the aggregator mutates the row in place", () => {
   const builder = new Builder();
   const add = (list: string[], value: string): string[] => {
     list.push(value);

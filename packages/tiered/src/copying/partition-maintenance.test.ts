@@ -21,7 +21,7 @@ import {
 const identity = { topic: "orders", topicId: "k6EFdqF1SeSUB4lpgtoMyw", partition: 0 };
 const segment = { id: "xrD4nxuVRc2F5uBXhC7pTg", startOffset: 0, endOffset: 9, maxTimestamp: 1, sizeInBytes: 1 };
 
-test("a remote segment deletion that was decided before a fence record has no effect, however late the deletion arrives", async () => {
+test("a remote segment deletion has no effect if it arrives after pending deletions were cancelled", async () => {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("node");
   const bucket = new SimulatedBucket();

@@ -69,7 +69,7 @@ test("a remote segment never returns to an earlier state, and unfinished copies 
   assert.deepEqual([...remote.all], []);
 });
 
-test("only remote segments in the log's leader epoch history are read", () => {
+test("remote segments whose leader epochs are not in the log's epoch history are not read", () => {
   const remote = new RemoteLog();
   copy(remote, { id: "old", from: 0, to: 9 });
   copy(remote, { id: "lost", from: 10, to: 19 });

@@ -53,7 +53,7 @@ test("a partition whose local log is lost ignores remote segments that an unclea
   });
 });
 
-test("a partition whose local log is lost keeps the beginning of a remote segment whose end was dropped", () => {
+test("recovering a lost log from overlapping remote segments keeps the older segment's leader epochs only below the overlap", () => {
   const remote = remoteLogOf([
     [0, 199, { 0: 0, 1: 160 }],
     [150, 179, { 3: 150 }],
@@ -64,7 +64,7 @@ test("a partition whose local log is lost keeps the beginning of a remote segmen
   ]);
 });
 
-test("a partition whose local log is lost has no offset to continue from without finished remote segments", () => {
+test("a lost log has no start offset to recover if no remote segment was completely copied", () => {
   assert.equal(recoveredLogStart(new RemoteLog()), undefined);
   assert.equal(recoveredLogStart(remoteLogOf([[0, 9, { 0: 0 }]], remoteSegmentState.copying)), undefined);
 });

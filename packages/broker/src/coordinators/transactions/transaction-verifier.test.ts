@@ -77,7 +77,7 @@ test("a transactional write stops waiting for the producer's previous transactio
   assert.deepEqual(reported, ["first CONCURRENT_TRANSACTIONS"]);
 });
 
-test("records of a client without transaction version 2 are rejected after the marker that ended their transaction", async () => {
+test("with transaction version 1, records that arrive after their transaction's end marker are rejected", async () => {
   const isIn = { errorCode: errorCode.NONE, absent: new Map() };
   const markers = [[], [producer.producerId + 1], [producer.producerId]];
   const { write, reported, pass } = setUp([isIn, isIn, isIn], (admission) => {
@@ -88,7 +88,7 @@ test("records of a client without transaction version 2 are rejected after the m
   assert.deepEqual(reported, ["undisturbed NONE", "beside another's NONE", "late INVALID_TXN_STATE"]);
 });
 
-test("records of a client without transaction version 2 are rejected after an end marker that another leader wrote", async () => {
+test("with transaction version 1, records are rejected after an end marker that another leader wrote", async () => {
   const isIn = { errorCode: errorCode.NONE, absent: new Map() };
   const { write, reported, pass } = setUp([isIn], (_, leader) => {
     leader.epoch += 2;

@@ -166,7 +166,7 @@ const due = (client: Client): number[] => {
   return targets;
 };
 
-test("a fetch session reads a caught-up partition again only when the partition has changed", () => {
+test("an incremental fetch skips the log read for a caught-up partition until that partition changes", () => {
   const client = begun();
   assert.deepStrictEqual(due(client), []);
   client.partition(2).append(5, { decided: true });
@@ -201,7 +201,7 @@ test("records that arrive between a session's log read and its response are retu
   assert.deepStrictEqual(client.fetch(), new Map([[1, 4]]));
 });
 
-test("a fetch session keeps reading a partition with records above the high watermark, because followers need them", () => {
+test("a partition with records above the high watermark is read again by the next incremental fetch", () => {
   const client = begun();
   const context = client.request({ offsets: new Map([[1, 0]]) });
   const results = client.read(context);

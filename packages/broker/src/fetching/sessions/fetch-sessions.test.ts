@@ -81,7 +81,7 @@ test("at the partition limit of the fetch session cache, no new session is creat
   assert.notStrictEqual(begin({ 0: 0, 1: 0, 2: 0 }), 0);
 });
 
-test("for a duplicate partition in a fetch, the last entry wins at the position of the first entry", () => {
+test("a partition listed twice in a Fetch request gets the last entry's values and the first entry's position", () => {
   const twice = buildTestFetchRequest({ epoch: -1, partitions: { 3: 30, 1: 10 } });
   const again = buildTestFetchRequest({ epoch: -1, partitions: { 1: 11, 2: 20 } });
   const offsets = (topics: FetchRequest["topics"]) => {
@@ -139,7 +139,7 @@ test("a fetch is rejected for a wrong session epoch, an unknown session id, or t
   assert.strictEqual(withIds.error, errorCode.FETCH_SESSION_TOPIC_ID_ERROR);
 });
 
-test("of two concurrent fetches in one fetch session, the older fetch gets a top-level error", () => {
+test("a fetch gets a top-level error if a newer fetch of the same session arrives before it completes", () => {
   const all = sessions(10);
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } }));
   const older = resolve(all, { sessionId, epoch: 1 });

@@ -123,7 +123,7 @@ test("an OAUTHBEARER token with an audience is rejected if no expected audience 
   close();
 });
 
-test("a token with an unknown key id reloads the JWKS, at a rate that unauthenticated clients cannot raise", async () => {
+test("an OAUTHBEARER token with an unknown key id causes a rate-limited reload of the JWKS", async () => {
   const { newKey, sign, judge, state, wait, close } = await provider();
   const old = await newKey("old");
   await judge(await sign(old.privateKey, { kid: "old" }));

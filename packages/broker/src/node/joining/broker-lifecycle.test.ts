@@ -82,7 +82,7 @@ test("a broker whose heartbeat gets no response is unfenced by a later heartbeat
   await simulation.settle(lifecycle.stop(), { eventsMax });
 });
 
-test("a controlled shutdown without a response ends at its timeout, also with a heartbeat in flight", async () => {
+test("a controlled shutdown ends at its timeout if the controller does not respond", async () => {
   const simulation = createSimulation({ seed: 1 });
   const wantShutDown: boolean[] = [];
   const lifecycle = lifecycleWith(simulation, {
@@ -103,7 +103,7 @@ test("a controlled shutdown without a response ends at its timeout, also with a 
   assert.strictEqual(wantShutDown.length, 3);
 });
 
-test("a log directory change after a broker's last startup heartbeat is reported to the controller at once", async () => {
+test("a log directory change during a broker's startup heartbeat causes another heartbeat at once", async () => {
   const simulation = createSimulation({ seed: 1 });
   const sentMs: number[] = [];
   const lifecycle: BrokerLifecycle = lifecycleWith(simulation, {

@@ -34,7 +34,7 @@ const pause = (cluster: TestCluster, ms: number) => sleep(cluster.simulation.wor
 const spaceOf = (cluster: TestCluster, id: number) =>
   cluster.simulation.world(simulatedHostName(id)).files.space("/data");
 
-test("on full disks, offset commits and deletions work, and producers wait and then store each record once", () =>
+test("with full disks, offset commits and deletions succeed, and waiting producers store each record once when space is freed", () =>
   withSmallDisks([1, 2, 3], async (cluster, kafka) => {
     const admin = kafka.admin();
     await admin.topics.create([{ name: "big", assignments: [[1, 2, 3]], configs }]);
@@ -77,7 +77,7 @@ for (const [role, id] of [
   ["leader", 1],
   ["follower", 3],
 ] as const)
-  test(`a ${role} whose disk alone is full delays no producer, and is in sync again after DeleteRecords`, () =>
+  test(`a ${role} with the only full disk in the cluster delays no producer, and rejoins the ISR after DeleteRecords`, () =>
     withSmallDisks([id], async (cluster, kafka) => {
       const producer = kafka.producer({ deliveryTimeoutMs: 2000 });
       for (let key = 0; key < 36; key++) await producer.send("t", record(key));

@@ -128,7 +128,7 @@ test("a move between log directories that a shutdown interrupted is reported and
     { config },
   ));
 
-test("a future replica that can be neither resumed nor renamed does not fail the start", () =>
+test("a broker starts although the directory of an interrupted replica move is unusable and cannot be renamed", () =>
   withTestNode(
     async (node) => {
       await node.createTopic("t");

@@ -72,7 +72,7 @@ test("a share partition's records are acquired on batch boundaries, or in exactl
   assert.deepEqual(take(exact, { recordsMax: 7, isExact: true }), ["7-13 ×1"]);
 });
 
-test("a share group isolates an always failing record in ever smaller batches, and archives it after five deliveries", () => {
+test("a record that always fails in a share group is redelivered in ever smaller batches, and archived after five deliveries", () => {
   const queue = partition();
   const seen: string[] = [];
   // The member that gets offset 7 fails, with all of its records.
@@ -170,7 +170,7 @@ test("a new leader continues from the stored share state, and redelivers unfinis
   assert.deepEqual(take(queue, { recordsMax: 17 }), ["5-9 ×1", "20-24 ×1", "25-29 ×3", "30-39 ×1"]);
 });
 
-test("a share partition no longer waits for records below the log start offset", () => {
+test("a share partition drops its in-flight records when they fall below the log start offset", () => {
   const queue = partition();
   take(queue, { recordsMax: 30 });
   store(queue, queue.release("mia"));

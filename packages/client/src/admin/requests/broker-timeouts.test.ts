@@ -32,7 +32,7 @@ function setUp(brokerTimeoutMs: number) {
 const hangs = (until: Deadline) => until.within(new Promise(() => {}), "no word");
 const refuses = () => Promise.reject(new KafkaError("CONNECTION_FAILED", "nothing listens"));
 
-test("a hanging broker delays only the first admin request, and gets its full timeout again after a while", async () => {
+test("after a broker has timed out, further admin requests do not wait for it until it responds or ten seconds pass", async () => {
   const { reach, wait } = setUp(2000);
   assert.deepEqual(await reach("a:1", hangs), ["no word in 2000 ms", 2000]);
   assert.deepEqual(await reach("a:1", hangs), ["no word in 2000 ms", 0]);

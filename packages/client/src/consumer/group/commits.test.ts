@@ -53,7 +53,7 @@ test("commit(record) commits the offset after that record", async () => {
   assert.equal(await kept(group), count);
 });
 
-test("a consumer's commitOffsets commits the offsets that the caller gives", async () => {
+test("consumer.commitOffsets stores the given offsets for the consumer's group", async () => {
   const group = "by-offsets";
   const consumer = kafka.consumer({ group, ...options });
   const commit = (offset: number) => consumer.commitOffsets([{ topic, partition: 0, offset }]);

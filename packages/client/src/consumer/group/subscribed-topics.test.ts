@@ -35,7 +35,7 @@ after(async () => {
 });
 
 for (const protocol of ["classic", "consumer"] as const) {
-  test(`the flags of a subscription's RegExp are honoured (${protocol})`, async () => {
+  test(`a topic subscription by a RegExp with the i flag matches topic names in any case (${protocol})`, async () => {
     const read: string[] = [];
     const options = { group: `flags-${protocol}`, protocol, from: "earliest", value: text } as const;
     for await (const { value } of kafka.consumer({ ...options, topics: /ORDERS-.*/i })) {

@@ -30,7 +30,7 @@ test("records without a key switch to another partition when their partition los
     assert((await timed(producer.send("jobs", { value: "next" }))) < 50);
   }));
 
-test("the producer uses added partitions once a record is addressed to a new partition, and hashes keys with the new partition count", () =>
+test("after a send to a newly added partition, the producer hashes keys with the new partition count", () =>
   withProducerFixture(async ({ cluster, kafka }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();

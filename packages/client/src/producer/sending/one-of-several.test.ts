@@ -180,7 +180,7 @@ test("a record rejected by the broker does not fail the other records of its bat
     await producer.flush();
   }));
 
-test("a broker that is slower than the producer gets records of every partition", () =>
+test("the producer starves no partition when the broker is slower than the application", () =>
   withProducerFixture(async ({ cluster, kafka, sleep }) => {
     const partitions = cluster.create("orders", Array(24).fill(0));
     const producer = kafka.producer({ requestBytesMax: 1000, batchBytes: 1000 });

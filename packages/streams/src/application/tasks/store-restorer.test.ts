@@ -22,7 +22,7 @@ function begin(follow: PartitionTailers["follow"], state: TaskState, signal: Abo
   );
 }
 
-test("a state store commits early during its restore if the rows are large", async () => {
+test("restoring large rows from a changelog commits the state store before the restore ends", async () => {
   const state = new MemoryState();
   const followed: TailedPartition[] = [];
   const follow = async (each: TailedPartition): Promise<PartitionTailer> => {

@@ -191,7 +191,7 @@ test("after a restart, a stream join still emits its pending unmatched records, 
   assert.deepEqual(start()("left", "c", "3", 200), ["a alone+null"]);
 });
 
-test("a row that changes before its subscription response arrives gives one foreign-key join result", () => {
+test("a foreign-key join ignores a late subscription response for a left row that has changed since", () => {
   const builder = new Builder();
   const options = { ...texts, on: (customer: string) => customer };
   const orders = builder.table("orders", texts);
@@ -211,7 +211,7 @@ test("a row that changes before its subscription response arrives gives one fore
   assert.deepEqual(driver.read("out"), []);
 });
 
-test("deleting a left row in a foreign-key left join subscribes without a foreign key and deletes the result", () => {
+test("a foreign-key left join emits a tombstone when its left row is deleted", () => {
   const builder = new Builder();
   const options = { ...texts, on: (customer: string) => customer };
   const orders = builder.table("orders", texts);
@@ -236,7 +236,7 @@ test("deleting a left row in a foreign-key left join subscribes without a foreig
   );
 });
 
-test("a custom processor can read a global table without merging sub-topologies", () => {
+test("two custom processors that read the same global table stay in separate sub-topologies", () => {
   const builder = new Builder();
   builder.globalTable("people", { ...texts, store: "people" });
   const people: StoreHandle<KeyValueStore<string, string>> = { name: "people" };
@@ -262,7 +262,7 @@ test("a custom processor can read a global table without merging sub-topologies"
   assert.match(builder.describe(), /Sub-topology: 0 for global store.*Sub-topology: 2\n/s);
 });
 
-test("a foreign-key join's subscription to a windowed key goes to the partition of the key without its window", () => {
+test("a foreign-key join with a windowed table sends the lookups for all windows of a key to that key's partition", () => {
   const builder = new Builder();
   const visits = builder.stream("visits", texts).groupByKey();
   const counts = visits.window(tumbling({ sizeMs: 10, graceMs: 0 })).count();
