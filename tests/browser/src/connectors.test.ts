@@ -141,6 +141,24 @@ test("the settings of a connector with any name are saved to that connector", as
   assert.deepEqual(topics, ["renamed", "named"]);
 });
 
+test("a connector's settings are not saved if they have changed since the form was opened", async () => {
+  const config = { name: "shared", "connector.class": "file-source", file: "*.txt", topic: "first" };
+  const path = `${url}/connectors/shared`;
+  await add("shared", config);
+  const page = await openPage("/connectors/shared/settings");
+  await page.getByRole("textbox", { name: "file required" }).fill("*.log");
+  const changed = { ...config, topic: "second", key: "id" };
+  const headers = { "content-type": "application/json" };
+  await fetch(`${path}/config`, { method: "PUT", headers, body: JSON.stringify(changed) });
+  await page.getByRole("button", { name: "Save the settings" }).click();
+  const refusal = page.getByText(/have changed since this form was opened: key, topic\./);
+  await refusal.or(page.getByRole("row", { name: /^shared/ })).waitFor();
+  await page.close();
+  const stored = await (await fetch(`${path}/config`)).json();
+  await fetch(path, { method: "DELETE" });
+  assert.deepEqual(stored, changed);
+});
+
 test("the console does not show a sink as healthy while the sink's target does not respond", async () => {
   await using service = createServer(() => {});
   await once(service.listen(0, "127.0.0.1"), "listening");

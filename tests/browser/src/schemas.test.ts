@@ -74,6 +74,20 @@ test("the console can change a subject's compatibility level and register a new 
   await page.close();
 });
 
+test("a new version is not registered if the subject has got another one since the editor was opened", async () => {
+  const withField = (name: string) => ({ type: "record", name: "Pay", fields: [{ name, type: "long", default: 0 }] });
+  await new Registry({ url }).avro("pay-value", withField("first"));
+  const page = await openPage("/schemas/pay-value/new");
+  await page.getByRole("textbox", { name: "Schema" }).fill(JSON.stringify(withField("third")));
+  await new Registry({ url }).avro("pay-value", withField("second"));
+  await page.getByRole("button", { name: "Register …" }).click();
+  await page.getByRole("button", { name: "Register", exact: true }).click();
+  const refusal = page.getByText("The latest version is now 2");
+  await refusal.or(page.getByRole("heading", { name: "pay-value", exact: true })).waitFor();
+  await page.close();
+  assert.deepEqual(await (await fetch(`${url}/subjects/pay-value/versions`)).json(), [1, 2]);
+});
+
 test("the console produces a message that is edited as JSON with the message's schema", async () => {
   const page = await openPage("/topics/orders");
   await page.getByText('{"id":1,"state":"OPEN"}').click();

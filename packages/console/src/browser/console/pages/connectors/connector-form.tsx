@@ -7,7 +7,12 @@ import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { ErrorNotice, type ErrorWithHint, LoadingNotice } from "../../parts/notices.tsx";
 import "./connectors.css";
-import { buildConnectorRequest, type ConnectorConfig, connectorToFormValues } from "./connector-input.ts";
+import {
+  buildConnectorRequest,
+  type ConnectorConfig,
+  connectorToFormValues,
+  findChangedSettings,
+} from "./connector-input.ts";
 import { type ConnectorSetting, SettingField } from "./setting-field.tsx";
 
 /** They have fields of their own. */
@@ -48,6 +53,15 @@ function undescribedSetting(name: string): ConnectorSetting {
   return { name, type: "STRING", isRequired: false, isImportant: false, ...empty };
 }
 
+/** The worker replaces all settings, so saving would undo what somebody else has changed. */
+async function requireUnchangedSettings(opened: ConnectorConfig): Promise<void> {
+  const changed = findChangedSettings(opened, await callApi("readConnector", { connector: opened.connector }));
+  if (changed.length > 0)
+    throw new Error(
+      `Nothing was saved, because settings have changed since this form was opened: ${changed.join(", ")}. Reload the page, and edit them again.`,
+    );
+}
+
 function Fields({ plugin, settings: described, edited }: FieldsProps) {
   const [start] = useState(() => connectorToFormValues(edited, described));
   const undescribed = Object.keys(start.values).filter((key) => !described.some((setting) => setting.name === key));
@@ -74,6 +88,7 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
     const found = await callApi("checkConnector", input);
     setChecked(found.settings);
     if (found.settings.some((setting) => setting.mistakes.length > 0)) return;
+    if (edited !== undefined) await requireUnchangedSettings(edited);
     const { kept, ...given } = input;
     const refused = await (kept === undefined
       ? callApi("addConnector", given)

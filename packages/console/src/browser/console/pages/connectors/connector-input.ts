@@ -45,6 +45,18 @@ export function connectorToFormValues(
   };
 }
 
+/** Returns the names of the settings that differ. Of a password, the page only knows whether there is one. */
+export function findChangedSettings(older: ConnectorConfig, newer: ConnectorConfig): string[] {
+  const valuesOf = ({ plugin, settings, kept }: ConnectorConfig) =>
+    new Map<string, string | true>([
+      ["connector.class", plugin],
+      ...Object.entries(settings),
+      ...kept.map((name) => [name, true] as const),
+    ]);
+  const [before, now] = [valuesOf(older), valuesOf(newer)];
+  return [...new Set([...before.keys(), ...now.keys()])].filter((name) => before.get(name) !== now.get(name)).sort();
+}
+
 function settingOfLine(line: string): Entry {
   const equals = line.indexOf("=");
   return [line.slice(0, Math.max(0, equals)).trim(), line.slice(equals + 1).trim()];

@@ -12,8 +12,8 @@ export function EditConnectorPage() {
   const { data, error } = useQuery({
     queryKey: ["connector", connector],
     queryFn: () => callApi("readConnector", { connector }),
-    // What is typed must not be replaced.
-    refetchOnWindowFocus: false,
+    // Saving compares the connector with the settings that the form has started with.
+    staleTime: Number.POSITIVE_INFINITY,
     gcTime: 0,
   });
   return (

@@ -45,8 +45,10 @@ function NewVersion({ subject }: { readonly subject: string }) {
   const { data, error } = useSchema(subject, "latest");
   if (data === undefined)
     return error === null ? <LoadingNotice what="the latest version" /> : <ErrorNotice error={error} />;
-  const { schemaType, references } = data;
-  return <SchemaForm first={{ subject, schemaType, references, schema: formatSchema(data.schema) }} />;
+  const { schemaType, references, version } = data;
+  return (
+    <SchemaForm first={{ subject, schemaType, references, schema: formatSchema(data.schema) }} baseVersion={version} />
+  );
 }
 
 function useAfterPause<Value>(value: Value): Value {
@@ -58,8 +60,8 @@ function useAfterPause<Value>(value: Value): Value {
   return settled;
 }
 
-/** `first` has no subject for a new one. */
-function SchemaForm({ first }: { readonly first: NewSchema }) {
+/** For a new subject, `first` has no subject and there is no `baseVersion`. */
+function SchemaForm({ first, baseVersion }: { readonly first: NewSchema; readonly baseVersion?: number }) {
   const [draft, setDraft] = useState(first);
   const { subject, schemaType, schema } = draft;
   const isNewSubject = first.subject === "";
@@ -123,7 +125,11 @@ function SchemaForm({ first }: { readonly first: NewSchema }) {
         </button>
       </div>
       {isConfirming && (
-        <Register draft={draft} before={isNewSubject ? undefined : first.schema} close={() => setConfirming(false)} />
+        <Register
+          draft={draft}
+          base={baseVersion === undefined ? undefined : { version: baseVersion, schema: first.schema }}
+          close={() => setConfirming(false)}
+        />
       )}
     </div>
   );
@@ -163,12 +169,21 @@ function CheckResult({ check, invalid }: CheckResultProps) {
 
 interface RegisterProps {
   readonly draft: NewSchema;
-  /** The text of the latest version. */
-  readonly before: string | undefined;
+  /** The version that the editor has started with. */
+  readonly base: { readonly version: number; readonly schema: string } | undefined;
   readonly close: () => void;
 }
 
-function Register({ draft, before, close }: RegisterProps) {
+/** Otherwise the new version would undo changes that its difference does not show. */
+async function requireLatestVersion(subject: string, expected: number): Promise<void> {
+  const { version } = await callApi("readSchema", { subject, version: "latest" });
+  if (version !== expected)
+    throw new Error(
+      `The latest version is now ${version}, but this one is based on version ${expected}. Copy your changes, and reload the page.`,
+    );
+}
+
+function Register({ draft, base, close }: RegisterProps) {
   const { subject, schemaType, schema, references } = draft;
   const [, go] = useLocation();
   const queries = useQueryClient();
@@ -182,6 +197,7 @@ function Register({ draft, before, close }: RegisterProps) {
       command={["schemas", "register", subject, fileNames[schemaType], ...referenceOptions]}
       action="Register"
       change={async () => {
+        if (base !== undefined) await requireLatestVersion(subject, base.version);
         const { version } = await callApi("registerSchema", draft);
         queries.removeQueries({ queryKey: ["schemas"] });
         go(`${subjectPagePath(subject)}?version=${version}`, { replace: true });
@@ -190,7 +206,7 @@ function Register({ draft, before, close }: RegisterProps) {
       done={close}
       close={close}
     >
-      {before !== undefined && <SchemaDiff older={before} newer={formatSchema(schema)} />}
+      {base !== undefined && <SchemaDiff older={base.schema} newer={formatSchema(schema)} />}
     </ConfirmChangeDialog>
   );
 }

@@ -20,8 +20,8 @@ export function useSchema(
     queryKey: ["schemas", "version", subject, version],
     queryFn: () => callApi("readSchema", { subject, version: version ?? "latest" }),
     enabled: version !== undefined,
-    // A new version must not be based on one that is no longer the latest.
-    ...(version === "latest" && { gcTime: 0 }),
+    // The editor starts with the latest version of this moment, and keeps it as its base.
+    ...(version === "latest" && { gcTime: 0, staleTime: Number.POSITIVE_INFINITY }),
   });
 }
 
