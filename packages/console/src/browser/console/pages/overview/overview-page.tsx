@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import { type ApiResult, callApi, RefusedError } from "../../api.ts";
 import { PageHeading } from "../../parts/heading.tsx";
 import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useCluster } from "../../parts/use-cluster.ts";
@@ -25,17 +25,18 @@ const Throughput = lazy(() => import("./throughput.tsx"));
 
 export function OverviewPage() {
   const { data, error } = useCluster();
-  const { data: groups } = useQuery({
+  const { data: groups, error: groupsError } = useQuery({
     queryKey: ["late-groups"],
     queryFn: () => callApi("findLateGroups", {}),
     refetchInterval: groupsRefreshMs,
   });
-  const { data: connectors } = useConnectors();
-  const { data: platform } = useQuery({
+  const { data: connectors, error: connectorsError } = useConnectors();
+  const { data: platform, error: healthError } = useQuery({
     queryKey: ["health"],
     queryFn: () => callApi("readHealth", {}),
     refetchInterval: healthRefreshMs,
   });
+  const errors = { "the cluster's health": healthError, "the connectors": connectorsError, "the groups": groupsError };
   return (
     <>
       <PageHeading title="Overview" about={data && <Amounts cluster={data} />} />
@@ -43,7 +44,13 @@ export function OverviewPage() {
       {data === undefined && error === null && <LoadingNotice what="the cluster" />}
       {data !== undefined && (
         <>
-          <Health health={data.health} groups={groups} connectors={connectors} platform={platform} />
+          <Health
+            health={data.health}
+            groups={groups}
+            connectors={connectors}
+            platform={platform}
+            failedChecks={error === null ? describeFailedChecks(errors) : undefined}
+          />
           {platform !== undefined && <BalancerMoves moves={platform.moves} />}
           <Written />
           <h2 className="section">Brokers</h2>
@@ -57,6 +64,15 @@ export function OverviewPage() {
   );
 }
 
+/** A user's missing permission is no problem of the cluster. */
+function describeFailedChecks(errors: Readonly<Record<string, Error | null>>): string[] {
+  return Object.entries(errors).flatMap(([subject, error]) =>
+    error === null || (error instanceof RefusedError && error.code.endsWith("AUTHORIZATION_FAILED"))
+      ? []
+      : `Could not check ${subject}: ${error.message}`,
+  );
+}
+
 interface HealthProps {
   readonly health: Cluster["health"];
   /** Undefined until the groups were measured. */
@@ -65,14 +81,17 @@ interface HealthProps {
   readonly connectors: readonly Connector[] | undefined;
   /** Undefined until the checks have run. */
   readonly platform: PlatformHealth | undefined;
+  /** Why the other properties may be outdated. Undefined if the cluster itself cannot be read. */
+  readonly failedChecks: readonly string[] | undefined;
 }
 
 /** All is well only if the groups and the connectors are, too, and no finding needs action. */
-function Health({ health: { state, sentence }, groups, connectors, platform }: HealthProps) {
+function Health({ health: { state, sentence }, groups, connectors, platform, failedChecks }: HealthProps) {
   const findings = platform?.findings;
   const areGroupsWell = groups?.late.length === 0 && groups.known === groups.total;
   const isWell =
     state === "good" &&
+    failedChecks?.length === 0 &&
     areGroupsWell &&
     platform?.lacksPermissions === false &&
     connectors?.some(isConnectorFailing) === false &&
@@ -83,6 +102,11 @@ function Health({ health: { state, sentence }, groups, connectors, platform }: H
         {isWell && "All is well. "}
         {sentence}
       </p>
+      {failedChecks?.map((message) => (
+        <p key={message} className="health warn" role="status">
+          {message}
+        </p>
+      ))}
       {connectors !== undefined && <FailedConnectors connectors={connectors} />}
       {groups !== undefined && <LaggingGroupsSection groups={groups} />}
       {findings !== undefined && <HealthFindings findings={findings} />}

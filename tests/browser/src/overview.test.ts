@@ -1,0 +1,35 @@
+/** The overview of a console whose servers do not respond. */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { after, test } from "node:test";
+import { openConsole } from "./console-under-test.ts";
+
+let isWorkerDown = false;
+const worker = createServer((request, response) => (isWorkerDown ? request.socket.destroy() : response.end("{}")));
+await once(worker.listen(0, "127.0.0.1"), "listening");
+const { port } = worker.address() as AddressInfo;
+const { openPage } = await openConsole({ options: ["--connect", `http://127.0.0.1:${port}`] });
+after(() => worker.close());
+
+test("the overview reports that the health checks fail, and no longer says that all is well", async () => {
+  const page = await openPage("/", { expectsRefusals: true });
+  await page.getByText("All is well").waitFor();
+  const error = { code: "BAD_VALUE", message: "No checks." };
+  await page.route("**/api/readHealth", (route) => route.fulfill({ status: 422, json: { error } }));
+  await page.getByText("Could not check the cluster's health: No checks.").waitFor();
+  assert.equal(await page.getByText("All is well").count(), 0);
+  await page.close();
+});
+
+test("the overview reports that the Connect worker does not respond, and no longer says that all is well", async () => {
+  const page = await openPage("/");
+  // The browser logs the status 500.
+  page.removeAllListeners("console");
+  await page.getByText("All is well").waitFor();
+  isWorkerDown = true;
+  await page.getByText(/^Could not check the connectors: /).waitFor();
+  assert.equal(await page.getByText("All is well").count(), 0);
+  await page.close();
+});
