@@ -28,6 +28,15 @@ test("in the data flow graph, a node's lineage has everything upstream and downs
   );
 });
 
+test("in the data flow graph, a large lineage displaces no failed node", () => {
+  const { nodes, edges } = graphOf(`${Array.from("abcdefghijklmnopqrst", (id) => `${id}W`).join(" ")} uX vY wZ`);
+  const failed = ["W", "X", "Y", "Z"];
+  const problem = { severity: "failure", label: "Failed", reason: "" } as const;
+  const graph = { edges, nodes: nodes.map((node) => (failed.includes(node.id) ? { ...node, problem } : node)) };
+  const shown = selectLineageSubgraph(graph, failed, 16).nodes.filter((node) => node.problem !== null);
+  assert.equal(shown.length, failed.length);
+});
+
 test("in the data flow graph, an edge's rate covers the last minute, and is unknown for a new or reset counter", () => {
   const rates = new EdgeRates();
   const rateAt = (seconds: number, count: number) => rates.add(seconds * 1000, new Map([["edge", count]])).get("edge");

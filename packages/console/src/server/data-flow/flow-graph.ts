@@ -59,8 +59,9 @@ export function selectLineageSubgraph(
     { edgesOf: Map.groupBy(edges, ({ to }) => to), end: "from", visited: new Set<string>() },
     { edgesOf: Map.groupBy(edges, ({ from }) => from), end: "to", visited: new Set<string>() },
   ] as const;
-  // One seed with thousands of neighbours must not displace the next ones, which may be failures.
-  const reached = new Set(seeds.slice(0, nodesMax / 8));
+  // One seed with thousands of neighbours must displace neither the next ones nor a failure.
+  const failed = new Set(nodes.filter(({ problem }) => problem?.severity === "failure").map(({ id }) => id));
+  const reached = new Set(seeds.filter((id, index) => index < nodesMax / 8 || failed.has(id)));
   for (const seed of seeds) {
     const queue = directions.map((direction) => ({ id: seed, direction }));
     for (const { id, direction } of queue) {
