@@ -13,6 +13,8 @@ export interface CsvLayout {
   readonly start: number;
   /** Rows above the header are skipped, although the first of them may be the real header. */
   readonly hasUnclearTitle: boolean;
+  /** The characters that were examined, if they have so few rows that further ones could change the result. */
+  readonly sampleLength: number | undefined;
 }
 
 const delimiters = [",", ";", "\t", "|"] as const;
@@ -64,19 +66,20 @@ export function detectCsvLayout(
     ({ cells, filled }) => filled > (widest > 1 ? 1 : 0) || (widest === 2 && cells.length === 2 && cells[0] === ""),
   );
   if (header === undefined) return undefined;
-  if (!hasHeader)
-    return { delimiter, columns: columnNames(header.cells.map(() => "")), start: offset, hasUnclearTitle: false };
+  const sampleLength = ends.length < rowsSeen ? offset + (ends.at(-1) ?? 0) : undefined;
+  const common = { delimiter, hasUnclearTitle: false, sampleLength };
+  if (!hasHeader) return { ...common, columns: columnNames(header.cells.map(() => "")), start: offset };
   const title = rows.find(({ end, filled }) => filled > 0 && end < header.end);
   const below = rows.filter(({ end, filled }) => filled > 0 && end > header.end);
   const isSingleColumn =
     title?.cells.length === 1 && below.filter(({ cells }) => cells.length === 1).length > below.length / 2;
   if (isSingleColumn) {
     const own = given ?? declared?.[1] ?? ",";
-    return { delimiter: own, columns: title.cells, start: offset + title.end, hasUnclearTitle: false };
+    return { ...common, delimiter: own, columns: title.cells, start: offset + title.end };
   }
   // A spreadsheet gives a title as many cells as the header has.
   const hasUnclearTitle = title !== undefined && title.cells.length <= 2;
-  return { delimiter, columns: columnNames(header.cells), start: offset + header.end, hasUnclearTitle };
+  return { ...common, columns: columnNames(header.cells), start: offset + header.end, hasUnclearTitle };
 }
 
 /** The one that most rows have equally often. */

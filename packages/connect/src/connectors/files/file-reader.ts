@@ -74,6 +74,8 @@ export class FileReader {
   #comparedAllMs = 0;
   #isPartlyCompared = false;
   #size: number | undefined;
+  /** The characters that the layout of a short CSV file was detected from. Later rows must not change it. */
+  #layoutLength: number | undefined;
   #unchangedSinceMs = 0;
   #waiting: string | undefined;
 
@@ -99,6 +101,7 @@ export class FileReader {
       checksum: typeof checksum === "number" ? checksum : undefined,
     };
     if (this.position === 0) this.#at = fileStartPosition;
+    else if (typeof stored?.layoutLength === "number") this.#layoutLength = stored.layoutLength;
   }
 
   get position(): number {
@@ -207,6 +210,7 @@ export class FileReader {
       ...this.#at,
       ...(this.id === undefined ? {} : { id: this.id }),
       ...(this.isRotated ? { origin: this.origin } : {}),
+      ...(this.#layoutLength === undefined ? {} : { layoutLength: this.#layoutLength }),
       ...(this.hasGrown ? { hasGrown: true } : {}),
       ...(this.isGone ? { isGone: true } : {}),
       ...(this.isBehind ? { isBehind: true } : {}),
@@ -269,6 +273,7 @@ export class FileReader {
           `A line of ${path} is split into two records at byte ${this.position}, because it was continued after a pause. Set last.line=wait.`,
         );
       chunks = 1;
+      if (records.length > 0) this.#layoutLength ??= layout?.sampleLength;
       this.#at = read.after(ends.at(-1) ?? 0);
       yield this.batchOf(records);
     }
@@ -287,8 +292,9 @@ export class FileReader {
   async #skipHeader(file: FollowedFile, path: string, mayEnd: boolean): Promise<CsvLayout | undefined> {
     const { hasHeader, delimiter } = this.#options;
     const head = await this.#text(file, path, fileStartPosition, 1);
-    const isWhole = mayEnd && head.isAtEnd;
-    const layout = detectCsvLayout(head.text, { isWhole, delimiter: parseDelimiter(delimiter), hasHeader });
+    const isWhole = (mayEnd && head.isAtEnd) || this.#layoutLength !== undefined;
+    const sample = head.text.slice(0, this.#layoutLength);
+    const layout = detectCsvLayout(sample, { isWhole, delimiter: parseDelimiter(delimiter), hasHeader });
     if (layout === undefined || (layout.start === head.text.length && !/[\r\n]$/.test(head.text))) return undefined;
     if (!head.text.slice(0, layout.start).isWellFormed())
       throw new ConfigurationRefused(invalidEncodingMessage(path, 0, head));

@@ -82,11 +82,18 @@ function jsonLine({ value: { schema, value } }: SinkRecord): Buffer {
   return Buffer.from(`${printJson(toJsonValue(schema, value, "NUMERIC"))}\n`);
 }
 
-/** The file is opened for each write, because it may have been rotated or deleted since the last one. */
-function withFile(files: FileSystem, path: string, use: (file: File) => void): void {
+/**
+ * The file is opened for each write, because it may have been rotated or deleted since the last one. It is synced, because
+ * the offsets are committed next.
+ */
+async function withFile(files: FileSystem, path: string, use: (file: File) => void): Promise<void> {
   const file = files.openNow(path, "write");
   try {
+    const isNew = file.sizeNow() === 0;
     use(file);
+    await new Promise<void>((resolve, reject) => file.sync((error) => (error ? reject(error) : resolve())));
+    // A folder that cannot be read, or that is on some network drives, cannot be synced.
+    if (isNew) await files.syncDirectory(path.replace(/[^/\\]*$/, "")).catch(() => {});
   } finally {
     file.closeNow();
   }

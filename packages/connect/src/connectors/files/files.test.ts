@@ -171,7 +171,7 @@ test("the file sink appends to a CSV file in its existing layout and escapes for
   save("out.csv", "name;id\nold;0");
   const sink = await openSink({ file: "out.csv" });
   await sink.write([recordOf({ id: -1, name: "=1+1" }), recordOf({ id: 2, name: "a;b" })]);
-  assert.throws(() => sink.write([recordOf({ id: 3, colour: "red" })]), /has the field colour/);
+  await assert.rejects(async () => sink.write([recordOf({ id: 3, colour: "red" })]), /has the field colour/);
   await sink.close?.();
   assert.equal(readFileSync(join(folder, "out.csv"), "utf8"), `name;id\nold;0\n'=1+1;-1\n"a;b";2\n`);
 });
@@ -280,8 +280,30 @@ test("cells keep their surrounding spaces from the CSV file sink to the file sou
 test("the CSV file sink refuses a chosen column that the file lacks, and a file in UTF-16", async () => {
   save("narrow.csv", "id,name\n");
   const narrow = await openSink({ file: "narrow.csv", columns: "id,price" });
-  assert.throws(() => narrow.write([recordOf({ id: 1, price: 2 })]), /has the field price/);
+  await assert.rejects(async () => narrow.write([recordOf({ id: 1, price: 2 })]), /has the field price/);
   save("wide.csv", utf16("id,name\n"));
   const wide = await openSink({ file: "wide.csv" });
-  assert.throws(() => wide.write([recordOf({ id: 1 })]), /utf-16le/);
+  await assert.rejects(async () => wide.write([recordOf({ id: 1 })]), /utf-16le/);
+});
+
+test("a CSV file keeps its header when later rows suggest another one", async () => {
+  save("growing.csv", "name\nAda\na;b\nBob\n");
+  const { offset } = await read({ file: "growing.csv" });
+  appendFileSync(join(folder, "growing.csv"), "c;d\n");
+  assert.deepEqual((await read({ file: "growing.csv" }, offset)).values, [{ name: "c;d" }]);
+});
+
+test("the file sink syncs its file and the folder of a new file before a write resolves", async (context) => {
+  const sink = await openSink({ file: "synced.txt" });
+  const file = world.files.openNow(join(folder, "synced.txt"), "read");
+  file.closeNow();
+  const syncs = [
+    context.mock.method(Object.getPrototypeOf(file), "sync"),
+    context.mock.method(world.files, "syncDirectory"),
+  ];
+  for (const id of [1, 2]) await sink.write([recordOf({ id })]);
+  assert.deepEqual(
+    syncs.map(({ mock }) => mock.callCount()),
+    [2, 1],
+  );
 });
