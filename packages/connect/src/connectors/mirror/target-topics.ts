@@ -63,11 +63,18 @@ export class MirrorTargetTopics {
   readonly #isCopied: (setting: string) => boolean;
   /** By the names in the target. */
   readonly #allowedBytes = new Map<string, number>();
+  /** By the names in the target. */
+  readonly #settingProblems = new Map<string, string>();
   #ids = new Map<string, string | undefined>();
 
   constructor(options: MirrorTargetTopicsOptions) {
     this.#options = options;
     this.#isCopied = createNameFilter([".*"], options.config["config.properties.exclude"]);
+  }
+
+  /** The copies that may delete records which the source keeps. */
+  get settingProblems(): readonly string[] {
+    return [...this.#settingProblems.values()];
   }
 
   /** Returns the id that a topic of the target had at the last `require`. */
@@ -134,8 +141,27 @@ export class MirrorTargetTopics {
       if (set.length === 0 && remove.length === 0) return [];
       return [{ type: "topic", name: policy.remoteTopic(topic), set: Object.fromEntries(set), remove } as const];
     });
-    for (const { name, error } of await configs.alter(changes))
-      if (error !== undefined) logger.warn(`The settings of ${name} cannot be changed: ${error.message}`);
+    const solved = new Set(Array.from(settings.keys(), (topic) => policy.remoteTopic(topic)));
+    for (const [index, { name, error }] of (await configs.alter(changes)).entries()) {
+      if (error === undefined) continue;
+      logger.warn(`The settings of ${name} cannot be changed: ${error.message}`);
+      // One setting that the target lacks fails the whole change.
+      const set = Object.entries(changes[index]?.set ?? {}).filter(([setting]) => setting in retentionSettings);
+      if (set.length === 0) continue;
+      const [retention] = await configs.alter([{ type: "topic", name, set: Object.fromEntries(set) }]);
+      if (retention?.error === undefined) continue;
+      this.#reportSettings(name, retention.error);
+      solved.delete(name);
+    }
+    for (const name of solved) this.#settingProblems.delete(name);
+  }
+
+  #reportSettings(name: string, { message }: Error): void {
+    if (!this.#options.config["sync.topic.configs.enabled"]) return;
+    this.#settingProblems.set(
+      name,
+      `The settings of ${name} are not copied, so the copy may delete records that the source keeps: ${message}\nGrant DESCRIBE_CONFIGS in the source and ALTER_CONFIGS in the target, or set sync.topic.configs.enabled=false.`,
+    );
   }
 
   /**
@@ -196,13 +222,15 @@ export class MirrorTargetTopics {
   }
 
   async #settingsOf(topics: readonly SourceTopic[]): Promise<ReadonlyMap<string, SettingsToCopy>> {
-    const { source, config, logger, inheritsRetention } = this.#options;
+    const { source, config, policy, logger, inheritsRetention } = this.#options;
     const usesDefaults = config["use.defaults.from"].toLowerCase() === "source";
     const described = await source.admin().configs.describe(topics.map(({ name }) => ({ type: "topic", name })));
     const settings = new Map<string, SettingsToCopy>();
     for (const { name: topic, ...found } of described) {
       if (found.error !== undefined) {
         logger.warn(`The settings of ${topic} cannot be read: ${found.error.message}`);
+        if (found.error.code !== "UNKNOWN_TOPIC_OR_PARTITION")
+          this.#reportSettings(policy.remoteTopic(topic), found.error);
         continue;
       }
       const copied = found.configs.filter(({ name, isReadOnly, isSensitive }) => {

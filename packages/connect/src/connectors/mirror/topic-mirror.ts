@@ -165,7 +165,8 @@ export class TopicMirror {
   };
 
   #report(): void {
-    const problems = Object.values(this.#problems).flatMap((messages) => messages.slice(0, problemsMax));
+    const kinds = [...Object.values(this.#problems), this.#targets.settingProblems];
+    const problems = kinds.flatMap((messages) => messages.slice(0, problemsMax));
     if (this.#lag.problem !== undefined) problems.unshift(this.#lag.problem);
     const behind = this.#problems.uncreated.length > 0 ? null : this.#lag.recordsBehind(this.#partitions.all);
     const behindRecords = behind === 0 && this.#isYielding ? null : behind;
