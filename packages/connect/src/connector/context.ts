@@ -70,8 +70,8 @@ export interface PartitionOffset {
 export interface SinkContext<Definitions extends SettingDefinitions> extends ConnectorContext<Definitions> {
   /** For connectors that declare `commitsOffsets`. Rejects if a partition belongs to another task by now. */
   commitOffsets(offsets: readonly PartitionOffset[]): Promise<void>;
-  /** For sinks that retry within `write`. The task is RESTARTING with this reason until `write` has succeeded. */
-  retrying(reason: string): void;
+  /** For sinks that retry by themselves. The task is RESTARTING until `write` has succeeded, or the reason is undefined. */
+  retrying(reason: string | undefined): void;
   /** Says what the target lacks although the task runs, and what to do. The status shows it until a user restarts it. */
   reportProblem(problem: string): void;
 }

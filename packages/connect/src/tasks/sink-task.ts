@@ -159,7 +159,7 @@ async function openUnlessStopped(
   const opening = openSink(connector, {
     ...createConnectorContext(context),
     commitOffsets,
-    retrying: context.progress.retrying,
+    retrying: (reason) => (reason === undefined ? context.progress.worked() : context.progress.retrying(reason)),
     reportProblem: context.progress.problem,
   });
   try {

@@ -138,19 +138,18 @@ test("the S3 sink stores no record twice if a bad record follows a complete obje
   );
 });
 
-test("the S3 sink writes an object that is due for rotation after an outage, even without further records", async () => {
+test("the S3 sink writes an object that is due for rotation after an outage even without further records, and the status shows the outage", async () => {
   const store = new MemoryStore();
   let isAway = true;
   store.disturb = () => {
-    if (isAway) {
-      isAway = false;
-      throw new ObjectStoreError("unavailable", "the store is away");
-    }
+    if (isAway) throw new ObjectStoreError("unavailable", "the store is away");
   };
   await using worker = await opened(store);
   await write(worker, "quiet", [{ id: 1 }]);
   await worker.worker.configure("quiet", { ...config, topics: "quiet", "rotate.schedule.interval.ms": "0" });
-  await waitUntil(worker.kafka, () => store.lines.length > 0);
+  await worker.reaches("quiet", "RESTARTING", 0);
+  isAway = false;
+  await worker.reaches("quiet", "RUNNING", 0);
   assert.deepEqual(store.lines, ['{"id":1}']);
 });
 

@@ -56,7 +56,7 @@ class S3Objects {
   readonly #added = new Map<string, Pick<SinkRecord, "topicId" | "offset">>();
   #waitingBytes = 0;
   #last: Promise<void> = Promise.resolve();
-  /** The last attempt without further records has failed, which is logged once. */
+  /** The last attempt without further records has failed, which the status shows. */
   #isAway = false;
   #isClosed = false;
 
@@ -101,26 +101,22 @@ class S3Objects {
   }
 
   async #look(): Promise<void> {
-    const { signal, sleep, clock, config } = this.#context;
+    const { signal, sleep, clock, config, retrying } = this.#context;
     while (!signal.aborted && !this.#isClosed) {
       await sleep(lookMs);
       const lateMs = clock.monotonicMs() - config["rotate.schedule.interval.ms"];
       const due = [...this.#objects.values()].filter(({ sinceMs }) => sinceMs <= lateMs);
-      for (const object of due) await this.#inTurn(() => this.#finish(object)).then(this.#worked, this.#failed);
+      let reason: string | undefined;
+      for (const object of due) {
+        await this.#inTurn(() => this.#finish(object)).catch((error: unknown) => {
+          reason ??= `An object could not be written to the store, and is retried: ${messageWithCauses(error)}`;
+          if (!this.#isClosed) retrying(reason);
+        });
+      }
+      if (this.#isAway && reason === undefined && !this.#isClosed) retrying(undefined);
+      this.#isAway = reason !== undefined;
     }
   }
-
-  readonly #worked = (): void => {
-    this.#isAway = false;
-  };
-
-  readonly #failed = (error: unknown): void => {
-    if (!this.#isAway)
-      this.#context.logger.warn(
-        `An object could not be written to the store, and is retried: ${messageWithCauses(error)}`,
-      );
-    this.#isAway = true;
-  };
 
   async #add(record: SinkRecord): Promise<void> {
     const { config, clock } = this.#context;
