@@ -185,6 +185,40 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await statusMatches(worker, "touched", /^RUNNING Another program has updated documents/);
   },
 
+  async "a sink with a lag writes or reports the records of documents that another program has updated"() {
+    const lagging = [
+      ["batched", [row(1, 1), row(2), row(3), row(4)], "500"],
+      ["single", [row(1, 1), row(2), row(3), row(4)], "1"],
+      ["cleared", [{ op: "t" }], "500"],
+    ] as const;
+    for (const [name, changes, recordsMax] of lagging) {
+      await send(`db.${name}`, [row(1)]);
+      await add(name, "opensearch", `db.${name}`, { "consumer.override.max.poll.records": recordsMax });
+      await eventuallyEquals(() => copies.rowsInSearch(name), ["1 0"]);
+      await worker.ask("PUT", `/connectors/${name}/pause`);
+      await statusMatches(worker, name, /^PAUSED/);
+      for (const time of [1, 2]) await search("POST", `${name}/_update/1`, { doc: { time } });
+      await send(`db.${name}`, changes);
+      await worker.ask("PUT", `/connectors/${name}/resume`);
+    }
+    await eventuallyEquals(() => copies.rowsInSearch("batched"), ["1 1", "2 0", "3 0", "4 0"]);
+    await statusMatches(worker, "single", /^RUNNING Another program has updated documents/);
+    await eventuallyEquals(() => copies.rowsInSearch("cleared"), []);
+  },
+
+  async "repeated records change no document and are not reported"() {
+    await send("db.again", [row(1), row(2), { op: "t" }, row(1, 1), row(3), row(1, 2), row(4)]);
+    const rows = ["1 2", "3 0", "4 0"];
+    for (const name of ["again", "again-2"]) {
+      await add(name, "opensearch", "db.again", { "consumer.override.max.poll.records": "1" });
+      const offsets = () => kafka.admin().groups.offsets(`connect-${name}`);
+      await eventuallyEquals(async () => (await offsets()).map(({ offset }) => offset), [7]);
+      await eventuallyEquals(() => copies.rowsInSearch("again"), rows);
+      assert.equal(await statusOf(worker, name), "RUNNING");
+    }
+    assert.equal((await search<Fields>("GET", "again/_doc/1"))._version, 6);
+  },
+
   async "a key.format that names a column instead of the key is refused"() {
     await assert.rejects(add("named", "redis", "db.users", { "key.format": `users:\${id}` }), /the same key/);
   },

@@ -39,8 +39,9 @@ import {
   sanitizeIndexName,
   splitDocumentName,
 } from "./document-names.ts";
+import { ExpectedRecords, partitionNameOf } from "./expected-records.ts";
 import { SearchApi } from "./search-api.ts";
-import { documentVersionOf, SearchIndex } from "./search-index.ts";
+import { documentVersionOf, foreignVersionsMessage, SearchIndex } from "./search-index.ts";
 
 const definitions = {
   url: {
@@ -72,8 +73,14 @@ export const opensearchSink = sink({
   config: definitions,
   doc: "Keeps rows as documents in OpenSearch or Elasticsearch.",
   open(context) {
-    const writer = new SearchWriter(context);
-    return { write: (records) => writer.write(records) };
+    const expected = new ExpectedRecords();
+    const writer = new SearchWriter(context, expected);
+    return {
+      write: (records) => writer.write(records),
+      onRevoked(partitions) {
+        for (const { topic, partition } of partitions) expected.forget({ originalTopic: topic, partition });
+      },
+    };
   },
 });
 
@@ -83,10 +90,12 @@ class SearchWriter {
   readonly #store: RowStore;
   readonly #indexes = new Map<string, SearchIndex>();
   readonly #warn: (text: string) => void;
+  readonly #expected: ExpectedRecords;
 
-  constructor(context: Context) {
+  constructor(context: Context, expected: ExpectedRecords) {
     const { config } = context;
     this.#context = context;
+    this.#expected = expected;
     this.#api = new SearchApi(config.url, config["ssl.truststore.certificates"], context);
     this.#warn = createWarnOnce(context.logger);
     this.#store = {
@@ -108,6 +117,8 @@ class SearchWriter {
       } else rows.push(...(await this.#named(change)));
     }
     await this.#writeRows(rows);
+    const missing = this.#expected.takeMissing(records).map((name) => splitDocumentName(name).index);
+    for (const index of new Set(missing)) this.#report(foreignVersionsMessage(index));
   }
 
   async #named(change: RowChange): Promise<ChangeWithRowName[]> {
@@ -140,6 +151,7 @@ class SearchWriter {
     for (const write of writes) {
       const { record } = write.change;
       const index = this.#indexOf(write.change);
+      for (const name of [write.name, write.escapedName ?? write.name]) this.#expected.forget(record, name);
       const version = documentVersionOf(await index.generationOf(record), record.offset);
       versioned.push({ ...write, version, document: index.documentOf(write) });
     }
@@ -157,23 +169,31 @@ class SearchWriter {
     );
     for (const write of displaced) outdated.delete(write);
     const escaped = displaced.map((write) => ({ ...write, name: write.escapedName ?? write.name }));
-    await this.#overwrite(new Map([...outdated, ...(await this.#send(escaped))]));
+    const lastOffsets = new Map(changes.map(({ change: { record } }) => [partitionNameOf(record), record.offset]));
+    await this.#overwrite(new Map([...outdated, ...(await this.#send(escaped))]), lastOffsets);
   }
 
-  /** A later version only proves that a record is repeated if it is an offset of the same partition. */
-  async #overwrite(outdated: ReadonlyMap<VersionedWrite, number>): Promise<void> {
+  /** A later version only proves that a record is repeated if it is an offset of the same partition after the batch. */
+  async #overwrite(
+    outdated: ReadonlyMap<VersionedWrite, number>,
+    lastOffsets: ReadonlyMap<string, number>,
+  ): Promise<void> {
     let due: VersionedWrite[] = [];
     const groups = Map.groupBy(
       outdated,
-      ([{ change }]) => `${change.record.originalTopic} ${change.record.partition} ${this.#indexOf(change).name}`,
+      ([{ change }]) => `${partitionNameOf(change.record)} ${this.#indexOf(change).name}`,
     );
     for (const group of groups.values()) {
-      let isOwn: ((version: number) => boolean) | undefined;
+      let offsetOf: ((version: number) => number | undefined) | undefined;
       for (const [write, version] of group) {
         // The id of a record without a key has its offset, so no other record has written it.
         if (write.change.key === undefined) continue;
-        isOwn ??= await this.#indexOf(write.change).ownVersions(write.change.record);
-        if (!isOwn(version)) due.push({ ...write, version: version + 1 });
+        const { record } = write.change;
+        offsetOf ??= await this.#indexOf(write.change).offsetReader(record);
+        const offset = offsetOf(version) ?? -1;
+        if (offset <= (lastOffsets.get(partitionNameOf(record)) ?? 0)) due.push({ ...write, version: version + 1 });
+        // The later record can have the other name if two keys have the same text.
+        else if (write.escapedName === undefined) this.#expected.expect(record, write.name, offset);
       }
     }
     for (let attempt = 0; due.length > 0; attempt++) {
@@ -209,6 +229,8 @@ class SearchWriter {
   async #truncate(change: RowChange): Promise<void> {
     const { record } = change;
     const index = this.#indexOf(change);
+    // A deleted document has the version of this record.
+    this.#expected.forget(record);
     if (hasMergedTables(change, this.#context.config["index.format"])) {
       return this.#report(
         `A table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because ${mergedTablesReason}. Delete the documents of rows that no longer exist.`,
@@ -217,6 +239,7 @@ class SearchWriter {
     const version = documentVersionOf(await index.generationOf(record), record.offset);
     const others = (await index.topics()).filter((topic) => topic !== record.originalTopic);
     const partitions = this.#context.kafka.cluster.metadata.topics.get(record.originalTopic)?.partitions.length;
+    const offsetOf = await index.offsetReader(record);
     let hasKeyless = false;
     let hasUnknown = false;
     for await (const page of this.#api.versions(index.name)) {
@@ -228,7 +251,12 @@ class SearchWriter {
         hasUnknown ||= isUnknown;
         if (isUnknown) return [];
         // Rows without a key go to the partition of the truncation. Those of other partitions are older.
-        if (stored >= version && (partition ?? record.partition) === record.partition) return [];
+        if (stored >= version && partition === record.partition) return [];
+        const offset = stored > version && partition === undefined ? offsetOf(stored) : undefined;
+        if (offset !== undefined) {
+          this.#expected.expect(record, joinDocumentName(index.name, id), offset);
+          return [];
+        }
         return [
           { action: "delete", index: index.name, id, version: Math.max(version, stored + 1), document: undefined },
         ];

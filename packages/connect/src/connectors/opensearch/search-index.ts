@@ -36,6 +36,9 @@ const metaAgeMsMax = 10_000;
 export const documentVersionOf = (generation: number, offset: number): number =>
   generation * offsetsPerGeneration + offset + 1;
 
+export const foreignVersionsMessage = (index: string): string =>
+  `Another program has updated documents of the index ${index}, or a row has records in several partitions. The sink can then take new records for repeated ones. Stop these updates or give the records keys, delete the index, and reset the offsets.`;
+
 export class SearchIndex {
   readonly name: string;
   readonly #api: SearchApi;
@@ -83,21 +86,23 @@ export class SearchIndex {
     return this.#generations[originalTopic]?.hasOriginalIds || this.knownTopics.length > 1 ? originalTopic : topic;
   }
 
-  /** Returns a test whether a document's version is an offset of the record's partition. */
-  async ownVersions({ originalTopic: topic, partition }: SinkRecord): Promise<(version: number) => boolean> {
+  /** Returns a function that converts a document's version to an offset of the record's partition, if it can be one. */
+  async offsetReader({
+    originalTopic: topic,
+    partition,
+  }: SinkRecord): Promise<(version: number) => number | undefined> {
     const { number = 0, partitions } = this.#generations[topic] ?? {};
     const isAlone = (await this.topics()).every((each) => each === topic);
     const isStable = isAlone && partitions === (await this.#partitionsOf(topic));
-    if (!isStable) return () => false;
+    if (!isStable) return () => undefined;
     const [end] = await this.#context.kafka.admin().records.offsets([{ topic, partition }], "latest");
     if (end === undefined || end.error !== undefined) throw end?.error ?? new Error(`${topic} is unknown.`);
     return (version) => {
-      if (Math.floor(version / offsetsPerGeneration) !== number) return false;
-      if (version < documentVersionOf(number, end.offset)) return true;
-      this.#context.reportProblem(
-        `Another program has updated documents of the index ${this.name}. That raises their versions, so the sink can take new records for repeated ones. Stop these updates, delete the index, and reset the offsets.`,
-      );
-      return false;
+      if (Math.floor(version / offsetsPerGeneration) !== number) return undefined;
+      const offset = version - documentVersionOf(number, 0);
+      if (offset < end.offset) return offset;
+      this.#context.reportProblem(foreignVersionsMessage(this.name));
+      return undefined;
     };
   }
 
