@@ -58,6 +58,17 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await statusMatches(worker, "digits", /column c .*column b .*column a /s);
   },
 
+  async "the status names a column that reads a word as a boolean or as the current day"() {
+    await sql.unsafe("CREATE TABLE words (a boolean, b date, c boolean, d date)");
+    await copy("words", [[null, { a: "y", b: "today", c: "true", d: "2024-01-01" }]]);
+    await statusMatches(worker, "words", /^RUNNING The column b .*column a /s);
+  },
+
+  async "the status names records with only nulls that come before their table"() {
+    await copy("nulls", [[null, { a: null }]]);
+    await statusMatches(worker, "nulls", /^RUNNING Records with only null values are left out/);
+  },
+
   async "events whose field key differs from their key stay separate rows"() {
     await copy("presses", [
       ["ada", { key: "a" }],
@@ -77,6 +88,22 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       [{ id: "1" }, { id: "1", v: 2 }],
     ]);
     await tableEquals("mixed", ["(1,2)"]);
+  },
+
+  async "a deletion follows the insertion of its row if their keys are written differently"() {
+    const id = "A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11";
+    await sql.unsafe("CREATE TABLE spelled (id uuid, n integer, PRIMARY KEY (id, n))");
+    await copy("spelled", [
+      ...[1, 2, 3].map(
+        (n): KeyAndValue => [
+          { id, n },
+          { id, n },
+        ],
+      ),
+      [{ id, n: "1" }, null],
+      [{ id: id.toLowerCase(), n: 2 }, null],
+    ]);
+    await tableEquals("spelled", [`(${id.toLowerCase()},3)`]);
   },
 
   async "the status says if row-level security ignores deletions"() {

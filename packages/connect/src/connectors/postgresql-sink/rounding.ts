@@ -1,4 +1,4 @@
-/** Finds values that PostgreSQL stores with fewer digits or without their time zone, and without an error. */
+/** Finds values that PostgreSQL stores with fewer digits, without their time zone or as other words, and without an error. */
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import { formatTypedValue, logicalTypeOfSchemaName } from "../row-changes/typed-text.ts";
 import type { TargetColumn } from "./target-columns.ts";
@@ -21,6 +21,17 @@ const zonedTime = /:\d\d(?:\.\d+)? ?(?:[AP]M ?)?(?:(?:GMT|UTC)?[+-][0:]*[1-9]|(?
 export function isTimeZoneIgnored(written: unknown, column: TargetColumn): boolean {
   if (Array.isArray(written)) return written.some((item) => isTimeZoneIgnored(item, column));
   return typeof written === "string" && /^_?time(?:stamp)?$/.test(column.name) && zonedTime.test(written);
+}
+
+export const replacedWordsMessage = (table: string, name: string, { typeText }: TargetColumn): string =>
+  `The column ${name} of ${table} has the type ${typeText}, so it replaces some words, such as y by true, or today by a date. If they are texts, give it the type text, and reset the offsets.`;
+
+/** `written`: the result of `toPostgresValue`. */
+export function isWordReplaced(written: unknown, column: TargetColumn): boolean {
+  if (Array.isArray(written)) return written.some((item) => isWordReplaced(item, column));
+  if (typeof written !== "string") return false;
+  if (/^_?bool$/.test(column.name)) return !/^(?:t|f|true|false|0|1|\{.*)$/i.test(written);
+  return /^_?(?:date|time)/.test(column.name) && /\b(?:now|today|tomorrow|yesterday)\b/i.test(written);
 }
 
 export const canColumnRoundValues = ({ name }: TargetColumn): boolean => roundingTypes.test(name);

@@ -8,6 +8,8 @@ import {
   ignoredTimeZonesMessage,
   isRoundedByColumn,
   isTimeZoneIgnored,
+  isWordReplaced,
+  replacedWordsMessage,
   roundedValuesMessage,
 } from "./rounding.ts";
 import { toPostgresValue } from "./sql-value.ts";
@@ -69,6 +71,13 @@ export class RowWriteStatements {
     await this.#run(key, rows, (given) => `DELETE FROM ${this.#table} t USING ${given} WHERE ${equal(key)}`);
   }
 
+  /** Whether PostgreSQL finds some of the keys equal, such as 1 and "1", or UUIDs in upper and lower case. */
+  async hasEqualKeys(key: readonly string[], rows: readonly Row[]): Promise<boolean> {
+    return (
+      (await this.#run(key, rows, (given) => `SELECT FROM ${given} GROUP BY ${list(key)} HAVING count(*) > 1`)) > 0
+    );
+  }
+
   /** Deletes one of the rows that equal this one. Values are compared as text, since `json` and others have no `=`. */
   async deleteOne(names: readonly string[], row: Row): Promise<void> {
     const isSame = names.map((name) => {
@@ -125,8 +134,11 @@ export class RowWriteStatements {
       ),
     );
     const { count } = await this.#sql.unsafe(statement(given), [printJson(objects)]);
-    for (const { name, column: own } of columns.filter(({ column }) => canColumnRoundValues(column))) {
+    for (const { name, column: own } of columns) {
       const column = { ...own, typeText: own.baseTypeText ?? own.typeText };
+      if (objects.some((object) => isWordReplaced(object[name], column)))
+        this.#report(replacedWordsMessage(this.#table, name, column));
+      if (!canColumnRoundValues(column)) continue;
       const isLossy = rows.some((row, at) => {
         const value = row.get(name);
         return value !== undefined && isRoundedByColumn(value, objects[at]?.[name], column);

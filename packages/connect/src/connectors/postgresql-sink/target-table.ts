@@ -138,6 +138,13 @@ export class TargetTable {
       if (change.before !== undefined) put(change, [change.before], undefined);
       if (change.row !== undefined || change.before === undefined) put(change, [change.key, change.row], change.row);
     }
+    // The statements below change the order of different keys.
+    const keys = Array.from(newest.values(), (each) => each.key);
+    if (changes.length > 1 && keys.length > 1 && (await statements.hasEqualKeys(key, keys))) {
+      const half = Math.ceil(changes.length / 2);
+      await this.#applyKeyed(statements, key, changes.slice(0, half));
+      return this.#applyKeyed(statements, key, changes.slice(half));
+    }
     // An envelope has all columns of its source, and a deletion could cascade.
     if (changes.some(({ isEnvelope }) => isEnvelope)) deleted.clear();
     // A plain row that returns after its deletion must not keep the old values of the columns that it omits.
