@@ -63,7 +63,7 @@ test("the console's permission check denies access until an ACL is added by keyb
   await page.close();
 });
 
-test("a password is set for exactly the chosen user, and adding a user never replaces a password", async () => {
+test("the console sets a password only for the chosen user, and adding an existing user does not replace the password", async () => {
   const { users } = kafka.admin();
   await users.alter([{ name: "bob ", mechanism: "SCRAM-SHA-256", password: "old" }]);
   await users.alter([{ name: "carol", mechanism: "SCRAM-SHA-256", password: "old" }]);
@@ -80,7 +80,7 @@ test("a password is set for exactly the chosen user, and adding a user never rep
   await page.close();
 });
 
-test("a denied permission is allowed for exactly the principal that was checked", async () => {
+test("after a denied permission check, the console adds an ACL for exactly the principal that was checked", async () => {
   for (const principal of ["User:*", "User:arn:aws:iam::1:role/shop"]) {
     const page = await openPage(`/users?${new URLSearchParams({ user: principal, name: "orders", does: "ALTER" })}`);
     await page.getByRole("button", { name: "Allow it" }).click();

@@ -98,7 +98,7 @@ test("the console refuses to reset the offsets of a group with members, and says
 const placeOf = (offset: number) => [{ topic: "orders", partition: 1, offset }];
 const committedBy = async (group: string) => (await kafka.admin().groups.offsets(group))[0]?.offset;
 
-test("a reset is previewed again when the members have left, and its undo restores their last commit", async () => {
+test("the console previews an offset reset again after the members have left, and undo restores their last commit", async () => {
   await kafka.admin().topics.create([{ name: "paid", partitions: 1 }]);
   const consumer = kafka.consumer({ group: "mails", topics: "paid", from: "earliest" });
   await kafka.producer().send("paid", { value: "a" });
@@ -120,7 +120,7 @@ test("a reset is previewed again when the members have left, and its undo restor
   await page.close();
 });
 
-test("a reset is refused and not shown as done if the group has committed since the preview", async () => {
+test("the console refuses an offset reset if the group has committed offsets since the preview", async () => {
   await kafka.admin().groups.alterOffsets("late", [...placeOf(10), { topic: "orders", partition: 2, offset: 0 }]);
   const page = await openPage("/groups/late/reset?to=shift&value=-2", { expectsRefusals: true });
   await page.getByText("Reads 2 records again.").waitFor();
@@ -131,7 +131,7 @@ test("a reset is refused and not shown as done if the group has committed since 
   await page.close();
 });
 
-test("offsets are shifted once after a double click", async () => {
+test("a double click on the console's reset button shifts the offsets only once", async () => {
   await kafka.admin().groups.alterOffsets("twice", placeOf(20));
   const page = await openPage("/groups/twice/reset?to=shift&value=-2");
   await page.getByRole("button", { name: "Reset 1 partition" }).click();

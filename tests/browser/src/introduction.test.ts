@@ -106,7 +106,7 @@ test("axe finds no accessibility violations in the introduction, in both themes,
   await page.close();
 });
 
-test("the introduction shows no list of API names after a rejected action", async () => {
+test("the introduction does not list Kafka's API names when the user tries to change a log entry", async () => {
   const page = await introduction.openPage();
   await openTask(page, "Change entry 3");
   await inputMethods.pointer(page, "I do not know");

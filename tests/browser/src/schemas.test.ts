@@ -107,7 +107,7 @@ test("the console produces a message that is edited as JSON with the message's s
   }
 });
 
-test("a resent key or value that was not edited keeps its bytes after its subject got a new version", async () => {
+test("when the console resends a record, an unedited key or value keeps its bytes although its subject has a new version", async () => {
   const registry = new Registry({ url });
   const keyWith = (more: readonly object[]) =>
     registry.avro("orders-key", { type: "record", name: "Key", fields: [{ name: "order", type: "long" }, ...more] });

@@ -213,7 +213,7 @@ else {
     await page.close();
   });
 
-  test("an Iceberg table can be rebuilt and ended on its page in the console", async () => {
+  test("the console's table page can rebuild an Iceberg table and stop writing it", async () => {
     const page = await openPage("/tables");
     await page.getByRole("rowheader").getByRole("link", { name: "shop.public.orders" }).click();
     await button(page, "Rebuild …").waitFor();

@@ -67,7 +67,7 @@ quotas:
     request_percentage: 12.5
 `;
 
-test("samsa apply changes nothing without a confirmation, and after --yes, --export prints the applied file", async () => {
+test("samsa apply changes the cluster only with --yes, and --export then prints the same file", async () => {
   const empty = await exported();
   assert.deepEqual(await apply(empty), matches);
   const unconfirmed = await apply(shop);

@@ -293,7 +293,7 @@ test("a backup warns of a truncated log, and a new cluster with the same cluster
   await replaced.json("backup", location);
 });
 
-test("a backup fails while a partition of the group or transaction coordinator's topic has no leader", async () => {
+test("a backup fails while a partition of __consumer_offsets or __transaction_state has no leader", async () => {
   await using cluster = await startCluster({}, { orders: 1 });
   const second = await startSecondBroker(cluster);
   const names = ["__consumer_offsets", "__transaction_state"];
@@ -400,7 +400,7 @@ test("samsa restore --topics also restores schemas, and is refused if the cluste
   assert.match((await cluster.read("_schemas")).records.at(-1) ?? "", /orders-value.*=\{/);
 });
 
-test("only one of two concurrent backups writes its manifest, and repartition topics are not purged during a backup", async () => {
+test("of two concurrent backups only one completes, and a running backup postpones the purging of repartition topics", async () => {
   const location = newLocation();
   await using cluster = await startCluster({}, { "app-repartition": 1 });
   await cluster.send("app-repartition", "a");
@@ -420,7 +420,7 @@ test("only one of two concurrent backups writes its manifest, and repartition to
   assert.equal((await purge())?.lowWatermark, 1);
 });
 
-test("a topic that a backup has not copied yet is not compacted until the backup releases its hold", async () => {
+test("a running backup postpones the compaction of a topic until it releases its retention hold", async () => {
   await using cluster = await startCluster({ "log.cleaner.backoff.ms": "5" });
   const configs = { "cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0" };
   const holds = new BackupRetentionHolds(cluster.client, "AAAAAAAAAAAAAAAAAAAAAQ");

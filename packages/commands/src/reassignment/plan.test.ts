@@ -81,7 +81,7 @@ test("a balancing plan makes brokers differ by at most one replica and one leade
   );
 });
 
-test("a balancing plan spreads each partition over the most racks, keeps brokers even and copies nothing twice", () => {
+test("a balancing reassignment plan spreads replicas over racks, keeps the brokers even, and copies no replica twice", () => {
   for (const racks of [2, 3])
     fc.assert(
       fc.property(clusters({ racks }), (cluster) => {

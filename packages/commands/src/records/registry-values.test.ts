@@ -105,7 +105,7 @@ test("samsa produce encodes JSON lines with the topic's latest schemas, and cons
   }
 });
 
-test("with a sidecar registry, samsa produce and consume in a pipe leave bytes unchanged unless --registry is given", async () => {
+test("without a terminal, samsa produce and consume use the node's schema registry only with --registry", async () => {
   await using node = await startNode({ topics: { orders: 1 }, registry: true });
   const brokers = node.bootstrapServers;
   const type = { type: "record", name: "Order", fields: [{ name: "id", type: "int" }] };

@@ -194,7 +194,7 @@ test("the SQL prompt prints a one-line error if its address is unreachable or is
   );
 });
 
-test("the SQL prompt reads multi-line statements and streams rows; the first Ctrl-C ends the query, and the second the prompt", {
+test("the SQL prompt reads multi-line statements and streams rows; Ctrl-C ends the query, and a second Ctrl-C exits", {
   timeout: 20_000,
 }, async () => {
   const typing = startSqlPrompt([server.address], 40);

@@ -23,7 +23,7 @@ test("tables rebuild without a terminal fails and names --yes", async (context) 
   assert.match(stderr, /Nothing was changed\. --yes/);
 });
 
-test("tables rebuild chooses the topic to which the table belongs, and otherwise says whose table it is", async (context) => {
+test("if several topics name the same table, samsa tables rebuild uses the topic that owns it, or else names the owner", async (context) => {
   assert.match((await rebuild(context, [refused, own], true)).stderr, /has 7 rows\. .* in the topic orders/);
   assert.match((await rebuild(context, [refused], true)).stderr, /^It belongs to orders\. .* in the topic notes/);
 });

@@ -47,7 +47,7 @@ test("a source's batch that exceeds the producer's memory is committed, and a si
   for (const name of worker.names) await worker.delete(name);
 });
 
-test("a source's read-ahead is bounded in bytes, and its offset is stored as it was yielded", async () => {
+test("a source task reads only a limited number of bytes ahead of Kafka, and stores each offset as the source yielded it", async () => {
   const value = { value: { row: { body: "x".repeat(500_000) } } };
   let aheadMax = 0;
   const rows = source({

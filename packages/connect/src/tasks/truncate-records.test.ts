@@ -15,7 +15,7 @@ function event(op: string): ConnectRecord {
   };
 }
 
-test("a truncate record is detected as lost if transforms remove both its value and its truncate header", () => {
+test("a truncate record counts as dropped if transforms remove the record, or both its value and its truncate header", () => {
   const envelope = event("t");
   const empty = { ...envelope, value: { value: null } };
   const unwrapped = { ...empty, headers: [{ key: truncateHeaderName, value: true }] };
@@ -25,7 +25,7 @@ test("a truncate record is detected as lost if transforms remove both its value 
   assert.equal(isTruncateDropped(empty, undefined), false);
 });
 
-test("the previous row of an update or a delete is detected as lost if transforms leave neither a key nor the envelope", () => {
+test("the before image of an update or a delete counts as dropped if transforms remove the envelope of a record without a key", () => {
   const row = { ...event("u"), value: { value: { id: 1 } } };
   assert.equal(isOldRowDropped(event("u"), row), true);
   assert.equal(isOldRowDropped(event("d"), { ...row, value: { value: null } }), true);
@@ -34,7 +34,7 @@ test("the previous row of an update or a delete is detected as lost if transform
   assert.equal(isOldRowDropped(event("u"), { ...row, key: row.value }), false);
 });
 
-test("the Redis sink treats a Redis key as a stored row only if the key's name is built from the row's values", () => {
+test("the Redis sink recognizes a key such as users:7 as one of its rows, but not users:count or users:7:profile", () => {
   for (const [name, stored, expected] of [
     ["users:7", { id: 7, name: "Ada" }, true],
     ["users:7:2026-01-01Z", { id: "7", day: "2026-01-01" }, true],

@@ -62,7 +62,7 @@ async function received(record: ConnectRecord, converter: Converter, topic = rec
 const typeTexts = (record: ConnectRecord) =>
   Object.values(sinkRecordTypesOf(record)).map((type) => type && printType(type));
 
-test("the types header describes key and value, and is computed once per schema", () => {
+test("the samsa.types header describes a record's key and value, and is computed once per schema", () => {
   const headers = headersOf(plainConverter, { "unavailable.value.placeholder": "same" });
   assert.deepEqual(JSON.parse(String(headers.of(change)?.value)), {
     ...{ topic: "orders", envelope: "debezium", key: "struct<id int64>", placeholder: "same" },
@@ -73,7 +73,7 @@ test("the types header describes key and value, and is computed once per schema"
   assert.equal(String(tombstone?.value), '{"topic":"orders","key":"struct<id int64>"}');
 });
 
-test("a record gets no samsa.types header if its format preserves all types, and `logical` is not serialized", async () => {
+test("a source record gets no samsa.types header if its format preserves all types", async () => {
   const record = (field: Schema): ConnectRecord => ({
     ...change,
     key: { value: null },
@@ -86,7 +86,7 @@ test("a record gets no samsa.types header if its format preserves all types, and
 });
 
 for (const [name, converter] of Object.entries({ plain: plainConverter, bare: json(false), schemas: json(true) }))
-  test(`${name} JSON: a sink decodes the source's values, also after unwrap in either connector`, async () => {
+  test(`${name} JSON: a sink gets the source's column types and values, whether the source or the sink unwraps the envelope`, async () => {
     const unwrap = { type: "unwrap" };
     const envelope = await received(change, converter);
     const rows = [transformed(envelope, unwrap), await received(transformed(change, unwrap), converter)];
@@ -129,7 +129,7 @@ test("transforms move a field's type with the field, and replace the type if the
   }
 });
 
-test("without a types header or a schema, column types come from source.columns", () => {
+test("a sink takes column types from source.columns if a record has neither a samsa.types header nor a schema", () => {
   const value = { after: { id: 1, price: "12.30" }, source: { columns: "bigint|numeric(10,2)" }, op: "c" };
   const record = { ...change, key: { value: { id: 1 } }, value: { value } };
   assert.deepEqual(typeTexts(record), ["struct<id int64>", "struct<id int64,price decimal(10,2) as text>"]);

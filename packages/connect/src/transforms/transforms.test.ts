@@ -86,7 +86,7 @@ test("Cast and TimestampConverter do not convert an empty string to a number or 
   assert.deepEqual(since(recordOf({ since: "" }))?.value.value, { since: null });
 });
 
-test("the unwrap transform keeps the truncate record of a restarted snapshot for sinks, unless the rows get a key", () => {
+test("the unwrap transform passes on the truncate record of a restarted snapshot, and ValueToKey drops that record", () => {
   const truncate = (snapshot: string) => recordOf({ op: "t", before: null, after: null, source: { snapshot } });
   const unwrapped = chainOf({ type: "unwrap" })(truncate("true"));
   assert(unwrapped !== undefined);
@@ -149,7 +149,7 @@ test("the unwrap transform routes deletions and their tombstones like the rows, 
   }
 });
 
-test("the unwrap transform in a sink keeps a tombstone whose delete event was compacted away, or reports that it cannot rewrite the tombstone", () => {
+test("in a sink, the unwrap transform keeps or reports a tombstone whose delete event was removed by compaction", () => {
   const records = [deletion(1, { id: 1 }), tombstone(1), tombstone(2)];
   const keys = applied({ type: "unwrap" }, ...records).results.map((each) => each?.key.value);
   assert.deepEqual(keys, [{ id: 1 }, undefined, { id: 2 }]);
@@ -158,7 +158,7 @@ test("the unwrap transform in a sink keeps a tombstone whose delete event was co
   for (const record of [tombstone(2), deletion(2, null)]) assert.match(applied(rewrite, record).problems, /old row/);
 });
 
-test("the unwrap transform refuses to add fields to a row that is a string", () => {
+test("the unwrap transform with add.fields throws if the row is a JSON string instead of a struct", () => {
   const document = recordOf({ op: "c", source: {}, after: '{"a":1}' });
   assert.throws(() => chainOf({ type: "unwrap", "add.fields": "op" })(document), /is a string/);
 });
@@ -171,7 +171,7 @@ test("the route transform warns if it cannot add the table name to a key, becaus
   assert.equal(problemsOf({ id: 7 }) + problemsOf(null) + problemsOf(7, { "key.enforce.uniqueness": "false" }), "");
 });
 
-test("ValueToKey and ExtractField report a key that they take from missing fields", () => {
+test("ValueToKey and ExtractField report a problem if the fields for the key are missing", () => {
   const problemsOf = (fields: string) => applied({ type: "ValueToKey", fields }, recordOf(order)).problems;
   assert.match(problemsOf("number"), /none of the fields number/);
   assert.equal(problemsOf("id,number"), "");
@@ -233,7 +233,7 @@ test("MaskField reports that it does not mask the fields within Debezium's envel
   assert.equal(applied(mask, recordOf(order)).problems, "");
 });
 
-test("unwrap reports a deletion from PostgreSQL whose route.by.field may be a default or an empty value", () => {
+test("the unwrap transform reports a deletion from PostgreSQL whose route.by.field may be a default or an empty value", () => {
   const isReported = (shop: unknown, field?: Partial<Schema>, more = {}, connector = "postgresql") => {
     const before = { id: 1, shop, code: "in the identity's index", note: null };
     const fields = [{ type: "string", ...field, field: "shop" }] as const;
@@ -256,7 +256,7 @@ test("unwrap reports a deletion from PostgreSQL whose route.by.field may be a de
   assert.equal(isReported(0, undefined, {}, "mariadb"), false);
 });
 
-test("unwrap reports a truncate record that it drops because of route.by.field", () => {
+test("the unwrap transform reports a truncate record that it drops because of route.by.field", () => {
   const truncate = recordOf({ op: "t", before: null, after: null, source: { snapshot: "true" } });
   const { results, problems } = applied({ type: "unwrap", "route.by.field": "shop" }, truncate);
   assert.deepEqual(results, [undefined]);
@@ -269,12 +269,12 @@ test("Cast does not read an empty text as the decimal zero in bytes", () => {
   assert.deepEqual(chainOf({ type: "Cast", spec: "price:int32" })(record)?.value.value, { price: null });
 });
 
-test("TimestampConverter keeps a declared time before 1970 in its day", () => {
+test("TimestampConverter converts a timestamp just before 1970 to the date 1969-12-31", () => {
   const convert = chainOf({ type: "TimestampConverter", field: "at", "target.type": "Date" });
   assert.deepEqual(convert(declared("struct<at timestamp(6)>", { at: -1 }))?.value.value, { at: -1 });
 });
 
-test("outbox reads a date column as days for the record's timestamp", () => {
+test("the outbox transform converts a date column from epoch days to the record's timestamp", () => {
   const after = { id: 1, aggregateid: 1, aggregatetype: "order", payload: "{}", day: 2 };
   const event = declared("struct<after struct<day date>>", { op: "c", source: {}, after });
   const published = chainOf({ type: "outbox", "table.field.event.timestamp": "day" })(event);
@@ -297,7 +297,7 @@ test("a custom transform gets copies of Maps, Sets, Dates and bytes", () => {
   assert.deepEqual(record.value.value, create());
 });
 
-test("transforms keep what converters read from getters and toJSON", () => {
+test("transforms preserve the values that objects expose through getters and toJSON", () => {
   class Order {
     readonly #id = "7";
     get id(): string {

@@ -76,7 +76,7 @@ test("rows rejected by a source or a topic go to the dead letter queue, and the 
   assert.deepEqual([counts?.records, counts?.skipped], [7, 3]);
 });
 
-test("a sink skips the records and the topic that it rejects and keeps running", async () => {
+test("a sink that rejects some records and a whole topic skips them and keeps running", async () => {
   const written: string[] = [];
   let batches = 0;
   const picky = sink({

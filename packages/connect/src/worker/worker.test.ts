@@ -92,7 +92,7 @@ test("a sink's status reports records that were deleted before the sink read the
   await worker.delete("late");
 });
 
-test("a sink that stores its own offsets reports no loss if only a transaction marker that it has read was deleted", async () => {
+test("a sink that stores its own offsets reports no data loss if retention has deleted only a transaction marker", async () => {
   const written: number[] = [];
   const storing = sink({
     config: {},
@@ -257,7 +257,7 @@ test("a Connect task of an earlier generation is fenced, even if no current task
   await worker.delete("shared");
 });
 
-test("a truncate record dropped by a source's transform is reported in the status, along with the source's problem", async () => {
+test("a source's status reports both a truncate record that a transform has dropped and the source's own problem", async () => {
   const truncating = source({
     config: {},
     async *read({ report }) {

@@ -33,7 +33,7 @@ function open(isReadOnly: boolean) {
 
 const nextTurn = () => new Promise(setImmediate);
 
-test("a console subscription that the server ends sends its last state, and a subscription that the page closes sends nothing", async () => {
+test("the console's live feed sends its last state if the server ends it, and nothing more if the page closes it", async () => {
   const { sent, say, socket } = open(false);
   for (const id of [1, 2]) say({ id, feed: "count", input: {} });
   await nextTurn();

@@ -71,7 +71,7 @@ test("the console accepts IP addresses and known host names, and rejects other H
     assert.equal((await console.ask({ host })).statusCode, refused, host);
 });
 
-test("the console serves a script that is stored compressed decompressed, as JavaScript", async () => {
+test("the console decompresses a script that is stored compressed, and serves it as JavaScript", async () => {
   await using console = await serve();
   const response = await fetch(`http://127.0.0.1:${console.port}/assets/page.js`);
   assert.equal(response.headers.get("content-type"), "text/javascript; charset=utf-8");

@@ -46,7 +46,7 @@ async function read(url: string): Promise<Buffer> {
   return writeManifestList([manifest], { id, parentId: undefined, sequenceNumber: id });
 }
 
-test("a compaction commit with its own manifest needs no DELETE permission, but other snapshot changes do", async () => {
+test("the Iceberg catalog requires DELETE permission for snapshot changes, except for the commit of a file compaction", async () => {
   const before = withSnapshot(withSnapshot(empty, 1), 2);
   const merged = withSnapshot(before, 3);
   const needsDelete = async (after: TableMetadata) =>

@@ -24,12 +24,12 @@ test("committing an Iceberg snapshot with an old sequence number or id is a conf
     assert.throws(() => applyMetadataUpdates(metadata, [update], 3), { problem: "conflict" });
 });
 
-test("adding and removing a snapshot in one commit needs DELETE permission, because the commit sets the sequence number", () => {
+test("an Iceberg commit that adds a snapshot and removes it again needs DELETE permission", () => {
   const after = applyMetadataUpdates(metadata, [add(9, 99), { action: "remove-snapshots", "snapshot-ids": [9] }], 3);
   assert.equal(mayRemoveRows(metadata, after), true);
 });
 
-test("last-column-id includes the columns of a newly added schema", () => {
+test("adding an Iceberg schema raises last-column-id to the schema's highest field id", () => {
   const schema = {
     type: "struct",
     "schema-id": 1,

@@ -20,7 +20,7 @@ async function rowsAfterChange(
 const unfit = (v: unknown) => ({ kafka_unfit: JSON.stringify({ v }) });
 const list = (items: string) => ({ type: "array", items });
 
-test("after a field becomes a string, a value fits the old column only if it converts back to the same string", async () => {
+test('after a numeric field becomes a string, the Iceberg column stores "7" as 7, and "007" goes to kafka_unfit', async () => {
   assert.deepEqual(await rowsAfterChange(["int", 1], ["string", "7", "007"]), [{ v: 7 }, unfit("007")]);
   assert.deepEqual(await rowsAfterChange(["double", 1], ["string", "1.1", "1.10"]), [{ v: 1.1 }, unfit("1.10")]);
   assert.deepEqual(await rowsAfterChange(["boolean", true], ["string", "TRUE"]), [unfit("TRUE")]);
@@ -30,7 +30,7 @@ test("after a field becomes a string, a value fits the old column only if it con
   assert.deepEqual(await rowsAfterChange(["string", "1"], ["string", "007"], "v int"), [{ v: 7 }]);
 });
 
-test("a field that changes between bytes and string is not converted through base64", async () => {
+test("after a field changes between bytes and string, its values go to kafka_unfit instead of being converted through base64", async () => {
   const bytes = Buffer.from("abcd");
   assert.deepEqual(await rowsAfterChange(["bytes", bytes], ["string", "abcd"]), [unfit("abcd")]);
   assert.deepEqual(await rowsAfterChange([list("bytes"), [bytes]], [list("string"), ["abcd"]]), [unfit(["abcd"])]);
@@ -46,7 +46,7 @@ test("a string column keeps the base64 of a JSON field that the samsa.types head
   assert.deepEqual(await table.rows(), [{ v: "AAAA" }, { v: "AAAB" }]);
 });
 
-test("a time string keeps its microseconds, and is also in kafka_unfit if the string is more precise than microseconds", async () => {
+test("an Iceberg column stores a time string to the microsecond, and a more precise string is also kept in kafka_unfit", async () => {
   const [micros, nanos] = ["1970-01-01T00:00:00.123456000Z", "1970-01-01T00:00:00.123456789Z"];
   const rowsOf = async (type: string, ...values: readonly unknown[]) => {
     const table = new MemoryTable({ listedColumns: `v ${type}` });

@@ -15,7 +15,7 @@ for (const [first, second, prefixed] of [
   [binary, text, "samsa.text:user"],
 ] as const)
   for (const recordsMax of [1, 100])
-    test(`a text key and a binary key with that base64 have their own rows, with ${prefixed} and ${recordsMax} records per commit`, async () => {
+    test(`a binary key and a text key that equals its base64 get separate table rows, with ${prefixed} and ${recordsMax} records per commit`, async () => {
       const table = new MemoryTable({ isLatest: true, recordsMax });
       await table.send(...[first, second, prefixed, second].map((key, n) => ({ key, value: `{"n":${n}}` })));
       const others = [
@@ -28,7 +28,7 @@ for (const [first, second, prefixed] of [
       assert.deepEqual(tableWarningsOf(await table.metadata()), []);
     });
 
-test("keys get no prefix if no text key is the base64 of a binary key", async () => {
+test("an Iceberg table adds no prefix to kafka_key unless a text key equals the base64 of a binary key", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(...["users", "dXNlcg==", binary].map((key, n) => ({ key, value: `{"n":${n}}` })));
   assert.deepEqual(

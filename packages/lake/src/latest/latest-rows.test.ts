@@ -197,7 +197,7 @@ test("merging a table whose keys are all deleted leaves no files", async () => {
   assert.equal(metadata && currentSnapshot(metadata)?.summary["total-delete-files"], "0");
 });
 
-test("a key that moves to another partition keeps the row with the later timestamp, and keyless records are all kept", async () => {
+test("a latest-row table keeps the row with the later timestamp if a key moves to another partition, and keeps all keyless records", async () => {
   const store = new MemoryObjectStore();
   await openTable(store);
   const writer = openWriter(store, 1);

@@ -44,7 +44,7 @@ for (const [one, other] of [
     assert.deepEqual(await textsOf(table), { 1: "second", 2: "another row" });
   });
 
-  test(`an unchanged large value is marked as unknown if its old key in partition ${one} was deleted in an earlier commit`, async () => {
+  test(`after a key change, an unchanged large value is unknown if an earlier commit has deleted the old key's row in partition ${one}`, async () => {
     const table = new MemoryTable({ isLatest: true });
     const change = keyChange(2, [one, 1], [other, 2]);
     await table.send(row(one, 1, 1, "first"), ...change.slice(0, 2), row(one, 2, 1, "another row"));

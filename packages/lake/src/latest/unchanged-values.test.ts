@@ -9,7 +9,7 @@ for (const [type, large] of [
   ["list<int>", ["many"]],
   ["map<string, struct<n int>>", { a: { n: 1 } }],
 ] as const)
-  test(`an unchanged value of a ${type} column keeps its cell and its part of kafka_unfit`, async () => {
+  test(`an update with Debezium's placeholder in a ${type} column keeps the previous value, also in kafka_unfit`, async () => {
     const table = new MemoryTable({ isLatest: true, listedColumns: `large ${type}` });
     await table.send({ key: "1", value: JSON.stringify({ large, n: 0 }) });
     const [before] = await table.rows();

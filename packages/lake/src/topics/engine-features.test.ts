@@ -62,7 +62,7 @@ for (const value of ["{}", '{"n":null}', '{"n":"text"}', "no JSON"])
     assert.equal((await table.rows()).length, 3);
   });
 
-test("a column that becomes optional again restores the earlier schema, as Iceberg's Java catalogs do", async () => {
+test("when a record makes a required Iceberg column optional again, the table reuses the id of its earlier schema", async () => {
   const table = await tableWithRow();
   const { "schema-id": id } = await schemaOf(table);
   await commitThroughCatalog(table, await changeN(table, { required: true }));
@@ -70,7 +70,7 @@ test("a column that becomes optional again restores the earlier schema, as Icebe
   assert.deepEqual([(await schemaOf(table))["schema-id"], (await snapshotOf(table))["schema-id"]], [id, id]);
 });
 
-test("text of plain JSON is in kafka_unfit after an engine has changed its column to binary", async () => {
+test("a JSON string goes to kafka_unfit after another engine has changed its column's type to binary", async () => {
   const table = new MemoryTable();
   await table.send('{"n":"abcd"}');
   await commitThroughCatalog(table, await changeN(table, { type: "binary" }));
@@ -138,7 +138,7 @@ test("format version 1, encryption and a partitioned spec 0 block commits; other
   assert.match(tableWarningsOf(changed).join(), /not partitioned.*not sorted/);
 });
 
-test("a table without kafka_unfit reports that values are lost", async () => {
+test("an Iceberg table warns of lost values after another engine has dropped the column kafka_unfit", async () => {
   const table = await tableWithRow();
   await commitThroughCatalog(table, await dropColumnUpdates(table, "kafka_unfit"));
   assert.match(await warnings(table), /kafka_unfit was dropped/);
@@ -193,7 +193,7 @@ test("a rollback that removes records is reported, even after later commits; a r
   );
 });
 
-test("commits keep the fields of other engines in manifests, manifest lists, summaries and the main branch", async () => {
+test("Samsa's Iceberg commits preserve the metadata fields that other engines wrote in manifests, summaries and the main branch", async () => {
   const table = await tableWithRow();
   const { warehouse } = table.store;
   const own = (await entriesOf(table))[0]?.data_file ?? assert.fail();
@@ -277,7 +277,7 @@ test("orphan removal keeps files older than the table, and files that a manifest
   );
 });
 
-test("a latest-row table of an earlier release reports a redefined key and a truncate record", async () => {
+test("a latest-row table of an earlier release warns if the source's key is redefined or a truncate record arrives", async () => {
   const table = new MemoryTable({ isLatest: true, mapping: 1 });
   const value = '{"op":"c","source":{},"before":null,"after":{"id":1}}';
   await table.send({ key: '{"id":1}', value }, { key: '{"id":2}', value }, { key: '{"id":2}', value: null });

@@ -93,7 +93,7 @@ test("Protobuf messages map to structs, and the table reports columns whose nano
   assert.deepEqual(tableWarningsOf(await table.metadata()), ["Times are cut from nanoseconds to microseconds in: at."]);
 });
 
-test("a value whose schema is missing or does not match becomes a row with the error", async () => {
+test("a value whose schema is missing or does not match becomes a table row with the decoding error in kafka_unfit", async () => {
   const table = new MemoryTable();
   const valid = table.encoder("AVRO", avroRecord("A", { a: "int" }))({ a: 1 });
   const values = [valid, Buffer.concat([valid, Buffer.of(1)]), Buffer.from([0, 0, 0, 9, 9, 1]), '{"a":2}'];
@@ -163,7 +163,7 @@ test("a Protobuf type that doubles at each of 40 levels stays within the nested 
   assert.deepEqual(others, {});
 });
 
-test("of a record with 10,000 fields, those beyond the column limit go to kafka_unfit, and a struct that wide is JSON text", async () => {
+test("for a record with 10,000 fields, the fields beyond the column limit go to kafka_unfit, and an equally wide struct becomes JSON text", async () => {
   const table = new MemoryTable();
   const names = Array.from({ length: 10_000 }, (_, n) => `f${n}`);
   const wide = avroRecord("Wide", Object.fromEntries(names.map((name) => [name, "int"])));

@@ -225,7 +225,7 @@ test("a registry that is not the primary returns the primary's address", async (
   await assert.rejects(register(registry, "a", order("a")), { name: "NotPrimaryError", primary });
 });
 
-test("schemas stored by other registries are parsed only when a similar schema is registered, and invalid names stay usable", async () => {
+test("the registry loads schemas with invalid names that another registry has stored, but rejects them in a new subject", async () => {
   const topic = new FakeSchemasTopic();
   const textOf = (id: number) => JSON.stringify({ type: "record", name: `shop-db.Table${id}x`, fields: [] }, null, 1);
   for (let id = 1; id <= 100; id++) {

@@ -285,7 +285,7 @@ test("JSON input selects the branch of an Avro union by its full name, or by a s
   assert.throws(() => writeText(avro([first, second]), '{"a":{"X":{}}}'), /a is an object/);
 });
 
-test("JSON input keeps the key of an Avro map that is also the name of a branch, if its value names a branch", () => {
+test("Avro JSON input treats a map key that is named like a union branch as a key", () => {
   const mapOf = (...values: string[]) => avro(["null", { type: "map", values }]);
   assert.deepEqual(writeText(mapOf("int", "long"), '{"a":{"map":{"int":1}}}'), hex("0202066d6170000200"));
   assert.deepEqual(writeText(mapOf("string", "bytes"), '{"a":{"map":{"bytes":"eA=="}}}'), hex("0202066d617002027800"));
@@ -298,7 +298,7 @@ test("JSON input is refused if a Protobuf Timestamp has digits beyond nanosecond
   assert.deepEqual(writeText(source, '{"a":"1970-01-01T00:00:00.0000000010Z"}'), hex("0a021001"));
 });
 
-test("invalid UTF-8 is recorded if Avro bytes are read as a string", () => {
+test("the Avro decoder reports invalid UTF-8 when it resolves a bytes field to a string", () => {
   read(avro("bytes"), hex("02ff"), avro("string"));
   assert.equal(lastInvalidUtf8Text(), "\ufffd");
   read(avro("bytes"), hex("06efbfbd"), avro("string"));

@@ -47,7 +47,7 @@ test("dump-log prints classic group member metadata as JSON, or as base64 if the
   });
 });
 
-test("dump-log prints a null classicMemberMetadata, and omits an empty one", () => {
+test("dump-log prints classicMemberMetadata if it is null, and omits it if it is empty", () => {
   const key = numbered(5, consumerGroupMemberMetadataKey, 0, { groupId: "g", memberId: "m" });
   const value = (classicMemberMetadata: null | { sessionTimeoutMs: number; supportedProtocols: [] }) =>
     decode({ offset: 0, key, value: numbered(0, consumerGroupMemberMetadataValue, 0, { classicMemberMetadata }) })

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { createRealWorld, objectContentFromBytes, silentLogger } from "@samsa/env";
 import { createObjectStoreOpener } from "./object-stores.ts";
 
-test("the worker's session token is sent only with its own access key, and keys are confined to their bucket or folder", async () => {
+test("a connector's object store gets the worker's AWS session token only with the worker's access key, and cannot leave its bucket or folder", async () => {
   const received: IncomingHttpHeaders[] = [];
   await using server = createServer(({ headers }, response) => {
     received.push(headers);

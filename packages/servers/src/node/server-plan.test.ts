@@ -44,7 +44,7 @@ test("only the console runs by default, and a flag, a port or samsa.servers adds
   assert.equal(shown({ "samsa.registry.port": "-1" }, "registry"), "console 9080");
 });
 
-test("the tables server runs without a catalog port, and its failure stops the node's start only if it was requested with a port", () => {
+test("the tables server can run without a catalog port, and is required for the node's start only if both its flag and its port are given", () => {
   const tables = { "samsa.tables.location": "lake", "samsa.console.port": "-1" };
   assert.equal(shown({ ...tables, "samsa.tables.port": "-1" }, "tables"), "tables -1");
   assert.equal(shown(tables, "tables"), "tables 8181");

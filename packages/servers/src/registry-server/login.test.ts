@@ -21,12 +21,12 @@ async function forwardedLogin(secret: string, to: string): Promise<string> {
   return session.userAt?.(to).authorization ?? assert.fail("the node's own token would be forwarded");
 }
 
-test("the primary registry accepts a forwarded change from a node's own server, which has no password", async () => {
+test("the primary registry accepts a request that another node's registry forwards with the shared peer token", async () => {
   using session = await registryAt(primaryUrl, "shared")(await forwardedLogin("shared", primaryUrl));
   assert.equal(session.permissions, allowAllAuthorizer);
 });
 
-test("a forwarded token is rejected with another secret or at another registry, and is not sent unencrypted", async () => {
+test("the primary registry rejects a peer token made with another secret or for another URL, and no token is sent over plain HTTP", async () => {
   const primary = registryAt(primaryUrl, "shared");
   await assert.rejects(primary(await forwardedLogin("other", primaryUrl)), /Log in/);
   await assert.rejects(primary(await forwardedLogin("shared", "https://node-3:8081")), /Log in/);

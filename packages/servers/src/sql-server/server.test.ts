@@ -100,7 +100,7 @@ test("the SQL server rejects cross-origin POST requests, and selects the respons
     assert.equal((await server.post("/ksql", show, { accept })).status, 406);
 });
 
-test("a body that is not UTF-8 is refused", async () => {
+test("the SQL server refuses a request body that is not UTF-8", async () => {
   await using server = await startTestSqlServer();
   // The replacement character has as many bytes as this incomplete one.
   const body = Buffer.from('{"ksql": "SHOW STREAMS; -- \xf0\x9f\x98"}', "latin1");
@@ -109,7 +109,7 @@ test("a body that is not UTF-8 is refused", async () => {
   assert.match(await response.text(), /The body is not valid UTF-8/);
 });
 
-test("a number in sessionVariables keeps all its digits", async (context) => {
+test("the SQL server keeps all digits of a number in sessionVariables", async (context) => {
   await using server = await startTestSqlServer();
   const execute = context.mock.method(server.engine as SqlEngine, "execute");
   const variables = '{"a": 9007199254740993, "b": 0.12345678901234567891, "c": 5.0}';

@@ -83,7 +83,7 @@ test('the "limit reached" message is sent only if the LIMIT was reached', async 
   assert.match(await ended("SELECT * FROM orders WHERE city <> 'no limit';"), /"Query Completed"/);
 });
 
-test("PRINT responds only with text lines", async () => {
+test("the SQL server responds to PRINT only with text lines", async () => {
   await using started = await startWithOrders();
   const { server, orders } = started;
   await orders.insert({ id: 1, city: "Oslo" });

@@ -35,7 +35,7 @@ test("a record with a schema is decoded with the cluster's registry, with the no
   assert.partialDeepStrictEqual([values.hasRegistry, values.decode(reference)], [true, { plain: 7 }]);
 });
 
-test("samsa.tables.registry takes precedence over the node's registry, which alone gets the node's token", () => {
+test("samsa.tables.registry overrides the node's own schema registry, and the node's token is sent only to its own registry", () => {
   const url = "http://127.0.0.1:8081";
   const own = { url, publicUrl: "http://node-1:8081", token: "secret", tls: () => undefined, isListening: () => true };
   assert.deepEqual(configuredRegistryOptions("http://other:8081", own), { url: "http://other:8081" });

@@ -82,7 +82,7 @@ test("a table that resumes after compaction has removed an unread tombstone warn
   assert(!(await hasKey("paused", "a")));
 });
 
-test("a table does not warn of earlier compaction, of markers or of aborted records", async () => {
+test("an Iceberg table does not warn of lost records for offset gaps from earlier compaction, transaction markers or aborted records", async () => {
   await admin.topics.create([{ name: "ordinary", partitions: 1 }]);
   for (const value of ["{}", null]) await producer.send("ordinary", { key: "a", value });
   await compact("ordinary", 1);
@@ -126,7 +126,7 @@ for (const [deleteRetentionMs, warns] of [
     assert.equal(compactionWarning.test((await writeTable(topic)).warnings.join()), warns);
   });
 
-test("a resumed table counts the deleted records of a partition that was added while the table was stopped as missed", async () => {
+test("a resumed Iceberg table counts records as missed if they were deleted from a partition that was added while it was stopped", async () => {
   await admin.topics.create([{ name: "grown", partitions: 1 }]);
   await writeTable("grown");
   await admin.topics.addPartitions([{ name: "grown", partitions: 2 }]);

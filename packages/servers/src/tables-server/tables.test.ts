@@ -434,7 +434,7 @@ test("a user cannot read or replace another topic's table by configuring that ta
     assert.equal(await rebuild("admin"), 200);
   }, withAuthorizer));
 
-test("a user without permissions for its name cannot replace a table that belongs to no topic", () =>
+test("rebuilding an Iceberg table that belongs to no topic is refused for a user without permissions on the table's name", () =>
   withTables(async ({ kafka, tables, add, ask: request, rows }) => {
     const acl = { resourceType: "TOPIC", resourceName: "orders", operation: "ALL", principal: "User:mia" } as const;
     await kafka.admin().acls.create([acl]);

@@ -350,7 +350,7 @@ test("schemaless JSON is inferred with JSON's types only, and inference from an 
   assert.match(service.problems[0]?.reason ?? "", /`N` is BIGINT, so 2\.5 has lost its fraction/);
 });
 
-test("windows, sessions and joins report a row that arrives after their GRACE PERIOD", async (context) => {
+test("window aggregates and stream joins report a row that arrives after their GRACE PERIOD", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
   await executeStatements(

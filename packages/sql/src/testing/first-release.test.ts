@@ -31,7 +31,7 @@ test("a query stored by the first release keeps the original key bytes, also aft
   await service.close();
 });
 
-test("a new query treats different serializations of a key as the same key", async () => {
+test("a new SQL query treats different JSON serializations of a key as the same key", async () => {
   const service = openTestService();
   runStatements(service, create);
   write(service, '"caf\\u00e9"', 1);

@@ -207,7 +207,7 @@ test("VALUE_SCHEMA_ID and VALUE_SCHEMA_FULL_NAME select a schema and a message, 
   await assert.rejects(executeStatements(service, asAvro), /with the id 1 is of the type PROTOBUF, not AVRO/);
 });
 
-test("WRAP_SINGLE_VALUE = FALSE reads and writes a schema without fields", async (context) => {
+test("WRAP_SINGLE_VALUE = FALSE reads and writes a primitive schema as a single column", async (context) => {
   const service = open(context);
   await produce(service, "AVRO", '"int"', 1);
   await assert.rejects(read(service, "", "AVRO"), /WRAP_SINGLE_VALUE = FALSE/);

@@ -143,7 +143,7 @@ test("a union converts to a struct of its branches and back", () => {
   assert(createConverter(union, parseType("struct<a int32>"))([1, "x"]) instanceof UnconvertibleValue);
 });
 
-test("findTypeMismatch names a field of which no value can be converted", () => {
+test("findTypeMismatch returns the path of a field whose type cannot be converted to the target type", () => {
   const from = parseType("struct<id int32,items list<struct<ok boolean>>>");
   assert.equal(findTypeMismatch(from, parseType("struct<id string>")), undefined);
   assert.equal(
@@ -152,7 +152,7 @@ test("findTypeMismatch names a field of which no value can be converted", () => 
   );
 });
 
-test("a type that doubles at each of 60 levels is compiled and limited without expanding it", () => {
+test("limitTypeSize bounds a struct type that doubles at each of 60 levels, and values still decode with the result", () => {
   let type: Type = { kind: "int32" };
   let plain: unknown = 7;
   for (let level = 0; level < 60; level++) {

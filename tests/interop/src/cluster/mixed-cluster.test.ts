@@ -45,7 +45,7 @@ for (const [first, second, isEncrypted] of [
   ["samsa", "apache-kafka", true],
   ["apache-kafka", "samsa", true],
 ] as const) {
-  test(`a ${second} broker joins a ${first} controller${isEncrypted ? " over TLS" : ""}`, async () => {
+  test(`a ${second} broker joins a cluster with a ${first} controller${isEncrypted ? " over TLS" : ""}`, async () => {
     const encrypted = isEncrypted ? await encryptNodes() : undefined;
     const { properties = {}, clientOptions = {} } = encrypted ?? {};
     const founder = await setUpNode({ formatBy: first, properties });

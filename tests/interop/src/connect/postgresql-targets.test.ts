@@ -115,7 +115,9 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
   },
 };
 
-test("the PostgreSQL sink stores records or reports them", { timeout: 600_000 }, async (context) => {
+test("the PostgreSQL sink either stores each record or reports why it cannot", {
+  timeout: 600_000,
+}, async (context) => {
   const [server, place] = await Promise.all([PostgresServer.start(), openConnectFixture(context)]);
   url = server.url("postgres");
   sql = server.connect("postgres");

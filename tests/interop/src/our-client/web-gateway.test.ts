@@ -128,7 +128,7 @@ test("the gateway accepts a request in WebSocket messages of any size, also with
   socket.close();
 });
 
-test("a gateway that would authenticate with a client certificate does not start", async () => {
+test("the web gateway refuses to start with a client certificate, which would give every web page that user's permissions", async () => {
   const args = gatewayArgs("SSL", {
     "ssl.truststore.type": "PEM",
     "ssl.truststore.location": join(directory, "ca.pem"),

@@ -107,7 +107,7 @@ describe("a manual commit below the processed position is not raised", () => {
     },
   };
   for (const [kind, commit] of Object.entries(commits)) {
-    test(`a manual commit ${kind} is not raised to the consumer's later position`, () =>
+    test(`a manual commit ${kind} stays at its offset although the consumer has read further`, () =>
       scene.play(async () => {
         const consumer = scene.kafka.consumer({ ...options, group: kind });
         const { records, over } = await collect(consumer);

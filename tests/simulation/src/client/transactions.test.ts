@@ -189,7 +189,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a transaction whose commit response is lost counts as committed if there is nothing left to abort", () =>
+    test("a transaction whose EndTxn response is lost is reported as committed if the broker has committed it", () =>
       play(
         (async () => {
           const unheard = connect("client");

@@ -150,7 +150,7 @@ for (const [name, fill] of Object.entries(logs)) {
   }
 }
 
-test("the largest timestamp is searched from the log start offset on, also within a remote segment", () =>
+test("ListOffsets for the largest timestamp ignores records before the log start offset, also within a remote segment", () =>
   withLog(async (log) => {
     const producer = log.kafka.producer();
     const { timestamp } = log.nextRecord();

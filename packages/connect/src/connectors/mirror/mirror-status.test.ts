@@ -172,7 +172,7 @@ describe("the mirror connector", { concurrency: true }, () => {
   });
 });
 
-test("a copy keeps its records as long as the source does by a default of its brokers", async () => {
+test("a mirrored topic gets the retention and the cleanup policy that the source topic has from its brokers' defaults", async () => {
   const properties = [{ "log.retention.ms": "-1", "log.cleanup.policy": "compact" }, {}];
   await using own = await openTwoClusters(() => startNode({ properties: properties.shift() ?? {} }));
   await own.source.admin().topics.create([{ name: "ledger", partitions: 1 }]);

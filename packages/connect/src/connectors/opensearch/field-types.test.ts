@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fieldMappingOf } from "./field-types.ts";
 
-test("the OpenSearch sink does not map a Protobuf wrapper message as a scalar field, because the document has an object", () => {
+test("the OpenSearch sink creates no scalar field mapping for a Protobuf wrapper message", () => {
   const mappingOf = (value: unknown, encoding?: "wrapper") =>
     fieldMappingOf(
       "note",

@@ -87,7 +87,7 @@ test("the PostgreSQL sink tries UPDATE first for a record that omits a NOT NULL 
   ]);
 });
 
-test("the PostgreSQL sink does not give a new row the large value of a deleted row with the same key", async () => {
+test("the PostgreSQL sink does not copy an unchanged TOAST value from a deleted row into a new row with the same key", async () => {
   const row = { id: 1, b: 2 };
   const after = { ...row, a: "same" };
   const envelopes = [

@@ -38,7 +38,7 @@ test("a Debezium envelope is parsed as an upsert, a delete or a tombstone", () =
   assert.equal(changeOf(record(null, null)), undefined);
 });
 
-test("unchanged TOAST values are listed as missing and are not written", () => {
+test("a database sink does not write a column whose TOAST value Debezium marks as unchanged", () => {
   const change = changeOf(
     record("a", { name: "x", text: defaultUnavailablePlaceholder, list: [defaultUnavailablePlaceholder] }),
   );
@@ -49,18 +49,18 @@ test("unchanged TOAST values are listed as missing and are not written", () => {
   });
 });
 
-test("a row sink rejects a record value without columns", () => {
+test("a database sink rejects a record whose value has no columns", () => {
   assert.throws(() => changeOf(record("a", "text")), RecordRefused);
 });
 
-test("a truncate record is not parsed as a row, and an unknown operation is rejected", () => {
+test("a database sink recognizes a truncate record, and rejects a change event with an unknown operation", () => {
   const change = changeOf(record(null, { before: null, after: null, source, op: "t" }));
   assert.deepEqual([change?.isTruncate, change?.row], [true, undefined]);
   assert.throws(() => changeOf(record(null, { after: null, source, op: "x" })), /unknown operation x/);
   assert.throws(() => changeOf(record({ id: 1 }, { after: null, source, op: "u" })), /no row/);
 });
 
-test("a row sink gives a column with a numeric name such as 2024 its own type, not another column's", () => {
+test("a database sink gives each column its type from source.columns, even if a column has a numeric name such as 2024", () => {
   const columns = formatSourceColumns([
     ["id", "integer"],
     ["2024", "date"],
@@ -69,14 +69,14 @@ test("a row sink gives a column with a numeric name such as 2024 its own type, n
   assert.deepEqual([row?.get("id")?.sourceType, row?.get("2024")?.sourceType], ["integer", "date"]);
 });
 
-test("a row sink unquotes a JSON string key only with decode.keys", () => {
+test("a database sink unquotes a JSON string key only with decode.keys", () => {
   const textOf = (key: string, decodesKeys: boolean) =>
     formatRowKey(rowChangeOf(record(key, {}), decodesKeys)?.key ?? new Map());
   assert.deepEqual([textOf('"Oslo"', true), textOf('"Oslo"', false)], ["Oslo", '"Oslo"']);
   assert.equal(textOf('"a" or "b"', true), '"a" or "b"');
 });
 
-test("a row sink converts numbers with a logical date or time schema to dates and times", () => {
+test("a database sink converts numbers with a logical date or time schema to dates and times", () => {
   const timestamp = "io.debezium.time.MicroTimestamp";
   for (const [name, value, expected] of [
     [timestamp, 1797761472123456, "2026-12-20T10:11:12.123456Z"],
@@ -93,7 +93,7 @@ test("a row sink converts numbers with a logical date or time schema to dates an
   }
 });
 
-test("in a row sink, a decoded JSON key never deletes the row whose key is the same text in quotes", () => {
+test('with decode.keys, a database sink stores the keys Oslo and "Oslo" as different rows', () => {
   const texts = ["Oslo", '"Oslo"', JSON.stringify('"Oslo"')];
   const all = texts.flatMap((text) => {
     const change = rowChangeOf(record(JSON.stringify(text), {}), true);

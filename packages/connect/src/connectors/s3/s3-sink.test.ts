@@ -123,7 +123,7 @@ test("the S3 sink writes each record exactly once despite failed writes, lost re
   );
 });
 
-test("the S3 sink stores no record twice if a bad record follows a complete object", async () => {
+test("the S3 sink writes no duplicate if a bad record follows the last record of a full object", async () => {
   const store = new MemoryStore();
   await using worker = await opened(store);
   await write(worker, "mixed", [{ id: 0 }, { id: 1 }, { id: 2 }, { id: 3 }, "bad", { id: 4 }, { id: 5 }]);
@@ -187,7 +187,7 @@ test("S3 objects of a recreated topic do not overwrite earlier objects", async (
   assert.deepEqual(store.lines, ['{"life":1}', '{"life":2}', '{"life":3}']);
 });
 
-test("an S3 object that is stored after its topic was recreated commits no offset for the new topic", async () => {
+test("the S3 sink commits no offset for a recreated topic when it stores an object with records of the deleted topic", async () => {
   const store = new MemoryStore();
   let attempts = 0;
   store.disturb = () => {

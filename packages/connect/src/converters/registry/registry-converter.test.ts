@@ -297,7 +297,7 @@ test("the Avro converter reports decimals that it leaves as bytes because they a
   assert.match(String((await readWithId("avro", id, [2, 1, 2, 2, 2, 1, 2, 0, 0])).loss), /decimals within parts/);
 });
 
-test("a Protobuf schema that is extended for schemaless values keeps its field numbers, and a recursive one is not extended", async () => {
+test("the Protobuf converter keeps field numbers when it extends a schema for schemaless values, and does not extend a recursive schema", async () => {
   const written = async (topic: string, fields: string, value: object) => {
     registry.add(`${topic}-value`, `syntax="proto3"; message M { ${fields} }`, { schemaType: "PROTOBUF" });
     return (await converterNamed("protobuf").toBytes(topic, { value }))?.subarray(6);
@@ -354,7 +354,7 @@ test("Protobuf fields keep their numbers when columns are dropped, and new colum
   assert.equal(await numbersOf("abc"), "a1 b2 c3");
 });
 
-test("Protobuf records use their registered version, even if a later one has other field numbers", async () => {
+test("the Protobuf converter writes a record with its registered schema version, even if a later version has other field numbers", async () => {
   for (const names of ["xyz", "xz"]) {
     await converterNamed("protobuf").toBytes(names, { schema: structOfIntegers(names), value: {} });
     registry.add("shifted-value", newestSchemaOf(names), { schemaType: "PROTOBUF" });
@@ -364,7 +364,7 @@ test("Protobuf records use their registered version, even if a later one has oth
     assert.ok(await converter.toBytes("shifted", { schema: structOfIntegers(names), value: {} }));
 });
 
-test("schemaless values with names that the format replaces are still written after a restart", async () => {
+test("a restarted registry converter writes the same bytes for schemaless values whose field names it must sanitize", async () => {
   for (const name of ["avro", "protobuf"]) {
     const written = () => converterNamed(name).toBytes(`${name}-names`, { value: { "a-b": { "@c": 1 }, d: 2 } });
     const [first, second] = [await written(), await written()];
@@ -372,7 +372,7 @@ test("schemaless values with names that the format replaces are still written af
   }
 });
 
-test("an object with toJSON in a schemaless value is written as in JSON", async () => {
+test("the registry converter serializes an object in a schemaless value by its toJSON method", async () => {
   for (const name of ["avro", "json-schema", "protobuf"]) {
     const converter = converterNamed(name);
     const bytes = await converter.toBytes(`${name}-links`, { value: { links: [new URL("http://shop.example/")] } });

@@ -176,12 +176,12 @@ test("a source warns of duplicate rows if the id or the text of the key schema c
   }
 });
 
-test("a source without a stored key format detects a changed format from the last keys in the topic", async () => {
+test("a source without a stored key format warns of duplicate rows if its keys differ in format from the last keys in the topic", async () => {
   assert.equal(await connectors().source({}), "");
   assert.match(await connectors().source({ "key.converter": "json" }), /may have rows twice/);
 });
 
-test("a sink warns of duplicate rows if its key converter changes, even at a tombstone, unless its target changes too", async () => {
+test("a sink warns of duplicate rows if its key converter changes but its target stays the same", async () => {
   const { sink } = connectors();
   const text = { "key.converter": "bytes" };
   await sink({});
@@ -204,7 +204,7 @@ test("sources and sinks warn if a transform builds the key from a field that del
   }
 });
 
-test("a sink assigns a tombstone to the table of the preceding change events in its topic, also after a restart", async () => {
+test("a sink applies a tombstone to the table of the preceding change event in the topic, also after a restart", async () => {
   const { sink } = connectors();
   await sink({}, [event("c", "Users 2")]);
   assert.deepEqual(await sink({}, [event("tombstone")]), { problems: "", tables: ["Users 2"] });
@@ -221,7 +221,7 @@ const from = (topic: string, op: string): ConnectRecord => ({ ...event(op), topi
 const isMerged = ({ written }: { readonly written: ConnectRecord[] }, format = "${topic}"): boolean =>
   hasMergedTables(rowChangeOf(written.at(-1) as SinkRecord, false)!, format);
 
-test("a truncate record does not apply to the other tables of its topic, routed or not, of any connector", async () => {
+test("a truncate record is marked as unsafe to apply if several tables write to its topic", async () => {
   const { run } = connectors();
   assert.equal(isMerged(await run({}, [event("c"), event("t")])), false);
   const second = await run(routedTo("users"), [from("shard", "c"), from("shard", "t")]);
@@ -231,7 +231,7 @@ test("a truncate record does not apply to the other tables of its topic, routed 
   assert.equal(isMerged(await connectors().run(routedTo("users"), [from("a", "c"), from("b", "t")])), true);
 });
 
-test("a truncate record does not apply to the rows of another existing connector with the same topics", async () => {
+test("a truncate record is marked as unsafe to apply if another existing connector writes to the same topic", async () => {
   const { run } = connectors();
   await run({ name: "deleted" }, [event("c")]);
   assert.equal(isMerged(await run({ name: "first" }, [event("c"), event("t")])), false);
@@ -239,20 +239,20 @@ test("a truncate record does not apply to the rows of another existing connector
   assert.equal(isMerged(await run({ name: "second" }, [event("t")])), true);
 });
 
-test("a truncate record does not apply to a target that has the same table of another shard", async () => {
+test("a truncate record is marked as unsafe to apply if its topic also has the same table from another shard", async () => {
   const { run } = connectors();
   await run(routedTo("users"), [from("east.public.users", "c")]);
   assert.equal(isMerged(await run(routedTo("users"), [from("west.public.users", "t")]), "${schema}.${table}"), true);
 });
 
-test("an empty topic is not treated as shared between tables, even if another table was routed to it earlier", async () => {
+test("a truncate record can be applied to an empty topic, even if another table was routed to that topic earlier", async () => {
   const { run } = connectors();
   await run(routedTo("empty"), [from("a", "c")]);
   await run(routedTo("empty"), [from("b", "c")]);
   assert.equal(isMerged(await run(routedTo("empty"), [from("b", "t")])), false);
 });
 
-test("a source table counts as already written if its changes were routed to a topic that has records", async () => {
+test("topicHasEarlierRows finds a table's earlier records in the topic to which a transform has routed them", async () => {
   const { routing } = await connectors().run(routedTo("users"), [from("a", "r")]);
   const context = { kafka, ...routing };
   assert.equal(await topicHasEarlierRows(context, "a"), true);

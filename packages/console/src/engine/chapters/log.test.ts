@@ -40,7 +40,7 @@ test("log chapter: after a bit flip, recovery truncates the log at the corrupt r
   assert(last.done.includes("flip"));
 });
 
-test("log chapter: appends continue after the truncation", async () => {
+test("log chapter: new records can be appended after recovery has truncated the log", async () => {
   const { last } = await play(["append", "time"], ["flip", "2"], ["restart"], ["append", "again"]);
   assert.deepEqual(words(last), ["once", "upon", "again"]);
 });
@@ -52,7 +52,7 @@ test("log chapter: the same commands in another order give a different final sta
   assert.deepEqual(words(last, "copy-1"), ["once", "upon", "a", "×3", "+2"]);
 });
 
-test("log chapter: commands lost in a truncation are appended again before the user swaps their order", async () => {
+test("log chapter: the exercise that swaps commands first appends the commands that a truncation has removed", async () => {
   const { last } = await play(
     ["append", "time"],
     ["append", "+2"],

@@ -46,7 +46,7 @@ function progressOf(group: string): Promise<GroupProgress> {
   });
 }
 
-test("the console lists groups without their lag, and measures the lag only for selected groups", async () => {
+test("the console lists groups without their lag, and fetches the lag only for selected groups", async () => {
   const { context } = running;
   const { groups, missing } = await listGroups.handle(context, {});
   assert.deepEqual([groups, missing], [[{ name: "billing", type: "classic", state: "Empty" }], []]);

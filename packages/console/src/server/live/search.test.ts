@@ -52,7 +52,7 @@ test("the console's search covers compressed records, also in batches that infla
   assert.deepEqual(found(await collectFeedStates(search, running.context, input)), ["0:4", "0:3", "0:2", "0:1", "0:0"]);
 });
 
-test("a search reports reaching its match limit, and the next search continues after the last match", async () => {
+test("the console's search reports that it has reached its match limit, and the next search continues after the last match", async () => {
   const producer = running.context.kafka.producer();
   for (let index = 0; index < 1200; index++) producer.send("many", { value: `row ${index}` });
   await producer.flush();
@@ -72,7 +72,7 @@ test("a search reports reaching its match limit, and the next search continues a
   assert.equal(offsets.size, 1200);
 });
 
-test("a search finds records of aborted transactions only on request", async () => {
+test("the console's search finds records of aborted transactions only on request", async () => {
   const producer = running.context.kafka.producer({ transactionalId: "search" });
   const abort = producer.transaction(async (transaction) => {
     await transaction.send("aborted", { value: "needle" });
@@ -127,7 +127,7 @@ test("records with a schema are searched in their decoded form", async () => {
   assert.deepEqual(await find({ text: "absent" }), []);
 });
 
-test("a search continues with a warning if the registry fails and only 8-byte keys, which may be plain numbers, look like they have a schema", async () => {
+test("if the schema registry fails, the console's search warns and continues for 8-byte keys, but fails for values with a schema id", async () => {
   const producer = running.context.kafka.producer();
   const key = Buffer.alloc(8);
   key.writeBigInt64BE(1_790_000_000_000n);

@@ -10,7 +10,7 @@ import type { ConsoleContext } from "../context.ts";
 import { canMeasureDisk } from "./can-measure-disk.ts";
 import { measureDisk } from "./measure-disk.ts";
 
-test("the console's disk measurement leaves no file, and is refused for a remote cluster or a user without ALTER", async (t) => {
+test("the console's disk benchmark leaves no file, and is refused for a remote cluster or a user without ALTER permission", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-measured-"));
   const before = process.env.TMPDIR;
   process.env.TMPDIR = directory;

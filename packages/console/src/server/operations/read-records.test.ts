@@ -59,7 +59,7 @@ async function consumed(topic: string, lastValue: string): Promise<(string | nul
   return values;
 }
 
-test("record pages of a compacted, transactional, truncated log match what a consumer reads", async () => {
+test("the console's record pages of a compacted, transactional, truncated log match what a consumer reads", async () => {
   const { kafka, admin } = running.context;
   const configs = {
     "cleanup.policy": "compact,delete",
@@ -105,7 +105,7 @@ test("record pages of a compacted, transactional, truncated log match what a con
   assert.deepEqual(count, { records: expected.length, isExact: true });
 });
 
-test("record pages distinguish null, empty and binary values, and truncate long ones", async () => {
+test("the console's record pages distinguish null, empty and binary values, and truncate long ones", async () => {
   const producer = running.context.kafka.producer();
   const bytes = Buffer.of(0xff, 0, 0xc3);
   const large = Buffer.alloc(5000, 1);
@@ -132,7 +132,7 @@ test("record pages distinguish null, empty and binary values, and truncate long 
   ]);
 });
 
-test("an empty topic gives an empty page, and a missing topic fails at once", async () => {
+test("reading records in the console returns an empty page for an empty topic, and fails at once for a missing topic", async () => {
   assert.deepEqual(await walk("empty", "newer", 5), []);
   assert.deepEqual(await walk("empty", "older", 5), []);
   const from = [{ partition: 0, offset: 0 }];

@@ -15,7 +15,7 @@ function recordWithHeader(name: Buffer): RawRecord {
 
 const [invalid, valid] = [recordWithHeader(Buffer.of(0xe9)), recordWithHeader(Buffer.from("\ufffd"))];
 
-test("a header name with invalid UTF-8 is marked for the page, and saved with its bytes", () => {
+test("the console flags a header name with invalid UTF-8, and exports its bytes as nameBase64", () => {
   const marks = [invalid, valid].map((record) => toRecordDto(0, record).headers[0]?.hasInvalidName);
   assert.deepEqual(marks, [true, undefined]);
   const saved = [invalid, valid].map((record) => JSON.parse(formatExportLine("jsonl", { partition: 0, record })));
@@ -25,7 +25,7 @@ test("a header name with invalid UTF-8 is marked for the page, and saved with it
   );
 });
 
-test("a record is not copied if a header name has invalid UTF-8", async () => {
+test("the console refuses to copy a record whose header name has invalid UTF-8", async () => {
   const records = [valid, invalid].map((record) => ({ partition: 0, record }));
   const options = { keepsPartition: false, keepsTime: false, before: 0 };
   await assert.rejects(

@@ -13,7 +13,7 @@ const record = (key: string | null, value: string | null) => ({
 const value = '{"id":9007199254740993,"price":99.5,"lines":[{"count":3}],"none":null}';
 const matches = (filter: string, given = record("de-1", value)) => compileRecordFilter(filter).matches(2, given);
 
-test("a filter can use a record's key, value, JSON fields, headers, partition and offset", () => {
+test("the console's search filter can use a record's key, value, JSON fields, headers, partition and offset", () => {
   assert(matches('key.startsWith("de") && json.price > 99'));
   assert(matches("json.id == 9007199254740993"));
   assert(!matches("json.id == 9007199254740992"));
@@ -23,13 +23,13 @@ test("a filter can use a record's key, value, JSON fields, headers, partition an
   assert(matches('json.none == null && !("a" in headers)'));
 });
 
-test("a record without the field that a filter names does not match", () => {
+test("the console's search filter does not match a record that lacks the filtered field", () => {
   assert(!matches("json.missing == 1"));
   assert(!matches("json.price > 1", record(null, "no json")));
   assert(matches("key == null && value == null", record(null, null)));
 });
 
-test("filters accept a simple condition syntax besides CEL", () => {
+test("the console's search filters accept a simple condition syntax besides CEL", () => {
   const order = record(
     "C-7",
     '{"total":120,"city":"Oslo","at":"2026-12-01T10:00","ip":"10.0.0.1","mail":"","customer":{"order-id":"A1"},"isPaid":false,"zip":"0150","phone":"4711","none":null,"lines":[{"count":3}]}',
@@ -64,7 +64,7 @@ test("filters accept a simple condition syntax besides CEL", () => {
     assert.equal(matches(filter, order), isMatch, filter);
 });
 
-test("a filter's syntax error has its position in the typed text", () => {
+test("a syntax error in the console's search filter is reported with its position in the typed text", () => {
   for (const [filter, place, reason] of [
     ["total >", "", /missing at its end/],
     ["total > 100 city = Oslo", "city", /“and” or “or” is missing/],

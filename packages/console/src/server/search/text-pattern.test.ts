@@ -37,7 +37,7 @@ test("a text search ignores white space around JSON punctuation", () => {
   assert(!isFound('"ab"', '"a b"'));
 });
 
-test("any text is found in its raw and its JSON-encoded bytes, but not if a part is missing", () => {
+test("a text search finds any text in raw and in JSON-encoded form, and does not match a part of the text", () => {
   const unit = fc.constantFrom(...'aBkéÉßŉİıK\\"/\n\t\0\u2028😀{}$.*[日');
   const text = fc.string({ unit, minLength: 1, maxLength: 12 });
   fc.assert(

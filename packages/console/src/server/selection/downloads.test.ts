@@ -90,7 +90,7 @@ test("an export distinguishes null, empty, text and binary values, and escapes s
   assert.equal(keys.length, 3);
 });
 
-test("an invalid export URL and a missing topic get clear errors", async () => {
+test("the console's export responds with a descriptive error for an invalid URL or a missing topic", async () => {
   assert.equal((await get("/export?input=x")).statusCode, 400);
   const missing = await exported({ topic: "missing", format: "csv", from: [{ partition: 0, offset: 0 }] });
   assert.equal(missing.statusCode, 422);
@@ -195,7 +195,7 @@ test("an export of records with schemas keeps their bytes, and needs the registr
   );
 });
 
-test("a value that is produced as JSON loses the header that names its previous schema", async (context) => {
+test("producing a value as JSON in the console removes the old __value_schema_id header", async (context) => {
   const schemas: SchemaReader = {
     prepare: () => undefined,
     read: () => undefined,

@@ -125,7 +125,7 @@ test("the console's clients of SQL and the registry apply the user's permissions
   );
 
   await context.test(
-    "the console refuses a forbidden subject itself, because it may use another login for the registry",
+    "the console checks a user's permission on a subject before it sends the request to the schema registry",
     async () => {
       // The SQL server stands for a registry: a request that reaches it fails in another way.
       const registry =

@@ -56,7 +56,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   );
 
   await context.test(
-    "if the latest Protobuf schema lacks an edited value's message type, its first type is used only for a value of the old schema's first type",
+    "if the latest Protobuf schema lacks an edited value's message type, only the old schema's first type falls back to the new first type",
     async () => {
       addProtobuf("others-value", "message Other { string id = 1; }");
       assert.equal(await writeEdited("others-value", '{"id":"b"}', events, "000a0161"), "000a0162");
@@ -86,7 +86,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   });
 
   await context.test(
-    "an edited value is refused if JSON would turn the bytes of an Avro union into a string",
+    "an edited value is refused if the edit as JSON would turn the bytes branch of an Avro union into a string",
     async () => {
       const fields = [{ name: "a", type: ["string", "bytes"] }];
       const id = registry.add("unions-value", JSON.stringify({ type: "record", name: "R", fields }));
@@ -96,7 +96,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   );
 
   await context.test(
-    "an edited value is refused if it has an empty google.protobuf.Value, which JSON would change",
+    "the console refuses to edit a record as JSON if that would change an empty google.protobuf.Value",
     async () => {
       const fields = "string id = 1; google.protobuf.Value v = 2; google.protobuf.Struct s = 3; double d = 4;";
       const id = addProtobuf("kinds-value", `import "google/protobuf/struct.proto"; message M { ${fields} }`);
@@ -109,7 +109,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   );
 
   await context.test(
-    "an edited Protobuf Struct is refused if a new entry in plain JSON form would move the unedited entries to another path",
+    "the console refuses an edit of a Protobuf Struct that would move unedited entries to another path",
     async () => {
       const messages = 'import "google/protobuf/struct.proto"; message S { google.protobuf.Struct s = 1; }';
       const id = addProtobuf("structs-value", messages);

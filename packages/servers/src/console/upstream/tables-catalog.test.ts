@@ -114,7 +114,7 @@ test("users see the tables whose topics they may read, with any write error", as
   });
 });
 
-test("the catalog is not listening before the first table, and an invalid catalog URL is rejected", async () => {
+test("the console finds no table while the Iceberg catalog is not listening, and rejects an invalid catalog URL", async () => {
   // Nothing listens at the first port of this machine.
   const { tables } = createTablesUpstream({ url: "http://127.0.0.1:1", address: "http://shop.example:8181" }, false);
   assert.equal(tables?.address, "http://shop.example:8181");

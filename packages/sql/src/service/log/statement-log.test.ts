@@ -148,7 +148,7 @@ test("a closed statement log leaves no request waiting", async () => {
   await assert.rejects(server.make("A", "me"), /shutting down/);
 });
 
-test("a recreated statement topic accepts no statements from servers that read the deleted topic", async () => {
+test("a SQL server rejects statements until it is restarted if its statement topic was deleted", async () => {
   const server = new Server(new ModelTopic(immediately));
   await server.log.open();
   await server.make("A", "me");

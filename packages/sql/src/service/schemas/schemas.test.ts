@@ -199,7 +199,7 @@ for (const guarantee of ["exactly_once_v2", "at_least_once"])
     assert.equal(count, 205);
   });
 
-test("a table has all its earlier rows when it is joined with a stream over the same topic that starts at latest", async () => {
+test("a stream-table join over one topic sees the table's earlier rows although the stream starts at the latest offset", async () => {
   await kafka.admin().topics.create([{ name: "staff", partitions: 1 }]);
   await service.run`CREATE TABLE staff (id INT PRIMARY KEY, name STRING) WITH (KAFKA_TOPIC = 'staff', FORMAT = 'JSON');
     CREATE STREAM hires (id INT KEY, boss INT, name STRING) WITH (KAFKA_TOPIC = 'staff', FORMAT = 'JSON');
@@ -271,7 +271,7 @@ test("on a SQL server without a user-defined function, the queries that depend o
   assert.deepEqual([...failed].sort(), ["ADDED", "DOWNSTREAM", "REMOVED"]);
 });
 
-test("if a server cannot execute a DROP, the dropped stream's query fails on that server instead of writing its rows again", async () => {
+test("if a SQL server could not execute a DROP STREAM, the dropped stream's query fails there instead of writing duplicates", async () => {
   const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "dropped" };
   const functions = [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")];
   {

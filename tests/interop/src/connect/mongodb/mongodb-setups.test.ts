@@ -141,7 +141,7 @@ test("a MongoDB replacement that changes the type of _id deletes the old key", a
   await remove("retyped", "retyped-copy");
 });
 
-test("a deletion in the MongoDB sink keeps a document whose key has the same values in other columns", async () => {
+test("a tombstone in the MongoDB sink does not delete a document whose key has the same values in other columns", async () => {
   await using producer = kafka.producer();
   await producer.send("pairs", { key: '{"from":1,"to":2}', value: "{}" });
   await producer.send("pairs", { key: '{"to":1,"from":2}', value: null });

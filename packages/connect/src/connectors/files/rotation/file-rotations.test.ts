@@ -171,7 +171,7 @@ test("a running file source finishes a deleted file and reads lines appended to 
   assert.deepEqual(folder.values, ["one", "two", "three", "four", "five"]);
 });
 
-test("the file source reads a replaced file with the same last bytes again, and resumes in a longer copy at its offset", async () => {
+test("the file source rereads a replaced file that only ends with the same bytes, but resumes at its offset in a longer copy", async () => {
   const last = "x".repeat(70);
   for (const isStopped of [false, true]) {
     for (const isInPlace of [false, true]) {
@@ -221,7 +221,7 @@ test("the file source reports a file that was rotated and compressed while it wa
   assert.match(folder.problem, /Lines after byte 4 .* app\.log\.1\.gz/);
 });
 
-test("the file source reports rotated files as unread if they are newer than a compressed file", async () => {
+test("the file source reports later rotated files as unread if its own file was rotated and compressed during a stop", async () => {
   await using folder = new Folder("app.log");
   folder.write("app.log", "one\n");
   await folder.poll();
@@ -305,7 +305,7 @@ test("after a restart, the file source follows two rotations to names such as ap
   assert.deepEqual([folder.values, folder.problem], [["one", "two", "three", "four"], ""]);
 });
 
-test("the file source reports a file that is renamed so that the file belongs to another task", async () => {
+test("the file source reports a file whose new name assigns it to another task", async () => {
   await using folder = new Folder("*.txt", { tasks: 2 });
   const [first = {}] = splitIntoTasks(2);
   const other = ["b.txt", "c.txt", "d.txt", "e.txt"].find(
@@ -318,7 +318,7 @@ test("the file source reports a file that is renamed so that the file belongs to
   assert.match(folder.problem, /first 4 bytes are read twice/);
 });
 
-test("the file source reads a large file again if a longer file with the same tail overwrites it", async () => {
+test("the file source rereads a large file that is overwritten by a longer file with the same last bytes", async () => {
   const large = `${"x".repeat(2_200_000)}\n`.repeat(2);
   await using folder = new Folder("prices.txt");
   for (const content of [`12\n${large}`, `99\n${large}more\n`]) {

@@ -20,7 +20,7 @@ function restarted({ isRequested = false } = {}): TablesInSnapshot {
   return loading;
 }
 
-test("a restarted snapshot emits all deletes of a keyed table and skips rows that have changed since the first attempt", () => {
+test("a restarted PostgreSQL snapshot emits the changes of a table with a key, and skips the rows that these changes have outdated", () => {
   const loading = restarted();
   assert.deepEqual(
     loading.admit({ shape: keyed, change, transactionId: 99 }, records, () => truncate),
@@ -34,7 +34,7 @@ test("a restarted snapshot emits all deletes of a keyed table and skips rows tha
   assert.deepEqual([loading.isOutdated(keyed, ["7"]), loading.isOutdated(keyed, ["8"])], [true, false]);
 });
 
-test("changes of a keyless table are emitted after its snapshot rows, unless the snapshot contains them", () => {
+test("during a PostgreSQL snapshot, changes of a keyless table are emitted after its snapshot rows, unless the snapshot contains them", () => {
   const loading = restarted();
   for (const transactionId of [99, 100])
     assert.deepEqual(
@@ -45,7 +45,7 @@ test("changes of a keyless table are emitted after its snapshot rows, unless the
   assert.deepEqual(loading.unfinished, []);
 });
 
-test("a snapshot's truncate record is written once, before the first later change or row of a keyed table", () => {
+test("a PostgreSQL snapshot writes one truncate record before the first row or change of a table with a key", () => {
   const admit = (loading: TablesInSnapshot, transactionId: number) =>
     loading.admit({ shape: keyed, change, transactionId }, records, () => truncate);
   const changed = restarted({ isRequested: true });
@@ -58,7 +58,7 @@ test("a snapshot's truncate record is written once, before the first later chang
   assert.deepEqual([read.takeTruncate(keyed), admit(read, 100)], [true, records]);
 });
 
-test("changes of a keyless table are written before its requested snapshot, which includes these changes", () => {
+test("the PostgreSQL source writes earlier changes of a keyless table before a requested snapshot that includes them", () => {
   const loading = restarted({ isRequested: true });
   assert.deepEqual(
     loading.admit({ shape: keyless, change, transactionId: 99 }, records, () => truncate),

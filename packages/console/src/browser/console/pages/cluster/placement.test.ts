@@ -10,14 +10,14 @@ const partitions = [
   { partition: 3, leader: 3, replicas: [3], inSyncReplicas: [3] },
 ];
 
-test("each replica of a broker gets its state, and unhealthy replicas are listed first", () => {
+test("the broker page shows the state of each replica, and lists unhealthy replicas first", () => {
   const states = (broker: number) => replicasOnBroker(broker, partitions, 10).shown.map(({ state }) => state);
   assert.deepEqual(states(1), ["leads", "leads"]);
   assert.deepEqual(states(2), ["follows", "behind", "lost"]);
   assert.deepEqual(replicasOnBroker(2, partitions, 1), { shown: [{ partition: 1, state: "behind" }], more: 2 });
 });
 
-test("topics with leaderless partitions are sorted first, and internal topics last", () => {
+test("the cluster page lists topics with leaderless partitions first, and internal topics last", () => {
   const topic = (name: string, notInSync: number, withoutLeader = 0) => ({
     ...{ name, notInSync, withoutLeader },
     isInternal: name.startsWith("_"),

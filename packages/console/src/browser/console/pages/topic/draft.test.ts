@@ -30,7 +30,7 @@ test("the produce form loads an existing record with the same bytes", () => {
   assert.equal(encodeDraftPart(bytesToDraftPart(null)), null);
 });
 
-test("the command shown in the produce form writes the same record, or no command is shown", () => {
+test("the produce form shows a CLI command only if that command writes the same record", () => {
   const draft: RecordDraft = { ...emptyRecordDraft, value: text("hello") };
   assert.deepEqual(buildProduceCommand(draft, "orders"), { input: "hello", words: ["produce", "orders"] });
   const full = { ...draft, key: text("k"), headers: [{ name: "h", value: text("1") }] };

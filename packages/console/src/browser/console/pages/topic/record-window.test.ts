@@ -54,7 +54,7 @@ function assertWhole(window: RecordWindow): void {
   assert.ok(window.records.length <= windowRecordsMax);
 }
 
-test("the window of loaded records can move to both ends of the log and back", () => {
+test("the record list can page to the start and the end of a log while it keeps only a limited number of records loaded", () => {
   let window = emptyRecordWindow([
     { partition: 0, offset: 1000 },
     { partition: 1, offset: 2000 },

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { looksLikeFieldFilter } from "./search-query.ts";
 
-test("search input is recognised as a filter condition or as plain text", () => {
+test("the console's search box tells a filter condition from plain search text", () => {
   for (const text of [
     'total > 100 and city = "Oslo"',
     "total>100",

@@ -23,7 +23,7 @@ function float64(value: number): Uint8Array {
   return bytes;
 }
 
-test("a value's display format is guessed from its bytes", () => {
+test("the console guesses a record value's display format from its bytes", () => {
   assert.equal(guessDisplayFormat(encode('{"a":1}')), "json");
   assert.equal(guessDisplayFormat(encode('{"a":1')), "text");
   assert.equal(guessDisplayFormat(encode('{"a":1'), false), "json");

@@ -6,7 +6,7 @@ import { formatRetention } from "./retention.ts";
 const of = (policy: string, ms: string, bytes: string) =>
   formatRetention({ "cleanup.policy": policy, "retention.ms": ms, "retention.bytes": bytes });
 
-test("the retention summary combines time, size and compaction", () => {
+test("the console's retention summary of a topic combines time, size and compaction", () => {
   assert.equal(of("delete", "604800000", "-1"), "7 days");
   assert.equal(of("delete", "604800000", "1073741824"), "7 days or 1 GB a partition");
   assert.equal(of("delete", "-1", "-1"), "everything");
