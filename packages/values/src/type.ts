@@ -81,6 +81,8 @@ export interface MapType {
 export interface StructType {
   readonly kind: "struct";
   readonly fields: readonly Field[];
+  /** No schema has the names of the properties, so they may have another case than the fields. */
+  readonly ignoresCase?: boolean | undefined;
 }
 
 /** One of several types. A union of null and one other type is that type. */

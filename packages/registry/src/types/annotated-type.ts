@@ -8,6 +8,8 @@ interface Annotations {
   readonly connect?: ConnectAnnotations | undefined;
   /** The type without the name that determines it: int64 for `MicroTimestamp`, a list for Protobuf's `…Entry`. */
   readonly base?: AnnotatedType | undefined;
+  /** Only for a type that is JSON because it is recursive or too large. Returns its structure. */
+  readonly expand?: (() => AnnotatedType) | undefined;
 }
 
 /** Kafka Connect's converters add these to schemas, because Connect has more types than the formats. */

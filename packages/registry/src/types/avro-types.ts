@@ -35,9 +35,9 @@ const kinds = {
 /** The record name that Connect uses if its schema has none. */
 const namelessRecord = /^io\.confluent\.connect\.avro\.ConnectDefault/;
 
-export function typeOfAvro(type: AvroType, graph: Graph = new SchemaTypeCache()): AnnotatedType {
-  if (type.kind === "union") return unionOf(type, graph);
-  return graph.typeOf(type, () => {
+export function typeOfAvro(type: AvroType, cache: Graph = new SchemaTypeCache()): AnnotatedType {
+  if (type.kind === "union") return unionOf(type, cache);
+  return cache.expandableTypeOf(type, (graph) => {
     const connect = readConnectAnnotations(type.properties);
     const recordName =
       type.kind === "record" && !namelessRecord.test(avroFullName(type)) ? avroFullName(type) : undefined;

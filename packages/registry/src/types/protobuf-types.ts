@@ -37,6 +37,11 @@ const kinds: Readonly<Record<string, SimpleType["kind"] | "bytes">> = {
   bytes: "bytes",
 };
 
+const jsonMessageType = (...names: string[]): AnnotatedType => ({
+  ...inlineJsonType,
+  expand: () => ({ kind: "struct", fields: names.map((name) => ({ name, type: inlineJsonType })) }),
+});
+
 /** Messages that represent a single value. */
 const wellKnown: Readonly<Record<string, AnnotatedType>> = {
   ".google.protobuf.Timestamp": { kind: "timestamptz", digits: 9, encoding: "message" },
@@ -51,16 +56,23 @@ const wellKnown: Readonly<Record<string, AnnotatedType>> = {
   ".google.protobuf.DoubleValue": { kind: "float64", encoding: "wrapper" },
   ".google.protobuf.StringValue": { kind: "string", encoding: "wrapper" },
   ".google.protobuf.BytesValue": { kind: "bytes", encoding: "wrapper" },
-  ".google.protobuf.Struct": inlineJsonType,
-  ".google.protobuf.Value": inlineJsonType,
-  ".google.protobuf.ListValue": inlineJsonType,
+  ".google.protobuf.Struct": jsonMessageType("fields"),
+  ".google.protobuf.Value": jsonMessageType(
+    "nullValue",
+    "numberValue",
+    "stringValue",
+    "boolValue",
+    "structValue",
+    "listValue",
+  ),
+  ".google.protobuf.ListValue": jsonMessageType("values"),
 };
 
 /** The message name that Connect's converters use if the schema has none. */
 const namelessMessage = /^ConnectDefault\d*$/;
 
-export function typeOfProtobufMessage(message: Type, graph: Graph = new SchemaTypeCache()): AnnotatedType {
-  return graph.typeOf(message, () => {
+export function typeOfProtobufMessage(message: Type, cache: Graph = new SchemaTypeCache()): AnnotatedType {
+  return cache.expandableTypeOf(message, (graph) => {
     const connect = annotationsOf(metaOf(message, "message_meta"));
     const name = connect.name ?? (namelessMessage.test(message.name) ? undefined : message.fullName.slice(1));
     const fields = graph.limited(message.fieldsArray.map((field) => fieldOf(field.resolve(), graph)));

@@ -30,12 +30,19 @@ export class SchemaTypeCache<Node> {
     return type;
   }
 
+  /** Like `typeOf`, but a type that becomes JSON can be expanded. `build` must use the cache that it gets. */
+  expandableTypeOf(node: Node, build: (cache: SchemaTypeCache<Node>) => AnnotatedType): AnnotatedType {
+    const type = this.typeOf(node, () => build(this));
+    return type === inlineJsonType ? { ...type, expand: () => build(new SchemaTypeCache()) } : type;
+  }
+
   /** Returns the fields of a struct or the branches of a union. Nested types beyond the limit become JSON. */
   limited(fields: readonly AnnotatedField[]): readonly AnnotatedField[] {
     let count = fields.length;
     return fields.map((field) => {
       const nested = this.#extentOf(field.type).fields;
-      if (nested > 0 && count + nested > fieldsMax) return { ...field, type: inlineJsonType };
+      if (nested > 0 && count + nested > fieldsMax)
+        return { ...field, type: { ...inlineJsonType, expand: () => field.type } };
       count += nested;
       return field;
     });

@@ -65,7 +65,7 @@ export function documentReader(
     if (check === undefined) return read;
     return (plain, row, from) => {
       read(plain, row, from);
-      check(plain);
+      check(plain, row.slice(from, from + columns.length));
     };
   });
   return ({ plain, type, isJson, replacedText }, row, from) => {

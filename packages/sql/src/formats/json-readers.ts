@@ -44,7 +44,7 @@ export function jsonValueReader(type: SqlType, path: string, options: JsonReader
     if (check === undefined) return readTyped;
     return (json) => {
       const value = readTyped(json);
-      check(json);
+      check(json, value);
       return value;
     };
   }
@@ -60,7 +60,10 @@ function toJson(value: NonNullable<unknown>): NonNullable<unknown> {
 }
 
 /** Whether the JSON alone would be misread: a number of microseconds, a decimal in base64, a map as a list. */
-function isEncoded(written: Type, { kind }: SqlType): boolean {
+function isEncoded(written: Type, column: SqlType): boolean {
+  const { kind } = column;
+  if (written.kind === "union")
+    return kind === "STRUCT" || written.branches.some(({ type }) => needsWriterSchemaType(type, column));
   const encoding = "encoding" in written ? written.encoding : undefined;
   if (kind === "DATE" || kind === "TIME" || kind === "TIMESTAMP") {
     if (written.kind === "date") return encoding !== "text" && (encoding !== undefined || kind !== "DATE");
@@ -74,9 +77,7 @@ function isEncoded(written: Type, { kind }: SqlType): boolean {
     );
   if (kind === "DECIMAL" || kind === "DOUBLE") return encoding === "bytes" || encoding === "message";
   if (kind === "BYTES") return encoding === "hex" || encoding === "base64url";
-  return kind === "MAP"
-    ? written.kind === "map" && encoding !== undefined
-    : kind === "STRUCT" && written.kind === "union";
+  return kind === "MAP" && written.kind === "map" && encoding !== undefined;
 }
 
 /** Whether any value of the type needs `written` to be read. */

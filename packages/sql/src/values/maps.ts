@@ -3,11 +3,19 @@ import { isSameValue } from "./comparing.ts";
 import type { SqlValue } from "./sql-value.ts";
 import { reportValueLoss } from "./value-losses.ts";
 
+export const nullMapKeyMessage = "A key of the MAP is NULL, which JSON writes as the text 'null'.";
+
+/** Searches at any depth. */
+export function hasNullMapKey(value: SqlValue): boolean {
+  if (value instanceof Map) return value.has(null) || value.values().some(hasNullMapKey);
+  return Array.isArray(value) && value.some(hasNullMapKey);
+}
+
 /** The last of several entries with the same key wins. Reports lost entries, and NULL keys, which formats lack. */
 export function mapOfEntries(entries: Iterable<readonly [SqlValue, SqlValue]>): Map<SqlValue, SqlValue> {
   const map = new Map<SqlValue, SqlValue>();
   for (const [given, value] of entries) {
-    if (given === null) reportValueLoss("A key of the MAP is NULL, which JSON writes as the text 'null'.");
+    if (given === null) reportValueLoss(nullMapKeyMessage);
     const key = findEqualMapKey(map, given);
     if (map.has(key) && !isSameValue(map.get(key) ?? null, value))
       reportValueLoss(`The MAP has the key ${String(key)} twice, so only its last value is kept.`);

@@ -171,3 +171,8 @@ test("an encoder throws for null in a required field", () => {
     /id: null is not allowed in a required field/,
   );
 });
+
+test("an invalid UUID in a union is a misfit, although it is base64 for another branch", () => {
+  const branches = (["uuid", "bytes"] as const).map((kind) => ({ name: kind, type: { kind } }));
+  assert.ok(createDecoder({ kind: "union", branches })("abcd") instanceof UnconvertibleValue);
+});

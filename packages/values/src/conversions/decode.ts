@@ -1,5 +1,5 @@
 /** Decodes plain values, as parsers and codecs return them, into values of their type. */
-import { getOwnField, isMap, isPlainObject } from "../json/exact-number.ts";
+import { getOwnField, isMap, isPlainObject, type PlainObject } from "../json/exact-number.ts";
 import { printJson, printUnquotedJson } from "../json/print-json.ts";
 import { decodeTextToBytes } from "../scalars/bytes.ts";
 import { isIntegerKind } from "../scalars/integers.ts";
@@ -127,6 +127,10 @@ function entriesOf(plain: unknown): (readonly [unknown, unknown])[] | undefined 
 function structDecoder(type: StructType, decoders: Decoders, isStrict: boolean): ValueDecoder {
   const fields = type.fields.map(({ name, property = name, type }) => ({ name, property, decode: decoders(type) }));
   const properties = new Set(fields.map(({ property }) => property));
+  const spellingIn = (plain: PlainObject, property: string): string => {
+    const isSimilar = (name: string) => !properties.has(name) && name.toUpperCase() === property.toUpperCase();
+    return Object.hasOwn(plain, property) ? property : (Object.keys(plain).find(isSimilar) ?? property);
+  };
   return (plain) => {
     if (!isPlainObject(plain)) return new UnconvertibleValue(plain, "is not an object");
     const unknown = isStrict
@@ -136,7 +140,7 @@ function structDecoder(type: StructType, decoders: Decoders, isStrict: boolean):
       return new UnconvertibleValue(plain[unknown], "is in a field that the struct does not have", unknown);
     return convertEach(
       fields,
-      ({ property, decode }) => decode(getOwnField(plain, property)),
+      ({ property, decode }) => decode(getOwnField(plain, type.ignoresCase ? spellingIn(plain, property) : property)),
       ({ name }) => name,
     );
   };
@@ -162,6 +166,8 @@ function unionDecoder(type: UnionType, decoders: Decoders): ValueDecoder {
     for (const branch of branches) {
       const value = hasFormOf(branch.type, plain) ? branch.decode(plain) : undefined;
       if (value !== undefined && !(value instanceof UnconvertibleValue)) return [branch.index, value];
+      // An invalid UUID may be valid base64.
+      if (value !== undefined && branch.type.kind === "uuid" && branch.type.encoding === undefined) break;
     }
     return new UnconvertibleValue(plain, "fits no branch of the union");
   };

@@ -45,6 +45,7 @@ export const withReadableEncodings: (type: Type) => Type = memoizeByType((type):
     return {
       kind: "struct",
       fields: type.fields.map(({ name, type }) => ({ name, type: withReadableEncodings(type) })),
+      ignoresCase: true,
     };
   }
   if (type.kind === "map") {

@@ -17,13 +17,36 @@ export function typeAlignedToColumn(written: AnnotatedType, column: SqlType): An
       keys: typeAlignedToColumn(type.keys, column.keys),
       values: typeAlignedToColumn(type.values, column.values),
     };
-  if (type.kind !== "struct" || column.kind !== "STRUCT") return type;
-  const columns = new Map(fieldsOfColumns(type.fields, column.fields).map((field, at) => [field, column.fields[at]]));
-  const fields = type.fields.map((field): AnnotatedField => {
-    const own = columns.get(field);
+  if (type.kind === "struct" && column.kind === "STRUCT")
+    return { ...type, fields: alignedFields(type.fields, column.fields) };
+  if (type.kind !== "union") return type;
+  if (column.kind === "STRUCT" && fieldsOfColumns(type.branches, column.fields).some((each) => each !== undefined))
+    return { ...type, branches: alignedFields(type.branches, column.fields) };
+  const branches = type.branches.map((branch) => {
+    const aligned = typeAlignedToColumn(branch.type, column);
+    return aligned.kind === nestedKindsByColumnKind[column.kind] ? { ...branch, type: aligned } : branch;
+  });
+  return { ...type, branches };
+}
+
+/** Whether the type is a union, and each field of the column is one of its branches. */
+export const namesBranches = (column: SqlType, type: AnnotatedType): boolean =>
+  column.kind === "STRUCT" &&
+  type.kind === "union" &&
+  !fieldsOfColumns(type.branches, column.fields).includes(undefined);
+
+export const nestedKindsByColumnKind: Partial<Record<SqlType["kind"], AnnotatedType["kind"]>> = {
+  ARRAY: "list",
+  MAP: "map",
+  STRUCT: "struct",
+};
+
+function alignedFields(fields: readonly AnnotatedField[], columns: readonly StructField[]): AnnotatedField[] {
+  const columnsByField = new Map(fieldsOfColumns(fields, columns).map((field, at) => [field, columns[at]]));
+  return fields.map((field) => {
+    const own = columnsByField.get(field);
     return own === undefined ? field : { ...field, type: typeAlignedToColumn(field.type, own.type) };
   });
-  return { ...type, fields };
 }
 
 /** The field of each column; undefined if there is none. */
@@ -38,6 +61,9 @@ export function fieldsOfColumns<F extends Field>(
 const physicalKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "BYTES", "STRUCT"];
 
 function viewOf(type: AnnotatedType, kind: SqlType["kind"]): AnnotatedType {
+  const expanded = kind in nestedKindsByColumnKind ? type.expand?.() : undefined;
+  if (expanded !== undefined && (expanded.kind === "union" || expanded.kind === nestedKindsByColumnKind[kind]))
+    return viewOf(expanded, kind);
   if (type.base !== undefined && physicalKinds.includes(kind)) return viewOf(type.base, kind);
   if (type.kind === "map" && type.encoding === "entries" && kind === "ARRAY") {
     const fields = [

@@ -2,24 +2,36 @@
 import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
-import { fieldsOfColumns } from "./aligned-types.ts";
+import { fieldsOfColumns, namesBranches } from "./aligned-types.ts";
 
 type Check = (value: SqlValue, report: (misfit: string) => void) => void;
 
-/** `type` is aligned with `column`. Returns undefined if the schema keeps or refuses each NULL. */
+/** `type` is aligned with `column`, and has only the written branches. Returns undefined if the schema keeps or refuses each NULL. */
 export function createNullLossCheck(column: SqlType, type: AnnotatedType, path = ""): Check | undefined {
   if (column.kind === "ARRAY" && type.kind === "list") {
     const check = createNullLossCheck(column.items, type.items, `${path}[]`);
-    return check && ofEach(check, (list) => list as Row);
+    if (check === undefined) return undefined;
+    return (list, report) => {
+      for (const item of (list ?? []) as Row) check(item, report);
+    };
   }
   if (column.kind === "MAP" && type.kind === "map") {
     const entry = type.base?.kind === "list" && type.base.items.kind === "struct" ? type.base.items.fields : [];
-    const field = { name: "value", ...entry.find(({ name }) => name === "value"), type: type.values };
-    const check = ofField(column.values, field, `${path}[]`);
-    return check && ofEach(check, (map) => (map as ReadonlyMap<SqlValue, SqlValue>).values());
+    const ofPart = (name: string, own: SqlType, part: AnnotatedType) =>
+      ofField(own, { name, ...entry.find((field) => field.name === name), type: part }, `${path}[]`);
+    const [checkKey, checkValue] = [ofPart("key", column.keys, type.keys), ofPart("value", column.values, type.values)];
+    if (checkKey === undefined && checkValue === undefined) return undefined;
+    return (map, report) => {
+      for (const [key, value] of (map ?? []) as ReadonlyMap<SqlValue, SqlValue>) {
+        checkKey?.(key, report);
+        checkValue?.(value, report);
+      }
+    };
   }
-  if (column.kind !== "STRUCT" || type.kind !== "struct") return undefined;
-  const fields = fieldsOfColumns(type.fields, column.fields);
+  const [branch] = type.kind === "union" && !namesBranches(column, type) ? type.branches : [];
+  if (branch !== undefined) return createNullLossCheck(column, branch.type, path);
+  if (column.kind !== "STRUCT" || (type.kind !== "struct" && type.kind !== "union")) return undefined;
+  const fields = fieldsOfColumns(type.kind === "struct" ? type.fields : type.branches, column.fields);
   const checks = column.fields.flatMap(({ name, type: own }, index) => {
     const field = fields[index];
     const check = field && ofField(own, field, path === "" ? name : `${path}->${name}`);
@@ -31,15 +43,13 @@ export function createNullLossCheck(column: SqlType, type: AnnotatedType, path =
   };
 }
 
-function ofEach(check: Check, itemsOf: (value: SqlValue) => Iterable<SqlValue>): Check {
-  return (value, report) => {
-    if (value !== null) for (const item of itemsOf(value)) check(item, report);
-  };
-}
-
 function ofField(column: SqlType, { type, hasPresence }: AnnotatedField, path: string): Check | undefined {
   const inner = createNullLossCheck(column, type, path);
   if (hasPresence !== false) return inner;
   const misfit = `${path} is NULL, which its field cannot keep. Readers get its default value.`;
-  return (value, report) => (value === null ? report(misfit) : inner?.(value, report));
+  const isUnion = namesBranches(column, type);
+  return (value, report) =>
+    value === null || (isUnion && (value as Row).every((each) => each === null))
+      ? report(misfit)
+      : inner?.(value, report);
 }

@@ -29,14 +29,14 @@ export function protobufNosrFormat(
   const readMessage = message && typedValueReader(type, message.type, message.name);
   const readColumns = typedColumnsReader(type, columns);
   const write = typedRowWriter(typeOfSchema(source), columns, message === undefined);
-  const checkTimes = options.check?.part === "primaryKey" ? createValueLossCheck(type, whole, "", options) : undefined;
+  const check = createValueLossCheck(type, whole, "", options);
   const slab = new SlabAllocator();
   return {
     decode(bytes, row, from) {
       const plain = decoder.decode(bytes, 0);
       if (readMessage === undefined) readColumns(plain, row, from);
       else row[from] = readMessage(plain);
-      checkTimes?.(plain);
+      check?.(plain, row.slice(from, from + columns.length));
     },
     encode: (row, from, report) =>
       !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from, report), noPrefix, slab),

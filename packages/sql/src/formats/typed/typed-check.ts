@@ -1,29 +1,33 @@
 /** Reports what the values of a known type lose in their columns. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { lossyInsertWarnings } from "../../values/insert-losses.ts";
-import { isSameType, type SqlType, varcharType } from "../../values/sql-type.ts";
+import { hasNullMapKey, nullMapKeyMessage } from "../../values/maps.ts";
+import { formatSqlType, isSameType, type SqlType, varcharType } from "../../values/sql-type.ts";
+import type { SqlValue } from "../../values/sql-value.ts";
 import type { FormatReadOptions } from "../row-format.ts";
 import { typedValueReader } from "./typed-readers.ts";
 import { schemaMismatchReports } from "./unread-fields.ts";
 
-/** The returned function gets each plain value after it was read. Undefined if no value can lose anything. */
+/** The returned function gets each plain value and what it was read as. Undefined if no value can lose anything. */
 export function createValueLossCheck(
   written: AnnotatedType,
   column: SqlType,
   path: string,
   { check, report }: FormatReadOptions,
-): ((plain: unknown) => void) | undefined {
+): ((plain: unknown, value: SqlValue) => void) | undefined {
   if (check === undefined || report === undefined) return undefined;
   const misfits = [...schemaMismatchReports(check, written, column, path)];
   const texts = check.part === "primaryKey" ? withTimesAsText(column) : column;
   const readTexts = isSameType(texts, column) ? undefined : typedValueReader(written, texts, path);
-  if (misfits.length === 0 && readTexts === undefined) return undefined;
-  return (plain) => {
+  const hasMaps = formatSqlType(column).includes("MAP<");
+  if (misfits.length === 0 && readTexts === undefined && !hasMaps) return undefined;
+  return (plain, value) => {
     if (plain === null) return;
+    if (hasMaps && hasNullMapKey(value)) report(nullMapKeyMessage);
     for (const misfit of misfits) report(misfit);
+    if (readTexts === undefined) return;
     try {
-      for (const loss of lossyInsertWarnings(readTexts?.(plain) ?? null, texts, column, path))
-        report(loss.replace(/^->/, ""));
+      for (const loss of lossyInsertWarnings(readTexts(plain), texts, column, path)) report(loss.replace(/^->/, ""));
     } catch {
       // Nanoseconds end in the year 2262, but the column has its value.
     }

@@ -1,9 +1,9 @@
 /** Converts column values to the plain values of a schema's codec. */
-import { type AnnotatedType, createNullFieldRemover } from "@samsa/registry/types";
-import { createConverter, createEncoder, findTypeMismatch, type Type, throwIfUnconvertible } from "@samsa/values";
+import { type AnnotatedField, type AnnotatedType, createNullFieldRemover } from "@samsa/registry/types";
+import { createConverter, createEncoder, findTypeMismatch, throwIfUnconvertible } from "@samsa/values";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { fieldsOfColumns, typeAlignedToColumn } from "./aligned-types.ts";
+import { fieldsOfColumns, namesBranches, nestedKindsByColumnKind, typeAlignedToColumn } from "./aligned-types.ts";
 import { createNullLossCheck } from "./lost-nulls.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
 
@@ -18,13 +18,13 @@ export function typedRowWriter(
 ): (row: Row, from: number, report?: (misfit: string) => void) => unknown {
   const struct: SqlType = { kind: "STRUCT", fields: columns };
   const whole = isWrapped ? struct : (columns[0]?.type ?? struct);
-  const [own, target] = [valueTypeOfSqlType(whole), typeAlignedToColumn(schema, whole)];
-  if (isWrapped && target.kind !== "struct" && target.kind !== "json")
+  const aligned = typeAlignedToColumn(schema, whole);
+  if (isWrapped && aligned.kind !== "struct" && aligned.kind !== "json")
     throw new Error("it has no fields, so it needs WRAP_SINGLE_VALUE = FALSE");
-  const reason = unmatchedField(whole, target, "") ?? findTypeMismatch(own, target);
-  if (reason !== undefined) throw new Error(reason);
+  const target = writtenTypeOf(whole, aligned, "");
+  requireConvertible(whole, target, "");
   const [toTarget, encode, withoutNulls] = [
-    createConverter(own, target),
+    createConverter(valueTypeOfSqlType(whole), target),
     createEncoder(target),
     createNullFieldRemover(target),
   ];
@@ -37,18 +37,75 @@ export function typedRowWriter(
   };
 }
 
-/** Conversions ignore such fields, so their values would be lost. */
-function unmatchedField(column: SqlType, type: Type, path: string): string | undefined {
-  if (column.kind === "ARRAY" && type.kind === "list") return unmatchedField(column.items, type.items, path);
-  if (column.kind === "MAP" && type.kind === "map") return unmatchedField(column.values, type.values, path);
-  if (column.kind !== "STRUCT" || type.kind !== "struct") return undefined;
-  const fields = fieldsOfColumns(type.fields, column.fields);
-  for (const [index, { name, type: own }] of column.fields.entries()) {
-    const field = fields[index];
-    if (field === undefined) return `it has no field for the column ${path}${name}`;
-    const inner = unmatchedField(own, field.type, `${path}${name}.`);
-    if (inner !== undefined) return inner;
+/**
+ * Returns the aligned type with only the branches that are written. Throws if a column has no field of its own, because
+ * conversions would ignore it. `path` is empty or ends with a dot.
+ */
+function writtenTypeOf(column: SqlType, type: AnnotatedType, path: string): AnnotatedType {
+  if (column.kind === "ARRAY" && type.kind === "list")
+    return { ...type, items: writtenTypeOf(column.items, type.items, path) };
+  if (column.kind === "MAP" && type.kind === "map") {
+    const keys = writtenTypeOf(column.keys, type.keys, path);
+    return { ...type, keys, values: writtenTypeOf(column.values, type.values, path) };
   }
-  const missing = type.fields.find((field) => field.isRequired === true && !fields.includes(field));
-  return missing && `${path}${missing.name} is required, and there is no such column`;
+  // Avro would ignore the keys that a recursive record lacks.
+  if (column.kind === "MAP" && type.expand !== undefined) return type.expand();
+  if (type.kind === "union") {
+    const isNamed = column.kind === "STRUCT" && namesBranches(column, type);
+    const { branches } = type;
+    return {
+      ...type,
+      branches: isNamed ? writtenFields(column.fields, branches, path) : writtenBranches(column, branches, path),
+    };
+  }
+  if (column.kind !== "STRUCT" || type.kind !== "struct") return type;
+  return { ...type, fields: writtenFields(column.fields, type.fields, path) };
+}
+
+function writtenFields(
+  columns: readonly StructField[],
+  all: readonly AnnotatedField[],
+  path: string,
+): AnnotatedField[] {
+  const fields = fieldsOfColumns(all, columns);
+  const unmatched = all.filter((field) => !fields.includes(field));
+  const types = new Map<AnnotatedField, AnnotatedType>();
+  for (const [index, { name, type }] of columns.entries()) {
+    const field = fields[index];
+    if (field === undefined) throw new Error(`it has no field for the column ${path}${name}`);
+    const isSimilar = (other: AnnotatedField) => other.name.toUpperCase() === name.toUpperCase();
+    if (field.name !== name && (fields.lastIndexOf(field) > index || unmatched.some(isSimilar)))
+      throw new Error(`several columns or fields have the name of ${path}${name} in another case`);
+    types.set(field, writtenTypeOf(type, field.type, `${path}${name}.`));
+  }
+  const missing = unmatched.find(({ isRequired }) => isRequired === true);
+  if (missing !== undefined) throw new Error(`${path}${missing.name} is required, and there is no such column`);
+  return all.map((field) => ({ ...field, type: types.get(field) ?? field.type }));
+}
+
+/** A nested value that does not name its branch belongs to the first branch that fits it. */
+function writtenBranches(
+  column: SqlType,
+  branches: readonly AnnotatedField[],
+  path: string,
+): readonly AnnotatedField[] {
+  let failure: unknown;
+  for (const branch of branches) {
+    try {
+      const aligned = typeAlignedToColumn(branch.type, column);
+      if (aligned.kind !== nestedKindsByColumnKind[column.kind]) continue;
+      const type = writtenTypeOf(column, aligned, path);
+      requireConvertible(column, type, path);
+      return [{ ...branch, type }];
+    } catch (error) {
+      failure ??= error;
+    }
+  }
+  if (failure !== undefined) throw failure;
+  return branches;
+}
+
+function requireConvertible(column: SqlType, type: AnnotatedType, path: string): void {
+  const reason = findTypeMismatch(valueTypeOfSqlType(column), type, path.slice(0, -1));
+  if (reason !== undefined) throw new Error(reason);
 }

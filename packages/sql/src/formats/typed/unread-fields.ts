@@ -1,7 +1,7 @@
 /** Compares the fields of a record with the columns. A field without a column is ignored, unless that loses data. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import type { SqlType } from "../../values/sql-type.ts";
-import { fieldsOfColumns, typeAlignedToColumn } from "./aligned-types.ts";
+import { fieldsOfColumns, nestedKindsByColumnKind, typeAlignedToColumn } from "./aligned-types.ts";
 
 export interface FieldMismatchOptions {
   /** Rows replace each other if their primary keys become equal, so these must not lose anything. */
@@ -53,6 +53,17 @@ export function* schemaMismatchReports(
     yield* schemaMismatchReports(check, type.items, column.items, `${path}[]`);
   if (type.kind === "map" && column.kind === "MAP")
     yield* schemaMismatchReports(check, type.values, column.values, `${path}[]`);
+  if (
+    type.kind === "union" &&
+    (column.kind !== "STRUCT" || !fieldsOfColumns(type.branches, column.fields).some(Boolean))
+  ) {
+    const reports = type.branches
+      .filter((branch) => branch.type.kind === nestedKindsByColumnKind[column.kind])
+      .map((branch) => [...schemaMismatchReports(check, branch.type, column, path)]);
+    // The columns of a value may be meant for one of the branches.
+    if (check.part === "primaryKey" || reports.every(({ length }) => length > 0)) yield* reports.flat();
+    return;
+  }
   if (column.kind !== "STRUCT" || (type.kind !== "struct" && type.kind !== "union")) return;
   const members = type.kind === "struct" ? type.fields : type.branches;
   const fields = fieldsOfColumns(members, column.fields);

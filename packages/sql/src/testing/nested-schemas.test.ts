@@ -1,0 +1,136 @@
+/** Listed columns over the branches of unions, the keys of maps, recursive types and JSON inside a schema. */
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import type { SchemaType } from "@samsa/registry/schemas";
+import { executeStatements, openTestService } from "./open-test-service.ts";
+import { queryRowsAsJson, avroRecordSchema as record, registerTestSerializer } from "./schema-records.ts";
+
+/** Creates the stream `t`. Its `copy` writes plain values and inserts the texts, and returns the rows and reports. */
+async function openStream(context: TestContext, schema: string | object, columns = "", type: SchemaType = "AVRO") {
+  const service = openTestService();
+  context.after(() => service.close());
+  const serialize = await registerTestSerializer(service, "t-value", type, schema);
+  await executeStatements(
+    service,
+    `CREATE STREAM t ${columns} WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, VALUE_FORMAT = '${type === "JSON" ? "JSON_SR" : type}');`,
+  );
+  return async (value: string | object): Promise<{ row: string | undefined; reports: string }> => {
+    service.problems.length = 0;
+    if (typeof value === "string") await executeStatements(service, `INSERT INTO t VALUES (${value});`);
+    else service.write("t", { key: null, value: serialize(value), timestamp: 0 });
+    const rows = await queryRowsAsJson(service, "SELECT * FROM t;");
+    return { row: rows.at(-1), reports: service.problems.map(({ reason }) => reason).join("\n") };
+  };
+}
+
+const card = record({ amount: "int" }, "Card");
+const cash = record({ amount: "int", currency: "string" }, "Cash");
+const withDefault = { type: "record", name: "D", fields: [{ name: "n", type: "int", default: 7 }] };
+const entries = (key: unknown): object => ({
+  type: "array",
+  items: { ...record({ key, value: "int" }, "E"), "connect.internal.type": "MapEntry" },
+});
+
+test("INSERT is refused if a branch of a union or the key of a map has no field for a column", async (context) => {
+  for (const [type, column, value, name] of [
+    [[card, cash], "STRUCT<card STRUCT<amount INT, x INT>>", "STRUCT(card := STRUCT(amount := 1, x := 2))", "P.CARD.X"],
+    [[card, "string"], "STRUCT<amount INT, x INT>", "STRUCT(amount := 1, x := 2)", "P.X"],
+    [["string", { type: "array", items: card }], "ARRAY<STRUCT<amount INT, x INT>>", "ARRAY[STRUCT(x := 2)]", "P.X"],
+    [entries(card), "MAP<STRUCT<amount INT, x INT>, INT>", "MAP(STRUCT(amount := 1, x := 2) := 3)", "P.X"],
+    [["null", "R"], "STRUCT<x INT>", "STRUCT(x := 2)", "P.X"],
+  ] as const) {
+    const copy = await openStream(context, record({ p: type }), `(p ${column})`);
+    await assert.rejects(copy(value), new RegExp(`no field for the column ${name}`));
+  }
+});
+
+test("a STRUCT is written to the branch of a union that has all its fields", async (context) => {
+  const copy = await openStream(context, record({ p: [card, cash] }), "(p STRUCT<amount INT, currency STRING>)");
+  const expected = { row: '[{"AMOUNT":1,"CURRENCY":"NOK"}]', reports: "" };
+  assert.deepEqual(await copy("STRUCT(amount := 1, currency := 'NOK')"), expected);
+});
+
+test("INSERT is refused if columns and fields differ only in case and do not match one to one", async (context) => {
+  const twoColumns = await openStream(context, record({ AB: "int" }), "(`ab` INT, `aB` INT)");
+  await assert.rejects(twoColumns("1, 2"), /several columns or fields have the name of ab/);
+  const twoFields = await openStream(context, record({ ab: "int", aB: ["null", "int"] }), "(AB INT)");
+  await assert.rejects(twoFields("1"), /several columns or fields have the name of AB/);
+});
+
+test("a NULL that becomes a default in a branch of a union or in the key of a map is reported", async (context) => {
+  const none = "STRUCT(n := CAST(NULL AS INT))";
+  for (const [field, columns, value, path] of [
+    [{ type: [withDefault, "string"] }, "", `STRUCT(d := ${none})`, "P->D->N"],
+    [{ type: [withDefault, "string"] }, "(p STRUCT<n INT>)", none, "P->N"],
+    [{ type: ["int", "string"], default: 7 }, "", "STRUCT(`INT` := CAST(NULL AS INT))", "P"],
+    [{ type: entries(withDefault) }, "", `MAP(${none} := 1)`, "P[]->N"],
+  ] as const) {
+    const copy = await openStream(context, { type: "record", name: "R", fields: [{ name: "p", ...field }] }, columns);
+    assert.ok((await copy(value)).reports.startsWith(`${path} is NULL, which its field cannot keep.`), value);
+  }
+});
+
+test("a NULL key in a record's map is reported", async (context) => {
+  const copy = await openStream(context, record({ m: entries(["null", "string"]) }));
+  assert.equal((await copy({ m: [{ key: "null", value: 1 }] })).reports, "");
+  assert.match((await copy({ m: [{ key: null, value: 1 }] })).reports, /key of the MAP is NULL/);
+});
+
+test("a STRUCT over a union is reported if no branch has a field for its column", async (context) => {
+  const copy = await openStream(context, record({ p: [card, "string"] }), "(p STRUCT<total INT>)");
+  assert.match((await copy({ p: { amount: 1 } })).reports, /no field for TOTAL.*no column reads amount/);
+});
+
+test("a STRUCT over a recursive type reads and writes its fields with their names and units", async (context) => {
+  const at = { type: "long", logicalType: "timestamp-micros" };
+  const schema = record({ at, next: ["null", "R"], other: ["null", "string", "R"] });
+  const columns = "(`AT` TIMESTAMP, next STRUCT<`AT` TIMESTAMP>, other STRUCT<r STRUCT<`AT` TIMESTAMP>>)";
+  const copy = await openStream(context, schema, columns);
+  const leaf = { at: 2000, next: null, other: null };
+  const time = "'1970-01-01T00:00:00.002'";
+  const expected = { row: `[${time},{"AT":${time}},{"R":{"AT":${time}}}]`.replaceAll("'", '"'), reports: "" };
+  assert.deepEqual(await copy({ at: 2000, next: leaf, other: leaf }), expected);
+  assert.deepEqual(await copy(`${time}, STRUCT(\`AT\` := ${time}), STRUCT(r := STRUCT(\`AT\` := ${time}))`), expected);
+
+  const message = 'syntax = "proto3"; message M { int32 a_b = 1; repeated M more = 2; }';
+  const copyMessage = await openStream(context, message, "(more ARRAY<STRUCT<a_b INT>>)", "PROTOBUF");
+  assert.equal((await copyMessage({ more: [{ aB: 2 }] })).row, '[[{"A_B":2}]]');
+});
+
+test("a STRUCT over a field with JSON text matches names in any case", async (context) => {
+  const schema = record({ p: { type: "string", "connect.name": "io.debezium.data.Json" } });
+  const copy = await openStream(context, schema, "(p ARRAY<STRUCT<a INT, `b` INT, `B` INT>>)");
+  assert.equal((await copy({ p: '[{"a":1,"b":2}]' })).row, '[[{"A":1,"b":2,"B":null}]]');
+});
+
+test("INSERT is refused for a MAP over a recursive record", async (context) => {
+  const schema = { ...withDefault, fields: [...withDefault.fields, { name: "p", type: ["null", "D"], default: null }] };
+  const copy = await openStream(context, schema, "(p MAP<STRING, INT>)");
+  await assert.rejects(copy("MAP('x' := 1)"), /cannot be converted/);
+});
+
+test("an invalid UUID in a union is not read as the base64 of another branch", async (context) => {
+  const copy = await openStream(context, record({ p: [{ type: "string", logicalType: "uuid" }, "bytes"] }));
+  assert.equal((await copy({ p: "abcd" })).row, '[{"STRING":"abcd","BYTES":null}]');
+});
+
+test("a TIMESTAMP over a union of JSON Schema has the unit of its branch", async (context) => {
+  const p = { oneOf: [{ type: "string" }, { type: "integer", title: "io.debezium.time.MicroTimestamp" }] };
+  const copy = await openStream(context, { type: "object", properties: { p } }, "(p TIMESTAMP)", "JSON");
+  assert.equal((await copy({ p: 2000 })).row, '["1970-01-01T00:00:00.002"]');
+});
+
+test("a STRUCT with the keys of a google.protobuf.Struct is reported", async (context) => {
+  const schema =
+    'syntax = "proto3"; import "google/protobuf/struct.proto"; message M { google.protobuf.Struct p = 1; }';
+  const value = { p: { fields: { a: { numberValue: 1 } } } };
+  const byKeys = await openStream(context, schema, "(p STRUCT<a INT>)", "PROTOBUF");
+  assert.match((await byKeys(value)).reports, /no field for A.*no column reads fields/);
+  const byFields = await openStream(
+    context,
+    schema,
+    "(p STRUCT<fields STRUCT<a STRUCT<numberValue INT>>>)",
+    "PROTOBUF",
+  );
+  assert.deepEqual(await byFields(value), { row: '[{"FIELDS":{"A":{"NUMBERVALUE":1}}}]', reports: "" });
+});
