@@ -150,6 +150,8 @@ export function jsonFieldsReader(
         const own = fields[index]?.name ?? name;
         if (own === name || (row[from + index] === unread && !Object.hasOwn(json, own)))
           row[from + index] = readers[index]?.(json[name]) ?? null;
+        else if (options.isInserted === true && json[name] !== null)
+          options.report?.(droppedFieldMessage(columnPath, name));
       }
     }
     if (detectRenames !== undefined && (sameNames < count || count < lastNames.length)) {

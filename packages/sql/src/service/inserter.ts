@@ -62,6 +62,7 @@ function rowReader(
         const nearest = findClosestName(column, readers.keys());
         throw new Error(`${name} has no column ${written}.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);
       }
+      if (values.has(column)) report(`The row has the column ${column} twice, so only its last value is written.`);
       values.set(
         column,
         runWithExactNumbers(() => read(value)),

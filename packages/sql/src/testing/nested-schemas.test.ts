@@ -50,11 +50,20 @@ test("a STRUCT is written to the branch of a union that has all its fields", asy
   assert.deepEqual(await copy("STRUCT(amount := 1, currency := 'NOK')"), expected);
 });
 
-test("INSERT is refused if columns and fields differ only in case and do not match one to one", async (context) => {
+test("INSERT writes a column to only one field, and is refused if two columns match one field", async (context) => {
   const twoColumns = await openStream(context, record({ AB: "int" }), "(`ab` INT, `aB` INT)");
-  await assert.rejects(twoColumns("1, 2"), /several columns or fields have the name of ab/);
-  const twoFields = await openStream(context, record({ ab: "int", aB: ["null", "int"] }), "(AB INT)");
-  await assert.rejects(twoFields("1"), /several columns or fields have the name of AB/);
+  await assert.rejects(twoColumns("1, 2"), /several columns match the field AB/);
+  const twoFields = await openStream(context, record({ ab: "int", aB: "int" }), "(AB INT)");
+  await assert.rejects(twoFields("1"), /aB is required, and there is no such column/);
+  const schema = 'syntax = "proto2"; message M { optional int32 ab = 1; optional int32 Ab = 2; }';
+  const service = openTestService();
+  context.after(() => service.close());
+  const serialize = await registerTestSerializer(service, "t-value", "PROTOBUF", schema);
+  await executeStatements(
+    service,
+    "CREATE STREAM t (AB INT) WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, VALUE_FORMAT = 'PROTOBUF'); INSERT INTO t VALUES (1);",
+  );
+  assert.deepEqual(service.records("t")[0]?.value, serialize({ ab: 1 }));
 });
 
 test("a NULL that becomes a default in a branch of a union or in the key of a map is reported", async (context) => {

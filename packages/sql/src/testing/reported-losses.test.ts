@@ -59,6 +59,8 @@ test("an insert of JavaScript objects reports the fractions, digits and fields t
     takeReasons(service),
     /1\.5 has lost its fraction.*\nAT stores only milliseconds.*\nITEMS\[\] has no field b/,
   );
+  await inserter.insert({ n: 1, N: 2, items: [{ a: 1, A: 2 }] });
+  assert.match(takeReasons(service), /the column N twice.*\nITEMS\[\] has no field a/);
   await assert.rejects(inserter.insert({ raw: "a" }), /RAW is BYTES/);
 });
 

@@ -68,19 +68,20 @@ function writtenFields(
   path: string,
 ): AnnotatedField[] {
   const fields = fieldsOfColumns(all, columns);
-  const unmatched = all.filter((field) => !fields.includes(field));
   const types = new Map<AnnotatedField, AnnotatedType>();
   for (const [index, { name, type }] of columns.entries()) {
     const field = fields[index];
     if (field === undefined) throw new Error(`it has no field for the column ${path}${name}`);
-    const isSimilar = (other: AnnotatedField) => other.name.toUpperCase() === name.toUpperCase();
-    if (field.name !== name && (fields.lastIndexOf(field) > index || unmatched.some(isSimilar)))
-      throw new Error(`several columns or fields have the name of ${path}${name} in another case`);
+    if (types.has(field)) throw new Error(`several columns match the field ${path}${field.name}`);
     types.set(field, writtenTypeOf(type, field.type, `${path}${name}.`));
   }
-  const missing = unmatched.find(({ isRequired }) => isRequired === true);
+  const missing = all.find((field) => field.isRequired === true && !types.has(field));
   if (missing !== undefined) throw new Error(`${path}${missing.name} is required, and there is no such column`);
-  return all.map((field) => ({ ...field, type: types.get(field) ?? field.type }));
+  // A field that differs from a written one only in case would get the same value.
+  const names = new Set(columns.map(({ name }) => name.toUpperCase()));
+  return all
+    .filter((field) => types.has(field) || !names.has(field.name.toUpperCase()))
+    .map((field) => ({ ...field, type: types.get(field) ?? field.type }));
 }
 
 /** A nested value that does not name its branch belongs to the first branch that fits it. */
