@@ -7,7 +7,7 @@ export const nullMapKeyMessage = "A key of the MAP is NULL, which JSON writes as
 
 /** Searches at any depth. */
 export function hasNullMapKey(value: SqlValue): boolean {
-  if (value instanceof Map) return value.has(null) || value.values().some(hasNullMapKey);
+  if (value instanceof Map) return value.has(null) || [...value.values()].some(hasNullMapKey);
   return Array.isArray(value) && value.some(hasNullMapKey);
 }
 
