@@ -8,6 +8,8 @@ import { truncateHeaderName } from "../connector/truncate-header.ts";
 import { rowChangeOf } from "../connectors/row-changes/row-change.ts";
 import { plainConverter } from "../converters/plain-converter.ts";
 import { customTransformPlugin, transform } from "./custom-transform.ts";
+import { parseDatePattern } from "./date-patterns/date-pattern.ts";
+import { parseTime } from "./date-patterns/parse-time.ts";
 import type { ConnectRecord } from "./transform.ts";
 
 const text: Schema = { type: "string", optional: true };
@@ -342,4 +344,10 @@ test("transforms read the properties that their settings name, even if toJSON om
     ] as const)
       assert.deepEqual(resultOf(settings)?.value.value, expected);
   }
+});
+
+test("a year with two digits is in the hundred years that begin on this day 80 years ago", () => {
+  const timeOf = (text: string) => parseTime(text, parseDatePattern("yyMMdd"), Date.UTC(2026, 5, 15));
+  assert.equal(timeOf("460614"), Date.UTC(2046, 5, 14));
+  assert.equal(timeOf("460616"), Date.UTC(1946, 5, 16));
 });

@@ -22,6 +22,7 @@ const sameField: Readonly<Record<string, string>> = { L: "M", u: "E", k: "H", h:
 export function parseTime(text: string, pattern: DatePattern, nowMs: number): number {
   const fields: Fields = new Map();
   let rest = text;
+  let shortYearLetter: string | undefined;
   for (const [index, part] of pattern.entries()) {
     if (typeof part !== "string") rest = rest.replace(/^[ \t]+/, "");
     const read =
@@ -31,12 +32,23 @@ export function parseTime(text: string, pattern: DatePattern, nowMs: number): nu
       throw new Error(`${text.slice(0, 100)} does not match the date format at character ${position}.`);
     }
     if (typeof part !== "string") fields.set(sameField[part.letter] ?? part.letter, read[0]);
+    if (typeof part !== "string" && isShortYear(part, rest.slice(0, read[1]))) shortYearLetter = part.letter;
     rest = rest.slice(read[1]);
+  }
+  if (shortYearLetter !== undefined) {
+    // The hundred years begin at this moment 80 years ago.
+    const { year, month, day } = julianGregorianOfEpochDay(Math.floor(nowMs / dayMs));
+    const startMs = epochDayOfJulianGregorian(year - 80, month, day) * dayMs + modulo(nowMs, dayMs);
+    if (fields.get(shortYearLetter) === year - 80 && daysOf(fields) * dayMs + timeOfDayMs(fields) < startMs)
+      fields.set(shortYearLetter, year + 20);
   }
   const timeMs = daysOf(fields) * dayMs + timeOfDayMs(fields);
   if (Number.isSafeInteger(timeMs)) return timeMs;
   throw new Error(`${text.slice(0, 100)} is outside the range of times.`);
 }
+
+const isShortYear = ({ letter, count }: DatePatternField, digits: string): boolean =>
+  (letter === "y" || letter === "Y") && count <= 2 && /^\d\d$/.test(digits);
 
 const literalIn = (text: string, literal: string): Read => (text.startsWith(literal) ? [0, literal.length] : undefined);
 
@@ -54,7 +66,7 @@ function fieldIn(text: string, field: DatePatternField, hasFixedWidth: boolean, 
   if (digits === undefined) return undefined;
   let value = Number(isFraction ? digits.slice(0, 3).padEnd(3, "0") : digits);
   if ((letter === "h" && value === 12) || (letter === "k" && value === 24)) value = 0;
-  if ((letter === "y" || letter === "Y") && count <= 2 && /^\d\d$/.test(digits)) {
+  if (isShortYear(field, digits)) {
     const earliest = julianGregorianOfEpochDay(Math.floor(nowMs / dayMs)).year - 80;
     value = earliest + modulo(value - earliest, 100);
   }
