@@ -18,5 +18,5 @@ export type {
 } from "./configuration/node-config.ts";
 export { NodeStartError } from "./configuration/node-start-error.ts";
 export type { ProcessMetrics } from "./metrics/families/node-families.ts";
-export { createNode, type Node, type NodeListener } from "./node/node.ts";
+export { createNode, type KafkaNode, type NodeListener } from "./node/node.ts";
 export type { RegisteredTableTopic } from "./topics/table-topic-registry.ts";

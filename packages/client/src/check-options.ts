@@ -15,7 +15,7 @@ import type { Logger } from "@samsa/env";
 import { editDistance } from "./edit-distance.ts";
 import { KafkaError } from "./kafka-error.ts";
 
-export interface OptionRule {
+export interface OptionValidationRule {
   readonly admits: (value: unknown) => boolean;
   /** The end of the sentence "it has to be …". */
   readonly says: string;
@@ -25,52 +25,58 @@ export interface OptionRule {
   readonly isRequired?: boolean;
 }
 
-export type OptionRules<Options> = { readonly [Name in keyof Options]-?: OptionRule };
+export type OptionRules<Options> = { readonly [Name in keyof Options]-?: OptionValidationRule };
 
 /** The largest whole number that fits into a 32-bit field of a request. */
 export const int32Max: number = 2 ** 31 - 1;
 
 /** Allows fractions and Infinity too. */
-export function minimumRule(min: number): OptionRule {
+export function minimumRule(min: number): OptionValidationRule {
   return { admits: (value) => typeof value === "number" && value >= min, says: `a number of at least ${min}` };
 }
 
-export function wholeNumberRule(min: number, max: number = int32Max): OptionRule {
+export function wholeNumberRule(min: number, max: number = int32Max): OptionValidationRule {
   return {
     admits: (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
     says: `a whole number from ${min} to ${max}`,
   };
 }
 
-export function oneOfRule(...values: readonly (string | number | boolean)[]): OptionRule {
+export function oneOfRule(...values: readonly (string | number | boolean)[]): OptionValidationRule {
   const names = values.map((value) => JSON.stringify(value));
   return { admits: (value) => values.some((each) => each === value), says: `one of ${names.join(", ")}` };
 }
 
 /** `says` ends the sentence "it has to be …". */
-export function unionRule(says: string, ...rules: readonly OptionRule[]): OptionRule {
+export function anyOfRule(says: string, ...rules: readonly OptionValidationRule[]): OptionValidationRule {
   return { admits: (value) => rules.some(({ admits }) => admits(value)), says };
 }
 
-export function listRule({ admits, says }: OptionRule): OptionRule {
+export function listRule({ admits, says }: OptionValidationRule): OptionValidationRule {
   return {
     admits: (value) => Array.isArray(value) && value.every((item) => admits(item)),
     says: `a list whose items are ${says}`,
   };
 }
 
-export const stringRule: OptionRule = { admits: (value) => typeof value === "string", says: "a string" };
-export const secretStringRule: OptionRule = { ...stringRule, isSecret: true };
-export const booleanRule: OptionRule = { admits: (value) => typeof value === "boolean", says: "true or false" };
-export const functionRule: OptionRule = { admits: (value) => typeof value === "function", says: "a function" };
-export const objectRule: OptionRule = { admits: isObject, says: "an object" };
+export const stringRule: OptionValidationRule = { admits: (value) => typeof value === "string", says: "a string" };
+export const secretStringRule: OptionValidationRule = { ...stringRule, isSecret: true };
+export const booleanRule: OptionValidationRule = {
+  admits: (value) => typeof value === "boolean",
+  says: "true or false",
+};
+export const functionRule: OptionValidationRule = {
+  admits: (value) => typeof value === "function",
+  says: "a function",
+};
+export const objectRule: OptionValidationRule = { admits: isObject, says: "an object" };
 /** Signals of another realm are valid too, so this checks the fields and not the class. */
-export const abortSignalRule: OptionRule = {
+export const abortSignalRule: OptionValidationRule = {
   admits: (value) => isObject(value) && "aborted" in value && "addEventListener" in value,
   says: "an AbortSignal",
 };
 
-export function requiredRule(rule: OptionRule): OptionRule {
+export function requiredRule(rule: OptionValidationRule): OptionValidationRule {
   return { ...rule, isRequired: true };
 }
 
@@ -87,13 +93,13 @@ export function checkOptions<Options extends object>(
     if (!Object.hasOwn(rules, name))
       logger.warn(`${caller} has no option ${name}${findClosestName(name, Object.keys(rules))}`);
   }
-  for (const [name, rule] of Object.entries<OptionRule>(rules)) {
+  for (const [name, rule] of Object.entries<OptionValidationRule>(rules)) {
     checkOption(caller, name, (options as Readonly<Record<string, unknown>>)[name], rule);
   }
 }
 
 /** Checks a value that is passed by itself and not in an object of options. */
-export function checkOption(caller: string, name: string, value: unknown, rule: OptionRule): void {
+export function checkOption(caller: string, name: string, value: unknown, rule: OptionValidationRule): void {
   const isAbsent = value === undefined || value === null;
   if (isAbsent ? rule.isRequired !== true : rule.admits(value)) return;
   const shown = isAbsent ? "missing" : rule.isSecret === true ? `a ${typeof value}` : formatOptionValue(value);

@@ -5,5 +5,5 @@ export type { Membership } from "./consumer/group/membership.ts";
 export { SubscribedTopics } from "./consumer/group/subscribed-topics.ts";
 export { Fetcher } from "./consumer/reading/fetcher.ts";
 export { NewPartitionDetector } from "./consumer/reading/new-partitions.ts";
-export { PartitionState } from "./consumer/reading/partition-state.ts";
+export { ConsumedPartitionState } from "./consumer/reading/partition-state.ts";
 export { StartPositionResolver } from "./consumer/reading/positions.ts";

@@ -3,7 +3,7 @@
  * every release.
  */
 
-export { partitionOfKey } from "@samsa/protocol";
+export { murmur2PartitionForKey } from "@samsa/protocol";
 export type { Acl } from "./admin/access/acls.ts";
 export type { Quota } from "./admin/access/quotas.ts";
 export type { ConfigEntry } from "./admin/configs.ts";
@@ -16,6 +16,7 @@ export {
   type Shape,
 } from "./check-calls.ts";
 export {
+  anyOfRule,
   checkOptions,
   functionRule,
   listRule,
@@ -25,7 +26,6 @@ export {
   requiredRule,
   secretStringRule,
   stringRule,
-  unionRule,
 } from "./check-options.ts";
 export type { Cluster, RequestTarget } from "./cluster/cluster.ts";
 export type { TopicInfo } from "./cluster/cluster-metadata.ts";
@@ -35,17 +35,17 @@ export { loggerFromOptions } from "./console-logger.ts";
 export { FetchedRecords } from "./consumer/fetched-records.ts";
 export type { GroupMember, GroupMemberOptions, GroupProtocol } from "./consumer/group/classic/group-member.ts";
 export {
+  type HeartbeatMemberState,
   HeartbeatMembership,
   type HeartbeatProtocol,
-  type MemberState,
 } from "./consumer/group/epochs/heartbeat-membership.ts";
 export type { AssignmentListener } from "./consumer/group/membership.ts";
-export { endOfLastGap, nextFetchOffset } from "./consumer/reading/batches/batch-bounds.ts";
+export { findEndOfLastOffsetGap, nextFetchOffset } from "./consumer/reading/batches/batch-bounds.ts";
 export { type BatchLocation, iterateCompleteBatches } from "./consumer/reading/batches/complete-batches.ts";
 export { copyHeaderBytes, type RawRecord } from "./consumer/reading/batches/raw-record.ts";
 export { type FetchOnceResult, fetchOnce } from "./consumer/reading/fetch-once.ts";
 export type { PartitionReader, PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
-export type { PartitionState } from "./consumer/reading/partition-state.ts";
+export type { ConsumedPartitionState } from "./consumer/reading/partition-state.ts";
 export { processTracingChannel } from "./diagnostics/tracing.ts";
 export { pickKafkaOptions } from "./kafka-options.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";
@@ -55,9 +55,9 @@ export { listOffsetsForTimestamp, listOffsetsTimestamps } from "./offsets/list-o
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";
 export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.ts";
-export type { AtomicUnitRecord } from "./producer/placing/encoded-record.ts";
+export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
-export { prepareDeserialization, recordOriginOf } from "./values/prepare-record.ts";
+export { createRecordOrigin, prepareDeserialization } from "./values/prepare-record.ts";
 export { createTypeHeaderAppender } from "./values/type-headers.ts";

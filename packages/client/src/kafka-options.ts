@@ -1,6 +1,7 @@
 /** The options of a client: how it reaches its cluster. */
 import { type Logger, type SocketFactory, silentLogger, type TlsOptions, type World } from "@samsa/env";
 import {
+  anyOfRule,
   booleanRule,
   checkOptions,
   functionRule,
@@ -8,14 +9,13 @@ import {
   isObject,
   listRule,
   minimumRule,
-  type OptionRule,
   type OptionRules,
+  type OptionValidationRule,
   objectRule,
   oneOfRule,
   requiredRule,
   secretStringRule,
   stringRule,
-  unionRule,
 } from "./check-options.ts";
 import type {
   CustomLogin,
@@ -73,11 +73,11 @@ export interface KafkaOptions {
 
 const rules: OptionRules<KafkaOptions> = {
   brokers: requiredRule(
-    unionRule('a broker address such as "localhost:9092", or a list of them', stringRule, listRule(stringRule)),
+    anyOfRule('a broker address such as "localhost:9092", or a list of them', stringRule, listRule(stringRule)),
   ),
   resolveBrokers: functionRule,
   clientId: stringRule,
-  tls: unionRule("true, false, or { ca, cert, key, servername }", booleanRule, objectRule),
+  tls: anyOfRule("true, false, or { ca, cert, key, servername }", booleanRule, objectRule),
   sasl: objectRule,
   createSocket: functionRule,
   onRequest: functionRule,
@@ -90,7 +90,10 @@ const rules: OptionRules<KafkaOptions> = {
   world: objectRule,
 };
 
-const certificate: OptionRule = { ...unionRule("a string or a Buffer", stringRule, objectRule), isSecret: true };
+const certificate: OptionValidationRule = {
+  ...anyOfRule("a string or a Buffer", stringRule, objectRule),
+  isSecret: true,
+};
 
 const tlsRules: OptionRules<TlsOptions> = {
   ca: certificate,

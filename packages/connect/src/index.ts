@@ -1,5 +1,9 @@
 export type { ConnectorConfiguration } from "./configuration/connector-configuration.ts";
-export { type ConfigValidationResult, describePlugin, describeValidation } from "./configuration/describe-settings.ts";
+export {
+  buildConfigValidationResult,
+  type ConfigValidationResult,
+  describePlugin,
+} from "./configuration/describe-settings.ts";
 export { hasSecretName, isSecretReference, withoutSecrets } from "./configuration/hidden-secrets.ts";
 export { type ConnectorPlugin, type ListedPlugin, PluginRegistry } from "./configuration/plugins.ts";
 export { noSecretProviders, type SecretProviders } from "./configuration/secrets.ts";

@@ -13,7 +13,7 @@ export { type DescribedGroup, describeGroup } from "./group-coordinator/describe
 export { GroupCoordinatorState } from "./group-coordinator/group-state.ts";
 export { listGroups } from "./group-coordinator/list-groups.ts";
 export { ShareGroupRequests } from "./group-coordinator/share-group-requests.ts";
-export type { Group } from "./groups/group.ts";
+export type { CoordinatedGroup } from "./groups/group.ts";
 export { type GroupRecord, groupRecordSerde } from "./groups/group-record.ts";
 export type { ConsumerGroupSettings, GroupSettings, StreamsGroupSettings } from "./groups/group-settings.ts";
 export { offsetCommit } from "./offsets/offset-commit.ts";
@@ -34,9 +34,9 @@ export { readShareStateSummary } from "./share-state/read-summary.ts";
 export { ShareCoordinatorState, shareCoordinatorKey } from "./share-state/share-state.ts";
 export {
   fromShareStateBatches,
+  int64ToOffset,
   type ShareStateRecord,
   shareStateRecordSerde,
-  toSafeOffset,
   toShareStateBatches,
 } from "./share-state/share-state-record.ts";
 export type {

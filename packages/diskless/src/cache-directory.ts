@@ -4,7 +4,7 @@
  * Invariant: only the content of a marked directory is ever deleted.
  */
 import { disklessCacheMarkerFile, type FileLock, type FileSystem } from "@samsa/env";
-import { FileTree } from "./file-tree.ts";
+import { JournaledFileTree } from "./file-tree.ts";
 import { DisklessError } from "./stored-format.ts";
 
 /** Apache Kafka's lock file. It must never be opened, because closing it would release the lock. */
@@ -122,7 +122,7 @@ export class CacheDirectory {
   }
 
   /** Makes the files of `tree` durable, and the directory an ordinary one. */
-  async unmark(tree: FileTree): Promise<void> {
+  async unmark(tree: JournaledFileTree): Promise<void> {
     for (const { path } of tree.files.values()) {
       const file = await this.#files.open(`${this.path}/${path}`, "write");
       await new Promise<void>((resolve, reject) => file.sync((error) => (error ? reject(error) : resolve()))).finally(
@@ -136,8 +136,8 @@ export class CacheDirectory {
   }
 
   /** Returns the files that are there now. */
-  async scan(): Promise<FileTree> {
-    const tree = new FileTree();
+  async scan(): Promise<JournaledFileTree> {
+    const tree = new JournaledFileTree();
     const paths = await this.#contents();
     for (const path of paths) {
       const status = await this.#files.status(`${this.path}/${path}`);

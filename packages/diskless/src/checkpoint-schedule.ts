@@ -6,7 +6,7 @@
  */
 import { messageOf, readableSize, type World } from "@samsa/env";
 import { checkpointPackBytesMax, deleteObjectsBeforeCheckpoint, writeCheckpoint } from "./checkpoint.ts";
-import type { JournalPosition } from "./download.ts";
+import type { JournalResumePosition } from "./download.ts";
 import type { JournalStore } from "./journal-store.ts";
 import type { JournalWriter } from "./journal-writer.ts";
 import { deleteOldProbeObjects } from "./store-probe.ts";
@@ -19,7 +19,7 @@ export interface CheckpointSchedulerOptions {
   readonly store: JournalStore;
   readonly writer: JournalWriter;
   readonly directory: string;
-  readonly position: JournalPosition;
+  readonly position: JournalResumePosition;
   readonly fence: number;
   readonly checkpointObjects: number;
 }

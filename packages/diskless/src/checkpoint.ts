@@ -7,7 +7,7 @@
  * Invariant: at least half of each pack of a checkpoint is in use, so packs take at most twice the directory's size.
  */
 import type { FileSystem } from "@samsa/env";
-import { checkCachedFileSize, type FileTree, type JournaledFile } from "./file-tree.ts";
+import { checkCachedFileSize, type JournaledFile, type JournaledFileTree } from "./file-tree.ts";
 import type { JournalStore } from "./journal-store.ts";
 import {
   type CheckpointHeader,
@@ -26,7 +26,7 @@ const mergedExtentBytesMax = 1024 * 1024;
 export interface CheckpointOptions {
   readonly files: FileSystem;
   readonly directory: string;
-  readonly tree: FileTree;
+  readonly tree: JournaledFileTree;
   /** The journal object whose changes are the last ones in the tree. */
   readonly number: number;
   readonly previous: CheckpointHeader | undefined;

@@ -5,7 +5,7 @@ import { crc32 } from "node:zlib";
 import { disklessCacheMarkerFile, type File, FileSystemError, objectContentFromBytes, sleep } from "@samsa/env";
 import { checkpointPackBytesMax } from "./checkpoint.ts";
 import type { DisklessDirectory } from "./diskless-directory.ts";
-import { fenceObjectBytes } from "./stored-format.ts";
+import { fenceObjectContent } from "./stored-format.ts";
 import {
   appendTextToFile,
   readDirectoryContents,
@@ -266,7 +266,7 @@ simulated(
       const bytes = objects.get(key)!;
       const flipped = (at: number) => Buffer.from(bytes.map((byte, index) => (index === at ? byte ^ 1 : byte)));
       const damaged = [flipped(7), flipped(bytes.length - 1), bytes.subarray(0, -1), Buffer.alloc(0)];
-      for (const content of [...damaged, undefined, fenceObjectBytes]) {
+      for (const content of [...damaged, undefined, fenceObjectContent]) {
         if (content === undefined) objects.delete(key);
         else objects.set(key, content);
         await assert.rejects(cluster.open("a"), new RegExp(`${key} (is missing|is damaged|has the content)`));
@@ -343,7 +343,7 @@ simulated(
     await (await cluster.open("b")).close();
     // Only fences are left, as after a first start that has failed.
     for (const key of cluster.keys(""))
-      if (!cluster.bucket.objects.get(key)?.equals(fenceObjectBytes)) cluster.bucket.objects.delete(key);
+      if (!cluster.bucket.objects.get(key)?.equals(fenceObjectContent)) cluster.bucket.objects.delete(key);
     for (const host of ["a", "b"]) await assert.rejects(cluster.open(host), new RegExp(`${newest} is missing`));
   },
 );

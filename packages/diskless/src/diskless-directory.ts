@@ -10,7 +10,7 @@ import {
 import { CacheDirectory } from "./cache-directory.ts";
 import { CheckpointScheduler } from "./checkpoint-schedule.ts";
 import { createFencedObjectStore } from "./fenced-store.ts";
-import { JournalStore, type StoreAndPrefix } from "./journal-store.ts";
+import { JournalStore, type ObjectStoreLocation } from "./journal-store.ts";
 import { JournalWriter } from "./journal-writer.ts";
 import { createJournaledFileSystem } from "./journaled-files.ts";
 import { createRequestCountingStore, type StoreRequestCounts } from "./request-counts.ts";
@@ -20,7 +20,7 @@ import { type JournalTakeoverOptions, type JournalTakeoverResult, takeOverJourna
 
 const progressIntervalMs = 2000;
 
-export interface DisklessOptions extends StoreAndPrefix, Pick<JournalTakeoverOptions, "beforeFence"> {
+export interface DisklessOptions extends ObjectStoreLocation, Pick<JournalTakeoverOptions, "beforeFence"> {
   /** An absolute path. */
   readonly directory: string;
   /** `samsa.diskless.interval.ms` */

@@ -6,7 +6,7 @@
  */
 import { hasParentSegment, readableSize, type World } from "@samsa/env";
 import type { CacheDirectory } from "./cache-directory.ts";
-import { FileTree } from "./file-tree.ts";
+import { JournaledFileTree } from "./file-tree.ts";
 import type { JournalStore, ListedJournalObject } from "./journal-store.ts";
 import {
   type CheckpointHeader,
@@ -24,8 +24,8 @@ const replayBytes = 1024 ** 3;
 const progressIntervalMs = 2000;
 
 /** Where a writer continues. */
-export interface JournalPosition {
-  readonly tree: FileTree;
+export interface JournalResumePosition {
+  readonly tree: JournaledFileTree;
   readonly checkpoint: CheckpointHeader | undefined;
   /** The newest object with changes. */
   readonly last: Pick<FileChangesHeader, "number" | "fence">;
@@ -34,7 +34,7 @@ export interface JournalPosition {
   readonly bytes: number;
 }
 
-export function emptyJournalPosition(tree: FileTree): JournalPosition {
+export function emptyJournalPosition(tree: JournaledFileTree): JournalResumePosition {
   return { tree, checkpoint: undefined, last: { number: 0, fence: 0 }, objects: 0, bytes: 0 };
 }
 
@@ -50,10 +50,10 @@ export async function readNewestChangesHeader(
   return undefined;
 }
 
-export class JournalDownload implements JournalPosition {
-  readonly tree: FileTree = new FileTree();
+export class JournalDownload implements JournalResumePosition {
+  readonly tree: JournaledFileTree = new JournaledFileTree();
   checkpoint: CheckpointHeader | undefined;
-  last: JournalPosition["last"] = { number: 0, fence: 0 };
+  last: JournalResumePosition["last"] = { number: 0, fence: 0 };
   objects = 0;
   bytes = 0;
   readonly #world: World;

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ObjectStore, ObjectStoreError, sleep, type World } from "@samsa/env";
-import { DisklessError, decodeStoreObject, fenceObjectBytes } from "./stored-format.ts";
+import { DisklessError, decodeStoreObject, fenceObjectContent } from "./stored-format.ts";
 import { appendTextToFile, TestBucket, testDirectoryPath } from "./test-directory.ts";
 
 const seeds = Number(process.env.SAMSA_SEEDS ?? 40);
@@ -19,7 +19,7 @@ function unevenStore({ clock, random }: World, store: ObjectStore): ObjectStore 
   return {
     ...store,
     async putNew(key, content) {
-      if (content === fenceObjectBytes && random.integer(2) === 0) await sleep(clock, random.integer(150));
+      if (content === fenceObjectContent && random.integer(2) === 0) await sleep(clock, random.integer(150));
       return store.putNew(key, content);
     },
     async delete(keys) {
@@ -101,7 +101,7 @@ const flaws: Readonly<Record<string, Flaw>> = {
       ...store,
       async putNew(key, content) {
         const isWritten = await store.putNew(key, content);
-        if (isWritten && content === fenceObjectBytes) fence = key;
+        if (isWritten && content === fenceObjectContent) fence = key;
         return isWritten;
       },
       async *list(prefix) {
@@ -114,7 +114,7 @@ const flaws: Readonly<Record<string, Flaw>> = {
   "comparing the content of an existing journal object": (store) => ({
     ...store,
     putNew: async (key, content) =>
-      (await store.putNew(key, content)) || (isJournal(key) && content !== fenceObjectBytes),
+      (await store.putNew(key, content)) || (isJournal(key) && content !== fenceObjectContent),
   }),
   "keeping journal objects until their checkpoint is referenced": (store, bucket) => ({
     ...store,
@@ -123,7 +123,7 @@ const flaws: Readonly<Record<string, Flaw>> = {
       const header = decodeStoreObject(content, key)?.header;
       if (header?.kind !== "checkpoint") return isWritten;
       for (const [each, bytes] of bucket)
-        if (isJournal(each) && Number(each.slice(-16)) <= header.number && !bytes.equals(fenceObjectBytes))
+        if (isJournal(each) && Number(each.slice(-16)) <= header.number && !bytes.equals(fenceObjectContent))
           bucket.delete(each);
       return isWritten;
     },

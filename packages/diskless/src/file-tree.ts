@@ -39,7 +39,7 @@ export function checkCachedFileSize(file: File, recorded: JournaledFile | undefi
   throw new FileSystemError({ code: "EIO", operation: "another program has changed the size of", path: file.path });
 }
 
-export class FileTree {
+export class JournaledFileTree {
   /** By id. A file that has no name any more is not here, even if it is still open. */
   readonly files: Map<number, JournaledFile> = new Map();
   sizeInBytes = 0;

@@ -5,7 +5,7 @@ import {
   type DecodedStoreObject,
   DisklessError,
   decodeStoreObject,
-  fenceObjectBytes,
+  fenceObjectContent,
   type JournalObjectHeader,
   journalFolder,
   journalObjectKey,
@@ -23,7 +23,7 @@ export interface ListedJournalObject {
   readonly isFence: boolean;
 }
 
-export interface StoreAndPrefix {
+export interface ObjectStoreLocation {
   readonly store: ObjectStore;
   /** Empty, or with a slash at its end. */
   readonly prefix: string;
@@ -35,7 +35,7 @@ export class JournalStore {
   readonly #folder: string;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(world: World, { store, prefix }: StoreAndPrefix) {
+  constructor(world: World, { store, prefix }: ObjectStoreLocation) {
     this.#world = world;
     this.#store = store;
     this.#folder = `${prefix}diskless/`;
@@ -76,7 +76,7 @@ export class JournalStore {
   async listJournal(): Promise<ListedJournalObject[]> {
     return [...(await this.list(journalFolder))]
       .filter(([name]) => /^\d{16}$/.test(name))
-      .map(([name, size]) => ({ number: Number(name), isFence: size === fenceObjectBytes.length }))
+      .map(([name, size]) => ({ number: Number(name), isFence: size === fenceObjectContent.length }))
       .sort((one, other) => one.number - other.number);
   }
 

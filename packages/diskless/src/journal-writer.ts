@@ -5,8 +5,8 @@
  * recognizes its own; after the end nothing is written, and every waiter gets the reason.
  */
 import { backoffMs, messageOf, sleep, type Timer, type World } from "@samsa/env";
-import type { JournalPosition } from "./download.ts";
-import type { FileTree } from "./file-tree.ts";
+import type { JournalResumePosition } from "./download.ts";
+import type { JournaledFileTree } from "./file-tree.ts";
 import { type JournalStore, storeRetryBackoffMs } from "./journal-store.ts";
 import type { FileChangeRecorder } from "./journaled-files.ts";
 import {
@@ -14,7 +14,7 @@ import {
   decodeStoreObject,
   encodeStoreObject,
   type FileChange,
-  fenceObjectBytes,
+  fenceObjectContent,
   journalObjectKey,
 } from "./stored-format.ts";
 
@@ -56,7 +56,7 @@ class Batch {
 
 export interface JournalWriterOptions {
   readonly store: JournalStore;
-  readonly position: JournalPosition;
+  readonly position: JournalResumePosition;
   readonly fence: number;
   readonly intervalMs: number;
   /** Called after each stored object. */
@@ -72,7 +72,7 @@ export class JournalWriter implements FileChangeRecorder {
   isFenced = false;
   readonly #world: World;
   readonly #options: JournalWriterOptions;
-  readonly #tree: FileTree;
+  readonly #tree: JournaledFileTree;
   readonly #resolveEnded: (reason: Error) => void;
   /** Not stored yet, oldest first. Only the last one may be open. */
   readonly #batches: Batch[] = [];
@@ -271,9 +271,9 @@ export class JournalWriter implements FileChangeRecorder {
 
   /** Ends the journal if the next number has a fence. Rejects with `ObjectStoreError`. */
   async checkFence(): Promise<void> {
-    const range = { from: 0, to: fenceObjectBytes.length + 1 };
+    const range = { from: 0, to: fenceObjectContent.length + 1 };
     const found = await this.#options.store.get(journalObjectKey(this.storedNumber + 1), range);
-    if (found?.equals(fenceObjectBytes)) this.#fenced();
+    if (found?.equals(fenceObjectContent)) this.#fenced();
   }
 
   #fenced(): void {

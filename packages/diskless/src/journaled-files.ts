@@ -8,7 +8,7 @@
 import assert from "node:assert";
 import { type Clock, type File, type FileRange, type FileSystem, FileSystemError, sleep } from "@samsa/env";
 import { lockFileName } from "./cache-directory.ts";
-import { checkCachedFileSize, type FileTree } from "./file-tree.ts";
+import { checkCachedFileSize, type JournaledFileTree } from "./file-tree.ts";
 import type { FileChange } from "./stored-format.ts";
 
 export interface FileChangeRecorder {
@@ -23,7 +23,7 @@ export interface JournaledFileSystemOptions {
   readonly clock: Clock;
   /** Absolute, like all paths below it. */
   readonly directory: string;
-  readonly tree: FileTree;
+  readonly tree: JournaledFileTree;
   readonly recorder: FileChangeRecorder;
 }
 

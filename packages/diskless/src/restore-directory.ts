@@ -1,7 +1,7 @@
 /** Turns a journal into an ordinary directory. It writes nothing to the store, so a running node is not fenced. */
 import type { World } from "@samsa/env";
 import { CacheDirectory } from "./cache-directory.ts";
-import { JournalStore, type StoreAndPrefix } from "./journal-store.ts";
+import { JournalStore, type ObjectStoreLocation } from "./journal-store.ts";
 import { DisklessError } from "./stored-format.ts";
 import { downloadJournalWithoutFence } from "./takeover.ts";
 
@@ -20,7 +20,7 @@ export interface RestoredDirectory {
  */
 export async function restoreDirectoryFromJournal(
   world: World,
-  options: StoreAndPrefix & { readonly directory: string },
+  options: ObjectStoreLocation & { readonly directory: string },
 ): Promise<RestoredDirectory> {
   const store = new JournalStore(world, options);
   const directory = await CacheDirectory.lock(world.files, options.directory);

@@ -99,7 +99,7 @@ export function decodeStoreObject(bytes: Buffer, location: string): DecodedStore
 }
 
 /** Not empty, because an object that has lost its content must not pass for a fence. */
-export const fenceObjectBytes: Buffer = encodeStoreObject({ kind: "fence" });
+export const fenceObjectContent: Buffer = encodeStoreObject({ kind: "fence" });
 
 const padded = (number: number): string => String(number).padStart(16, "0");
 

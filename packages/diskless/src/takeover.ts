@@ -5,13 +5,18 @@
  */
 import { disklessCacheMarkerFile, type World } from "@samsa/env";
 import type { CacheDirectory } from "./cache-directory.ts";
-import { emptyJournalPosition, JournalDownload, type JournalPosition, readNewestChangesHeader } from "./download.ts";
-import { FileTree } from "./file-tree.ts";
+import {
+  emptyJournalPosition,
+  JournalDownload,
+  type JournalResumePosition,
+  readNewestChangesHeader,
+} from "./download.ts";
+import { JournaledFileTree } from "./file-tree.ts";
 import type { JournalStore, ListedJournalObject } from "./journal-store.ts";
 import {
   DisklessError,
   type FileChangesHeader,
-  fenceObjectBytes,
+  fenceObjectContent,
   journalObjectKey,
   packFolder,
 } from "./stored-format.ts";
@@ -31,7 +36,7 @@ export interface JournalTakeoverOptions {
 
 export interface JournalTakeoverResult {
   readonly fence: number;
-  readonly position: JournalPosition;
+  readonly position: JournalResumePosition;
   /** The directory has files, and the store has none of them yet. */
   readonly needsUpload: boolean;
 }
@@ -61,7 +66,7 @@ export async function takeOverJournal(world: World, options: JournalTakeoverOpti
       await directory.mark(store.locationOf(), 0);
       await directory.clear();
       await directory.deletePrevious();
-      return { fence, position: emptyJournalPosition(new FileTree()), needsUpload: false };
+      return { fence, position: emptyJournalPosition(new JournaledFileTree()), needsUpload: false };
     } catch (error) {
       // A successor may have deleted the objects.
       if (!(error instanceof DisklessError) || (await listJournal(store)).at(-1)?.number === fence) throw error;
@@ -76,7 +81,7 @@ const listJournal = (store: JournalStore): Promise<ListedJournalObject[]> =>
 async function writeFence(store: JournalStore): Promise<ListedJournalObject[]> {
   for (let entries = await listJournal(store); ; ) {
     let fence = (entries.at(-1)?.number ?? 0) + 1;
-    while (!(await store.untilAvailable(() => store.putNew(journalObjectKey(fence), fenceObjectBytes)))) fence++;
+    while (!(await store.untilAvailable(() => store.putNew(journalObjectKey(fence), fenceObjectContent)))) fence++;
     // This process may have been frozen, and have taken a number whose object was deleted meanwhile.
     entries = await listJournal(store);
     if (entries.at(-1)?.number === fence) return entries;

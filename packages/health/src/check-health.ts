@@ -8,7 +8,7 @@ import { checkNodesAndQuorum } from "./checks/nodes.ts";
 import { checkPartitions } from "./checks/partitions.ts";
 import { checkReassignments } from "./checks/reassignments.ts";
 import { checkBrokerSettingsMatch } from "./checks/settings.ts";
-import { checkHangingTransactions, checkServerWorkloads } from "./checks/workloads.ts";
+import { checkConnectorsQueriesAndTables, checkHangingTransactions } from "./checks/workloads.ts";
 import type { ClusterState, FailedRequest, ServerWorkloads } from "./state/cluster-state.ts";
 
 const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
@@ -27,7 +27,7 @@ const severities: readonly FindingSeverity[] = ["critical", "warning", "notice"]
 export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}): HealthFinding[] {
   const findings = [
     ...checks.flatMap((check) => check(state)),
-    ...checkServerWorkloads(workloads),
+    ...checkConnectorsQueriesAndTables(workloads),
     ...failedChecks(state, workloads),
   ];
   return findings.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));

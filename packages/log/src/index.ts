@@ -4,7 +4,7 @@ export { defaultScrubConfig, type ScrubConfig, type ScrubRoundStatistics } from 
 export type { DamagedBatch } from "./checking/scrub-partition.ts";
 export type { CleanerConfig } from "./compaction/log-cleaner.ts";
 export { parseEpochEntries } from "./files/checkpoint-file.ts";
-export { bootstrapCheckpointFileName, hasFutureDirectoryName, metadataLogDirectoryName } from "./files/file-names.ts";
+export { bootstrapCheckpointFileName, fitsFutureDirectoryName, metadataLogDirectoryName } from "./files/file-names.ts";
 export {
   LogDirectoryError,
   lockDirectory,
@@ -15,13 +15,13 @@ export {
 export { defaultLogConfig, type LogConfig } from "./log-config.ts";
 export { CoalescedTask } from "./long-work/coalesced-task.ts";
 export { forEachConcurrently } from "./long-work/for-each-concurrently.ts";
-export { Throttle } from "./long-work/throttle.ts";
-export { TimeSlice } from "./long-work/time-slice.ts";
+export { ByteRateThrottle } from "./long-work/throttle.ts";
+export { EventLoopTimeSlice } from "./long-work/time-slice.ts";
 export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log.ts";
 export { type PartitionLog, remoteStorageRetentionHolder } from "./partition-log.ts";
 export type * from "./partition-log-api.ts";
 export { emptyReadResult, refusedAppendResult } from "./partition-log-api.ts";
-export { openTransactionsInSnapshot, snapshotOfOpenTransactions } from "./producers/open-transactions.ts";
+export { encodeOpenTransactionsSnapshot, openTransactionsInSnapshot } from "./producers/open-transactions.ts";
 export type { ClosedSegment } from "./segments/closed-segment.ts";
 export type { LogDirectory } from "./store/log-directory.ts";
 export {

@@ -4,7 +4,7 @@
  */
 export { batchLastOffset } from "./batches/batch-header.ts";
 export { type BatchScanResult, scanBatchesInFile, stopScanSignal } from "./batches/batch-scanner.ts";
-export { type VerificationFinding, VerificationReport } from "./checking/verification.ts";
+export { type LogVerificationFinding, LogVerificationReport } from "./checking/verification.ts";
 export { verifyLogFilesAtPath } from "./checking/verify-directory.ts";
 export {
   bootstrapCheckpointFileName,
@@ -14,7 +14,7 @@ export {
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "./files/file-names.ts";
-export { firstSequenceOf } from "./producers/producer-entry.ts";
+export { computeBaseSequence } from "./producers/producer-entry.ts";
 export { decodeProducerSnapshot } from "./producers/producer-snapshot.ts";
 export { readInt64 } from "./segments/int64-bytes.ts";
 export { offsetIndexEntryBytes } from "./segments/offset-index.ts";

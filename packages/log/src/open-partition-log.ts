@@ -1,7 +1,7 @@
 /** Opens a partition directory outside of a `LogStore`: the metadata log, which raft keeps next to the partitions. */
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
 import { AppendCoalescer } from "./appending/append-coalescer.ts";
-import { DiskLatencyGuard } from "./files/disk-latency-guard.ts";
+import { SlowDiskDetector } from "./files/disk-latency-guard.ts";
 import { DiskSpaceReserve } from "./files/disk-reserve.ts";
 import { OpenFileCache } from "./files/file-cache.ts";
 import { parentDirectoryOf } from "./files/file-names.ts";
@@ -48,7 +48,7 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     fileCache: new OpenFileCache(world.files, { openFilesMax }),
     indexCache: new IndexCache({ bytesMax: indexCacheBytesMax }),
     tailCache: new TailCache(pool, { bytesMax: options.tailCacheBytesMax ?? tailCacheBytesMaxDefault }),
-    pace: new DiskLatencyGuard(world.clock),
+    pace: new SlowDiskDetector(world.clock),
     reserve: new DiskSpaceReserve(),
     names: new CoalescedTask(() => world.files.syncDirectory(parentDirectoryOf(directory))),
     inflationBudget: new DecompressionBudget(world.clock),

@@ -155,7 +155,7 @@ export interface EpochEndOffset {
 }
 
 /** How a log continues behind records that are in remote storage alone. */
-export interface StateAfterRemoteLog {
+export interface LocalLogStartState {
   /** The offset of the next append. */
   readonly offset: number;
   readonly logStartOffset: number;

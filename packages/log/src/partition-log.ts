@@ -26,12 +26,12 @@ import type {
   AppendRequest,
   AppendResult,
   EpochEndOffset,
+  LocalLogStartState,
   OffsetForTimestampResult,
   ReadRequest,
   ReadResult,
   SegmentDescription,
   SpecialTimestamp,
-  StateAfterRemoteLog,
 } from "./partition-log-api.ts";
 import type { PartitionLogState } from "./partition-state.ts";
 import { abortedTransactionsInRange } from "./reading/aborted-transactions.ts";
@@ -40,11 +40,11 @@ import { PartitionLogReader } from "./reading/partition-reads.ts";
 import { findTimestampInBatch, type TimestampedOffset } from "./reading/timestamp-search.ts";
 import { LogStartOffsetUpdater } from "./retention/log-start.ts";
 import { SegmentRemover } from "./retention/segment-removal.ts";
-import { restartLogAfterRemoteSegments, truncateFullyAndStartAt, truncateTo } from "./retention/truncation.ts";
+import { restartLogAfterRemoteSegments, truncateFullyAndStartAt, truncateLogTo } from "./retention/truncation.ts";
 import { type ClosedSegment, openClosedSegment } from "./segments/closed-segment.ts";
 import { describeSegments } from "./segments/describe-segments.ts";
 import { LogFlusher, syncCachedFile } from "./segments/flusher.ts";
-import type { Segment } from "./segments/segment.ts";
+import type { LogSegment } from "./segments/segment.ts";
 import { SegmentChangeQueue } from "./segments/segment-changes.ts";
 import type { StorageContext } from "./storage-context.ts";
 
@@ -372,7 +372,7 @@ export class PartitionLog {
 
   /** Truncates the log to the batches that end below `offset`. Pending appends fail. Rejects with `FileSystemError`. */
   truncateTo(offset: number): Promise<void> {
-    return this.#truncate(() => truncateTo(this.#state, this.#removal, offset));
+    return this.#truncate(() => truncateLogTo(this.#state, this.#removal, offset));
   }
 
   /** Deletes all records; the next append starts at `offset`. Rejects with `FileSystemError`. */
@@ -384,7 +384,7 @@ export class PartitionLog {
    * Deletes all records of a tiered log from its files and continues behind remote storage, where all older ones are.
    * Rejects with `FileSystemError`.
    */
-  startBehindRemote(beginning: StateAfterRemoteLog): Promise<void> {
+  startBehindRemote(beginning: LocalLogStartState): Promise<void> {
     return this.#truncate(() => restartLogAfterRemoteSegments(this.#state, this.#removal, beginning));
   }
 
@@ -483,9 +483,9 @@ export class PartitionLog {
    * `FileSystemError` if the old directory fails or the disk is full. If the partition stays where it is, it rejects
    * with the error of `copyRest` or with `DirectorySwapError`.
    */
-  async moveTo(future: PartitionLog, handOver: DirectorySwap): Promise<void> {
+  async moveTo(future: PartitionLog, handOver: LogDirectorySwapOptions): Promise<void> {
     const state = this.#state;
-    let left: readonly Segment[] = [];
+    let left: readonly LogSegment[] = [];
     const exchange = async (): Promise<void> => {
       await swapDirectories(state, future.#state, handOver.directories);
       left = state.segments.all;
@@ -591,7 +591,7 @@ export class PartitionLog {
     for (const segment of this.#state.segments.all) await this.#closeSegment(segment);
   }
 
-  async #closeSegment(segment: Segment): Promise<void> {
+  async #closeSegment(segment: LogSegment): Promise<void> {
     const { indexCache } = this.#state.context;
     for (const index of segment.indexes) indexCache.forget(index);
     await segment.close();
@@ -599,7 +599,7 @@ export class PartitionLog {
 }
 
 /** The parameters of `PartitionLog.moveTo`. */
-export interface DirectorySwap {
+export interface LogDirectorySwapOptions {
   readonly directories: SwappedDirectoryPaths;
   /** The context of the new directory. */
   readonly context: StorageContext;
@@ -608,7 +608,7 @@ export interface DirectorySwap {
 }
 
 /** An error of the copy's directory must not fail the log itself. */
-async function copyRest(future: PartitionLog, handOver: DirectorySwap): Promise<void> {
+async function copyRest(future: PartitionLog, handOver: LogDirectorySwapOptions): Promise<void> {
   try {
     await handOver.copyRest();
   } catch (error) {

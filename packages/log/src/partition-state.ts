@@ -24,7 +24,7 @@ import type { LogConfig } from "./log-config.ts";
 import { encodeProducerSnapshot } from "./producers/producer-snapshot.ts";
 import type { ProducerState } from "./producers/producer-state.ts";
 import type { PartitionTailCache } from "./reading/tail-cache.ts";
-import { Segment } from "./segments/segment.ts";
+import { LogSegment } from "./segments/segment.ts";
 import type { LogSegments } from "./segments/segments.ts";
 import type { StorageContext } from "./storage-context.ts";
 
@@ -55,7 +55,7 @@ export interface LoadedPartition {
 
 /** The position at which a read from disk ended. */
 export interface LastReadPosition {
-  readonly segment: Segment;
+  readonly segment: LogSegment;
   readonly offset: number;
   readonly position: number;
 }
@@ -206,7 +206,7 @@ export class PartitionLogState {
    * offsets are missing before the batch: after a restart, a gap between two segments could not be distinguished from
    * data loss. Throws `FileSystemError`.
    */
-  roll(batch: { readonly baseOffset: number; readonly lastOffset: number }): Segment {
+  roll(batch: { readonly baseOffset: number; readonly lastOffset: number }): LogSegment {
     const old = this.segments.active;
     const isFar = batch.lastOffset - this.logEndOffset > relativeOffsetMax || this.logEndOffset === old.baseOffset;
     const baseOffset = isFar ? batch.baseOffset : this.logEndOffset;
@@ -219,7 +219,7 @@ export class PartitionLogState {
   }
 
   /** Replaces segments by a compacted one, and resets what readers have cached about them. */
-  replaceSegments(old: readonly Segment[], segment: Segment): void {
+  replaceSegments(old: readonly LogSegment[], segment: LogSegment): void {
     this.segments.replace(old, segment);
     this.truncations++;
     this.readHint = undefined;
@@ -246,7 +246,7 @@ export class PartitionLogState {
   }
 
   /** Throws `FileSystemError`. */
-  createSegment(baseOffset: number): Segment {
+  createSegment(baseOffset: number): LogSegment {
     const segment = newSegment(this.context, { directory: this.directory, baseOffset, config: this.config });
     this.directoryChanged = true;
     return segment;
@@ -345,8 +345,8 @@ export class PartitionLogState {
 export function newSegment(
   context: StorageContext,
   options: { readonly directory: string; readonly baseOffset: number; readonly config: LogConfig },
-): Segment {
-  const segment = new Segment(context.fileCache, {
+): LogSegment {
+  const segment = new LogSegment(context.fileCache, {
     directory: options.directory,
     baseOffset: options.baseOffset,
     sizeInBytes: 0,

@@ -5,7 +5,7 @@
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
 import type { AppendCoalescer } from "./appending/append-coalescer.ts";
 import type { QueuedAppend } from "./appending/append-queue.ts";
-import type { DiskLatencyGuard } from "./files/disk-latency-guard.ts";
+import type { SlowDiskDetector } from "./files/disk-latency-guard.ts";
 import type { DiskSpaceReserve } from "./files/disk-reserve.ts";
 import type { OpenFileCache } from "./files/file-cache.ts";
 import type { CoalescedTask } from "./long-work/coalesced-task.ts";
@@ -19,7 +19,7 @@ export interface StorageContext {
   readonly fileCache: OpenFileCache;
   readonly indexCache: IndexCache;
   readonly tailCache: TailCache;
-  readonly pace: DiskLatencyGuard;
+  readonly pace: SlowDiskDetector;
   readonly reserve: DiskSpaceReserve;
   /** Syncs the log directory, which makes the names of its partitions durable. */
   readonly names: CoalescedTask;

@@ -22,7 +22,7 @@ export {
   supportedFeatures,
   UnsupportedFeatureLevelError,
 } from "./features/feature-levels.ts";
-export { type ImageUpdateSource, MetadataLoader, type MetadataPublisher } from "./loading/metadata-loader.ts";
+export { type MetadataImageUpdateSource, MetadataLoader, type MetadataPublisher } from "./loading/metadata-loader.ts";
 export { SnapshotGenerator, type SnapshotGeneratorOptions } from "./loading/snapshot-generator.ts";
 export type { ControllerOperation, ForwardedClient, RequestContext } from "./operation/control-operation.ts";
 export type { ControllerConfig } from "./operation/controller-config.ts";

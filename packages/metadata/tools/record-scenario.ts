@@ -13,7 +13,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { decodeResponseHeader, encodeRequestFrame, Reader } from "@samsa/protocol";
 import { readRecords, recordBatch } from "@samsa/protocol/records";
-import { type ControllerScenario, scenarioCodecs, withBuffersAsText } from "../src/controller/scenario.ts";
+import {
+  convertBuffersToText,
+  type RecordedControllerScenario,
+  recordedControllerApiCodecs,
+} from "../src/controller/scenario.ts";
 import { metadataRecordSerde } from "../src/records/metadata-record-serde.ts";
 
 const scenarioFile = new URL("../src/controller/testdata/controller-scenario.json", import.meta.url);
@@ -46,19 +50,19 @@ function receive(socket: Socket): Promise<Buffer> {
 }
 
 const socket = connect({ host: "127.0.0.1", port: Number(port) });
-const scenario: ControllerScenario = JSON.parse(readFileSync(scenarioFile, "utf8"));
+const scenario: RecordedControllerScenario = JSON.parse(readFileSync(scenarioFile, "utf8"));
 let seen = metadataRecords().at(-1)?.offset ?? -1;
 for (const [index, step] of scenario.steps.entries()) {
-  const codecs = scenarioCodecs[step.api];
+  const codecs = recordedControllerApiCodecs[step.api];
   const response = receive(socket);
   for (const part of encodeRequestFrame(codecs.request, step.version, index, "scenario", step.request))
     socket.write(part);
   const frame = await response;
   const { bodyStart } = decodeResponseHeader(codecs.response, step.version, frame);
-  step.response = withBuffersAsText(codecs.response.decode(new Reader(frame, bodyStart), step.version));
+  step.response = convertBuffersToText(codecs.response.decode(new Reader(frame, bodyStart), step.version));
   const records = metadataRecords().filter(({ offset }) => offset > seen);
   seen = records.at(-1)?.offset ?? seen;
-  step.records = records.map(({ record }) => withBuffersAsText(record));
+  step.records = records.map(({ record }) => convertBuffersToText(record));
 }
 socket.destroy();
 writeFileSync(scenarioFile, `${JSON.stringify(scenario, undefined, 1)}\n`);

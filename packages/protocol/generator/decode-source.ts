@@ -16,8 +16,13 @@ import {
   needsInlinedLoops,
   type StructSchema,
 } from "./schema.ts";
-import { defaultValueSource, fieldTypeSource, localVariableName } from "./values.ts";
-import { conditionByVersion, expressionByVersion, statementsByVersion, type VersionRange } from "./versions.ts";
+import { generateDefaultValue, generateFieldType, localVariableName } from "./values.ts";
+import {
+  generateVersionCondition,
+  generateVersionedExpression,
+  generateVersionedStatements,
+  type VersionRange,
+} from "./versions.ts";
 
 const quoted = (text: string): string => JSON.stringify(text);
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
@@ -59,33 +64,33 @@ export class DecoderSourceGenerator {
   }
 
   #everTagged(field: FieldSchema): boolean {
-    return conditionByVersion(this.#versions, (version) => isTaggedInVersion(field, version)) !== "false";
+    return generateVersionCondition(this.#versions, (version) => isTaggedInVersion(field, version)) !== "false";
   }
 
   /** Declares the field's local variable with the decoded value, or its default. */
   #field(field: FieldSchema): string[] {
     const isRead = this.#readWhen(field);
     if (field.type.kind === "array") return this.#array(field, field.type.element);
-    const value = expressionByVersion(this.#versions, (version) =>
-      isRead(version) ? this.#single(field, version) : defaultValueSource(field),
+    const value = generateVersionedExpression(this.#versions, (version) =>
+      isRead(version) ? this.#single(field, version) : generateDefaultValue(field),
     );
     return [this.#declare(field, value)];
   }
 
   #declare(field: FieldSchema, value: string): string {
-    return `${this.#everTagged(field) ? `let ${localVariableName(field)}: ${fieldTypeSource(field)}` : `const ${localVariableName(field)}`} = ${value};`;
+    return `${this.#everTagged(field) ? `let ${localVariableName(field)}: ${generateFieldType(field)}` : `const ${localVariableName(field)}`} = ${value};`;
   }
 
   #array(field: FieldSchema, element: FieldType): string[] {
     const isRead = this.#readWhen(field);
-    if (conditionByVersion(this.#versions, isRead) === "false")
-      return [this.#declare(field, defaultValueSource(field))];
+    if (generateVersionCondition(this.#versions, isRead) === "false")
+      return [this.#declare(field, generateDefaultValue(field))];
     const count = `${field.name}Length`;
     const absent = defaultsToNull(field) ? "-1" : "0";
-    const length = expressionByVersion(this.#versions, (version) =>
+    const length = generateVersionedExpression(this.#versions, (version) =>
       isRead(version) ? this.#arrayLength(field, version) : absent,
     );
-    const elements = expressionByVersion(this.#versionsWhere(isRead), (version) =>
+    const elements = generateVersionedExpression(this.#versionsWhere(isRead), (version) =>
       this.#elements(field, element, version, count),
     );
     const isChain = elements.includes(" ? ");
@@ -170,12 +175,12 @@ export class DecoderSourceGenerator {
   #taggedField(field: FieldSchema): string[] {
     const { flexibleFrom, versions } = this.#message;
     const flexible = { lowest: Math.max(flexibleFrom, versions.lowest), highest: versions.highest };
-    const valid = conditionByVersion(flexible, (version) => isTaggedInVersion(field, version));
+    const valid = generateVersionCondition(flexible, (version) => isTaggedInVersion(field, version));
     const validVersions = this.#versionsWhere((version) => isTaggedInVersion(field, version));
-    const assignments = statementsByVersion(validVersions, (version) => this.#taggedAssignment(field, version));
+    const assignments = generateVersionedStatements(validVersions, (version) => this.#taggedAssignment(field, version));
     return [
       `case ${field.tag}: {`,
-      ...(valid === "true" ? [] : [`  if (!(${valid})) throw tagRefused(tag, version);`]),
+      ...(valid === "true" ? [] : [`  if (!(${valid})) throw tagNotInVersionError(tag, version);`]),
       ...indent(assignments),
       `  reader.checkTaggedFieldEnd(end, ${quoted(field.name)});`,
       "  break;",
@@ -204,7 +209,7 @@ export class DecoderSourceGenerator {
       "  try {",
       `    while (elements.length < length) elements.push(read${name}(reader, version));`,
       "  } catch (error) {",
-      "    throw inElement(error, field, elements.length);",
+      "    throw addElementToErrorPath(error, field, elements.length);",
       "  }",
       "  return elements;",
       "}",
@@ -214,7 +219,7 @@ export class DecoderSourceGenerator {
   /** Returns a function that creates a struct with all defaults. */
   defaults(): string[] {
     const { name, typeName } = this.#struct;
-    const properties = this.#struct.fields.map((field) => `${field.name}: ${defaultValueSource(field)},`);
+    const properties = this.#struct.fields.map((field) => `${field.name}: ${generateDefaultValue(field)},`);
     return [`function default${name}(): ${typeName} {`, "  return {", ...indent(indent(properties)), "  };", "}"];
   }
 }

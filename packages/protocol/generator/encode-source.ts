@@ -14,8 +14,8 @@ import {
   needsInlinedLoops,
   type StructSchema,
 } from "./schema.ts";
-import { differsFromDefaultSource, fieldReadStatement, localVariableName } from "./values.ts";
-import { conditionByVersion, statementsByVersion, type VersionRange } from "./versions.ts";
+import { generateFieldRead, generateNonDefaultCheck, localVariableName } from "./values.ts";
+import { generateVersionCondition, generateVersionedStatements, type VersionRange } from "./versions.ts";
 
 const quoted = (text: string): string => JSON.stringify(text);
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
@@ -46,28 +46,28 @@ export class EncoderSourceGenerator {
   }
 
   #field(field: FieldSchema): string[] {
-    const statements = statementsByVersion(this.#versions, (version) => {
+    const statements = generateVersionedStatements(this.#versions, (version) => {
       if (isTaggedInVersion(field, version)) return [];
       return isFieldInVersion(field, version) ? this.#write(field, version) : this.#refuse(field);
     });
     if (statements.length === 0 && !this.#everTagged(field)) return [];
-    return [fieldReadStatement(field), ...statements];
+    return [generateFieldRead(field), ...statements];
   }
 
   #everTagged(field: FieldSchema): boolean {
-    return conditionByVersion(this.#versions, (version) => isTaggedInVersion(field, version)) !== "false";
+    return generateVersionCondition(this.#versions, (version) => isTaggedInVersion(field, version)) !== "false";
   }
 
   #refuse(field: FieldSchema): string[] {
     if (field.ignorable) return [];
-    return [`if (${differsFromDefaultSource(field)}) throw notInVersion(${quoted(field.name)}, version);`];
+    return [`if (${generateNonDefaultCheck(field)}) throw fieldNotInVersionError(${quoted(field.name)}, version);`];
   }
 
   /** Returns the statements that write a field's value in `version`, whether it is tagged or not. */
   #write(field: FieldSchema, version: number): string[] {
     const value = localVariableName(field);
     const nullable = isNullableInVersion(field, version);
-    const refuseNull = `if (${value} === null) throw nullRefused(${quoted(field.name)}, version);`;
+    const refuseNull = `if (${value} === null) throw fieldNotNullableError(${quoted(field.name)}, version);`;
     const guard = isNullableInAnyVersion(field) && !nullable ? [refuseNull] : [];
     switch (field.type.kind) {
       case "array":
@@ -148,8 +148,8 @@ export class EncoderSourceGenerator {
     const count = tagged.map((field) => `(${has(field)} ? 1 : 0)`).join(" + ");
     return [
       ...tagged.map((field) => {
-        const condition = conditionByVersion(flexible, (version) => isTaggedInVersion(field, version));
-        return `const ${has(field)} = ${condition === "true" ? "" : `${condition} && `}${differsFromDefaultSource(field)};`;
+        const condition = generateVersionCondition(flexible, (version) => isTaggedInVersion(field, version));
+        return `const ${has(field)} = ${condition === "true" ? "" : `${condition} && `}${generateNonDefaultCheck(field)};`;
       }),
       `writer.uvarint(${count});`,
       ...tagged.flatMap((field) => [`if (${has(field)}) {`, ...indent(this.#taggedField(field)), "}"]),
@@ -162,7 +162,7 @@ export class EncoderSourceGenerator {
       if (isTaggedInVersion(field, version)) valid.push(version);
     }
     const range = { lowest: Math.min(...valid), highest: Math.max(...valid) };
-    const statements = statementsByVersion(range, (version) => this.#write(field, version));
+    const statements = generateVersionedStatements(range, (version) => this.#write(field, version));
     const size = fixedSizeOfType(field.type.kind);
     if (size !== undefined) return [`writer.uvarint(${field.tag});`, `writer.uvarint(${size});`, ...statements];
     return [`const begin = writer.beginTaggedField(${field.tag});`, ...statements, "writer.endTaggedField(begin);"];
@@ -184,7 +184,7 @@ export class EncoderSourceGenerator {
       "      index++;",
       "    }",
       "  } catch (error) {",
-      "    throw inElement(error, field, index);",
+      "    throw addElementToErrorPath(error, field, index);",
       "  }",
       "}",
     ];
@@ -195,8 +195,8 @@ export class EncoderSourceGenerator {
     const { name, typeName } = this.#struct;
     return [
       `function isDefault${name}(message: Encodable<${typeName}>): boolean {`,
-      ...indent(this.#struct.fields.map(fieldReadStatement)),
-      `  return !(${this.#struct.fields.map(differsFromDefaultSource).join(" || ")});`,
+      ...indent(this.#struct.fields.map(generateFieldRead)),
+      `  return !(${this.#struct.fields.map(generateNonDefaultCheck).join(" || ")});`,
       "}",
     ];
   }

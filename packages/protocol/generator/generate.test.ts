@@ -2,7 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compareGeneratedFiles, existingGeneratedFiles, generateProtocolFiles } from "./generate.ts";
-import { conditionByVersion, expressionByVersion, parseVersionRange, statementsByVersion } from "./versions.ts";
+import {
+  generateVersionCondition,
+  generateVersionedExpression,
+  generateVersionedStatements,
+  parseVersionRange,
+} from "./versions.ts";
 
 test("the generated protocol files are up to date with the schemas", () => {
   assert.deepEqual(compareGeneratedFiles(generateProtocolFiles(), existingGeneratedFiles()), {
@@ -36,35 +41,35 @@ test("parseVersionRange parses 3, 2-7, 4+ and none, and rejects an incomplete ra
 test("generated codecs check the message version only for fields that differ between versions", () => {
   const versions = { lowest: 2, highest: 6 };
   assert.equal(
-    expressionByVersion(versions, () => "a"),
+    generateVersionedExpression(versions, () => "a"),
     "a",
   );
   assert.equal(
-    expressionByVersion(versions, (version) => (version < 4 ? "a" : version < 6 ? "b" : "c")),
+    generateVersionedExpression(versions, (version) => (version < 4 ? "a" : version < 6 ? "b" : "c")),
     "version >= 6 ? c : version >= 4 ? b : a",
   );
   assert.equal(
-    conditionByVersion(versions, () => true),
+    generateVersionCondition(versions, () => true),
     "true",
   );
   assert.equal(
-    conditionByVersion(versions, () => false),
+    generateVersionCondition(versions, () => false),
     "false",
   );
   assert.equal(
-    conditionByVersion(versions, (version) => version >= 3),
+    generateVersionCondition(versions, (version) => version >= 3),
     "version >= 3",
   );
   assert.equal(
-    conditionByVersion(versions, (version) => version !== 4),
+    generateVersionCondition(versions, (version) => version !== 4),
     "version <= 3 || version >= 5",
   );
   assert.deepEqual(
-    statementsByVersion(versions, (version) => (version === 4 ? ["x();"] : [])),
+    generateVersionedStatements(versions, (version) => (version === 4 ? ["x();"] : [])),
     ["if ((version >= 4 && version <= 4)) x();"],
   );
   assert.deepEqual(
-    statementsByVersion(versions, (version) => (version < 4 ? ["x();"] : ["y();", "z();"])),
+    generateVersionedStatements(versions, (version) => (version < 4 ? ["x();"] : ["y();", "z();"])),
     ["if (version >= 4) {", "  y();", "  z();", "} else {", "  x();", "}"],
   );
 });

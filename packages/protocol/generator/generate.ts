@@ -7,7 +7,7 @@ import { generateRecordFieldsFile } from "./record-fields-file.ts";
 import { readMessageSchemas, toKebabCase } from "./schema.ts";
 import { generateApiKeysFile, generateConfigKeysFile, generateErrorsFile } from "./tables.ts";
 
-export const packageFolder = join(import.meta.dirname, "..");
+export const protocolPackageFolder = join(import.meta.dirname, "..");
 /** These folders contain only generated files. */
 const generatedFolders = ["src/messages", "src/generated"];
 
@@ -31,9 +31,9 @@ export function generateProtocolFiles(): GeneratedFiles {
 /** Returns the existing files in the folders that `generate` fills. */
 export function existingGeneratedFiles(): GeneratedFiles {
   const paths = generatedFolders
-    .filter((folder) => existsSync(join(packageFolder, folder)))
-    .flatMap((folder) => readdirSync(join(packageFolder, folder)).map((file) => `${folder}/${file}`));
-  return new Map(paths.map((path) => [path, readFileSync(join(packageFolder, path), "utf8")]));
+    .filter((folder) => existsSync(join(protocolPackageFolder, folder)))
+    .flatMap((folder) => readdirSync(join(protocolPackageFolder, folder)).map((file) => `${folder}/${file}`));
+  return new Map(paths.map((path) => [path, readFileSync(join(protocolPackageFolder, path), "utf8")]));
 }
 
 export interface GeneratedFileDifferences {

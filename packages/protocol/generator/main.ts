@@ -4,7 +4,12 @@
  */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { compareGeneratedFiles, existingGeneratedFiles, generateProtocolFiles, packageFolder } from "./generate.ts";
+import {
+  compareGeneratedFiles,
+  existingGeneratedFiles,
+  generateProtocolFiles,
+  protocolPackageFolder,
+} from "./generate.ts";
 
 const expected = generateProtocolFiles();
 const { stale, orphaned } = compareGeneratedFiles(expected, existingGeneratedFiles());
@@ -17,9 +22,9 @@ if (process.argv.includes("--check")) {
   }
 } else {
   for (const path of stale) {
-    mkdirSync(dirname(join(packageFolder, path)), { recursive: true });
-    writeFileSync(join(packageFolder, path), expected.get(path) ?? "");
+    mkdirSync(dirname(join(protocolPackageFolder, path)), { recursive: true });
+    writeFileSync(join(protocolPackageFolder, path), expected.get(path) ?? "");
   }
-  for (const path of orphaned) rmSync(join(packageFolder, path));
+  for (const path of orphaned) rmSync(join(protocolPackageFolder, path));
   console.log(`${expected.size} files: ${stale.length} written, ${orphaned.length} removed`);
 }

@@ -7,10 +7,10 @@ import {
   type MessageSchema,
   needsInlinedLoops,
   type StructSchema,
-  versionsOfStructs,
+  versionRangeByStruct,
 } from "./schema.ts";
-import { fieldTypeSource } from "./values.ts";
-import { conditionByVersion, type VersionRange } from "./versions.ts";
+import { generateFieldType } from "./values.ts";
+import { generateVersionCondition, type VersionRange } from "./versions.ts";
 
 const lineWidth = 120;
 
@@ -32,13 +32,13 @@ function interfaceSource(message: MessageSchema, struct: StructSchema): string[]
   if (struct.fields.length === 0) return [`export type ${struct.typeName} = Record<string, never>;`];
   const property = (field: FieldSchema): string[] => [
     ...versionsComment(field.versions, message.versions),
-    `  ${field.name}: ${fieldTypeSource(field)};`,
+    `  ${field.name}: ${generateFieldType(field)};`,
   ];
   return [`export interface ${struct.typeName} {`, ...struct.fields.flatMap(property), "}"];
 }
 
 function versionsComment(field: VersionRange, message: VersionRange): string[] {
-  const condition = conditionByVersion(message, (version) => version >= field.lowest && version <= field.highest);
+  const condition = generateVersionCondition(message, (version) => version >= field.lowest && version <= field.highest);
   if (condition === "true") return [];
   if (field.highest >= message.highest) return [`  /** From version ${field.lowest} on. */`];
   if (field.lowest <= message.lowest) return [`  /** Up to version ${field.highest}. */`];
@@ -63,7 +63,7 @@ function codecSource(message: MessageSchema): string[] {
 /** Includes only the functions that are reachable from the message's own pair. */
 function functionsSource(message: MessageSchema): string[] {
   const available = new Map<string, string[]>();
-  for (const [struct, versions] of versionsOfStructs(message)) {
+  for (const [struct, versions] of versionRangeByStruct(message)) {
     const decode = new DecoderSourceGenerator(message, struct, versions);
     const encode = new EncoderSourceGenerator(message, struct, versions);
     for (const source of [
@@ -109,7 +109,10 @@ function functionName(source: readonly string[]): string {
 
 const imported: readonly [from: string, names: readonly string[]][] = [
   ["../codec.ts", ["messageCodec"]],
-  ["../protocol-error.ts", ["inElement", "notInVersion", "nullRefused", "tagRefused"]],
+  [
+    "../protocol-error.ts",
+    ["addElementToErrorPath", "fieldNotInVersionError", "fieldNotNullableError", "tagNotInVersionError"],
+  ],
   ["../structs.ts", ["readElements", "readField", "writeElements", "writeField"]],
   ["../uuid.ts", ["zeroUuid"]],
 ];

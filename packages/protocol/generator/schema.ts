@@ -9,7 +9,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { containsVersion, emptyVersionRange, parseVersionRange, type VersionRange } from "./versions.ts";
 
-export const factsFolder = join(import.meta.dirname, "..", "facts");
+export const protocolSchemasFolder = join(import.meta.dirname, "..", "facts");
 
 /** The files that contain messages, in the order of generation. */
 const schemaFiles = [
@@ -119,8 +119,8 @@ const primitives: ReadonlySet<string> = new Set<PrimitiveKind>([
 const isPrimitive = (kind: string): kind is PrimitiveKind => primitives.has(kind);
 
 /** Parses a facts file with one JSON object per line. */
-export function readFactsFile<T>(file: string): T[] {
-  const text = readFileSync(join(factsFolder, `${file}.jsonl`), "utf8");
+export function readProtocolJsonLinesFile<T>(file: string): T[] {
+  const text = readFileSync(join(protocolSchemasFolder, `${file}.jsonl`), "utf8");
   return text
     .split("\n")
     .filter((line) => line !== "")
@@ -130,7 +130,7 @@ export function readFactsFile<T>(file: string): T[] {
 /** All messages of the facts. */
 export function readMessageSchemas(): MessageSchema[] {
   return schemaFiles.flatMap((file) =>
-    readFactsFile<RawMessage>(file).map((raw) => new SchemaParser(raw, `${file}.jsonl`).message()),
+    readProtocolJsonLinesFile<RawMessage>(file).map((raw) => new SchemaParser(raw, `${file}.jsonl`).message()),
   );
 }
 
@@ -146,7 +146,7 @@ export const toKebabCase = (name: string): string =>
 /**
  * Returns the versions that contain each struct: those of the fields with this type, and of the structs around them.
  */
-export function versionsOfStructs(message: MessageSchema): Map<StructSchema, VersionRange> {
+export function versionRangeByStruct(message: MessageSchema): Map<StructSchema, VersionRange> {
   const versions = new Map<StructSchema, VersionRange>([[message.root, message.versions]]);
   for (const holder of [...message.structs].reverse()) {
     const outer = versions.get(holder) ?? emptyVersionRange;

@@ -1,5 +1,5 @@
 /** Generates the tables of error codes, API keys and configuration keys. */
-import { type MessageSchema, readFactsFile } from "./schema.ts";
+import { type MessageSchema, readProtocolJsonLinesFile } from "./schema.ts";
 
 interface ErrorFacts {
   readonly code: number;
@@ -25,7 +25,7 @@ function literal(value: object): string {
 }
 
 export function generateErrorsFile(): string {
-  const facts = readFactsFile<ErrorFacts>("errors");
+  const facts = readProtocolJsonLinesFile<ErrorFacts>("errors");
   return [
     header("errors.jsonl"),
     "",
@@ -62,7 +62,7 @@ export function generateErrorsFile(): string {
 }
 
 export function generateApiKeysFile(messages: readonly MessageSchema[]): string {
-  const facts = [...readFactsFile<ApiFacts>("apis"), ...readFactsFile<ApiFacts>("own-apis")];
+  const facts = [...readProtocolJsonLinesFile<ApiFacts>("apis"), ...readProtocolJsonLinesFile<ApiFacts>("own-apis")];
   const flexibleFrom = (key: number): string => {
     const request = messages.find((message) => message.type === "request" && message.apiKey === key);
     if (request === undefined) throw new Error(`no request schema has the API key ${key}`);
@@ -105,7 +105,7 @@ export function generateApiKeysFile(messages: readonly MessageSchema[]): string 
 }
 
 export function generateConfigKeysFile(): string {
-  const facts = readFactsFile<ConfigFacts>("configs");
+  const facts = readProtocolJsonLinesFile<ConfigFacts>("configs");
   const scopes = [...new Set(facts.map(({ scope }) => scope))];
   return [
     header("configs.jsonl"),

@@ -26,12 +26,12 @@ function bareType(type: FieldType): string {
   return type.kind === "struct" ? type.struct.typeName : primitiveTypes[type.kind];
 }
 
-export function fieldTypeSource(field: FieldSchema): string {
+export function generateFieldType(field: FieldSchema): string {
   return bareType(field.type) + (isNullableInAnyVersion(field) ? " | null" : "");
 }
 
 /** Returns the default for decoding; structs are created anew each time. */
-export function defaultValueSource(field: FieldSchema): string {
+export function generateDefaultValue(field: FieldSchema): string {
   if (defaultsToNull(field)) return "null";
   if (field.type.kind === "array") return "[]";
   if (field.type.kind === "struct") return `default${field.type.struct.name}()`;
@@ -40,7 +40,7 @@ export function defaultValueSource(field: FieldSchema): string {
 
 /** Returns the default for encoding. */
 function encodableDefault(field: FieldSchema): string {
-  return field.type.kind === "struct" && !defaultsToNull(field) ? "{}" : defaultValueSource(field);
+  return field.type.kind === "struct" && !defaultsToNull(field) ? "{}" : generateDefaultValue(field);
 }
 
 function primitiveDefault(kind: string, text: string | undefined): string {
@@ -72,7 +72,7 @@ export const localVariableName = (field: FieldSchema): string =>
   taken.has(field.name) ? `${field.name}Field` : field.name;
 
 /** Returns an expression that is true if the local variable of `field` differs from its default. */
-export function differsFromDefaultSource(field: FieldSchema): string {
+export function generateNonDefaultCheck(field: FieldSchema): string {
   const value = localVariableName(field);
   if (defaultsToNull(field)) return `${value} !== null`;
   const differs = bareDifference(field, value);
@@ -89,16 +89,16 @@ function bareDifference(field: FieldSchema, value: string): string {
     case "struct":
       return `!isDefault${field.type.struct.name}(${value})`;
     case "bool":
-      return defaultValueSource(field) === "true" ? `!${value}` : value;
+      return generateDefaultValue(field) === "true" ? `!${value}` : value;
     case "int64": // Loosely: a caller's 0n is the default 0 as well.
-      return `${value} != ${defaultValueSource(field)}`;
+      return `${value} != ${generateDefaultValue(field)}`;
     default:
-      return `${value} !== ${defaultValueSource(field)}`;
+      return `${value} !== ${generateDefaultValue(field)}`;
   }
 }
 
 /** `const topics = message.topics ?? [];` */
-export function fieldReadStatement(field: FieldSchema): string {
+export function generateFieldRead(field: FieldSchema): string {
   const property = `message.${field.name}`;
   const missing = encodableDefault(field);
   const value =

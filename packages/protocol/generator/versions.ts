@@ -41,7 +41,7 @@ function runs(range: VersionRange, choose: (version: number) => string): Run[] {
 }
 
 /** Returns one expression that equals `choose(version)` for each version of the (finite) range. */
-export function expressionByVersion(range: VersionRange, choose: (version: number) => string): string {
+export function generateVersionedExpression(range: VersionRange, choose: (version: number) => string): string {
   const [first, ...rest] = runs(range, choose);
   if (first === undefined) throw new Error("an expression needs at least one version");
   return rest.reduce((older, run) => `version >= ${run.from} ? ${run.what} : ${older}`, first.what);
@@ -51,7 +51,10 @@ export function expressionByVersion(range: VersionRange, choose: (version: numbe
  * Returns statements that equal `choose(version)` for each version of the range. There is no branch for an empty
  * result.
  */
-export function statementsByVersion(range: VersionRange, choose: (version: number) => readonly string[]): string[] {
+export function generateVersionedStatements(
+  range: VersionRange,
+  choose: (version: number) => readonly string[],
+): string[] {
   const found = runs(range, (version) => choose(version).join("\n"));
   const ends = found.map((_, index) => (found[index + 1]?.from ?? range.highest + 1) - 1);
   const branches = found
@@ -84,7 +87,7 @@ const isOneLine = ({ what }: { readonly what: string }): boolean => !what.includ
 const lines = (text: string): string[] => (text === "" ? [] : text.split("\n"));
 
 /** Returns the condition on the version for which `holds` is true; "true" or "false" if it is constant. */
-export function conditionByVersion(range: VersionRange, holds: (version: number) => boolean): string {
+export function generateVersionCondition(range: VersionRange, holds: (version: number) => boolean): string {
   const found: VersionRange[] = [];
   for (let version = range.lowest; version <= range.highest; version++) {
     const last = found.at(-1);

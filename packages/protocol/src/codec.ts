@@ -5,7 +5,7 @@
  * decode(encode(message)) returns an equal message, in which fields that the version lacks have their defaults.
  */
 import type { Encodable } from "./encodable.ts";
-import { inField, ProtocolError, unsupportedVersion } from "./protocol-error.ts";
+import { addFieldToErrorPath, ProtocolError, unsupportedVersionError } from "./protocol-error.ts";
 import { Reader } from "./reader.ts";
 import type { StructReader, StructWriter } from "./structs.ts";
 import { Writer } from "./writer.ts";
@@ -46,20 +46,20 @@ export function messageCodec<T>({ read, write, ...facts }: MessageParts<T>): Mes
     ...facts,
     decode(reader, version) {
       if (read === undefined || !(version >= lowestVersion && version <= highestVersion))
-        throw unsupportedVersion(name, version);
+        throw unsupportedVersionError(name, version);
       try {
         return read(reader, version);
       } catch (error) {
-        throw inField(error, name);
+        throw addFieldToErrorPath(error, name);
       }
     },
     encode(writer, version, message) {
       if (write === undefined || !(version >= lowestVersion && version <= highestVersion))
-        throw unsupportedVersion(name, version);
+        throw unsupportedVersionError(name, version);
       try {
         write(writer, version, message);
       } catch (error) {
-        throw inField(error, name);
+        throw addFieldToErrorPath(error, name);
       }
     },
   };

@@ -17,7 +17,7 @@ export {
   type RequestHeader,
 } from "./headers.ts";
 export { type Int64, int64FromHalves } from "./int64.ts";
-export { murmur2, partitionOfKey } from "./murmur2.ts";
+export { murmur2, murmur2PartitionForKey } from "./murmur2.ts";
 export { ProtocolError } from "./protocol-error.ts";
 export { Reader } from "./reader.ts";
 export { nextSessionEpoch } from "./session-epoch.ts";

@@ -31,6 +31,6 @@ export function murmur2(bytes: Uint8Array): number {
 }
 
 /** The partition that Java's producer chooses for a key. */
-export function partitionOfKey(key: Uint8Array, partitionCount: number): number {
+export function murmur2PartitionForKey(key: Uint8Array, partitionCount: number): number {
   return (murmur2(key) & 0x7fffffff) % partitionCount;
 }

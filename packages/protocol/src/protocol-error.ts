@@ -38,31 +38,31 @@ export class ProtocolError extends Error {
 }
 
 /** For the catch block of a struct or message: returns the error to rethrow. */
-export function inField(error: unknown, field: string): unknown {
+export function addFieldToErrorPath(error: unknown, field: string): unknown {
   return error instanceof ProtocolError ? error.within(field) : error;
 }
 
 /** For the catch block of an array's loop: returns the error to rethrow. */
-export function inElement(error: unknown, field: string, index: number): unknown {
+export function addElementToErrorPath(error: unknown, field: string, index: number): unknown {
   return error instanceof ProtocolError ? error.within(`${field}[${index}]`) : error;
 }
 
 /** The message does not have this version. */
-export function unsupportedVersion(message: string, version: number): ProtocolError {
+export function unsupportedVersionError(message: string, version: number): ProtocolError {
   return new ProtocolError(message, `has no version ${version}`);
 }
 
 /** Encoding: a field that the version lacks has a value other than its default, and is not ignorable. */
-export function notInVersion(field: string, version: number): ProtocolError {
+export function fieldNotInVersionError(field: string, version: number): ProtocolError {
   return new ProtocolError(field, `is set, but version ${version} does not have it`);
 }
 
 /** Encoding: the field is not nullable in this version. */
-export function nullRefused(field: string, version: number): ProtocolError {
+export function fieldNotNullableError(field: string, version: number): ProtocolError {
   return new ProtocolError(field, `is null, which version ${version} does not allow`);
 }
 
 /** Decoding: a known tag in a version that does not have it, which Kafka rejects as well. */
-export function tagRefused(tag: number, version: number): ProtocolError {
+export function tagNotInVersionError(tag: number, version: number): ProtocolError {
   return new ProtocolError("", `tag ${tag} does not belong to version ${version}`);
 }

@@ -4,7 +4,7 @@
  * Invariant: the field's name and the element's index are prepended to the path of an error. Produce and Fetch have
  * their own loops, because a loop for a single struct is faster.
  */
-import { inElement, inField } from "./protocol-error.ts";
+import { addElementToErrorPath, addFieldToErrorPath } from "./protocol-error.ts";
 import type { Reader } from "./reader.ts";
 import type { Writer } from "./writer.ts";
 
@@ -17,7 +17,7 @@ export function readField<Struct>(reader: Reader, version: number, read: StructR
   try {
     return read(reader, version);
   } catch (error) {
-    throw inField(error, field);
+    throw addFieldToErrorPath(error, field);
   }
 }
 
@@ -32,7 +32,7 @@ export function readElements<Struct>(
   try {
     while (elements.length < length) elements.push(read(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -47,7 +47,7 @@ export function writeField<Struct>(
   try {
     write(writer, version, value);
   } catch (error) {
-    throw inField(error, field);
+    throw addFieldToErrorPath(error, field);
   }
 }
 
@@ -65,6 +65,6 @@ export function writeElements<Struct>(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }

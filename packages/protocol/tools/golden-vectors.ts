@@ -1,13 +1,13 @@
 /** Parses the golden vectors of the facts without losing digits of 64-bit integers. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { factsFolder, type MessageSchema, readMessageSchemas } from "../generator/schema.ts";
-import { goldenValueFromJson, type SparseAndFullValue } from "./schema-values.ts";
+import { type MessageSchema, protocolSchemasFolder, readMessageSchemas } from "../generator/schema.ts";
+import { goldenValueFromJson, type ValueWithAndWithoutDefaults } from "./schema-values.ts";
 
 export interface GoldenVector {
   readonly schema: MessageSchema;
   readonly version: number;
-  readonly value: SparseAndFullValue;
+  readonly value: ValueWithAndWithoutDefaults;
   readonly bytes: Buffer;
 }
 
@@ -20,7 +20,7 @@ interface VectorLine {
 
 export function readGoldenVectors(): GoldenVector[] {
   const schemas = new Map(readMessageSchemas().map((schema) => [schema.name, schema]));
-  const folder = join(factsFolder, "vectors");
+  const folder = join(protocolSchemasFolder, "vectors");
   const texts = readdirSync(folder).map((file) => readFileSync(join(folder, file), "utf8"));
   const lines = texts.flatMap((text) => text.split("\n").filter((line) => line !== ""));
   return lines.map((line) => {

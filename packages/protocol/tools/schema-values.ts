@@ -35,7 +35,7 @@ export function normalizeInt64(value: bigint): number | bigint {
   return BigInt.asIntN(54, value) === value && Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
 
-export interface SparseAndFullValue {
+export interface ValueWithAndWithoutDefaults {
   /** Only the fields in the source. */
   readonly given: Record<string, unknown>;
   /** All fields; missing ones have their defaults. */
@@ -43,7 +43,7 @@ export interface SparseAndFullValue {
 }
 
 /** Converts a golden vector's value (bytes in base64, integers as bigint) to the form that the codecs use. */
-export function goldenValueFromJson(struct: StructSchema, json: object): SparseAndFullValue {
+export function goldenValueFromJson(struct: StructSchema, json: object): ValueWithAndWithoutDefaults {
   const entries = new Map<string, unknown>(Object.entries(json));
   const given: Record<string, unknown> = {};
   const complete: Record<string, unknown> = {};

@@ -21,14 +21,14 @@ export const batchBytesMax = 8 * 1024 * 1024;
 /** This log's batches are never compressed. If one is, at most this much is decompressed. */
 const readOptions = { decompressedBytesMax: batchBytesMax };
 
-export interface BatchPosition {
+export interface BatchHeaderFields {
   readonly baseOffset: number;
   readonly epoch: number;
   readonly timestampMs: number;
 }
 
 /** One batch of the given record values. */
-export function buildDataBatch(position: BatchPosition, values: readonly Buffer[]): Buffer {
+export function buildDataBatch(position: BatchHeaderFields, values: readonly Buffer[]): Buffer {
   return build(
     position,
     false,
@@ -36,7 +36,7 @@ export function buildDataBatch(position: BatchPosition, values: readonly Buffer[
   );
 }
 
-export function buildControlBatch(position: BatchPosition, records: readonly ControlRecord[]): Buffer {
+export function buildControlBatch(position: BatchHeaderFields, records: readonly ControlRecord[]): Buffer {
   return build(
     position,
     true,
@@ -44,7 +44,11 @@ export function buildControlBatch(position: BatchPosition, records: readonly Con
   );
 }
 
-function build({ baseOffset, epoch }: BatchPosition, isControl: boolean, records: readonly RecordToWrite[]): Buffer {
+function build(
+  { baseOffset, epoch }: BatchHeaderFields,
+  isControl: boolean,
+  records: readonly RecordToWrite[],
+): Buffer {
   return buildRecordBatch({ baseOffset, partitionLeaderEpoch: epoch, isControl, records });
 }
 
@@ -63,7 +67,7 @@ export interface DecodedBatch<T> {
  * Yields the positions of the batches in `bytes`. Throws `ProtocolError` on a batch that is truncated, corrupt or not
  * v2.
  */
-export function* batchPositions(bytes: Buffer): Generator<number> {
+export function* iterateBatchBytePositions(bytes: Buffer): Generator<number> {
   for (let at = 0; at < bytes.length; ) {
     const end = findBatchEndPosition(bytes, at);
     if (!recordBatch.isCrcValid(bytes, at))

@@ -8,7 +8,7 @@
  */
 import { recordBatch } from "@samsa/protocol/records";
 import type { DecodedBatch } from "./batches.ts";
-import { batchPositions, decodeBatch } from "./batches.ts";
+import { decodeBatch, iterateBatchBytePositions } from "./batches.ts";
 import { withErrorLocation } from "./metadata-file-error.ts";
 import type { CommittedBatch, LeaderAndEpoch, LoadedSnapshot, RaftListener } from "./raft-client.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
@@ -103,7 +103,7 @@ export class CommittedBatchDispatcher<T> {
       if (nextOffset < this.#source.log.startOffset) return this.#continue();
       if (error !== undefined) return this.#source.failed(error);
       try {
-        for (const at of batchPositions(batches)) {
+        for (const at of iterateBatchBytePositions(batches)) {
           const where = this.#batchName(recordBatch.baseOffset(batches, at));
           const batch = withErrorLocation(where, () => decodeBatch(batches, at, this.#source.serde));
           if (batch.lastOffset >= this.#source.highWatermark()) break;

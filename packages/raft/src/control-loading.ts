@@ -3,7 +3,7 @@
  * without being decoded.
  */
 import type { Logger } from "@samsa/env";
-import { batchPositions, decodeControlRecords, readBatchOffsetRange } from "./batches.ts";
+import { decodeControlRecords, iterateBatchBytePositions, readBatchOffsetRange } from "./batches.ts";
 import { logReadChunkBytes } from "./committed-batch-dispatcher.ts";
 import type { ControlRecord } from "./control-records.ts";
 import { withErrorLocation } from "./metadata-file-error.ts";
@@ -40,7 +40,7 @@ export async function* readControlRecordsFromLog(
   for (let nextOffset = startOffset; nextOffset < log.endOffset; ) {
     const batches = await read(log, nextOffset);
     const found = withErrorLocation(`${directory}: the batch at offset ${nextOffset}`, () =>
-      [...batchPositions(batches)].map((at) => ({
+      [...iterateBatchBytePositions(batches)].map((at) => ({
         ...readBatchOffsetRange(batches, at),
         records: decodeControlRecords(batches, at),
       })),

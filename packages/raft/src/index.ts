@@ -16,7 +16,7 @@ export {
   type QuorumDescription,
   QuorumRefusedError,
   type QuorumRequestContext,
-  type QuorumRequests,
+  type QuorumRequestHandlers,
   type RaftClient,
   type RaftListener,
   RecordBatchTooLargeError,

@@ -145,7 +145,7 @@ export interface RaftClient<T> {
   /** Returns undefined if this node is not the leader. */
   describeQuorum(): QuorumDescription | undefined;
   /** Handles requests of other replicas and of administrators; only available after `start`. */
-  readonly requests: QuorumRequests;
+  readonly requests: QuorumRequestHandlers;
   /** Waits until pending appends are durable. Idempotent. */
   shutdown(): Promise<void>;
 }
@@ -158,7 +158,7 @@ export interface QuorumRequestContext {
 }
 
 /** Handles Kafka's requests about the metadata log. */
-export interface QuorumRequests {
+export interface QuorumRequestHandlers {
   vote(request: VoteRequest, at: QuorumRequestContext): Promise<Encodable<VoteResponse>>;
   beginQuorumEpoch(
     request: BeginQuorumEpochRequest,

@@ -9,7 +9,7 @@ import { test } from "node:test";
 import { FileSystemError, silentLogger } from "@samsa/env";
 import fc from "fast-check";
 import { appendQueueBytesMax } from "./append-pipeline.ts";
-import { batchBytesMax, batchPositions, buildControlBatch, decodeBatch } from "./batches.ts";
+import { batchBytesMax, buildControlBatch, decodeBatch, iterateBatchBytePositions } from "./batches.ts";
 import { readBootstrapCheckpoint } from "./bootstrap-checkpoint.ts";
 import { encodeElectionState } from "./core/election-state.ts";
 import { formatMetadataDirectory } from "./format-metadata-directory.ts";
@@ -24,7 +24,7 @@ import {
 import { createRaftClient, type RaftOptions } from "./raft-driver.ts";
 import { decodeSnapshot } from "./snapshot-format.ts";
 import { MissingSnapshotError } from "./snapshot-store.ts";
-import { bytesSerde, MemoryLog, MemoryWorld } from "./testing.ts";
+import { bytesSerde, InMemoryReplicatedLog, InMemoryTestWorld } from "./testing.ts";
 
 const directory = "/data/__cluster_metadata-0";
 const directoryId = "ryvduIS0TliYg2MzcxjDJw";
@@ -61,14 +61,18 @@ class RecordingListener implements RaftListener<Buffer> {
 }
 
 interface Run {
-  readonly memory: MemoryWorld;
-  readonly log: MemoryLog;
+  readonly memory: InMemoryTestWorld;
+  readonly log: InMemoryReplicatedLog;
   readonly client: RaftClient<Buffer>;
   readonly listener: RecordingListener;
   readonly faults: unknown[];
 }
 
-function prepare(memory: MemoryWorld, log: MemoryLog, changes: Partial<RaftOptions<Buffer>> = {}): Run {
+function prepare(
+  memory: InMemoryTestWorld,
+  log: InMemoryReplicatedLog,
+  changes: Partial<RaftOptions<Buffer>> = {},
+): Run {
   const faults: unknown[] = [];
   const client = createRaftClient<Buffer>(memory.world, {
     nodeId: 1,
@@ -89,15 +93,19 @@ function prepare(memory: MemoryWorld, log: MemoryLog, changes: Partial<RaftOptio
   return { memory, log, client, listener, faults };
 }
 
-async function run(memory: MemoryWorld, log: MemoryLog, changes: Partial<RaftOptions<Buffer>> = {}): Promise<Run> {
+async function run(
+  memory: InMemoryTestWorld,
+  log: InMemoryReplicatedLog,
+  changes: Partial<RaftOptions<Buffer>> = {},
+): Promise<Run> {
   const prepared = prepare(memory, log, changes);
   await memory.settled(prepared.client.start());
   return prepared;
 }
 
 async function firstRun(changes: Partial<RaftOptions<Buffer>> = {}): Promise<Run> {
-  const memory = new MemoryWorld();
-  return await run(memory, new MemoryLog(memory), changes);
+  const memory = new InMemoryTestWorld();
+  return await run(memory, new InMemoryReplicatedLog(memory), changes);
 }
 
 function words(...texts: string[]): Buffer[] {
@@ -133,7 +141,7 @@ test("a Raft append returns its offset immediately, and is delivered as its own 
   await memory.settle();
   assert.deepEqual(listener.lines, ["commit 1-2 epoch 1: a b", "commit 3-3 epoch 1: c"]);
   assert.equal(log.appends - appendsBefore, 1, "appends of one turn are one write");
-  assert.equal([...batchPositions(log.bytes)].length, 3);
+  assert.equal([...iterateBatchBytePositions(log.bytes)].length, 3);
   assert.equal(client.highWatermark, 4);
 });
 
@@ -148,8 +156,8 @@ test("records that a Raft listener appends while it handles a commit are committ
 });
 
 test("Raft rejects appends with another epoch, before the start and after the shutdown", async () => {
-  const memory = new MemoryWorld();
-  const { client } = prepare(memory, new MemoryLog(memory));
+  const memory = new InMemoryTestWorld();
+  const { client } = prepare(memory, new InMemoryReplicatedLog(memory));
   assert.throws(() => client.append(0, words("x")), NotLeaderError);
   await memory.settled(client.start());
   assert.throws(() => client.append(0, words("x")), NotLeaderError);
@@ -188,8 +196,8 @@ for (const operation of ["append", "sync"] as const) {
 }
 
 test("a failed sync during startup fails the start of the Raft client", async () => {
-  const memory = new MemoryWorld();
-  const log = new MemoryLog(memory);
+  const memory = new InMemoryTestWorld();
+  const log = new InMemoryReplicatedLog(memory);
   log.failing.sync = new Error("EIO");
   await assert.rejects(run(memory, log), /EIO/);
 });
@@ -248,7 +256,7 @@ test("a Raft shutdown makes appends durable, notifies listeners once, and ends a
 });
 
 test("a quorum formatted as standalone starts with the voters in its snapshot", async () => {
-  const memory = new MemoryWorld();
+  const memory = new InMemoryTestWorld();
   const standalone = { nodeId: 1, directoryId, endpoints: [endpoint] };
   await memory.settled(
     formatMetadataDirectory(memory.world, {
@@ -259,7 +267,7 @@ test("a quorum formatted as standalone starts with the voters in its snapshot", 
     }),
   );
   assert.deepEqual(await readBootstrapCheckpoint(memory.world, "/data", bytesSerde), words("feature", "credential"));
-  const log = new MemoryLog(memory);
+  const log = new InMemoryReplicatedLog(memory);
   const { client, listener } = await run(memory, log, { staticVoters: [] });
   assert.deepEqual(listener.lines, ["snapshot 0-0:", "commit 0-2 epoch 1:", "leader 1 epoch 1"]);
   assert.equal(client.kraftVersion, 1);
@@ -269,11 +277,11 @@ test("a quorum formatted as standalone starts with the voters in its snapshot", 
 });
 
 test("a standalone metadata directory of Apache Kafka is loaded with its snapshot, log and voters, at the next epoch", async () => {
-  const memory = new MemoryWorld();
+  const memory = new InMemoryTestWorld();
   const name = "00000000000000000489-0000000002.checkpoint";
   memory.files.set(`${directory}/${name}`, fixture(`standalone/${name}`));
   memory.files.set(`${directory}/quorum-state`, fixture("standalone/quorum-state"));
-  const log = new MemoryLog(memory, fixture("standalone/00000000000000000000.log"));
+  const log = new InMemoryReplicatedLog(memory, fixture("standalone/00000000000000000000.log"));
   const { client, listener } = await run(memory, log, { staticVoters: [] });
   assert.deepEqual(client.leader, { leaderId: 1, epoch: 3 });
   assert.equal(client.kraftVersion, 1);
@@ -405,10 +413,10 @@ test("a Raft replica's startup removes the partial snapshots of an unclean shutd
 });
 
 test("a Raft replica discards its log if its snapshot is beyond the log end offset", async () => {
-  const memory = new MemoryWorld();
+  const memory = new InMemoryTestWorld();
   const name = "00000000000000000542-0000000002.checkpoint";
   memory.files.set(`${directory}/${name}`, fixture(`static/${name}`));
-  const log = new MemoryLog(memory);
+  const log = new InMemoryReplicatedLog(memory);
   const { client, listener } = await run(memory, log);
   assert.deepEqual(client.leader, { leaderId: 1, epoch: 3 });
   assert.equal(log.startOffset, 542);
@@ -489,33 +497,33 @@ test("a metadata log cleanup that deleted segments but not their snapshots is co
 test("an unsupported kraft.version and the maximum epoch are rejected before anything is written", async () => {
   const version = { type: "kraftVersion" as const, kraftVersion: 2 };
   const position = { baseOffset: 0, epoch: 1, timestampMs: 1 };
-  const memory = new MemoryWorld();
-  const log = new MemoryLog(memory, buildControlBatch(position, [version]));
+  const memory = new InMemoryTestWorld();
+  const log = new InMemoryReplicatedLog(memory, buildControlBatch(position, [version]));
   await assert.rejects(run(memory, log), (error: Error) => {
     assert(error instanceof QuorumRefusedError);
     assert.match(error.message, /kraft\.version 2, but this node supports 0 to 1/);
     return true;
   });
-  const last = new MemoryWorld();
+  const last = new InMemoryTestWorld();
   const state = encodeElectionState({ epoch: 0x7fffffff, leaderId: 1, votedKey: undefined }, 0, [1]);
   last.files.set(`${directory}/quorum-state`, Buffer.from(state));
-  await assert.rejects(run(last, new MemoryLog(last)), /epoch 2147483647 .* is the maximum/);
+  await assert.rejects(run(last, new InMemoryReplicatedLog(last)), /epoch 2147483647 .* is the maximum/);
   assert.equal(last.files.get(`${directory}/quorum-state`)?.toString(), state);
   assert.equal(log.appends, 0);
 });
 
 test("Raft ignores a file whose name only resembles a snapshot's, such as a name with an epoch above 32 bits", async () => {
-  const memory = new MemoryWorld();
+  const memory = new InMemoryTestWorld();
   const content = fixture("static/00000000000000000542-0000000002.checkpoint");
   const names = ["00000000000000000542-9999999999.checkpoint", "00000000000000000542-0000000003-foo.checkpoint"];
   for (const name of names) memory.files.set(`${directory}/${name}`, content);
-  const { client } = await run(memory, new MemoryLog(memory));
+  const { client } = await run(memory, new InMemoryReplicatedLog(memory));
   assert.deepEqual([client.latestSnapshot(), client.leader.epoch], [undefined, 1]);
   for (const name of names) assert(memory.files.has(`${directory}/${name}`));
 });
 
 test("Apache Kafka's bootstrap.checkpoint is read, and a missing file gives no records", async () => {
-  const memory = new MemoryWorld();
+  const memory = new InMemoryTestWorld();
   assert.equal(await readBootstrapCheckpoint(memory.world, "/data", bytesSerde), undefined);
   memory.files.set("/data/bootstrap.checkpoint", fixture("static/bootstrap.checkpoint"));
   const records = await readBootstrapCheckpoint(memory.world, "/data", bytesSerde);
@@ -524,18 +532,18 @@ test("Apache Kafka's bootstrap.checkpoint is read, and a missing file gives no r
 });
 
 test("the bootstrap records that Kafka 4.4 formats into snapshot 0-0 are read, but not loaded as state", async () => {
-  const memory = new MemoryWorld();
+  const memory = new InMemoryTestWorld();
   const name = "00000000000000000000-0000000000.checkpoint";
   memory.files.set(`${directory}/${name}`, fixture(`formatted-4.4/${name}`));
   const records = await readBootstrapCheckpoint(memory.world, "/data", bytesSerde);
   assert.equal(records?.length, 6);
   assert.match(String(records?.[0]), /metadata\.version/);
-  const { listener } = await run(memory, new MemoryLog(memory));
+  const { listener } = await run(memory, new InMemoryReplicatedLog(memory));
   assert.deepEqual(listener.lines, ["snapshot 0-0:", "commit 0-0 epoch 1:", "leader 1 epoch 1"]);
 });
 
 test("a corrupt bootstrap.checkpoint or snapshot is rejected with its file name", async () => {
-  const memory = new MemoryWorld();
+  const memory = new InMemoryTestWorld();
   const bytes = Buffer.from(fixture("static/bootstrap.checkpoint"));
   bytes[130] = (bytes[130] ?? 0) ^ 1;
   memory.files.set("/data/bootstrap.checkpoint", bytes);
@@ -543,7 +551,7 @@ test("a corrupt bootstrap.checkpoint or snapshot is rejected with its file name"
   await assert.rejects(reading, /^MetadataFileError: \/data\/bootstrap\.checkpoint cannot be used: crc/);
   const name = "00000000000000000542-0000000002.checkpoint";
   memory.files.set(`${directory}/${name}`, bytes);
-  await assert.rejects(run(memory, new MemoryLog(memory)), {
+  await assert.rejects(run(memory, new InMemoryReplicatedLog(memory)), {
     message: /542-0000000002\.checkpoint cannot be used: crc/,
   });
 });
@@ -561,8 +569,10 @@ test("Raft listeners see the same records through crashes, snapshots and restart
   );
   await fc.assert(
     fc.asyncProperty(fc.array(action, { maxLength: 40, size: "max" }), async (actions) => {
-      const memory = new MemoryWorld();
-      let current = await run(memory, new MemoryLog(memory), { retention: { retentionBytes: 0, retentionMs: -1 } });
+      const memory = new InMemoryTestWorld();
+      let current = await run(memory, new InMemoryReplicatedLog(memory), {
+        retention: { retentionBytes: 0, retentionMs: -1 },
+      });
       let seen: string[] = [];
       let serial = 0;
       for (const each of actions) {

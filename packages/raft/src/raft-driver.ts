@@ -10,14 +10,14 @@ import assert from "node:assert";
 import { channel } from "node:diagnostics_channel";
 import type { Timer, World } from "@samsa/env";
 import { AppendPipeline } from "./append-pipeline.ts";
-import { type BatchPosition, batchBytesMax, buildControlBatch, buildDataBatch } from "./batches.ts";
+import { type BatchHeaderFields, batchBytesMax, buildControlBatch, buildDataBatch } from "./batches.ts";
 import {
   CommittedBatchDispatcher,
   type CommittedBatchSource,
   type LeaderWithEpochStart,
 } from "./committed-batch-dispatcher.ts";
 import { readControlRecordsFromLog, resetLogToNewerSnapshot } from "./control-loading.ts";
-import { controlStateAt, latestKraftVersion, latestVoterSet } from "./core/control-history.ts";
+import { latestKraftVersion, latestVoterSet, votersAndKraftVersionAt } from "./core/control-history.ts";
 import { describeQuorum } from "./core/describe.ts";
 import { readElectionState, writeElectionState } from "./core/election-state.ts";
 import type { ElectionTimings, RaftEffect, RaftInput, RaftState } from "./core/state.ts";
@@ -26,7 +26,7 @@ import { endpointForListener, localVoter, staticVoter } from "./core/voter-set.t
 import { withErrorLocation } from "./metadata-file-error.ts";
 import { QuorumMember } from "./quorum/quorum-member.ts";
 import { noPeersNetwork, type QuorumNetwork } from "./quorum/quorum-network.ts";
-import { knownLeader, type ReplicaContext } from "./quorum/replica.ts";
+import { knownLeader, type RaftReplicaContext } from "./quorum/replica.ts";
 import { SerialQueue } from "./quorum/serial-queue.ts";
 import {
   AppendQueueFullError,
@@ -37,7 +37,7 @@ import {
   NotLeaderError,
   type QuorumDescription,
   QuorumRefusedError,
-  type QuorumRequests,
+  type QuorumRequestHandlers,
   type RaftClient,
   type RaftListener,
   RecordBatchTooLargeError,
@@ -108,7 +108,7 @@ export function createRaftClient<T>(world: World, options: RaftOptions<T>): Raft
   return new RaftDriver(world, options);
 }
 
-class RaftDriver<T> implements RaftClient<T>, ReplicaContext {
+class RaftDriver<T> implements RaftClient<T>, RaftReplicaContext {
   readonly nodeId: number;
   readonly world: World;
   readonly #options: RaftOptions<T>;
@@ -176,7 +176,7 @@ class RaftDriver<T> implements RaftClient<T>, ReplicaContext {
     return this.#stopped !== undefined;
   }
 
-  get requests(): QuorumRequests {
+  get requests(): QuorumRequestHandlers {
     assert(this.#member !== undefined, "requests can only be handled after the start");
     return this.#member;
   }
@@ -308,7 +308,7 @@ class RaftDriver<T> implements RaftClient<T>, ReplicaContext {
     );
     assert(id.offset <= (this.highWatermark ?? 0), "a snapshot must contain only committed records");
     if (snapshots.latest !== undefined && snapshots.latest.offset >= id.offset) return;
-    const { kraftVersion, voters } = controlStateAt(this.#state.history, id.offset);
+    const { kraftVersion, voters } = votersAndKraftVersionAt(this.#state.history, id.offset);
     const head = { epoch: id.epoch, lastContainedLogTimestampMs, kraftVersion, voters };
     const parts = encodeSnapshot(head, batches, this.#options.serde, () => this.#now());
     const writing = snapshots.write(id, parts);
@@ -473,7 +473,7 @@ class RaftDriver<T> implements RaftClient<T>, ReplicaContext {
   }
 
   #push(
-    { baseOffset, epoch, timestampMs }: BatchPosition,
+    { baseOffset, epoch, timestampMs }: BatchHeaderFields,
     bytes: Buffer,
     records: readonly T[],
     recordCount = records.length,

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { ProtocolError } from "@samsa/protocol";
 import fc from "fast-check";
-import { batchPositions, buildControlBatch, decodeBatch } from "./batches.ts";
+import { buildControlBatch, decodeBatch, iterateBatchBytePositions } from "./batches.ts";
 import type { VoterSet } from "./core/voter-set.ts";
 import { decodeSnapshot, decodeSnapshotTimestamp, encodeSnapshot } from "./snapshot-format.ts";
 import { bytesSerde } from "./testing.ts";
@@ -48,7 +48,9 @@ for (const { name, epoch, kraftVersion, recordCount } of written) {
           ],
     );
     assert.equal(decodeSnapshotTimestamp(bytes), lastContainedLogTimestampMs);
-    const times = [...batchPositions(bytes)].map((at) => decodeBatch(bytes, at, bytesSerde).appendTimestampMs);
+    const times = [...iterateBatchBytePositions(bytes)].map(
+      (at) => decodeBatch(bytes, at, bytesSerde).appendTimestampMs,
+    );
     const now = () => times.shift() ?? assert.fail("more batches than Kafka's");
     const head = { epoch, lastContainedLogTimestampMs, kraftVersion, voters: kraftVersion === 0 ? undefined : voters };
     assert.deepEqual(Buffer.concat([...encodeSnapshot(head, batches, bytesSerde, now)]), bytes);
@@ -57,7 +59,7 @@ for (const { name, epoch, kraftVersion, recordCount } of written) {
 
 test("the first batch of a dynamic quorum's log has the same bytes as Kafka's", () => {
   const log = fixture("standalone/00000000000000000000.log");
-  const [first, second] = batchPositions(log);
+  const [first, second] = iterateBatchBytePositions(log);
   assert(first === 0 && second !== undefined);
   const { baseOffset, epoch, appendTimestampMs, controlRecords } = decodeBatch(log, 0, bytesSerde);
   assert.deepEqual(controlRecords, [
@@ -92,7 +94,10 @@ test("a Raft snapshot that is corrupt or truncated at any position is rejected",
     assert.throws(() => decodeSnapshot(whole.subarray(0, length), bytesSerde), ProtocolError, `cut at ${length}`);
   }
   // The CRC does not cover the base offset and the leader epoch of each batch.
-  const unprotected = [...batchPositions(whole)].flatMap((at) => [[at, at + 8] as const, [at + 12, at + 16] as const]);
+  const unprotected = [...iterateBatchBytePositions(whole)].flatMap((at) => [
+    [at, at + 8] as const,
+    [at + 12, at + 16] as const,
+  ]);
   for (let at = 0; at < whole.length; at++) {
     if (unprotected.some(([from, to]) => at >= from && at < to)) continue;
     const damaged = Buffer.from(whole);
@@ -100,6 +105,6 @@ test("a Raft snapshot that is corrupt or truncated at any position is rejected",
     assert.throws(() => decodeSnapshot(damaged, bytesSerde), ProtocolError, `byte ${at}`);
   }
   assert.throws(() => decodeSnapshot(Buffer.concat([whole, whole]), bytesSerde), /after its footer/);
-  const [, second] = batchPositions(whole);
+  const [, second] = iterateBatchBytePositions(whole);
   assert.throws(() => decodeSnapshot(whole.subarray(second), bytesSerde), /header/);
 });

@@ -6,7 +6,13 @@
  * Invariant: a file that does not end with a footer is not a valid snapshot.
  */
 import { ProtocolError } from "@samsa/protocol";
-import { batchPositions, buildControlBatch, buildDataBatch, decodeBatch, decodeControlRecords } from "./batches.ts";
+import {
+  buildControlBatch,
+  buildDataBatch,
+  decodeBatch,
+  decodeControlRecords,
+  iterateBatchBytePositions,
+} from "./batches.ts";
 import type { ControlRecord } from "./control-records.ts";
 import type { VoterSet } from "./core/voter-set.ts";
 import type { RecordSerde } from "./serde.ts";
@@ -81,7 +87,7 @@ export function decodeSnapshot<T>(bytes: Buffer, serde: RecordSerde<T>): Decoded
   let finished = false;
   const controlRecords: ControlRecord[] = [];
   const batches: (readonly T[])[] = [];
-  for (const at of batchPositions(bytes)) {
+  for (const at of iterateBatchBytePositions(bytes)) {
     if (finished) throw invalid(`continues after its footer, at position ${at}`);
     const batch = decodeBatch(bytes, at, serde);
     if (lastContainedLogTimestampMs === undefined)
@@ -98,7 +104,7 @@ export function decodeSnapshot<T>(bytes: Buffer, serde: RecordSerde<T>): Decoded
 
 /** Returns the header's timestamp. `head` must contain at least the snapshot's first batch. Throws `ProtocolError`. */
 export function decodeSnapshotTimestamp(head: Buffer): number {
-  for (const at of batchPositions(head)) return timestampOfHeader(decodeControlRecords(head, at));
+  for (const at of iterateBatchBytePositions(head)) return timestampOfHeader(decodeControlRecords(head, at));
   throw invalid("is empty");
 }
 

@@ -13,11 +13,11 @@ import {
   type World,
 } from "@samsa/env";
 import { recordBatch } from "@samsa/protocol/records";
-import { batchPositions, readBatchOffsetRange } from "./batches.ts";
+import { iterateBatchBytePositions, readBatchOffsetRange } from "./batches.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
 import type { RecordSerde } from "./serde.ts";
 
-export class MemoryWorld {
+export class InMemoryTestWorld {
   readonly files = new Map<string, Buffer>();
   readonly #tasks: (() => void)[] = [];
   readonly #timers = new Set<{ dueMs: number; callback: () => void }>();
@@ -35,15 +35,15 @@ export class MemoryWorld {
         bytes: (length) => Buffer.alloc(length, 7),
       },
       network: {
-        listen: () => Promise.reject(new Error("MemoryWorld has no network")),
-        connect: () => assert.fail("MemoryWorld has no network"),
-        addressOf: () => assert.fail("MemoryWorld has no network"),
+        listen: () => Promise.reject(new Error("InMemoryTestWorld has no network")),
+        connect: () => assert.fail("InMemoryTestWorld has no network"),
+        addressOf: () => assert.fail("InMemoryTestWorld has no network"),
       },
       http: {
-        request: () => assert.fail("MemoryWorld has no network"),
-        stream: () => assert.fail("MemoryWorld has no network"),
+        request: () => assert.fail("InMemoryTestWorld has no network"),
+        stream: () => assert.fail("InMemoryTestWorld has no network"),
       },
-      threads: { run: () => assert.fail("MemoryWorld has no threads") },
+      threads: { run: () => assert.fail("InMemoryTestWorld has no threads") },
     };
   }
 
@@ -103,7 +103,7 @@ export class MemoryWorld {
   }
 
   #fileSystem(): FileSystem {
-    const refused = () => assert.fail("MemoryWorld does not support this file operation");
+    const refused = () => assert.fail("InMemoryTestWorld does not support this file operation");
     const { files } = this;
     return {
       open: async (path, mode) => this.#open(path, mode),
@@ -152,7 +152,7 @@ export class MemoryWorld {
   #open(path: string, mode: string): File {
     if (mode === "write" && !this.files.has(path)) this.files.set(path, Buffer.alloc(0));
     this.#content(path, "open");
-    const refused = () => assert.fail("MemoryWorld does not support this file operation");
+    const refused = () => assert.fail("InMemoryTestWorld does not support this file operation");
     return {
       path,
       size: async () => this.#content(path, "size").length,
@@ -181,10 +181,10 @@ export class MemoryWorld {
   }
 }
 
-/** The part of `MemoryWorld` that queues completions. */
-type Later = Pick<MemoryWorld, "later">;
+/** The part of `InMemoryTestWorld` that queues completions. */
+type Later = Pick<InMemoryTestWorld, "later">;
 
-export class MemoryLog implements ReplicatedLog {
+export class InMemoryReplicatedLog implements ReplicatedLog {
   startOffset = 0;
   endOffset = 0;
   lastEpoch = 0;
@@ -269,17 +269,17 @@ export class MemoryLog implements ReplicatedLog {
   }
 
   /** Returns the log after a crash; `keptUnsynced` unsynced batches happen to survive. */
-  afterCrash(memory: Later, keptUnsynced: number): MemoryLog {
+  afterCrash(memory: Later, keptUnsynced: number): InMemoryReplicatedLog {
     const synced = this.#batches.filter((batch) => readBatchOffsetRange(batch, 0).endOffset <= this.#syncedOffset);
     const survivors = this.#batches.slice(0, synced.length + keptUnsynced);
-    const log = new MemoryLog(memory, Buffer.concat(survivors));
+    const log = new InMemoryReplicatedLog(memory, Buffer.concat(survivors));
     log.startOffset = this.startOffset;
     log.endOffset = Math.max(log.endOffset, this.startOffset);
     return log;
   }
 
   #add(content: Buffer): void {
-    const positions = [...batchPositions(content)];
+    const positions = [...iterateBatchBytePositions(content)];
     for (const [index, at] of positions.entries()) {
       const batch = content.subarray(at, positions[index + 1]);
       const { baseOffset, endOffset } = readBatchOffsetRange(batch, 0);

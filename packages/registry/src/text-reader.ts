@@ -6,7 +6,7 @@ import { type RegistryOptions, resolveRegistryOptions } from "./client/registry-
 import { SchemaStore } from "./client/schema-store.ts";
 import { createRegistryValueType } from "./values/registry-value.ts";
 
-export function textReader(options: RegistryOptions, logger: Logger): ValueType<unknown> {
+export function createJsonTextValueType(options: RegistryOptions, logger: Logger): ValueType<unknown> {
   const world = createRealWorld({ logger });
   const schemas = new SchemaStore(new RegistryApi(world, logger, resolveRegistryOptions(options, logger)), world.clock);
   return createRegistryValueType(

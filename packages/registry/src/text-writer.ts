@@ -5,11 +5,11 @@ import { RegistryError } from "./client/registry-error.ts";
 import { type RegistryOptions, resolveRegistryOptions } from "./client/registry-options.ts";
 import { type SchemaIdOrGuid, SchemaStore, type StoredSchema } from "./client/schema-store.ts";
 import {
-  editedMessageName,
+  decodeValueToJsonText,
+  protobufMessageNameForEdit,
+  requireEditPreservesStrings,
+  requireEditPreservesStructs,
   requireLosslessJson,
-  requireSameStructs,
-  requireSameTexts,
-  storedJson,
 } from "./values/edited-value.ts";
 import { createSchemaWriter } from "./values/schema-writer.ts";
 import { SlabAllocator } from "./values/slab.ts";
@@ -23,7 +23,10 @@ const subjectNotFound = 40401;
 const atOnce = { forMs: 0 };
 
 /** Resolves with undefined if the registry has no such subject. */
-export async function createJsonTextSerializer(options: RegistryOptions, subject: string): Promise<JsonTextSerializer | undefined> {
+export async function createJsonTextSerializer(
+  options: RegistryOptions,
+  subject: string,
+): Promise<JsonTextSerializer | undefined> {
   const latest = await latestSchema(createStore(options), subject);
   if (latest === undefined) return undefined;
   const { encoder, prefix } = createSchemaWriter(latest, { message: undefined });
@@ -48,15 +51,15 @@ export async function encodeEditedValue(
   const { key, rest } = readSchemaPrefix(original, undefined);
   const [latest] = await Promise.all([latestSchema(store, subject), store.load(key, atOnce)]);
   const { source } = store.get(key);
-  const isEdited = text !== storedJson(source, rest);
+  const isEdited = text !== decodeValueToJsonText(source, rest);
   if (!isEdited && (latest === undefined || (await isVersionOf(options, subject, key)))) return original;
   if (latest === undefined) return undefined;
   requireLosslessJson(source, rest);
-  const message = editedMessageName(source, rest, latest.source);
+  const message = protobufMessageNameForEdit(source, rest, latest.source);
   const { encoder, prefix } = createSchemaWriter(latest, { message });
   const edit = { text, value: createJsonTextParser(latest.source, message)(text), source: latest.source };
-  requireSameTexts(source, rest, edit);
-  requireSameStructs(source, rest, edit);
+  requireEditPreservesStrings(source, rest, edit);
+  requireEditPreservesStructs(source, rest, edit);
   return encoder.encode(edit.value, prefix, new SlabAllocator());
 }
 

@@ -1,5 +1,5 @@
 /** Formats values of any schema as JSON, with bytes in base64. */
-import { isExactNumber, parseLosslessJson } from "@samsa/values";
+import { isRawJsonNumber, parseLosslessJson } from "@samsa/values";
 
 export { hasSchemaId, readSchemaPrefix } from "./values/wire-format.ts";
 
@@ -7,7 +7,7 @@ export { hasSchemaId, readSchemaPrefix } from "./values/wire-format.ts";
 export function toJsonSafeValue(value: unknown): unknown {
   if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value))) return String(value);
   if (typeof value !== "object" || value === null) return value;
-  if (isExactNumber(value)) {
+  if (isRawJsonNumber(value)) {
     const number = parseLosslessJson(value.rawJSON);
     return typeof number === "number" ? number : value.rawJSON;
   }

@@ -176,7 +176,7 @@ function addSecurity(program: Command): void {
     .option("--directory <path>", "the directory of security init", "secure")
     .option("--host <name>", "an additional host name or address of the node; may be repeated", collect)
     .action(async (name: string, options) => {
-      const { runSecurityCertificate: securityCertificate } = await import("./commands/security-certificate.ts");
+      const { runCertificateCommand: securityCertificate } = await import("./commands/security-certificate.ts");
       await securityCertificate(name, options);
     });
   security
@@ -186,7 +186,7 @@ function addSecurity(program: Command): void {
     .option("--host <name>", "a host name or address under which clients reach the node; may be repeated", collect)
     .option("--port <number>", "the port for clients", count, 9092)
     .action(async (directory: string, options) => {
-      const { runSecurityInit: securityInit } = await import("./commands/security-init.ts");
+      const { runSecurityInitCommand: securityInit } = await import("./commands/security-init.ts");
       await securityInit(directory, options);
     });
 }

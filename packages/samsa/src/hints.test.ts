@@ -35,7 +35,7 @@ function commandAt(words: readonly string[]): Command {
 function refusedIn(message: string, commands: readonly string[]): string[] {
   // Options with capitals are those of other programs, such as mongod's --replSet.
   const options = [...message.matchAll(/(?<![\w-])--[a-z][a-z-]+(?![a-zA-Z-])/g)].flatMap(({ 0: option, index }) => {
-    const named = [...message.slice(0, index).matchAll(/(?:samsa |commandPrefix\(\)\} )([a-z]+(?: [a-z]+)?)/g)].at(
+    const named = [...message.slice(0, index).matchAll(/(?:samsa |commandLinePrefix\(\)\} )([a-z]+(?: [a-z]+)?)/g)].at(
       -1,
     )?.[1];
     return (named === undefined ? commands : [named])

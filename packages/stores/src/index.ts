@@ -1,3 +1,3 @@
 export { FolderStore } from "./folder-store.ts";
 export { parseStoreLocation, type StoreLocation } from "./locate-store.ts";
-export type { Environment, S3Settings } from "./s3-location.ts";
+export type { EnvironmentVariables, S3Settings } from "./s3-location.ts";

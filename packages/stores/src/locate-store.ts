@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { FolderStore } from "./folder-store.ts";
-import { type Environment, resolveS3Location, type S3Settings } from "./s3-location.ts";
+import { type EnvironmentVariables, resolveS3Location, type S3Settings } from "./s3-location.ts";
 import { S3Store } from "./s3-store.ts";
 
 export interface StoreLocation {
@@ -20,7 +20,7 @@ export interface StoreLocation {
 
 export interface StoreLocationOptions {
   /** Has the variables of AWS's tools. */
-  readonly environment: Environment;
+  readonly environment: EnvironmentVariables;
   /** Has precedence over the variables. It is called again for the keys of each request, which may expire. */
   readonly s3?: () => S3Settings;
 }

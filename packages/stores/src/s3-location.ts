@@ -2,7 +2,7 @@
 import { ObjectStoreError } from "@samsa/env";
 import type { S3Location } from "./s3-requests.ts";
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
 export interface S3Settings {
   /** Instead of the name in the URL. With path-style access it may have a slash, and so name a folder. */
@@ -17,7 +17,7 @@ export interface S3Settings {
 }
 
 /** Throws `ObjectStoreError` if the endpoint is invalid. */
-export function resolveS3Location(name: string, settings: S3Settings, environment: Environment): S3Location {
+export function resolveS3Location(name: string, settings: S3Settings, environment: EnvironmentVariables): S3Location {
   const { bucket = name } = settings;
   // An empty variable counts as not set, as in AWS's tools.
   const variable = (name: string): string | undefined => environment[name]?.trim() || undefined;

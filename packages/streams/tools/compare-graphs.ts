@@ -4,14 +4,14 @@
  */
 import assert from "node:assert/strict";
 import { createInterface } from "node:readline";
-import { buildRecordedTopology, type RecordedGraph, runRecordedTopology } from "../src/testing/recorded-graph.ts";
+import { buildRecordedTopology, type RecordedTopology, runRecordedTopology } from "../src/testing/recorded-graph.ts";
 
 const differencesMax = 5;
 let compared = 0;
 let different = 0;
 for await (const line of createInterface({ input: process.stdin })) {
   compared++;
-  const { graph, input, optimize, ...expected } = JSON.parse(line) as RecordedGraph;
+  const { graph, input, optimize, ...expected } = JSON.parse(line) as RecordedTopology;
   try {
     const answers = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize);
     const { coPartitionGroups } = answers;

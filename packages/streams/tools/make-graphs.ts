@@ -6,16 +6,16 @@ import { createSimulation } from "@samsa/env/simulated";
 import { unlimited } from "../src/dsl/aggregations/windows.ts";
 import type { UntilTime } from "../src/dsl/suppress.ts";
 import type {
-  AggregationCall,
-  MapperName,
-  PredicateName,
+  RecordedAggregationCall,
   RecordedDslCall,
+  TestMapperName,
+  TestPredicateName,
   WindowDefinition,
 } from "../src/testing/recorded-graph.ts";
 
-const tests: readonly PredicateName[] = ["hasValue", "hasA", "short", "keyA"];
-const maps: readonly MapperName[] = ["same", "twice", "first", "key", "dropA", "both"];
-const foreignKeys: readonly MapperName[] = ["first", "first", "key", "dropA"];
+const tests: readonly TestPredicateName[] = ["hasValue", "hasA", "short", "keyA"];
+const maps: readonly TestMapperName[] = ["same", "twice", "first", "key", "dropA", "both"];
+const foreignKeys: readonly TestMapperName[] = ["first", "first", "key", "dropA"];
 const keys = ["a", "a", "b", "c", null];
 const values = ["a", "ba", "cab", "d", "efgh", null];
 const windows: readonly WindowDefinition[] = [
@@ -52,7 +52,7 @@ function oneOf<Item>(items: readonly Item[]): Item {
  * so such a topology has nothing else.
  */
 function closingGraph(): { readonly calls: readonly RecordedDslCall[]; readonly topics: ReadonlySet<string> } {
-  const how: AggregationCall = { op: oneOf(["count", "reduce", "aggregate"]), store: "kept" };
+  const how: RecordedAggregationCall = { op: oneOf(["count", "reduce", "aggregate"]), store: "kept" };
   const calls: readonly RecordedDslCall[] = [
     { op: "stream", topic: "in0" },
     { op: oneOf(["mapValues", "rekey"]), from: 0, fn: oneOf(maps) },
@@ -212,7 +212,7 @@ class RandomGraph {
     return { forMs: oneOf([0, 5, 12]), ...room, ...this.#name() };
   }
 
-  #total(): AggregationCall {
+  #total(): RecordedAggregationCall {
     return { op: oneOf(["count", "reduce", "aggregate"]), ...this.#store() };
   }
 

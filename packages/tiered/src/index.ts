@@ -1,10 +1,10 @@
 /** Segments in an object store: what is there, reading it, and copying to it. */
 
-export { firstStoredOffset } from "./copying/log-start.ts";
+export { firstRetainedRemoteOffset } from "./copying/log-start.ts";
 export {
   cancelPendingSegmentDeletions,
-  copiedEndOffset,
   deleteRemoteSegments,
+  endOffsetCopiedToRemote,
   maintainRemotePartition,
   type RemoteMaintenanceOptions,
 } from "./copying/partition-maintenance.ts";
@@ -12,9 +12,9 @@ export type { TieredPartition } from "./layout/object-names.ts";
 export { remoteLogMetadataPartitionFor } from "./metadata/metadata-partition.ts";
 export { RemoteLog } from "./metadata/remote-log.ts";
 export {
+  buildRemoteLogRecordHeaders,
   decodeRemoteLogRecord,
   encodeRemoteLogRecord,
-  headersOfRemoteLogRecord,
   type RemoteLogRecord,
 } from "./metadata/remote-log-record.ts";
 export { type RemoteSegment, remoteSegmentState } from "./metadata/remote-segment.ts";
@@ -22,9 +22,17 @@ export { type ObjectStoreQuotas, ThrottledObjectStore } from "./objects/throttle
 export { ObjectCache } from "./reading/object-cache.ts";
 export { RemoteReader, type RemoteReadResult } from "./reading/remote-reader.ts";
 export type { SegmentDecryptorFactory } from "./reading/stored-segment.ts";
-export { markersForOpenTransactions, type OpenTransactions, recoveredLogStart } from "./recovery/lost-log.ts";
+export {
+  markersForOpenTransactions,
+  recoveredLogStart,
+  type TransactionsOpenAtSegmentEnd,
+} from "./recovery/lost-log.ts";
 export { RecoveryMetadataWriter } from "./recovery/recovery-metadata-writer.ts";
 export { type SchemasBackupContent, writeSchemasBackup } from "./recovery/saved-schemas.ts";
 export type { TopicToCreate } from "./recovery/topic-recovery.ts";
-export { type RecoveryResponse, type RecoveryState, TopicRecoveryService } from "./recovery/topic-recovery-service.ts";
+export {
+  type TopicRecoveryResponse,
+  TopicRecoveryService,
+  type TopicRecoveryState,
+} from "./recovery/topic-recovery-service.ts";
 export type { RemotePartition } from "./remote-partition.ts";

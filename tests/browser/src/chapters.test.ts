@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chapters, decodeUserActions, type SimulationResponse, SimulationSession } from "@samsa/console/engine";
+import { decodeUserActions, type SimulationResponse, SimulationSession, tutorialChapters } from "@samsa/console/engine";
 import type { Page } from "playwright-core";
 import { chapterWalkthroughs } from "./chapter-walkthroughs.ts";
 import { checkAccessibility } from "./check-access.ts";
@@ -20,7 +20,7 @@ const phone = { width: 390, height: 664 } as const;
 
 const introduction = await openIntroduction();
 
-for (const chapter of Object.keys(chapters)) {
+for (const chapter of Object.keys(tutorialChapters)) {
   for (const way of ["pointer", "keyboard"] as const) {
     test(`the chapter ${chapter} can be completed by ${way}`, async () => {
       const { buttons, consequence } =

@@ -6,7 +6,7 @@
  * buffers; a node that has stopped, even by itself, holds no buffer; the next process finds the same cluster metadata
  * as the last one had.
  */
-import { createNode, type Node, type NodeConfig } from "@samsa/broker";
+import { createNode, type KafkaNode, type NodeConfig } from "@samsa/broker";
 import {
   formatSimulatedNode,
   simulatedClientPort,
@@ -46,7 +46,7 @@ export interface SimulatedNodeOptions {
 }
 
 interface Life {
-  readonly node: Node;
+  readonly node: KafkaNode;
   readonly pool: BufferPool;
   stopped: boolean;
 }

@@ -7,7 +7,7 @@ import type { Acl } from "@samsa/metadata/image";
 import { emptyMetadataImage, MetadataDelta } from "@samsa/metadata/image";
 import { aclOperation, aclPatternType, aclPermissionType, aclResourceType } from "@samsa/protocol/acl-codes";
 import { AuditLog } from "./audit-log.ts";
-import type { AuthorizationPurpose, AuthorizedResource } from "./authorizer.ts";
+import type { AuthorizedResource, PermissionCheckPurpose } from "./authorizer.ts";
 import { logLinesPerClientMax, logRateLimitWindowMs } from "./rate-limited-log.ts";
 import { StandardAuthorizer } from "./standard-authorizer.ts";
 
@@ -47,7 +47,7 @@ function audited({ writesDebug = true } = {}) {
     name: string,
     operation: "READ" | "WRITE" | "DESCRIBE",
     resource: AuthorizedResource,
-    purpose?: AuthorizationPurpose,
+    purpose?: PermissionCheckPurpose,
   ) =>
     authorizer.allows(
       { principal: { type: "User", name }, remoteAddress: "10.0.0.1", requestName: "OFFSET_FETCH" },

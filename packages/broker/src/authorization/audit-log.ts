@@ -14,7 +14,7 @@ import {
   aclPermissionType,
   aclResourceType,
 } from "@samsa/protocol/acl-codes";
-import type { AclRequester, AuthorizationPurpose, AuthorizedResource } from "./authorizer.ts";
+import type { AclRequester, AuthorizedResource, PermissionCheckPurpose } from "./authorizer.ts";
 import { RateLimitedLog } from "./rate-limited-log.ts";
 
 /** Limits names that clients choose: a group's may have 32 KiB. */
@@ -46,7 +46,7 @@ export class AuditLog {
   }
 
   /** Called before `log`: most decisions are not logged, and must not cost a string. */
-  isLogged(isAllowed: boolean, purpose: AuthorizationPurpose): boolean {
+  isLogged(isAllowed: boolean, purpose: PermissionCheckPurpose): boolean {
     return isAllowed ? this.#logsAllowed && purpose !== "description" : purpose === "use";
   }
 

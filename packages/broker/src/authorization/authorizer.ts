@@ -34,7 +34,7 @@ export interface AclRequester {
  * it the client sees less, or another permission is sufficient as well. `description`: the client requests its
  * authorized operations.
  */
-export type AuthorizationPurpose = "use" | "choice" | "description";
+export type PermissionCheckPurpose = "use" | "choice" | "description";
 
 export interface Authorizer {
   /** `purpose` defaults to `use`. */
@@ -42,7 +42,7 @@ export interface Authorizer {
     requester: AclRequester,
     operation: AclOperation,
     resource: AuthorizedResource,
-    purpose?: AuthorizationPurpose,
+    purpose?: PermissionCheckPurpose,
   ): boolean;
   /** The ACLs that apply; undefined if the authorizer has none. */
   readonly acls?: Iterable<Acl>;

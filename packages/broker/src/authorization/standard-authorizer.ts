@@ -9,7 +9,7 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import { type Acl, AclIndex } from "@samsa/metadata/image";
 import type { AclOperation } from "@samsa/protocol/acl-codes";
 import type { AuditLog, AuthorizationDecision } from "./audit-log.ts";
-import type { AclRequester, AuthorizationPurpose, AuthorizedResource, Authorizer } from "./authorizer.ts";
+import type { AclRequester, AuthorizedResource, Authorizer, PermissionCheckPurpose } from "./authorizer.ts";
 
 /** Kafka checks a topic of this name to find out whether any topic is allowed. */
 const nameOfAny = "hardcode";
@@ -43,7 +43,7 @@ export class StandardAuthorizer implements Authorizer {
     requester: AclRequester,
     operation: AclOperation,
     resource: AuthorizedResource,
-    purpose: AuthorizationPurpose = "use",
+    purpose: PermissionCheckPurpose = "use",
   ): boolean {
     const decision = this.#decide(requester, operation, resource);
     if (this.#audit?.isLogged(decision.isAllowed, purpose))

@@ -6,7 +6,7 @@
  */
 import type { ControllerRequests } from "@samsa/metadata";
 import {
-  type BalancerBatch,
+  type BalancerMoveBatch,
   balancerBatchKey,
   type PartitionMove,
   type ThrottleSetting,
@@ -21,7 +21,7 @@ const preferredElection = 0;
 
 type ConfigChange = Omit<ThrottleSetting, "value"> & { readonly value: string | null; readonly operation: number };
 
-export interface Reassignment {
+export interface OngoingReassignment {
   readonly replicas: readonly number[];
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];
@@ -37,7 +37,7 @@ export class BalancerControllerClient {
   }
 
   /** By `topic-partition`. They come from the controller, because this node's image may lag. */
-  async reassignments(): Promise<Map<string, Reassignment>> {
+  async reassignments(): Promise<Map<string, OngoingReassignment>> {
     const response = await this.#controller.listPartitionReassignments({ timeoutMs, topics: null }, { apiVersion: 0 });
     check("ListPartitionReassignments", [response]);
     return new Map(
@@ -49,7 +49,7 @@ export class BalancerControllerClient {
 
   async start(moves: readonly PartitionMove[], bytesPerSecond: number): Promise<void> {
     const throttles = this.#throttlesFor(moves, bytesPerSecond);
-    const value = JSON.stringify({ moves, throttles } satisfies BalancerBatch);
+    const value = JSON.stringify({ moves, throttles } satisfies BalancerMoveBatch);
     await this.#alterConfigs([
       { type: "broker", name: "", key: balancerBatchKey, value, operation: operation.set },
       ...throttles.map((each) => ({ ...each, operation: each.type === "topic" ? operation.append : operation.set })),
@@ -64,7 +64,7 @@ export class BalancerControllerClient {
   }
 
   /** Elects the new preferred leaders, and removes the batch. */
-  async finish({ moves, throttles }: BalancerBatch): Promise<void> {
+  async finish({ moves, throttles }: BalancerMoveBatch): Promise<void> {
     const done = moves.filter(
       (move) => move.after[0] !== move.before[0] && this.#replicasOf(move) === move.after.join(),
     );

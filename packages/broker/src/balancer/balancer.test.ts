@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { sleep } from "@samsa/env";
 import { configResourceType } from "@samsa/protocol";
-import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
+import { brokerAndControllerRoles, TestCluster } from "../node/test-cluster.ts";
 
 test("the balancer pauses while brokers' retention defaults differ, and leaves excluded topics and manual throttles unchanged", () => {
-  const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"] });
+  const cluster = new TestCluster({ 1: brokerAndControllerRoles, 2: ["broker"] });
   const world = cluster.simulation.world("client");
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, world });
   const { topics, configs } = kafka.admin();
@@ -50,7 +50,7 @@ const enabled = { "samsa.balancer.enable": "true", "samsa.balancer.interval.ms":
 
 for (const replicas of [[1], [1, 2]])
   test(`records with acks=1 survive the balancer's move of a leader with the replicas ${replicas}`, () => {
-    const cluster = new TestCluster({ 1: ["broker"], 2: combinedRoles });
+    const cluster = new TestCluster({ 1: ["broker"], 2: brokerAndControllerRoles });
     cluster.simulation.network.conditions.latencyUs = { min: 2000, max: 3000 };
     const world = cluster.simulation.world("client");
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world });
@@ -83,7 +83,7 @@ for (const replicas of [[1], [1, 2]])
   });
 
 test("a partition with fewer replicas than min.insync.replicas accepts records while it moves", () => {
-  const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"] });
+  const cluster = new TestCluster({ 1: brokerAndControllerRoles, 2: ["broker"] });
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
   const { topics, partitions } = kafka.admin();
   return cluster.settle(async () => {
@@ -99,7 +99,7 @@ test("a partition with fewer replicas than min.insync.replicas accepts records w
 });
 
 test("a partition's only replica keeps its records if its new broker loses power just after the move", () => {
-  const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"] });
+  const cluster = new TestCluster({ 1: brokerAndControllerRoles, 2: ["broker"] });
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
   const { topics, partitions } = kafka.admin();
   const stateOf = () => cluster.imageOf(1).topics.topic("t")?.partitions.get(0);
@@ -120,7 +120,7 @@ test("a partition's only replica keeps its records if its new broker loses power
 
 for (const mover of ["the balancer", "a reassignment"])
   test(`records with acks=1 survive when ${mover} replaces the leader of a partition below min.insync.replicas`, () => {
-    const cluster = new TestCluster({ 1: ["broker"], 2: combinedRoles, 3: ["broker"] });
+    const cluster = new TestCluster({ 1: ["broker"], 2: brokerAndControllerRoles, 3: ["broker"] });
     cluster.simulation.network.conditions.latencyUs = { min: 2000, max: 3000 };
     const world = cluster.simulation.world("client");
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world });
@@ -159,7 +159,7 @@ for (const mover of ["the balancer", "a reassignment"])
   });
 
 test("records above the high watermark survive if their new broker loses power just after the move", () => {
-  const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"], 3: ["broker"] });
+  const cluster = new TestCluster({ 1: brokerAndControllerRoles, 2: ["broker"], 3: ["broker"] });
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
   const { topics, partitions } = kafka.admin();
   const stateOf = () => cluster.imageOf(1).topics.topic("t")?.partitions.get(0);

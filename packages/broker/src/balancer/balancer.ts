@@ -8,15 +8,15 @@
 import { messageOf, type Timer, type World } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import {
-  type BalancerBatch,
+  type BalancerMoveBatch,
   type BalancerSettings,
   balancerBatchKey,
-  brokersPausingBalancer,
   isMoveInProgress,
   type MeasuredLoad,
   measureClusterLoad,
+  offlineBrokersThatPauseBalancer,
   type PartitionMove,
-  parseBalancerBatch,
+  parseBalancerMoveBatch,
   planBalance,
   readBalancerSettings,
   type UnmeasuredPartition,
@@ -28,7 +28,7 @@ import type { NodeConfig } from "../configuration/node-config.ts";
 import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
 import { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
 import { isTableTopic } from "../topics/table-topic-registry.ts";
-import { BalancerControllerClient, type Reassignment } from "./balancer-controller-client.ts";
+import { BalancerControllerClient, type OngoingReassignment } from "./balancer-controller-client.ts";
 import { brokerSupportsBalancer, findDifferingRetentionKey, requestBrokerReport } from "./broker-reports.ts";
 import { PartitionSizeHistory } from "./partition-history.ts";
 
@@ -145,7 +145,7 @@ export class Balancer {
     const load = { ...measured, partitions };
     const batch = this.#clusterWide.get(balancerBatchKey);
     if (batch === undefined) return this.#settings.isEnabled && this.#startBatch(load, reassignments.size > 0);
-    await this.#supervise(parseBalancerBatch(batch), load, reassignments);
+    await this.#supervise(parseBalancerMoveBatch(batch), load, reassignments);
     return true;
   }
 
@@ -157,7 +157,7 @@ export class Balancer {
     return true;
   }
 
-  #partitionStates(reassignments: ReadonlyMap<string, Reassignment>): UnmeasuredPartition[] {
+  #partitionStates(reassignments: ReadonlyMap<string, OngoingReassignment>): UnmeasuredPartition[] {
     const { topics, configurations } = this.#image();
     const { excludedTopics } = this.#settings;
     return [...topics.byName.values()].flatMap(({ name: topic, partitions }) => {
@@ -180,7 +180,7 @@ export class Balancer {
   async #startBatch(load: MeasuredLoad, isOperatorReassigning: boolean): Promise<boolean> {
     const { intervalMs, throttleBytesPerSecond } = this.#settings;
     const nowMs = this.#world.clock.monotonicMs();
-    const pausing = brokersPausingBalancer(load);
+    const pausing = offlineBrokersThatPauseBalancer(load);
     if (pausing.length > 0) {
       this.#logProblem(`The balancer pauses, because several brokers are offline: ${pausing.join(", ")}`);
       return false;
@@ -223,7 +223,11 @@ export class Balancer {
     return used.filter((id) => nowMs - (this.#offlineSinceMs.get(id) ?? Number.POSITIVE_INFINITY) >= healAfterMs);
   }
 
-  async #supervise(batch: BalancerBatch, load: MeasuredLoad, reassignments: ReadonlyMap<string, Reassignment>) {
+  async #supervise(
+    batch: BalancerMoveBatch,
+    load: MeasuredLoad,
+    reassignments: ReadonlyMap<string, OngoingReassignment>,
+  ) {
     const copies = batch.moves.flatMap((move) => {
       const {
         replicas = [],

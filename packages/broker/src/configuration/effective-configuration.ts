@@ -15,7 +15,7 @@ import {
   type BrokerConfigLayers,
   brokerConfigError,
   type DynamicConfigScope,
-  dynamicKeyErrors,
+  dynamicConfigErrorsByKey,
   findUnsupportedFeatures,
 } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
@@ -69,7 +69,7 @@ export class EffectiveConfiguration {
   }
 
   #possibleKeys(layer: ReadonlyMap<string, string>, level: DynamicConfigScope): ReadonlyMap<string, string> {
-    const errors = dynamicKeyErrors(layer, level);
+    const errors = dynamicConfigErrorsByKey(layer, level);
     const possible = new Map<string, string>();
     for (const [name, text] of layer) {
       const problem = errors.get(name) ?? this.#unbuiltReason(name, text);

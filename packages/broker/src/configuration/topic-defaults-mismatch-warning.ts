@@ -3,7 +3,7 @@
  * that a topic keeps would depend on its leader.
  */
 import type { Timer, World } from "@samsa/env";
-import { configSource, topicConfigDefaultsOf, topicConfigSynonyms } from "@samsa/metadata/configuration";
+import { configSource, readTopicConfigDefaults, topicConfigSynonyms } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import { describeConfigsRequest } from "@samsa/protocol/messages/describe-configs-request";
@@ -84,7 +84,7 @@ export class TopicDefaultsMismatchWarning {
 
   async #compare(id: number): Promise<void> {
     const other = await requestTopicDefaults(this.#brokers, id);
-    const differences = [...topicConfigDefaultsOf(this.#configuration.current)]
+    const differences = [...readTopicConfigDefaults(this.#configuration.current)]
       .filter(([key, value]) => other.get(key) !== value)
       .map(
         ([key, value]) =>
@@ -108,5 +108,5 @@ export async function requestTopicDefaults(
   const settings = result.configs.flatMap(({ name, value, configSource: source }) =>
     value === null || source === configSource.default ? [] : [[name, value] as const],
   );
-  return topicConfigDefaultsOf(new Map(settings));
+  return readTopicConfigDefaults(new Map(settings));
 }

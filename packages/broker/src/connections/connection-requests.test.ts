@@ -9,7 +9,7 @@ import { type Clock, createBufferPool, type SharedBuffer, silentLogger } from "@
 import { createSimulation } from "@samsa/env/simulated";
 import { apiKey } from "@samsa/protocol";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import type { RequestHandler, RequestSlot } from "../handlers/handler.ts";
+import type { PipelinedRequest, RequestHandler } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import { connectionResponseBytesUnsentMax } from "../limits.ts";
 import { RequestCounters } from "../metrics/request-counters.ts";
@@ -36,7 +36,7 @@ function requestOf(key: number, length: number): SharedBuffer {
  */
 function connect(changes: Partial<ListenerContext> = {}) {
   const events: string[] = [];
-  const slots: RequestSlot[] = [];
+  const slots: PipelinedRequest[] = [];
   const handlerOf = (key: number): RequestHandler => ({
     apiKey: key,
     name: String(key),

@@ -16,9 +16,9 @@ import { apiKey, decodeRequestHeader, ProtocolError, type RequestHeader } from "
 import type { AclOperation } from "@samsa/protocol/acl-codes";
 import type { FrameConnection, FrameHandler } from "@samsa/transport";
 import {
-  type AuthorizationPurpose,
   type AuthorizedResource,
   anonymousPrincipal,
+  type PermissionCheckPurpose,
   type Principal,
 } from "../authorization/authorizer.ts";
 import type { ClientConnection, ListenerRole } from "../handlers/client-connection.ts";
@@ -113,7 +113,7 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
     return this.#slots.at(-1)?.handler.name;
   }
 
-  allows(operation: AclOperation, resource: AuthorizedResource, purpose?: AuthorizationPurpose): boolean {
+  allows(operation: AclOperation, resource: AuthorizedResource, purpose?: PermissionCheckPurpose): boolean {
     return this.#services.authorizer.allows(this, operation, resource, purpose);
   }
 

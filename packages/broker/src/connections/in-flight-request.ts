@@ -6,13 +6,13 @@
 import type { BufferOrFileRange, SharedBuffer } from "@samsa/env";
 import type { RequestHeader } from "@samsa/protocol";
 import type { FrameConnection } from "@samsa/transport";
-import type { RequestHandler, RequestSlot, ResponseSentCallback } from "../handlers/handler.ts";
+import type { PipelinedRequest, RequestHandler, ResponseSentCallback } from "../handlers/handler.ts";
 import { type ApiCounters, RequestTimer } from "../metrics/request-counters.ts";
 import type { ConnectionRequestLoop } from "./connection-requests.ts";
 import type { QuotaTrackedRequest } from "./connection-throttle.ts";
 import { type RequestEvent, requestDiagnosticsChannel } from "./diagnostics-channels.ts";
 
-export class InFlightRequest implements RequestSlot {
+export class InFlightRequest implements PipelinedRequest {
   readonly header: RequestHeader;
   readonly connection: ConnectionRequestLoop;
   finished = false;

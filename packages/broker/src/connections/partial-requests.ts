@@ -6,7 +6,7 @@
  * Invariant: at most `bytesMax` are held. When a growing request would exceed that, the oldest partial requests are
  * refused first, so that a client that sends without a break gets through.
  */
-export interface PartialRequestOwner {
+export interface PartialRequestConnection {
   /** Closes the connection, which then calls `forget`. */
   refuse(reason: string): void;
 }
@@ -14,7 +14,7 @@ export interface PartialRequestOwner {
 export class PartialRequestLimiter {
   readonly #bytesMax: number;
   /** Oldest first. */
-  readonly #held = new Map<PartialRequestOwner, number>();
+  readonly #held = new Map<PartialRequestConnection, number>();
   #bytes = 0;
 
   constructor(options: { bytesMax: number }) {
@@ -22,7 +22,7 @@ export class PartialRequestLimiter {
   }
 
   /** The request of `owner` is about to hold `bytes` in all. Returns the reason if it is refused. */
-  grow(owner: PartialRequestOwner, bytes: number): string | undefined {
+  grow(owner: PartialRequestConnection, bytes: number): string | undefined {
     this.#bytes += bytes - (this.#held.get(owner) ?? 0);
     this.#held.set(owner, bytes);
     while (this.#bytes > this.#bytesMax) {
@@ -38,7 +38,7 @@ export class PartialRequestLimiter {
   }
 
   /** The request has arrived completely, or its connection has closed. */
-  forget(owner: PartialRequestOwner): void {
+  forget(owner: PartialRequestConnection): void {
     this.#bytes -= this.#held.get(owner) ?? 0;
     this.#held.delete(owner);
   }

@@ -18,7 +18,7 @@
  */
 import assert from "node:assert";
 
-export interface MemoryBudgetConnection {
+export interface PausableConnection {
   /** Called when a bound is reached, and when there is room again. */
   pauseOrResume(): void;
   /** Closes the connection, which then calls `forget`. */
@@ -38,10 +38,10 @@ export class RequestMemoryBudget {
   #bytes = 0;
   #bytesFull = false;
   /** Bytes held up, by connection. */
-  readonly #heldUp = new Map<MemoryBudgetConnection, number>();
+  readonly #heldUp = new Map<PausableConnection, number>();
   #heldUpBytes = 0;
-  readonly #producers = new Set<MemoryBudgetConnection>();
-  readonly #paused = new Set<MemoryBudgetConnection>();
+  readonly #producers = new Set<PausableConnection>();
+  readonly #paused = new Set<PausableConnection>();
 
   constructor(options: { requestsMax: number; bytesMax: number }) {
     this.#requestsMax = options.requestsMax;
@@ -94,7 +94,7 @@ export class RequestMemoryBudget {
    * Sets how many requests of the connection wait for its own client, and their bytes. May close other connections, but
    * never this one: it has bounds of its own, and the call may come from the middle of its work.
    */
-  setHeldUp(connection: MemoryBudgetConnection, requests: number, bytes: number): void {
+  setHeldUp(connection: PausableConnection, requests: number, bytes: number): void {
     const heldBytes = bytes + requests * requestOverheadBytes;
     this.#heldUpBytes += heldBytes - (this.#heldUp.get(connection) ?? 0);
     this.#heldUp.set(connection, heldBytes);
@@ -102,23 +102,23 @@ export class RequestMemoryBudget {
   }
 
   /** Nothing of the connection waits for its own client any more. Idempotent. */
-  clearHeldUp(connection: MemoryBudgetConnection): void {
+  clearHeldUp(connection: PausableConnection): void {
     this.#heldUpBytes -= this.#heldUp.get(connection) ?? 0;
     this.#heldUp.delete(connection);
   }
 
   /** The connection is paused as soon as a bound is reached. Idempotent. */
-  joinProducers(connection: MemoryBudgetConnection): void {
+  joinProducers(connection: PausableConnection): void {
     this.#producers.add(connection);
   }
 
   /** Calls `connection.pauseOrResume` once, when there is room again. */
-  waitForRoom(connection: MemoryBudgetConnection): void {
+  waitForRoom(connection: PausableConnection): void {
     this.#paused.add(connection);
   }
 
   /** The connection has closed. */
-  forget(connection: MemoryBudgetConnection): void {
+  forget(connection: PausableConnection): void {
     this.clearHeldUp(connection);
     this.#producers.delete(connection);
     this.#paused.delete(connection);
@@ -128,7 +128,7 @@ export class RequestMemoryBudget {
     for (const producer of this.#producers) producer.pauseOrResume();
   }
 
-  #closeLargestHeldUp(spared: MemoryBudgetConnection): void {
+  #closeLargestHeldUp(spared: PausableConnection): void {
     const others = [...this.#heldUp].filter(([connection]) => connection !== spared);
     for (const [connection] of others.sort(([, left], [, right]) => right - left)) {
       if (this.#heldUpBytes <= this.#bytesMax) return;

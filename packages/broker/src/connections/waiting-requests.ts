@@ -22,8 +22,8 @@ import {
   connectionResponseBytesUnsentMax,
   nonProduceRequestBytesMax,
 } from "../limits.ts";
-import type { PartialRequestLimiter, PartialRequestOwner } from "./partial-requests.ts";
-import type { MemoryBudgetConnection, RequestMemoryBudget } from "./request-budget.ts";
+import type { PartialRequestConnection, PartialRequestLimiter } from "./partial-requests.ts";
+import type { PausableConnection, RequestMemoryBudget } from "./request-budget.ts";
 
 /** The limits that all connections of a node share. */
 export interface SharedRequestLimits {
@@ -32,18 +32,18 @@ export interface SharedRequestLimits {
 }
 
 /** The reasons why requests may wait for their own client. */
-export interface ClientWaitReasons {
+export interface ClientBackpressureState {
   /** Whether its oldest request in progress waits for something other than the node's own work. */
   isOldestParked(): boolean;
   /** Whether it is over a quota. */
   isThrottled(): boolean;
 }
 
-export class WaitingRequestQueue implements MemoryBudgetConnection, PartialRequestOwner {
+export class WaitingRequestQueue implements PausableConnection, PartialRequestConnection {
   readonly #connection: FrameConnection;
   readonly #budget: RequestMemoryBudget;
   readonly #partialRequests: PartialRequestLimiter;
-  readonly #client: ClientWaitReasons;
+  readonly #client: ClientBackpressureState;
   /** Oldest first. */
   #frames: SharedBuffer[] = [];
   /** The arrival time of each frame (`Clock.monotonicMs`). */
@@ -62,7 +62,7 @@ export class WaitingRequestQueue implements MemoryBudgetConnection, PartialReque
   #isPaused = false;
   #isOver = false;
 
-  constructor(connection: FrameConnection, bounds: SharedRequestLimits, client: ClientWaitReasons) {
+  constructor(connection: FrameConnection, bounds: SharedRequestLimits, client: ClientBackpressureState) {
     this.#connection = connection;
     this.#budget = bounds.budget;
     this.#partialRequests = bounds.partialRequests;

@@ -16,7 +16,7 @@ import {
   type RemoveRaftVoterResponse,
   removeRaftVoterResponse,
 } from "@samsa/protocol/messages/remove-raft-voter-response";
-import type { QuorumRequests } from "@samsa/raft";
+import type { QuorumRequestHandlers } from "@samsa/raft";
 import type { ForwardedApi } from "./forwarded-api.ts";
 
 export interface QuorumAdministration {
@@ -26,7 +26,7 @@ export interface QuorumAdministration {
 }
 
 /** This node's own replica responds, whether it leads or not. `requests` works only after the replica has started. */
-export function localQuorumAdministration(requests: () => QuorumRequests): QuorumAdministration {
+export function localQuorumAdministration(requests: () => QuorumRequestHandlers): QuorumAdministration {
   return {
     describeQuorum: (request, { apiVersion }) => requests().describeQuorum(request, apiVersion),
     addRaftVoter: (request) => requests().addRaftVoter(request),

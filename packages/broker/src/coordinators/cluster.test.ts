@@ -30,7 +30,7 @@ import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-reques
 import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response";
-import { combinedRoles, type RolesByNodeId, TestCluster } from "../node/test-cluster.ts";
+import { brokerAndControllerRoles, type RolesByNodeId, TestCluster } from "../node/test-cluster.ts";
 import {
   errorCodeName,
   TestTransactionalClient,
@@ -86,16 +86,19 @@ async function take(consumer: Consumer<Buffer | null, string>, count: number): P
 }
 
 test("a transaction over partitions of three leaders is read atomically", () =>
-  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
-    await kafka.admin().topics.create([{ name: "t", partitions: 3, replicationFactor: 3 }]);
-    await cluster.until(() => new Set(partitions.map((partition) => leaderOf(cluster, "t", partition))).size === 3);
-    const producer = kafka.producer({ transactionalId: testTransactionalId });
-    for (const round of ["a", "b"])
-      await producer.transaction((transaction) => {
-        for (const partition of partitions) void transaction.send("t", { partition, value: `${round}${partition}` });
-      });
-    assert.deepEqual(await committed(kafka, "t", 6), ["a0", "a1", "a2", "b0", "b1", "b2"]);
-  }));
+  withCluster(
+    { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
+    async (cluster, kafka) => {
+      await kafka.admin().topics.create([{ name: "t", partitions: 3, replicationFactor: 3 }]);
+      await cluster.until(() => new Set(partitions.map((partition) => leaderOf(cluster, "t", partition))).size === 3);
+      const producer = kafka.producer({ transactionalId: testTransactionalId });
+      for (const round of ["a", "b"])
+        await producer.transaction((transaction) => {
+          for (const partition of partitions) void transaction.send("t", { partition, value: `${round}${partition}` });
+        });
+      assert.deepEqual(await committed(kafka, "t", 6), ["a0", "a1", "a2", "b0", "b1", "b2"]);
+    },
+  ));
 
 test("the next coordinator completes a transaction whose coordinator was killed before all markers were written", () =>
   withCluster({ 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] }, async (cluster, kafka) => {
@@ -121,167 +124,179 @@ test("the next coordinator completes a transaction whose coordinator was killed 
 
 for (const protocol of ["classic", "consumer"] as const) {
   test(`a ${protocol} group keeps its transactional offsets when one coordinator is killed and its successor stops`, () =>
-    withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
-      await kafka.admin().topics.create(["in", "out"].map((name) => ({ name, partitions: 3, replicationFactor: 3 })));
-      const source = kafka.producer();
-      const write = (round: string) =>
-        Promise.all(partitions.map((partition) => source.send("in", { partition, value: `${round}${partition}` })));
-      const copier = kafka.producer({ transactionalId: testTransactionalId });
-      const reader = kafka.consumer({ topics: "in", group: "g", from: "earliest", value: text, protocol });
-      const copy = async (count: number) => {
-        let left = count;
-        for await (const record of reader) {
-          await copier.transaction(async (transaction) => {
-            void transaction.send("out", { partition: record.partition, value: record.value });
-            await transaction.commit(record);
-          });
-          if (--left === 0) break;
-        }
-      };
-      await write("a");
-      await copy(3);
-      const killed = coordinatorOf(cluster, "__consumer_offsets", "g");
-      cluster.kill(killed);
-      await write("b");
-      await copy(3);
-      await cluster.start([killed]);
-      await cluster.until(() => cluster.isWhole);
-      const stopped = coordinatorOf(cluster, "__consumer_offsets", "g");
-      await cluster.stop(stopped);
-      await write("c");
-      await copy(3);
-      await cluster.start([stopped]);
-      const values = ["a0", "a1", "a2", "b0", "b1", "b2", "c0", "c1", "c2"];
-      assert.deepEqual(await committed(kafka, "out", 9), values);
-      await reader.close();
-      const offsets = await kafka.admin().groups.offsets("g");
-      assert.deepEqual(
-        offsets.map(({ offset }) => offset),
-        [3, 3, 3],
-      );
-    }));
+    withCluster(
+      { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
+      async (cluster, kafka) => {
+        await kafka.admin().topics.create(["in", "out"].map((name) => ({ name, partitions: 3, replicationFactor: 3 })));
+        const source = kafka.producer();
+        const write = (round: string) =>
+          Promise.all(partitions.map((partition) => source.send("in", { partition, value: `${round}${partition}` })));
+        const copier = kafka.producer({ transactionalId: testTransactionalId });
+        const reader = kafka.consumer({ topics: "in", group: "g", from: "earliest", value: text, protocol });
+        const copy = async (count: number) => {
+          let left = count;
+          for await (const record of reader) {
+            await copier.transaction(async (transaction) => {
+              void transaction.send("out", { partition: record.partition, value: record.value });
+              await transaction.commit(record);
+            });
+            if (--left === 0) break;
+          }
+        };
+        await write("a");
+        await copy(3);
+        const killed = coordinatorOf(cluster, "__consumer_offsets", "g");
+        cluster.kill(killed);
+        await write("b");
+        await copy(3);
+        await cluster.start([killed]);
+        await cluster.until(() => cluster.isWhole);
+        const stopped = coordinatorOf(cluster, "__consumer_offsets", "g");
+        await cluster.stop(stopped);
+        await write("c");
+        await copy(3);
+        await cluster.start([stopped]);
+        const values = ["a0", "a1", "a2", "b0", "b1", "b2", "c0", "c1", "c2"];
+        assert.deepEqual(await committed(kafka, "out", 9), values);
+        await reader.close();
+        const offsets = await kafka.admin().groups.offsets("g");
+        assert.deepEqual(
+          offsets.map(({ offset }) => offset),
+          [3, 3, 3],
+        );
+      },
+    ));
 }
 
 test("FindCoordinator returns the same broker on every node, and only that broker acts as the coordinator", () =>
-  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
-    const clients = await Promise.all(brokers.map((id) => cluster.client(id)));
-    for (const keyType of [0, 1]) {
-      const find = { keyType, coordinatorKeys: [testTransactionalId] };
-      const responses = await Promise.all(
-        clients.map((client) => client.call(findCoordinatorRequest, findCoordinatorResponse, 6, find)),
-      );
-      const named = responses.flatMap(({ coordinators }) => coordinators.map(({ nodeId }) => nodeId));
-      const topic = keyType === 0 ? "__consumer_offsets" : "__transaction_state";
-      assert.deepEqual(named, Array(3).fill(coordinatorOf(cluster, topic, testTransactionalId)));
-    }
-    await kafka.producer({ transactionalId: testTransactionalId }).transaction(() => {});
-    for (const [at, client] of clients.entries()) {
-      const isGroups = coordinatorOf(cluster, "__consumer_offsets", testTransactionalId) === brokers[at];
-      const isTransactions = coordinatorOf(cluster, "__transaction_state", testTransactionalId) === brokers[at];
-      const member = { groupId: testTransactionalId, memberId: "m", generationId: 1 };
-      const { groups } = await client.call(describeGroupsRequest, describeGroupsResponse, 6, {
-        groups: [testTransactionalId],
-      });
-      const fetched = await client.call(offsetFetchRequest, offsetFetchResponse, 9, {
-        groups: [{ groupId: testTransactionalId, topics: null }],
-      });
-      const received = await client.call(heartbeatRequest, heartbeatResponse, 4, member);
-      const ofGroups = [groups[0]?.errorCode, fetched.groups[0]?.errorCode, received.errorCode].map(errorCodeName);
-      const there = ["GROUP_ID_NOT_FOUND", "NONE", "UNKNOWN_MEMBER_ID"];
-      assert.deepEqual(ofGroups, isGroups ? there : Array(3).fill("NOT_COORDINATOR"));
-      const described = await client.call(describeTransactionsRequest, describeTransactionsResponse, 0, {
-        transactionalIds: [testTransactionalId],
-      });
-      const ended = await client.call(endTxnRequest, endTxnResponse, 5, {
-        transactionalId: testTransactionalId,
-        producerId: 99,
-      });
-      const ofTransactions = [described.transactionStates[0]?.errorCode, ended.errorCode].map(errorCodeName);
-      assert.deepEqual(
-        ofTransactions,
-        isTransactions ? ["NONE", "INVALID_PRODUCER_ID_MAPPING"] : Array(2).fill("NOT_COORDINATOR"),
-      );
-      const list = await client.call(listTransactionsRequest, listTransactionsResponse, 1, {});
-      assert.equal(errorCodeName(list.errorCode), "NONE");
-      assert.equal(list.transactionStates.length, isTransactions ? 1 : 0);
-      client.frames.close();
-    }
-  }));
+  withCluster(
+    { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
+    async (cluster, kafka) => {
+      const clients = await Promise.all(brokers.map((id) => cluster.client(id)));
+      for (const keyType of [0, 1]) {
+        const find = { keyType, coordinatorKeys: [testTransactionalId] };
+        const responses = await Promise.all(
+          clients.map((client) => client.call(findCoordinatorRequest, findCoordinatorResponse, 6, find)),
+        );
+        const named = responses.flatMap(({ coordinators }) => coordinators.map(({ nodeId }) => nodeId));
+        const topic = keyType === 0 ? "__consumer_offsets" : "__transaction_state";
+        assert.deepEqual(named, Array(3).fill(coordinatorOf(cluster, topic, testTransactionalId)));
+      }
+      await kafka.producer({ transactionalId: testTransactionalId }).transaction(() => {});
+      for (const [at, client] of clients.entries()) {
+        const isGroups = coordinatorOf(cluster, "__consumer_offsets", testTransactionalId) === brokers[at];
+        const isTransactions = coordinatorOf(cluster, "__transaction_state", testTransactionalId) === brokers[at];
+        const member = { groupId: testTransactionalId, memberId: "m", generationId: 1 };
+        const { groups } = await client.call(describeGroupsRequest, describeGroupsResponse, 6, {
+          groups: [testTransactionalId],
+        });
+        const fetched = await client.call(offsetFetchRequest, offsetFetchResponse, 9, {
+          groups: [{ groupId: testTransactionalId, topics: null }],
+        });
+        const received = await client.call(heartbeatRequest, heartbeatResponse, 4, member);
+        const ofGroups = [groups[0]?.errorCode, fetched.groups[0]?.errorCode, received.errorCode].map(errorCodeName);
+        const there = ["GROUP_ID_NOT_FOUND", "NONE", "UNKNOWN_MEMBER_ID"];
+        assert.deepEqual(ofGroups, isGroups ? there : Array(3).fill("NOT_COORDINATOR"));
+        const described = await client.call(describeTransactionsRequest, describeTransactionsResponse, 0, {
+          transactionalIds: [testTransactionalId],
+        });
+        const ended = await client.call(endTxnRequest, endTxnResponse, 5, {
+          transactionalId: testTransactionalId,
+          producerId: 99,
+        });
+        const ofTransactions = [described.transactionStates[0]?.errorCode, ended.errorCode].map(errorCodeName);
+        assert.deepEqual(
+          ofTransactions,
+          isTransactions ? ["NONE", "INVALID_PRODUCER_ID_MAPPING"] : Array(2).fill("NOT_COORDINATOR"),
+        );
+        const list = await client.call(listTransactionsRequest, listTransactionsResponse, 1, {});
+        assert.equal(errorCodeName(list.errorCode), "NONE");
+        assert.equal(list.transactionStates.length, isTransactions ? 1 : 0);
+        client.frames.close();
+      }
+    },
+  ));
 
 test("every broker rejects an invalid group or transaction request itself, whichever broker is the coordinator", () =>
-  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
-    await kafka.producer({ transactionalId: testTransactionalId }).transaction(() => {});
-    const find = { keyType: 0, coordinatorKeys: ["g"] };
-    for (const id of brokers) {
-      const client = await cluster.client(id);
-      await client.call(findCoordinatorRequest, findCoordinatorResponse, 6, find);
-      const join = (groupId: string, sessionTimeoutMs: number) =>
-        client.call(joinGroupRequest, joinGroupResponse, 9, { groupId, sessionTimeoutMs, rebalanceTimeoutMs: 1000 });
-      const begin = (transactionTimeoutMs: number) =>
-        client.call(initProducerIdRequest, initProducerIdResponse, 5, {
-          transactionalId: testTransactionalId,
-          transactionTimeoutMs,
+  withCluster(
+    { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
+    async (cluster, kafka) => {
+      await kafka.producer({ transactionalId: testTransactionalId }).transaction(() => {});
+      const find = { keyType: 0, coordinatorKeys: ["g"] };
+      for (const id of brokers) {
+        const client = await cluster.client(id);
+        await client.call(findCoordinatorRequest, findCoordinatorResponse, 6, find);
+        const join = (groupId: string, sessionTimeoutMs: number) =>
+          client.call(joinGroupRequest, joinGroupResponse, 9, { groupId, sessionTimeoutMs, rebalanceTimeoutMs: 1000 });
+        const begin = (transactionTimeoutMs: number) =>
+          client.call(initProducerIdRequest, initProducerIdResponse, 5, {
+            transactionalId: testTransactionalId,
+            transactionTimeoutMs,
+          });
+        const member = { groupId: "", memberId: "m", generationId: 1 };
+        const responses = [
+          await join("", 1),
+          await client.call(syncGroupRequest, syncGroupResponse, 5, {
+            ...member,
+            protocolType: "consumer",
+            protocolName: "range",
+          }),
+          await client.call(heartbeatRequest, heartbeatResponse, 4, member),
+          await client.call(leaveGroupRequest, leaveGroupResponse, 5, { groupId: "", members: [{ memberId: "m" }] }),
+          await client.call(offsetDeleteRequest, offsetDeleteResponse, 0, { groupId: "" }),
+          await join("g", 1),
+          await join("g", 1_800_001),
+          await begin(0),
+          await begin(900_001),
+          await client.call(endTxnRequest, endTxnResponse, 5, { transactionalId: "", producerId: 1 }),
+        ];
+        const { transactionStates } = await client.call(describeTransactionsRequest, describeTransactionsResponse, 0, {
+          transactionalIds: [""],
         });
-      const member = { groupId: "", memberId: "m", generationId: 1 };
-      const responses = [
-        await join("", 1),
-        await client.call(syncGroupRequest, syncGroupResponse, 5, {
-          ...member,
-          protocolType: "consumer",
-          protocolName: "range",
-        }),
-        await client.call(heartbeatRequest, heartbeatResponse, 4, member),
-        await client.call(leaveGroupRequest, leaveGroupResponse, 5, { groupId: "", members: [{ memberId: "m" }] }),
-        await client.call(offsetDeleteRequest, offsetDeleteResponse, 0, { groupId: "" }),
-        await join("g", 1),
-        await join("g", 1_800_001),
-        await begin(0),
-        await begin(900_001),
-        await client.call(endTxnRequest, endTxnResponse, 5, { transactionalId: "", producerId: 1 }),
-      ];
-      const { transactionStates } = await client.call(describeTransactionsRequest, describeTransactionsResponse, 0, {
-        transactionalIds: [""],
-      });
-      assert.deepEqual(
-        [...responses, ...transactionStates].map(({ errorCode }) => errorCodeName(errorCode)),
-        [
-          ...Array(5).fill("INVALID_GROUP_ID"),
-          ...Array(2).fill("INVALID_SESSION_TIMEOUT"),
-          ...Array(2).fill("INVALID_TRANSACTION_TIMEOUT"),
-          ...Array(2).fill("INVALID_REQUEST"),
-        ],
-      );
-      client.frames.close();
-    }
-  }));
+        assert.deepEqual(
+          [...responses, ...transactionStates].map(({ errorCode }) => errorCodeName(errorCode)),
+          [
+            ...Array(5).fill("INVALID_GROUP_ID"),
+            ...Array(2).fill("INVALID_SESSION_TIMEOUT"),
+            ...Array(2).fill("INVALID_TRANSACTION_TIMEOUT"),
+            ...Array(2).fill("INVALID_REQUEST"),
+          ],
+        );
+        client.frames.close();
+      }
+    },
+  ));
 
 test("a partition leader verifies transactional writes with the coordinator on another broker", () =>
-  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
-    await kafka.producer({ transactionalId: testTransactionalId }).transaction(() => {});
-    const coordinator = coordinatorOf(cluster, "__transaction_state", testTransactionalId);
-    const [leader = 0, third = 0] = brokers.filter((id) => id !== coordinator);
-    await kafka.admin().topics.create([{ name: "t", assignments: [[leader, third]] }]);
-    const client = async (version: 1 | 2) => {
-      const opened = new TestTransactionalClient(
-        await cluster.client(coordinator),
-        version,
-        await cluster.client(leader),
-      );
-      await opened.begin();
-      return opened;
-    };
-    const old = await client(1);
-    assert.equal(await old.write("a"), "INVALID_TXN_STATE");
-    assert.equal(await old.write("a", { version: 11 }), "TRANSACTION_ABORTABLE");
-    assert.equal(await old.add(), "NONE");
-    assert.equal(await old.write("a"), "NONE");
-    assert.equal(await old.end(true), "NONE");
-    const young = await client(2);
-    assert.equal(await old.write("late", { baseSequence: 1 }), "INVALID_PRODUCER_EPOCH");
-    assert.equal(await young.write("b"), "NONE");
-    assert.equal(await young.end(true), "NONE");
-    assert.deepEqual(await committed(kafka, "t", 2), ["a", "b"]);
-    cluster.kill(coordinator);
-    // Every client retries upon this error.
-    assert.equal(await young.write("c"), "NOT_ENOUGH_REPLICAS");
-  }));
+  withCluster(
+    { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
+    async (cluster, kafka) => {
+      await kafka.producer({ transactionalId: testTransactionalId }).transaction(() => {});
+      const coordinator = coordinatorOf(cluster, "__transaction_state", testTransactionalId);
+      const [leader = 0, third = 0] = brokers.filter((id) => id !== coordinator);
+      await kafka.admin().topics.create([{ name: "t", assignments: [[leader, third]] }]);
+      const client = async (version: 1 | 2) => {
+        const opened = new TestTransactionalClient(
+          await cluster.client(coordinator),
+          version,
+          await cluster.client(leader),
+        );
+        await opened.begin();
+        return opened;
+      };
+      const old = await client(1);
+      assert.equal(await old.write("a"), "INVALID_TXN_STATE");
+      assert.equal(await old.write("a", { version: 11 }), "TRANSACTION_ABORTABLE");
+      assert.equal(await old.add(), "NONE");
+      assert.equal(await old.write("a"), "NONE");
+      assert.equal(await old.end(true), "NONE");
+      const young = await client(2);
+      assert.equal(await old.write("late", { baseSequence: 1 }), "INVALID_PRODUCER_EPOCH");
+      assert.equal(await young.write("b"), "NONE");
+      assert.equal(await young.end(true), "NONE");
+      assert.deepEqual(await committed(kafka, "t", 2), ["a", "b"]);
+      cluster.kill(coordinator);
+      // Every client retries upon this error.
+      assert.equal(await young.write("c"), "NOT_ENOUGH_REPLICAS");
+    },
+  ));

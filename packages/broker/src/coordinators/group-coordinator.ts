@@ -48,7 +48,7 @@ export class GroupCoordinator {
       logger,
       serde: groupRecordSerde,
       image: () => partitions.visible,
-      compression: () => compressionOfCode(configuration.current.number("offsets.topic.compression.codec")),
+      compression: () => compressionTypeFromId(configuration.current.number("offsets.topic.compression.codec")),
       commitTimeoutMs: () => configuration.current.number("offsets.commit.timeout.ms"),
       needsCommittedLog: false,
       createState: (services) => new GroupCoordinatorState(services, settings),
@@ -131,6 +131,6 @@ export class GroupCoordinator {
 }
 
 /** The codec with Kafka's number `code`. An unknown number means no compression. */
-export function compressionOfCode(code: number): (typeof compression)[keyof typeof compression] {
+export function compressionTypeFromId(code: number): (typeof compression)[keyof typeof compression] {
   return Object.values(compression).find((codec) => codec === code) ?? compression.NONE;
 }

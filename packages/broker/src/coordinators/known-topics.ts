@@ -29,7 +29,7 @@ export interface ValidatedOffsetTopics<Partition> {
   readonly refused: readonly OffsetCommitTopicResponse[];
 }
 
-export interface OffsetsRequester {
+export interface OffsetRequestContext {
   readonly connection: ClientConnection;
   readonly usesTopicIds: boolean;
 }
@@ -37,7 +37,7 @@ export interface OffsetsRequester {
 export function validateOffsetTopics<Partition extends NamedPartition>(
   topics: readonly OffsetRequestTopic<Partition>[],
   { partitions: { visible } }: NodeServices,
-  { connection, usesTopicIds }: OffsetsRequester,
+  { connection, usesTopicIds }: OffsetRequestContext,
 ): ValidatedOffsetTopics<Partition> {
   const known: TopicWithId<Partition>[] = [];
   const refused: OffsetCommitTopicResponse[] = [];

@@ -7,16 +7,16 @@
 
 import type { AppendProgressListener, CoordinatorLog } from "@samsa/coordinator";
 import { errorByCode, errorCode } from "@samsa/protocol";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 
 /** The number of bytes per read when the log is loaded. */
 const readBytes = 1024 * 1024;
 
 export class PartitionCoordinatorLog implements CoordinatorLog {
-  readonly #partition: Partition;
+  readonly #partition: HostedPartition;
   readonly #leaderEpoch: number;
 
-  constructor(partition: Partition) {
+  constructor(partition: HostedPartition) {
     this.#partition = partition;
     this.#leaderEpoch = partition.leaderEpoch;
   }

@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { Clock } from "@samsa/env";
 import fc from "fast-check";
-import { type DeadlineEntry, DeadlineQueue } from "./deadline-queue.ts";
+import { DeadlineQueue, type DeadlineQueueEntry } from "./deadline-queue.ts";
 
 interface Timer {
   readonly dueMs: number;
@@ -66,7 +66,7 @@ test("each fetch deadline fires at its time, and a removed deadline does not fir
   fc.assert(
     fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
       const clock = new TestClock();
-      const model = new Map<number, DeadlineEntry<number>>();
+      const model = new Map<number, DeadlineQueueEntry<number>>();
       const deadlines = new DeadlineQueue<number>(clock, (member) => {
         assert.equal(clock.monotonicMs(), model.get(member)?.dueMs, "at its time, and once");
         model.delete(member);

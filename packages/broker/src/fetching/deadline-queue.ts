@@ -10,7 +10,7 @@
  */
 import type { Clock, Timer } from "@samsa/env";
 
-export interface DeadlineEntry<T> {
+export interface DeadlineQueueEntry<T> {
   readonly member: T;
   /** `Clock.monotonicMs`. */
   readonly dueMs: number;
@@ -22,7 +22,7 @@ export class DeadlineQueue<T> {
   readonly #clock: Clock;
   readonly #notify: (member: T) => void;
   /** No entry is due before its parent, at index (at - 1) >> 1. */
-  readonly #heap: DeadlineEntry<T>[] = [];
+  readonly #heap: DeadlineQueueEntry<T>[] = [];
   #timer: Timer | undefined;
   #timerDueMs = Number.POSITIVE_INFINITY;
 
@@ -36,7 +36,7 @@ export class DeadlineQueue<T> {
     return this.#heap.length;
   }
 
-  add(member: T, dueMs: number): DeadlineEntry<T> {
+  add(member: T, dueMs: number): DeadlineQueueEntry<T> {
     const deadline = { member, dueMs, at: this.#heap.length };
     this.#heap.push(deadline);
     this.#moveUp(deadline);
@@ -45,7 +45,7 @@ export class DeadlineQueue<T> {
   }
 
   /** Idempotent. */
-  remove(deadline: DeadlineEntry<T>): void {
+  remove(deadline: DeadlineQueueEntry<T>): void {
     const { at } = deadline;
     if (at < 0) return;
     deadline.at = -1;
@@ -90,23 +90,23 @@ export class DeadlineQueue<T> {
     }
   }
 
-  #put(deadline: DeadlineEntry<T>, at: number): void {
+  #put(deadline: DeadlineQueueEntry<T>, at: number): void {
     this.#heap[at] = deadline;
     deadline.at = at;
   }
 
-  #moveUp(deadline: DeadlineEntry<T>): void {
+  #moveUp(deadline: DeadlineQueueEntry<T>): void {
     while (deadline.at > 0) {
       const { at } = deadline;
       const above = (at - 1) >> 1;
-      const parent = this.#heap[above] as DeadlineEntry<T>;
+      const parent = this.#heap[above] as DeadlineQueueEntry<T>;
       if (parent.dueMs <= deadline.dueMs) return;
       this.#put(parent, at);
       this.#put(deadline, above);
     }
   }
 
-  #moveDown(deadline: DeadlineEntry<T>): void {
+  #moveDown(deadline: DeadlineQueueEntry<T>): void {
     for (;;) {
       const { at } = deadline;
       const left = this.#heap[2 * at + 1];

@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
-import type { Partition, PartitionWaiter } from "../partitions/partition.ts";
+import type { HostedPartition, PartitionWaiter } from "../partitions/partition.ts";
 import { WaiterList } from "../partitions/waiter-list.ts";
 import { DelayedFetches } from "./delayed-fetches.ts";
 import type { DelayedFetchPartition, FetchSession, FetchSessionWaiter } from "./sessions/fetch-session.ts";
@@ -44,7 +44,7 @@ class FakePartition {
   append(sizeInBytes: number): void {
     this.log.highWatermark++;
     this.appendedBytes += sizeInBytes;
-    this.waiters.notifyEach((waiter) => waiter.partitionChanged(this as unknown as Partition));
+    this.waiters.notifyEach((waiter) => waiter.partitionChanged(this as unknown as HostedPartition));
   }
 }
 

@@ -9,9 +9,9 @@
  */
 import type { Clock } from "@samsa/env";
 import { delayedFetchesMax, delayedFetchPartitionsMax, fetchMinBytesPerPartitionMax } from "../limits.ts";
-import type { Partition, PartitionWaiter } from "../partitions/partition.ts";
-import type { WaiterEntry } from "../partitions/waiter-list.ts";
-import { type DeadlineEntry, DeadlineQueue } from "./deadline-queue.ts";
+import type { HostedPartition, PartitionWaiter } from "../partitions/partition.ts";
+import type { WaiterListEntry } from "../partitions/waiter-list.ts";
+import { DeadlineQueue, type DeadlineQueueEntry } from "./deadline-queue.ts";
 import { fetchOffsetLimit } from "./fetch-read.ts";
 import type { FetchIsolation } from "./fetch-reader.ts";
 import type { DelayedFetchPartition, FetchSession, FetchSessionWaiter } from "./sessions/fetch-session.ts";
@@ -72,7 +72,7 @@ export class DelayedFetches {
     this.#parked.notifyAll();
   }
 
-  forget(deadline: DeadlineEntry<Parked>, { waitedFor, failedCount }: DelayedFetchOptions): void {
+  forget(deadline: DeadlineQueueEntry<Parked>, { waitedFor, failedCount }: DelayedFetchOptions): void {
     this.#parked.remove(deadline);
     this.#partitions -= waitedFor.length + failedCount;
   }
@@ -95,12 +95,12 @@ export class DelayedFetches {
 class Parked implements PartitionWaiter, FetchSessionWaiter, DelayedFetch {
   readonly #fetches: DelayedFetches;
   readonly #options: DelayedFetchOptions;
-  #deadline: DeadlineEntry<Parked> | undefined;
+  #deadline: DeadlineQueueEntry<Parked> | undefined;
   /** The partitions from the options, and those of the session that have changed since. */
   readonly #waitedFor: DelayedFetchPartition[];
   /** Entries in the partitions' waiter lists, in the order of `waitedFor`. */
-  readonly #waits: (WaiterEntry<PartitionWaiter> | undefined)[] = [];
-  #sessionWait: WaiterEntry<FetchSessionWaiter> | undefined;
+  readonly #waits: (WaiterListEntry<PartitionWaiter> | undefined)[] = [];
+  #sessionWait: WaiterListEntry<FetchSessionWaiter> | undefined;
   #isReady = false;
   #isOver = false;
 
@@ -110,7 +110,7 @@ class Parked implements PartitionWaiter, FetchSessionWaiter, DelayedFetch {
     this.#waitedFor = [...options.waitedFor];
   }
 
-  begin(deadline: DeadlineEntry<Parked>): void {
+  begin(deadline: DeadlineQueueEntry<Parked>): void {
     this.#deadline = deadline;
     for (const { partition } of this.#waitedFor) this.#waits.push(partition?.addWaiter(this));
     const { session, changesSeen } = this.#options;
@@ -136,7 +136,7 @@ class Parked implements PartitionWaiter, FetchSessionWaiter, DelayedFetch {
     if (!this.#isReady && !this.#isOver) this.#becomeReady();
   }
 
-  partitionChanged(partition: Partition): void {
+  partitionChanged(partition: HostedPartition): void {
     if (this.#isReady || this.#isOver) return;
     if (partition.checkReplica(-1) !== 0 || this.#enoughBytes()) this.#becomeReady();
   }

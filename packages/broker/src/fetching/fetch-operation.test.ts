@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorCode, zeroUuid } from "@samsa/protocol";
 import { FetchOperation } from "./fetch-operation.ts";
-import type { FetchTarget } from "./sessions/fetch-session.ts";
+import type { RequestedFetchPartition } from "./sessions/fetch-session.ts";
 import type { FetchContext } from "./sessions/fetch-sessions.ts";
 import { UnsentFetchBytes } from "./unsent-fetch-bytes.ts";
 
@@ -38,7 +38,7 @@ const partition = {
     }),
 };
 
-const targets: FetchTarget[] = [0, 1, 2].map((number) => ({
+const targets: RequestedFetchPartition[] = [0, 1, 2].map((number) => ({
   topic: "t",
   topicId: zeroUuid,
   partition: number,

@@ -9,23 +9,23 @@ import { errorCode } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { clusterResource } from "../authorization/authorizer.ts";
-import type { RequestExchange } from "../handlers/handler.ts";
+import type { RequestResponseExchange } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import { fetchMinBytesPerPartitionMax, fetchWaitMsMax } from "../limits.ts";
-import { missingPartitionError } from "../topics/missing-partition.ts";
+import { missingPartitionErrorCode } from "../topics/missing-partition.ts";
 import type { DelayedFetch } from "./delayed-fetches.ts";
 import {
   type FetchedPartition,
   fetchResultWithoutRecords,
   missingPartitionResult,
-  type ResolvedFetchTarget,
+  type ResolvedFetchPartition,
   readFetchPartitions,
   releaseFetchedRecords,
 } from "./fetch-read.ts";
-import { FetchReader } from "./fetch-reader.ts";
+import { FetchRequester } from "./fetch-reader.ts";
 import { buildFetchResponse } from "./fetch-response.ts";
-import type { FetchTarget } from "./sessions/fetch-session.ts";
-import { type FetchContext, replicaIdOfFetch } from "./sessions/fetch-sessions.ts";
+import type { RequestedFetchPartition } from "./sessions/fetch-session.ts";
+import { type FetchContext, readFetchReplicaId } from "./sessions/fetch-sessions.ts";
 
 const topicIdVersion = 13;
 /** With these errors the client cannot read the partition; the fetch still waits for the other partitions. */
@@ -36,30 +36,34 @@ export const unreadablePartitionErrors: ReadonlySet<number> = new Set([
 ]);
 
 export class FetchOperation {
-  readonly #exchange: RequestExchange<FetchRequest, FetchResponse>;
+  readonly #exchange: RequestResponseExchange<FetchRequest, FetchResponse>;
   readonly #services: NodeServices;
   readonly #context: FetchContext;
-  #readable: ResolvedFetchTarget[] = [];
+  #readable: ResolvedFetchPartition[] = [];
   /** Targets that cannot be read at all; they come last in the response. */
   #failed: FetchedPartition[] | undefined;
   /** The session's `changes` when the targets were last resolved. */
   #changesSeen = 0;
-  readonly #reader: FetchReader;
+  readonly #reader: FetchRequester;
   readonly #bytesMax: number;
   readonly #bytesMin: number;
   readonly #deadlineMs: number;
   #parked: DelayedFetch | undefined;
 
-  constructor(exchange: RequestExchange<FetchRequest, FetchResponse>, services: NodeServices, context: FetchContext) {
+  constructor(
+    exchange: RequestResponseExchange<FetchRequest, FetchResponse>,
+    services: NodeServices,
+    context: FetchContext,
+  ) {
     const { request } = exchange;
     this.#exchange = exchange;
     this.#services = services;
     this.#context = context;
     const { version, connection } = exchange;
-    this.#reader = new FetchReader(request, { version, listenerName: connection.listenerName, services });
+    this.#reader = new FetchRequester(request, { version, listenerName: connection.listenerName, services });
     this.#bytesMax = Math.min(request.maxBytes, services.config.fetch.bytesMax);
     this.#bytesMin = Math.min(request.minBytes, this.#bytesMax);
-    if (replicaIdOfFetch(request) >= 0) exchange.countNothing();
+    if (readFetchReplicaId(request) >= 0) exchange.countNothing();
     this.#deadlineMs = services.world.clock.monotonicMs() + Math.min(request.maxWaitMs, fetchWaitMsMax);
     this.#findTargets();
   }
@@ -96,7 +100,7 @@ export class FetchOperation {
   /** The name is empty if no topic has the requested id: there is nothing to authorize. */
   #mayRead(name: string): boolean {
     const { request, connection } = this.#exchange;
-    if (replicaIdOfFetch(request) >= 0) return connection.allows("CLUSTER_ACTION", clusterResource);
+    if (readFetchReplicaId(request) >= 0) return connection.allows("CLUSTER_ACTION", clusterResource);
     return name === "" || connection.allows("READ", { type: "TOPIC", name });
   }
 
@@ -109,9 +113,9 @@ export class FetchOperation {
     return session.isOver || (this.#failed?.some(({ target }) => !before.has(target)) ?? false);
   }
 
-  #addTarget(target: FetchTarget): void {
+  #addTarget(target: RequestedFetchPartition): void {
     const partition = this.#services.partitions.get(target.topic, target.partition);
-    if (partition === undefined) this.#fail(target, missingPartitionError(this.#services, this.#named(target)));
+    if (partition === undefined) this.#fail(target, missingPartitionErrorCode(this.#services, this.#named(target)));
     else if (this.#usesTopicIds && partition.topicId !== target.topicId)
       this.#fail(target, errorCode.INCONSISTENT_TOPIC_ID);
     else this.#readable.push({ target, partition });
@@ -121,12 +125,12 @@ export class FetchOperation {
     return this.#exchange.version >= topicIdVersion;
   }
 
-  #fail(target: FetchTarget, error: number): void {
+  #fail(target: RequestedFetchPartition, error: number): void {
     this.#failed ??= [];
     this.#failed.push(missingPartitionResult(target, error));
   }
 
-  #named({ topic, partition }: FetchTarget) {
+  #named({ topic, partition }: RequestedFetchPartition) {
     return { topic, partition, usesTopicIds: this.#usesTopicIds };
   }
 

@@ -10,14 +10,14 @@
 import type { BufferOrFileRange } from "@samsa/env";
 import type { AbortedTransaction, ReadResult } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
-import type { Partition } from "../partitions/partition.ts";
-import type { FetchIsolation, FetchReader } from "./fetch-reader.ts";
-import { type CachedPartitionState, type FetchTarget, isClientCaughtUp } from "./sessions/fetch-session.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
+import type { FetchIsolation, FetchRequester } from "./fetch-reader.ts";
+import { type CachedPartitionState, isClientCaughtUp, type RequestedFetchPartition } from "./sessions/fetch-session.ts";
 import type { UnsentFetchBytes } from "./unsent-fetch-bytes.ts";
 
 export interface FetchLimits {
   readonly bytesMax: number;
-  readonly reader: FetchReader;
+  readonly reader: FetchRequester;
   /** Whether this is the first read of this fetch. After a wait the reader's progress is not recorded again. */
   readonly isFirst: boolean;
   readonly unsent: UnsentFetchBytes;
@@ -35,17 +35,21 @@ export interface FetchedPartition extends CachedPartitionState {
   readonly read: ReadResult | undefined;
 }
 
-export interface ResolvedFetchTarget {
-  readonly target: FetchTarget;
-  readonly partition: Partition;
+export interface ResolvedFetchPartition {
+  readonly target: RequestedFetchPartition;
+  readonly partition: HostedPartition;
 }
 
 /** A partition that does not exist here has an empty list of aborted transactions; one that cannot be read has null. */
-export function missingPartitionResult(target: FetchTarget, error: number): FetchedPartition {
+export function missingPartitionResult(target: RequestedFetchPartition, error: number): FetchedPartition {
   return { ...failedPartition(target, error, undefined), abortedTransactions: [] };
 }
 
-function failedPartition(target: FetchTarget, error: number, partition: Partition | undefined): FetchedPartition {
+function failedPartition(
+  target: RequestedFetchPartition,
+  error: number,
+  partition: HostedPartition | undefined,
+): FetchedPartition {
   return {
     target,
     errorCode: error,
@@ -73,7 +77,7 @@ export function releaseFetchedRecords(results: readonly FetchedPartition[]): voi
   for (const { read } of results) read?.release();
 }
 
-export function fetchOffsetLimit(partition: Partition, isolation: FetchIsolation): number {
+export function fetchOffsetLimit(partition: HostedPartition, isolation: FetchIsolation): number {
   switch (isolation) {
     case "highWatermark":
       return partition.log.highWatermark;
@@ -94,7 +98,7 @@ export function fetchResultWithoutRecords(result: FetchedPartition): FetchedPart
  * targets; they are reused where there was nothing to read and still is nothing.
  */
 export function readFetchPartitions(
-  targets: readonly ResolvedFetchTarget[],
+  targets: readonly ResolvedFetchPartition[],
   limits: FetchLimits,
   before: readonly FetchedPartition[],
   done: (results: FetchedPartition[]) => void,
@@ -146,7 +150,7 @@ interface OneReading {
 }
 
 function readOne(
-  { target, partition }: ResolvedFetchTarget,
+  { target, partition }: ResolvedFetchPartition,
   limits: FetchLimits,
   { bytesMax, minOneBatch }: OneReading,
   done: (result: FetchedPartition) => void,
@@ -220,7 +224,7 @@ function readOne(
   });
 }
 
-function isInside({ log }: Partition, offset: number): boolean {
+function isInside({ log }: HostedPartition, offset: number): boolean {
   return offset >= log.logStartOffset && offset <= log.logEndOffset;
 }
 
@@ -240,7 +244,7 @@ interface EpochEnd {
 
 /** Where the reader's log diverges from ours (KIP-595), if it says which epoch it fetched last. */
 function diverging(
-  { log }: Partition,
+  { log }: HostedPartition,
   fetchOffset: number,
   lastFetchedEpoch: number,
 ): EpochEnd | "unknown" | undefined {

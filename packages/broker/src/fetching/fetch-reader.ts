@@ -6,10 +6,10 @@ import type { ReadRequest, ReadResult } from "@samsa/log";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import type { NodeServices } from "../handlers/node-services.ts";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 import { selectPreferredReadReplica } from "./preferred-replica.ts";
-import type { FetchTarget } from "./sessions/fetch-session.ts";
-import { replicaIdOfFetch } from "./sessions/fetch-sessions.ts";
+import type { RequestedFetchPartition } from "./sessions/fetch-session.ts";
+import { readFetchReplicaId } from "./sessions/fetch-sessions.ts";
 
 /** The offset up to which the reader may read. */
 export type FetchIsolation = "highWatermark" | "lastStableOffset" | "logEnd";
@@ -20,7 +20,7 @@ const nobody = -1;
 /** The replica id with which a broker reads its own log while it moves it between directories. */
 const futureLocalReplica = -3;
 
-export class FetchReader {
+export class FetchRequester {
   readonly isolation: FetchIsolation;
   /** The follower's broker id; negative for a client. */
   readonly #replicaId: number;
@@ -35,7 +35,7 @@ export class FetchReader {
     request: FetchRequest,
     from: { readonly version: number; readonly listenerName: string; readonly services: NodeServices },
   ) {
-    this.#replicaId = replicaIdOfFetch(request);
+    this.#replicaId = readFetchReplicaId(request);
     this.#brokerEpoch = request.replicaState.replicaEpoch;
     this.#isLeaderNeeded = this.#replicaId >= 0 || from.version < anyReplicaVersion;
     this.isolation = isolationOf(request, this.#replicaId);
@@ -45,7 +45,7 @@ export class FetchReader {
   }
 
   /** Returns the error code with which the partition is refused, or 0. */
-  refusal(partition: Partition, { currentLeaderEpoch }: FetchTarget): number {
+  refusal(partition: HostedPartition, { currentLeaderEpoch }: RequestedFetchPartition): number {
     const error = this.#isLeaderNeeded
       ? partition.checkLeader(currentLeaderEpoch)
       : partition.checkReplica(currentLeaderEpoch);
@@ -55,13 +55,13 @@ export class FetchReader {
   }
 
   /** Followers read the log's files alone: they learn of remote storage from the error. */
-  read(partition: Partition, request: ReadRequest, done: (result: ReadResult) => void): void {
+  read(partition: HostedPartition, request: ReadRequest, done: (result: ReadResult) => void): void {
     if (this.#replicaId >= 0) partition.log.read(request, done);
     else partition.read(request, done);
   }
 
   /** Returns the broker that the client should read from instead; -1 if it should stay here. */
-  preferredReplica(partition: Partition, offset: number): number {
+  preferredReplica(partition: HostedPartition, offset: number): number {
     if (this.#rack === undefined || !partition.isLeader) return nobody;
     return selectPreferredReadReplica(
       partition,
@@ -71,7 +71,7 @@ export class FetchReader {
   }
 
   /** A follower has every record below its fetch offset. Returns an error code if its progress does not count. */
-  noteProgress(partition: Partition, { fetchOffset, logStartOffset }: FetchTarget): number {
+  noteProgress(partition: HostedPartition, { fetchOffset, logStartOffset }: RequestedFetchPartition): number {
     if (this.#replicaId < 0) return errorCode.NONE;
     return partition.followerFetched({
       replicaId: this.#replicaId,
@@ -83,12 +83,12 @@ export class FetchReader {
   }
 
   /** Whether a follower gets nothing now because of its replication quota. */
-  isHeldBack(partition: Partition): boolean {
+  isHeldBack(partition: HostedPartition): boolean {
     return this.#replicaId >= 0 && this.#services.replication.isHeldBack(partition, this.#replicaId);
   }
 
   /** Counts the bytes that are about to be sent; those of a follower also count against its quota. */
-  sending(results: readonly { readonly partition: Partition | undefined; readonly sizeInBytes: number }[]): void {
+  sending(results: readonly { readonly partition: HostedPartition | undefined; readonly sizeInBytes: number }[]): void {
     for (const { partition, sizeInBytes } of results) {
       if (partition === undefined) continue;
       if (this.#replicaId >= 0) this.#services.replication.sent(partition, sizeInBytes);

@@ -2,10 +2,14 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
-import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
+import { brokerAndControllerRoles, TestCluster } from "../node/test-cluster.ts";
 
 test("after a leader change a consumer gets each record once, also if both the old and the new leader respond", async () => {
-  const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles });
+  const cluster = new TestCluster({
+    1: brokerAndControllerRoles,
+    2: brokerAndControllerRoles,
+    3: brokerAndControllerRoles,
+  });
   await cluster.settle(async () => {
     await cluster.start();
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });

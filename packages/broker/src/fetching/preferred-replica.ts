@@ -4,7 +4,7 @@
  * replica is.
  */
 import type { NodeServices } from "../handlers/node-services.ts";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 
 const rackAwareSelector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 const nobody = -1;
@@ -17,7 +17,7 @@ interface Reader {
 
 /** Returns the broker's id; -1 for the leader. */
 export function selectPreferredReadReplica(
-  partition: Partition,
+  partition: HostedPartition,
   { offset, rack, listenerName }: Reader,
   { configuration, partitions, config }: NodeServices,
 ): number {

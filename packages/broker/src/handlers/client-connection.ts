@@ -1,6 +1,6 @@
 /** What handlers may know about the connection of a request. */
 import type { AclOperation } from "@samsa/protocol/acl-codes";
-import type { AclRequester, AuthorizationPurpose, AuthorizedResource } from "../authorization/authorizer.ts";
+import type { AclRequester, AuthorizedResource, PermissionCheckPurpose } from "../authorization/authorizer.ts";
 import type { ConnectionLogin } from "../logins/connection-login.ts";
 
 export interface ClientConnection extends AclRequester {
@@ -23,7 +23,7 @@ export interface ClientConnection extends AclRequester {
   /** Calls `callback` once when the connection has closed. Undefined if a broker forwarded the request. */
   whenOver?(callback: () => void): void;
   /** Whether the client's principal is authorized for the operation. */
-  allows(operation: AclOperation, resource: AuthorizedResource, purpose?: AuthorizationPurpose): boolean;
+  allows(operation: AclOperation, resource: AuthorizedResource, purpose?: PermissionCheckPurpose): boolean;
 }
 
 /** Which table of handlers a listener serves. */

@@ -7,7 +7,7 @@ import { createBufferPool } from "@samsa/env";
 import { type MetadataResponse, metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { anonymousPrincipal } from "../authorization/authorizer.ts";
 import type { ClientConnection } from "./client-connection.ts";
-import { RequestExchange, type RequestSlot } from "./handler.ts";
+import { type PipelinedRequest, RequestResponseExchange } from "./handler.ts";
 
 const connection: ClientConnection = {
   id: 1,
@@ -19,7 +19,7 @@ const connection: ClientConnection = {
   allows: () => true,
 };
 
-function slotNoting(events: string[]): RequestSlot {
+function slotNoting(events: string[]): PipelinedRequest {
   return {
     header: { apiKey: 3, apiVersion: 1, correlationId: 7, clientId: null, bodyStart: 8 },
     frame: createBufferPool({ bytesMax: 0 }).take(8),
@@ -35,7 +35,7 @@ function slotNoting(events: string[]): RequestSlot {
 
 test("a response that cannot be encoded fails its request, and the handler's completion callback still runs", () => {
   const events: string[] = [];
-  const exchange = new RequestExchange<object, MetadataResponse>(slotNoting(events), {}, metadataResponse);
+  const exchange = new RequestResponseExchange<object, MetadataResponse>(slotNoting(events), {}, metadataResponse);
   exchange.respond({ brokers: [{ nodeId: 2 ** 40, host: "h", port: 1 }] }, () => void events.push("sent"));
   assert.deepStrictEqual(events, ["failed", "sent"]);
 });

@@ -35,7 +35,7 @@ export interface RequestHandler {
   /** The lowest version in ApiVersions; for Produce it is below the lowest version that is served. */
   readonly advertisedLowestVersion: number;
   /** Decodes the request and starts its handling; throws or rejects only because of a bug. */
-  begin(slot: RequestSlot, services: NodeServices): void | Promise<void>;
+  begin(slot: PipelinedRequest, services: NodeServices): void | Promise<void>;
 }
 
 export type HandlerDefinition<Q, R> = ServedApi<Q, R> & (AuthorizedAsAWhole<Q, R> | AuthorizedOtherwise);
@@ -51,7 +51,7 @@ interface ServedApi<Q, R> {
    * and `exchange.releaseFrame()` may be called at once.
    */
   readonly keepsRequest?: boolean;
-  handle(exchange: RequestExchange<Q, R>, services: NodeServices): void | Promise<void>;
+  handle(exchange: RequestResponseExchange<Q, R>, services: NodeServices): void | Promise<void>;
 }
 
 interface AuthorizedAsAWhole<Q, R> {
@@ -59,9 +59,9 @@ interface AuthorizedAsAWhole<Q, R> {
    * The permissions that the client needs before `handle` is called; it needs all of them. `handle` checks single items
    * itself, with `connection.allows`.
    */
-  authorize(exchange: RequestExchange<Q, R>): readonly RequiredPermission[];
+  authorize(exchange: RequestResponseExchange<Q, R>): readonly RequiredPermission[];
   /** The response if one of the permissions is missing. */
-  refuse(exchange: RequestExchange<Q, R>, refusal: AuthorizationError): Encodable<R>;
+  refuse(exchange: RequestResponseExchange<Q, R>, refusal: AuthorizationError): Encodable<R>;
 }
 
 interface AuthorizedOtherwise {
@@ -85,7 +85,7 @@ export function defineHandler<Q, R>(definition: HandlerDefinition<Q, R>): Reques
     begin(slot, services) {
       const message = decodeRequest(slot, request, definition.keepsRequest);
       if (message === undefined) return;
-      const exchange = new RequestExchange(slot, message, response);
+      const exchange = new RequestResponseExchange(slot, message, response);
       const refusal = whole === undefined ? undefined : refusalOf(slot.connection, whole.authorize(exchange));
       if (whole === undefined || refusal === undefined) return definition.handle(exchange, services);
       exchange.respond(whole.refuse(exchange, refusal));
@@ -105,7 +105,7 @@ function isMet(connection: ClientConnection, { operation, resource, or }: Requir
 }
 
 /** Decodes the request of a frame. If that fails, closes the connection and returns undefined. */
-export function decodeRequest<Q>(slot: RequestSlot, codec: MessageCodec<Q>, fromCopy = false): Q | undefined {
+export function decodeRequest<Q>(slot: PipelinedRequest, codec: MessageCodec<Q>, fromCopy = false): Q | undefined {
   try {
     return codec.decode(requestReader(slot, fromCopy), slot.header.apiVersion);
   } catch (error) {
@@ -115,7 +115,7 @@ export function decodeRequest<Q>(slot: RequestSlot, codec: MessageCodec<Q>, from
   }
 }
 
-function requestReader({ frame, header }: RequestSlot, fromCopy: boolean): Reader {
+function requestReader({ frame, header }: PipelinedRequest, fromCopy: boolean): Reader {
   const bytes = fromCopy ? Buffer.from(frame.bytes) : frame.bytes;
   return new Reader(bytes, header.bodyStart, bytes.length, requestElementsMax);
 }
@@ -124,7 +124,7 @@ function requestReader({ frame, header }: RequestSlot, fromCopy: boolean): Reade
 export type ResponseSentCallback = (error?: Error) => void;
 
 /** One request's position in the order of its connection. */
-export interface RequestSlot {
+export interface PipelinedRequest {
   readonly header: RequestHeader;
   readonly frame: SharedBuffer;
   readonly connection: ClientConnection;
@@ -162,13 +162,13 @@ export interface RequestQuota {
   readonly fetchBytesMax: number;
 }
 
-export class RequestExchange<Q, R> {
+export class RequestResponseExchange<Q, R> {
   readonly request: Q;
-  readonly #slot: RequestSlot;
+  readonly #slot: PipelinedRequest;
   readonly #codec: MessageCodec<R>;
   #finished = false;
 
-  constructor(slot: RequestSlot, request: Q, codec: MessageCodec<R>) {
+  constructor(slot: PipelinedRequest, request: Q, codec: MessageCodec<R>) {
     this.#slot = slot;
     this.request = request;
     this.#codec = codec;

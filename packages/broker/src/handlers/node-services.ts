@@ -18,10 +18,10 @@ import type { FetchSessions } from "../fetching/sessions/fetch-sessions.ts";
 import type { UnsentFetchBytes } from "../fetching/unsent-fetch-bytes.ts";
 import type { OauthTokenValidators } from "../logins/tokens/token-checks.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
-import type { Replication } from "../replication/replication.ts";
-import type { ShareGroups } from "../share-groups/share-groups.ts";
+import type { ReplicationService } from "../replication/replication.ts";
+import type { LeaderSharePartitions } from "../share-groups/share-groups.ts";
 import type { ClientMetrics } from "../telemetry/client-metrics.ts";
-import type { NodeTls } from "../tls/node-tls.ts";
+import type { NodeCertificates } from "../tls/node-tls.ts";
 import type { AutoTopicCreator } from "../topics/auto-creation.ts";
 import type { BackupRetentionHolds } from "../topics/backup-holds.ts";
 import type { StreamsInternalTopicCreator } from "../topics/streams-internal-topic-creator.ts";
@@ -36,7 +36,7 @@ export interface NodeServices {
   readonly clusterId: string;
   /** Handlers use `connection.allows` instead, which calls it. */
   readonly authorizer: Authorizer;
-  readonly tls: NodeTls;
+  readonly tls: NodeCertificates;
   readonly tokenChecks: OauthTokenValidators;
   readonly raft: RaftClient<MetadataRecord>;
   readonly controller: ControllerRequests;
@@ -45,11 +45,11 @@ export interface NodeServices {
   /** Administration of the quorum: by the node's own replica or by the leader, as with `controller`. */
   readonly quorum: QuorumAdministration;
   readonly partitions: HostedPartitions;
-  readonly replication: Replication;
+  readonly replication: ReplicationService;
   readonly parkedFetches: DelayedFetches;
   readonly unsentFetchBytes: UnsentFetchBytes;
   readonly fetchSessions: FetchSessions;
-  readonly shareGroups: ShareGroups;
+  readonly shareGroups: LeaderSharePartitions;
   /** Metrics that clients push. */
   readonly clientMetrics: ClientMetrics;
   readonly producerIds: ProducerIdAllocator;

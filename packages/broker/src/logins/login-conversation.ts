@@ -15,7 +15,7 @@ import type { OauthTokenValidators } from "./tokens/token-checks.ts";
 /** By listener; the configuration in effect is the same object until something changes. */
 const read = new WeakMap<BrokerConfig, Map<string, ListenerSaslConfig>>();
 
-export function effectiveListenerLogins(config: BrokerConfig, listener: string): ListenerSaslConfig {
+export function effectiveListenerSaslConfig(config: BrokerConfig, listener: string): ListenerSaslConfig {
   const byListener = read.get(config) ?? new Map<string, ListenerSaslConfig>();
   read.set(config, byListener);
   const logins = byListener.get(listener) ?? readListenerSaslConfig(config, listener);

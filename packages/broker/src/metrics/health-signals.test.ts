@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { sleep } from "@samsa/env";
-import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
+import { brokerAndControllerRoles, TestCluster } from "../node/test-cluster.ts";
 import { simulatedHostName } from "../simulated/index.ts";
 
 test("a restarted node reports that it has caught up once its replicas are in sync, even if a replica falls behind later", async () => {
-  const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"], 3: ["broker"] }, 1, {
+  const cluster = new TestCluster({ 1: brokerAndControllerRoles, 2: ["broker"], 3: ["broker"] }, 1, {
     "replica.lag.time.max.ms": "3000",
   });
   await cluster.settle(async () => {
@@ -33,7 +33,7 @@ test("a restarted node reports that it has caught up once its replicas are in sy
 });
 
 test("a node's metrics report the free space and the reserve of each disk, and the lag of a voter that is down", async () => {
-  const roles = { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles };
+  const roles = { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles };
   const cluster = new TestCluster(roles, 1, { "samsa.disk.reserve.bytes": "1000000" });
   await cluster.settle(async () => {
     await cluster.start();

@@ -7,7 +7,7 @@ import { errorCode } from "@samsa/protocol";
 import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import type { HostedPartitions } from "../partitions/partitions.ts";
-import type { Replication } from "../replication/replication.ts";
+import type { ReplicationService } from "../replication/replication.ts";
 
 /** How long a page waits for other nodes. */
 const timeoutMs = 1000;
@@ -16,7 +16,7 @@ const latestTimestamp = -1;
 const consumer = -1;
 const listOffsetsApi = { request: listOffsetsRequest, response: listOffsetsResponse, lowestVersion: 4 };
 
-export interface RequestedHighWatermark {
+export interface PartitionHighWatermark {
   readonly topic: string;
   readonly partition: number;
   end: number | undefined;
@@ -25,7 +25,7 @@ export interface RequestedHighWatermark {
 export interface HighWatermarkLookupOptions {
   readonly clock: Clock;
   readonly partitions: HostedPartitions;
-  readonly replication: Replication;
+  readonly replication: ReplicationService;
 }
 
 export class HighWatermarkLookup {
@@ -36,9 +36,9 @@ export class HighWatermarkLookup {
   }
 
   /** Sets each `end` that is known in time. */
-  find(requested: readonly RequestedHighWatermark[]): Promise<void> {
+  find(requested: readonly PartitionHighWatermark[]): Promise<void> {
     const { partitions, clock } = this.#options;
-    const elsewhere = new Map<number, RequestedHighWatermark[]>();
+    const elsewhere = new Map<number, PartitionHighWatermark[]>();
     for (const each of requested) {
       const here = partitions.get(each.topic, each.partition);
       if (here?.isLeader === true) {
@@ -61,7 +61,7 @@ export class HighWatermarkLookup {
     });
   }
 
-  async #request(leader: number, requested: readonly RequestedHighWatermark[]): Promise<void> {
+  async #request(leader: number, requested: readonly PartitionHighWatermark[]): Promise<void> {
     const { replication } = this.#options;
     const address = replication.addressOf(leader);
     if (address === undefined) return;

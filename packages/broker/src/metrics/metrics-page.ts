@@ -1,16 +1,16 @@
 /** A page of metrics in chunks, written in time slices so that clients are not delayed. */
 import type { Clock } from "@samsa/env";
-import { TimeSlice } from "@samsa/log";
-import { type MetricsPageSteps, PrometheusTextWriter } from "./metrics-text.ts";
+import { EventLoopTimeSlice } from "@samsa/log";
+import { type IncrementalMetricsWrite, PrometheusTextWriter } from "./metrics-text.ts";
 
 /** The number of samples between two readings of the clock, which is as expensive as several samples. */
 const samplesPerCheck = 50;
 
 export async function* renderMetricsPage(
   clock: Clock,
-  write: (text: PrometheusTextWriter) => MetricsPageSteps,
+  write: (text: PrometheusTextWriter) => IncrementalMetricsWrite,
 ): AsyncGenerator<string> {
-  const slice = new TimeSlice(clock);
+  const slice = new EventLoopTimeSlice(clock);
   const text = new PrometheusTextWriter();
   let samples = 0;
   for (const waits of write(text)) {

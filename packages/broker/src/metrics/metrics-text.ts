@@ -13,7 +13,7 @@ export interface MetricFamily<Subject> {
 }
 
 /** The work on a page in small steps; after a yielded promise it resumes when that is settled. */
-export type MetricsPageSteps = Generator<Promise<void> | undefined>;
+export type IncrementalMetricsWrite = Generator<Promise<void> | undefined>;
 
 export function defineGauge<Subject>(
   name: string,
@@ -45,7 +45,7 @@ export class PrometheusTextWriter {
   *write<Subject>(
     families: readonly MetricFamily<Subject>[],
     subjects: readonly LabelledMetricSubject<Subject>[],
-  ): MetricsPageSteps {
+  ): IncrementalMetricsWrite {
     for (const family of families) {
       for (const { labels, subject } of subjects) {
         const value = family.value(subject);
@@ -80,6 +80,6 @@ export function formatMetricLabels(values: Readonly<Record<string, string | numb
 }
 
 /** For metrics of the whole node. */
-export function withoutMetricLabels<Subject>(subject: Subject): LabelledMetricSubject<Subject>[] {
+export function unlabelledMetricSubjects<Subject>(subject: Subject): LabelledMetricSubject<Subject>[] {
   return [{ labels: "", subject }];
 }

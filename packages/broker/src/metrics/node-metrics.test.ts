@@ -11,7 +11,7 @@ import { offsetCommitRequest } from "@samsa/protocol/messages/offset-commit-requ
 import { offsetCommitResponse } from "@samsa/protocol/messages/offset-commit-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import type { Node } from "../node/node.ts";
+import type { KafkaNode } from "../node/node.ts";
 import { buildTestBatch, type TestClient, withTestNode } from "../node/test-node.ts";
 
 const processMetrics = {
@@ -23,7 +23,7 @@ const processMetrics = {
 };
 
 /** The samples by name and labels. */
-async function samplesOf(node: Node): Promise<ReadonlyMap<string, number>> {
+async function samplesOf(node: KafkaNode): Promise<ReadonlyMap<string, number>> {
   let page = "";
   for await (const piece of node.metrics(processMetrics) ?? []) page += piece;
   const lines = page.split("\n");
@@ -144,7 +144,7 @@ test("when a topic is deleted, its metrics disappear and the totals keep their v
   }));
 
 test("a node is ready while it runs, and reports the reason when it is stopping", async () => {
-  let stopped: Node | undefined;
+  let stopped: KafkaNode | undefined;
   await withTestNode(async ({ node }) => {
     assert.deepEqual(node.reasonsAgainstReadiness(), []);
     stopped = node;

@@ -20,7 +20,7 @@ import { writeRequestMetrics } from "./families/write-request-metrics.ts";
 import { writeTopicMetrics } from "./families/write-topic-metrics.ts";
 import { HighWatermarkLookup } from "./high-watermark-lookup.ts";
 import { renderMetricsPage } from "./metrics-page.ts";
-import type { MetricsPageSteps, PrometheusTextWriter } from "./metrics-text.ts";
+import type { IncrementalMetricsWrite, PrometheusTextWriter } from "./metrics-text.ts";
 
 export interface NodeMetricsSources {
   readonly services: NodeServices;
@@ -58,7 +58,7 @@ export class NodeMetrics {
     return renderMetricsPage(this.#world.clock, (text) => writeClientMetrics(text, clientMetrics.pushing()));
   }
 
-  *#families(text: PrometheusTextWriter, process: ProcessMetrics): MetricsPageSteps {
+  *#families(text: PrometheusTextWriter, process: ProcessMetrics): IncrementalMetricsWrite {
     const { clock, journal } = this.#world;
     const { services, listeners, ownController: own } = this.#parts;
     const { roles } = services.config;

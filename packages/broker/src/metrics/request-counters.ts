@@ -35,7 +35,7 @@ export class ApiCounters {
   readonly requests: number[] = [];
   /** By error code plus one, as the lowest code is -1. */
   readonly errors: number[] = [];
-  readonly times = new RequestTimes();
+  readonly times = new RequestPhaseTimes();
   readonly #whole: ApiCounters | undefined;
   #begun = 0;
 
@@ -93,7 +93,7 @@ export class ApiCounters {
 }
 
 /** The phases of a request's time, as in Kafka. */
-export class RequestTimes {
+export class RequestPhaseTimes {
   /** From the request's arrival until the response was sent. */
   readonly total = new DurationHistogram();
   /** The wait behind other requests. */
@@ -136,7 +136,7 @@ export class RequestTimer {
   }
 
   /** The response was sent. */
-  sent(times: RequestTimes, nowMs: number): void {
+  sent(times: RequestPhaseTimes, nowMs: number): void {
     const waitsMs = this.#waitsMs ?? this.#respondedMs;
     times.total.add(nowMs - this.#arrivedMs);
     times.queue.add(this.#begunMs - this.#arrivedMs);

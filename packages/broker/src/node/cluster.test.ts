@@ -8,7 +8,7 @@ import { createTopicsResponse } from "@samsa/protocol/messages/create-topics-res
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { simulatedHostName } from "../simulated/index.ts";
-import { combinedRoles, type RolesByNodeId, TestCluster } from "./test-cluster.ts";
+import { brokerAndControllerRoles, type RolesByNodeId, TestCluster } from "./test-cluster.ts";
 
 /** Creates a topic through that node, which has it at once. */
 async function createTopic(cluster: TestCluster, id: number, name: string, replicationFactor: number): Promise<void> {
@@ -44,15 +44,18 @@ async function withCluster(roles: RolesByNodeId, body: (cluster: TestCluster) =>
 }
 
 test("in a cluster of three combined nodes, a new topic is usable at once on any node, also after a controller failover", () =>
-  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster) => {
-    for (const id of [1, 2, 3]) await createTopic(cluster, id, `by${id}`, 3);
-    const killed = controllerOf(cluster, 1);
-    const others = [1, 2, 3].filter((id) => id !== killed);
-    cluster.kill(killed);
-    for (const id of others) await createTopic(cluster, id, `then${id}`, 2);
-    await cluster.start([killed]);
-    await createTopic(cluster, killed, "again", 3);
-  }));
+  withCluster(
+    { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
+    async (cluster) => {
+      for (const id of [1, 2, 3]) await createTopic(cluster, id, `by${id}`, 3);
+      const killed = controllerOf(cluster, 1);
+      const others = [1, 2, 3].filter((id) => id !== killed);
+      cluster.kill(killed);
+      for (const id of others) await createTopic(cluster, id, `then${id}`, 2);
+      await cluster.start([killed]);
+      await createTopic(cluster, killed, "again", 3);
+    },
+  ));
 
 test("with separate controllers, brokers survive the loss of the active controller, and a new broker joins", () =>
   withCluster(
@@ -73,17 +76,20 @@ test("with separate controllers, brokers survive the loss of the active controll
   ));
 
 test("a combined node votes while its broker's logs are still loading", () =>
-  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster) => {
-    await createTopic(cluster, 1, "t", 3);
-    for (const id of [2, 3]) cluster.kill(id);
-    let isStarted = false;
-    const starting = cluster.startIn(loadingLate, 2).then(() => {
-      isStarted = true;
-    });
-    await createTopic(cluster, 1, "meanwhile", 1);
-    assert(!isStarted);
-    await starting;
-  }));
+  withCluster(
+    { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
+    async (cluster) => {
+      await createTopic(cluster, 1, "t", 3);
+      for (const id of [2, 3]) cluster.kill(id);
+      let isStarted = false;
+      const starting = cluster.startIn(loadingLate, 2).then(() => {
+        isStarted = true;
+      });
+      await createTopic(cluster, 1, "meanwhile", 1);
+      assert(!isStarted);
+      await starting;
+    },
+  ));
 
 /** Its file system takes a minute to list the partitions. */
 function loadingLate(world: World): World {
@@ -103,7 +109,7 @@ function loadingLate(world: World): World {
 }
 
 test("a broker that is cut off from the network is fenced, and serves again when it reconnects", () =>
-  withCluster({ 1: ["controller"], 2: combinedRoles, 3: ["broker"] }, async (cluster) => {
+  withCluster({ 1: ["controller"], 2: brokerAndControllerRoles, 3: ["broker"] }, async (cluster) => {
     await createTopic(cluster, 2, "t", 2);
     const isFenced = (seenBy: number) => cluster.imageOf(seenBy).cluster.broker(3)?.fenced;
     const epoch = cluster.imageOf(2).cluster.broker(3)?.epoch;
@@ -118,28 +124,31 @@ test("a broker that is cut off from the network is fenced, and serves again when
   }));
 
 test("a controlled shutdown moves the node's leaderships to other brokers before the node stops", () =>
-  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster) => {
-    await createTopic(cluster, 1, "t", 3);
-    for (const id of [1, 2, 3]) {
-      const watching = (id % 3) + 1;
-      const leaders = () =>
-        [...(cluster.imageOf(watching).topics.topic("t")?.partitions.values() ?? [])].map(({ leader }) => leader);
-      await cluster.stop(id);
-      assert(
-        leaders().every((leader) => leader !== id && leader !== -1),
-        `${leaders()} without ${id}`,
-      );
-      await cluster.start([id]);
-      await cluster.until(() =>
-        [...(cluster.imageOf(watching).topics.topic("t")?.partitions.values() ?? [])].every(
-          ({ isr }) => isr.length === 3,
-        ),
-      );
-    }
-  }));
+  withCluster(
+    { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
+    async (cluster) => {
+      await createTopic(cluster, 1, "t", 3);
+      for (const id of [1, 2, 3]) {
+        const watching = (id % 3) + 1;
+        const leaders = () =>
+          [...(cluster.imageOf(watching).topics.topic("t")?.partitions.values() ?? [])].map(({ leader }) => leader);
+        await cluster.stop(id);
+        assert(
+          leaders().every((leader) => leader !== id && leader !== -1),
+          `${leaders()} without ${id}`,
+        );
+        await cluster.start([id]);
+        await cluster.until(() =>
+          [...(cluster.imageOf(watching).topics.topic("t")?.partitions.values() ?? [])].every(
+            ({ isr }) => isr.length === 3,
+          ),
+        );
+      }
+    },
+  ));
 
 test("a node with a duplicate node id or another cluster id is rejected without affecting the cluster", () =>
-  withCluster({ 1: ["controller"], 2: combinedRoles, 3: ["broker"] }, async (cluster) => {
+  withCluster({ 1: ["controller"], 2: brokerAndControllerRoles, 3: ["broker"] }, async (cluster) => {
     const before = cluster.imageOf(2).cluster;
     const epoch = before.broker(3)?.epoch;
     await assert.rejects(

@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { simulatedHostName } from "../simulated/index.ts";
-import { combinedRoles, type RolesByNodeId, TestCluster } from "./test-cluster.ts";
+import { brokerAndControllerRoles, type RolesByNodeId, TestCluster } from "./test-cluster.ts";
 
 const count = 20;
 const partitions = 3;
@@ -50,7 +50,11 @@ const separate: RolesByNodeId = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4
 
 for (const [name, roles] of Object.entries({
   "while the controller stays up": separate,
-  "together with all controllers": { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles },
+  "together with all controllers": {
+    1: brokerAndControllerRoles,
+    2: brokerAndControllerRoles,
+    3: brokerAndControllerRoles,
+  },
 })) {
   for (const lost of [1, 2, 3]) {
     test(`no record is lost when all brokers lose power ${name}, and broker ${lost} returns late with an empty disk`, () =>
@@ -94,26 +98,29 @@ test("no committed record is lost when a broker with an outdated copy of its dis
   }));
 
 test("killed brokers rejoin at once, without waiting for their sessions to expire", () =>
-  withRecords({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
-    const epochs = () => [1, 2, 3].map((id) => cluster.imageOf(1).cluster.broker(id)?.epoch);
-    const leaders = () =>
-      [...(cluster.imageOf(1).topics.topic("t")?.partitions.values() ?? [])].map(({ leader, leaderEpoch, isr }) => [
-        leader,
-        leaderEpoch,
-        [...isr].sort(),
-      ]);
-    const before = { epochs: epochs(), leaders: leaders() };
-    for (const id of [1, 2, 3]) cluster.kill(id);
-    const killedMs = cluster.simulation.nowMs;
-    await cluster.start();
-    const tookMs = cluster.simulation.nowMs - killedMs;
-    assert(tookMs < 5000, `it took ${tookMs} ms`);
-    assert.deepStrictEqual({ epochs: epochs(), leaders: leaders() }, before);
-    await readAll(kafka);
-  }));
+  withRecords(
+    { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
+    async (cluster, kafka) => {
+      const epochs = () => [1, 2, 3].map((id) => cluster.imageOf(1).cluster.broker(id)?.epoch);
+      const leaders = () =>
+        [...(cluster.imageOf(1).topics.topic("t")?.partitions.values() ?? [])].map(({ leader, leaderEpoch, isr }) => [
+          leader,
+          leaderEpoch,
+          [...isr].sort(),
+        ]);
+      const before = { epochs: epochs(), leaders: leaders() };
+      for (const id of [1, 2, 3]) cluster.kill(id);
+      const killedMs = cluster.simulation.nowMs;
+      await cluster.start();
+      const tookMs = cluster.simulation.nowMs - killedMs;
+      assert(tookMs < 5000, `it took ${tookMs} ms`);
+      assert.deepStrictEqual({ epochs: epochs(), leaders: leaders() }, before);
+      await readAll(kafka);
+    },
+  ));
 
 test("a single broker restarts at once after a power failure", () => {
-  const cluster = new TestCluster({ 1: combinedRoles });
+  const cluster = new TestCluster({ 1: brokerAndControllerRoles });
   return cluster.settle(async () => {
     await cluster.start();
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });

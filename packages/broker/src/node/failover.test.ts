@@ -11,9 +11,13 @@ import {
   simulatedNodeConfig,
 } from "../simulated/index.ts";
 import { createNode } from "./node.ts";
-import { combinedRoles, type RolesByNodeId, TestCluster } from "./test-cluster.ts";
+import { brokerAndControllerRoles, type RolesByNodeId, TestCluster } from "./test-cluster.ts";
 
-const combined: RolesByNodeId = { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles };
+const combined: RolesByNodeId = {
+  1: brokerAndControllerRoles,
+  2: brokerAndControllerRoles,
+  3: brokerAndControllerRoles,
+};
 const separate: RolesByNodeId = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] };
 /** A session lasts at least this long after the last possible heartbeat. */
 const sessionLeftMs = 6500;

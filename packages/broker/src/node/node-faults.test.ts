@@ -11,7 +11,7 @@ import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import { createNode, type Node } from "./node.ts";
+import { createNode, type KafkaNode } from "./node.ts";
 import {
   buildTestBatch,
   type TestClient,
@@ -85,7 +85,7 @@ test("a second node cannot use the directory of a running node, and the running 
   }));
 
 /** Returns how a start on the node's directory ends if `interfere` interferes after `afterMs`. */
-async function meddledStart({ simulation, pool }: TestNode, afterMs: number, interfere: (node: Node) => void) {
+async function meddledStart({ simulation, pool }: TestNode, afterMs: number, interfere: (node: KafkaNode) => void) {
   const world = simulation.world(testNodeHost);
   const node = await createNode(world, testNodeConfig, { pool });
   const starting = node.start().then(

@@ -22,25 +22,25 @@ import { RaftTrafficCounters } from "../quorum/raft-traffic-counters.ts";
 import { NodeQuotas } from "../quotas/node-quotas.ts";
 import { openRemoteStorage } from "../remote-storage/open-remote-storage.ts";
 import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
-import { NodeTls } from "../tls/node-tls.ts";
+import { NodeCertificates } from "../tls/node-tls.ts";
 import { TableTopicRegistry } from "../topics/table-topic-registry.ts";
 import { BrokerLifecycle } from "./joining/broker-lifecycle.ts";
 import { checkControllerIdentity } from "./joining/identity-check.ts";
-import { registerBroker, registerController, waitForMetadata } from "./joining/join-cluster.ts";
+import { registerBroker, registerController, waitForFirstMetadataImage } from "./joining/join-cluster.ts";
 import { createNodeServices } from "./opening/create-services.ts";
-import { type NodeCloseOptions, NodeStartup, type OpenNodeOptions } from "./opening/node-startup.ts";
+import { type NodeCloseOptions, NodeStartupContext, type OpenNodeOptions } from "./opening/node-startup.ts";
 import { openController } from "./opening/open-controller.ts";
 import { openListeners, type ServicesByListenerRole } from "./opening/open-listeners.ts";
 import { LogStoreLoader } from "./opening/open-log-store.ts";
 import { openPartitions } from "./opening/open-partitions.ts";
-import { drainListeners, stopServing } from "./stop-serving.ts";
+import { drainListeners, stopServingClients } from "./stop-serving.ts";
 
 export interface NodeComponents {
   readonly listeners: readonly RequestListener[];
   /** The address that each listener advertises. */
   readonly advertised: readonly RegisteredListener[];
   readonly services: NodeServices;
-  readonly tls: NodeTls;
+  readonly tls: NodeCertificates;
   /** This node's controller, which may not be the active one. */
   readonly ownController: Controller;
   readonly quorumTraffic: RaftTrafficCounters;
@@ -54,8 +54,12 @@ export interface NodeComponents {
 export async function openNode(world: World, options: OpenNodeOptions): Promise<NodeComponents> {
   const { config } = options;
   const configuration = new EffectiveConfiguration({ config, logger: world.logger.child("ConfigurationInForce") });
-  const tls = await NodeTls.open(world, { config, configuration });
-  const startup = new NodeStartup(world, { ...options, tls, interNodeSecurity: readInterNodeSecurity(config, tls) });
+  const tls = await NodeCertificates.open(world, { config, configuration });
+  const startup = new NodeStartupContext(world, {
+    ...options,
+    tls,
+    interNodeSecurity: readInterNodeSecurity(config, tls),
+  });
   try {
     // A diskless node has fenced its predecessor, which may still respond.
     if (world.journal === undefined) await startup.unlessBroken(checkControllerIdentity(world, startup.options));
@@ -72,7 +76,7 @@ export async function openNode(world: World, options: OpenNodeOptions): Promise<
 type OpenedParts = Awaited<ReturnType<typeof openParts>>;
 
 /** Opens the parts that need no other node. */
-async function openParts(startup: NodeStartup, configuration: EffectiveConfiguration) {
+async function openParts(startup: NodeStartupContext, configuration: EffectiveConfiguration) {
   const { world } = startup;
   const { config, tls } = startup.options;
   const logConfigs = new TopicLogConfigs(configuration);
@@ -161,7 +165,7 @@ async function openParts(startup: NodeStartup, configuration: EffectiveConfigura
 }
 
 /** The logs are loaded: from now on the partitions follow the metadata, and the broker can register. */
-function followMetadata(startup: NodeStartup, parts: OpenedParts, store: LogStore): BrokerLifecycle {
+function followMetadata(startup: NodeStartupContext, parts: OpenedParts, store: LogStore): BrokerLifecycle {
   const { configuration, broker, loader, partitions, whenVisible } = parts;
   const changed = () => broker.current?.directoriesChanged();
   const cordoned = new CordonedDirectories({ configuration, store, changed });
@@ -178,7 +182,7 @@ function followMetadata(startup: NodeStartup, parts: OpenedParts, store: LogStor
 }
 
 function brokerLifecycle(
-  { world, options }: NodeStartup,
+  { world, options }: NodeStartupContext,
   { partitions, controller, advertised }: OpenedParts,
   { store, cordoned }: { readonly store: LogStore; readonly cordoned: CordonedDirectories },
 ): BrokerLifecycle {
@@ -205,7 +209,7 @@ function brokerLifecycle(
 }
 
 /** Makes this node a member of its cluster, according to its roles. */
-async function join(startup: NodeStartup, parts: OpenedParts): Promise<void> {
+async function join(startup: NodeStartupContext, parts: OpenedParts): Promise<void> {
   const { world, options } = startup;
   const { roles } = options.config;
   const { raft, logs, listeners, services, partitions, replication, whenVisible } = parts;
@@ -219,9 +223,9 @@ async function join(startup: NodeStartup, parts: OpenedParts): Promise<void> {
   // The others may need this node's vote to elect a leader, and everything below needs one.
   for (const listener of forControllers) listener.open();
   const lifecycle = followMetadata(startup, parts, await startup.unlessBroken(logs.loaded));
-  await startup.unlessBroken(waitForMetadata(startup, parts));
+  await startup.unlessBroken(waitForFirstMetadataImage(startup, parts));
   if (roles.includes("controller")) await startup.unlessBroken(registerController(startup, parts));
-  startup.closeWith((closing) => stopServing(world, forClients, services, closing));
+  startup.closeWith((closing) => stopServingClients(world, forClients, services, closing));
   if (!roles.includes("broker")) return;
   const { groups, transactions, shareCoordinator } = services;
   for (const { topic } of [groups, transactions, shareCoordinator]) whenVisible((image) => topic.update(image));
@@ -235,7 +239,7 @@ async function join(startup: NodeStartup, parts: OpenedParts): Promise<void> {
   startBalancer(startup, parts);
 }
 
-function startBalancer(startup: NodeStartup, { controller, partitions, whenVisible }: OpenedParts): void {
+function startBalancer(startup: NodeStartupContext, { controller, partitions, whenVisible }: OpenedParts): void {
   const { config, interNodeSecurity } = startup.options;
   const image = () => partitions.visible;
   const balancer = new Balancer(startup.world, { config, controller, security: interNodeSecurity.atBrokers, image });

@@ -50,7 +50,7 @@ export interface NodeListener {
   readonly advertised: { readonly host: string; readonly port: number };
 }
 
-export interface Node {
+export interface KafkaNode {
   /** Empty until `start` has bound them. */
   readonly listeners: readonly NodeListener[];
   /** Resolves when the broker is unfenced and serves clients; on failure everything is closed again. */
@@ -104,7 +104,7 @@ export interface NodeOptions {
 }
 
 /** Rejects with `NodeStartError` if the configuration cannot be served or the metadata directory is not formatted. */
-export async function createNode(world: World, config: NodeConfig, options: NodeOptions = {}): Promise<Node> {
+export async function createNode(world: World, config: NodeConfig, options: NodeOptions = {}): Promise<KafkaNode> {
   validateNodeConfig(config);
   const directory = config.metadataLogDirectory;
   const properties = await readMetaProperties(world, directory);
@@ -136,7 +136,7 @@ interface NodeIdentity {
   readonly clusterId: string;
 }
 
-class RunningNode implements Node {
+class RunningNode implements KafkaNode {
   readonly stopped: Promise<Error | undefined>;
   readonly #world: World;
   readonly #identity: NodeIdentity;

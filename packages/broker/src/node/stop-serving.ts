@@ -4,7 +4,7 @@ import type { RequestListener } from "../connections/request-listener.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import type { NodeCloseOptions } from "./opening/node-startup.ts";
 
-export async function stopServing(
+export async function stopServingClients(
   world: World,
   listeners: readonly RequestListener[],
   { parkedFetches, groups, transactions, shareCoordinator }: NodeServices,

@@ -13,7 +13,7 @@ const eventsMax = 1_000_000;
 
 export type RolesByNodeId = Readonly<Record<number, readonly NodeRole[]>>;
 
-export const combinedRoles: readonly NodeRole[] = ["broker", "controller"];
+export const brokerAndControllerRoles: readonly NodeRole[] = ["broker", "controller"];
 
 export class TestCluster extends SimulatedCluster {
   /** Each line begins with its host. */

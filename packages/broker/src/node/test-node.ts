@@ -18,7 +18,7 @@ import {
   simulatedControllerPort,
   simulatedNodeConfig,
 } from "../simulated/index.ts";
-import { createNode, type Node } from "./node.ts";
+import { createNode, type KafkaNode } from "./node.ts";
 
 const eventsMax = 2_000_000;
 
@@ -61,7 +61,7 @@ export const testNodeConfig: NodeConfig = {
 
 export interface TestNode {
   readonly simulation: Simulation;
-  readonly node: Node;
+  readonly node: KafkaNode;
   readonly pool: BufferPool;
   /** The warnings and errors that the node has logged. */
   readonly lines: readonly string[];
@@ -176,7 +176,7 @@ export class TestClient {
 }
 
 /** The log directory that the metadata has for the first replica of partition 0. */
-export function replicaDirectoryId(node: Node, topic: string): string | undefined {
+export function replicaDirectoryId(node: KafkaNode, topic: string): string | undefined {
   return node.inspect()?.image.topics.topic(topic)?.partitions.get(0)?.directories[0];
 }
 

@@ -1,6 +1,6 @@
 /** How a node connects to the brokers and to the controllers of its cluster. */
 import type { NodeConfig } from "../configuration/node-config.ts";
-import type { NodeTls } from "../tls/node-tls.ts";
+import type { NodeCertificates } from "../tls/node-tls.ts";
 import type { ConnectionSecurity } from "./connection-options.ts";
 
 export interface InterNodeSecurity {
@@ -8,7 +8,10 @@ export interface InterNodeSecurity {
   readonly atControllers: ConnectionSecurity;
 }
 
-export function readInterNodeSecurity({ ownLogins, encryptedAt }: NodeConfig, tls: NodeTls): InterNodeSecurity {
+export function readInterNodeSecurity(
+  { ownLogins, encryptedAt }: NodeConfig,
+  tls: NodeCertificates,
+): InterNodeSecurity {
   return {
     atBrokers: { login: ownLogins?.atBrokers, tls: encryptedAt?.brokers === undefined ? undefined : tls.atBrokers },
     atControllers: {

@@ -2,22 +2,22 @@
  * Whether a reassignment or the balancer is about to replace a partition's leader. The next leader lacks the records
  * that are not replicated at that moment, so `acks=1` waits for the replicas until then.
  */
-import { balancerBatchKey, parseBalancerBatch } from "@samsa/metadata/balancing";
+import { balancerBatchKey, parseBalancerMoveBatch } from "@samsa/metadata/balancing";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
-import type { Partition } from "./partition.ts";
+import type { HostedPartition } from "./partition.ts";
 
 /** The partitions of the balancer's batch, as `topic-partition`. */
 const batches = new WeakMap<ConfigurationsImage, ReadonlySet<string>>();
 
-export function isLeaderMoving(partition: Partition, { configurations }: MetadataImage): boolean {
+export function isLeaderMoving(partition: HostedPartition, { configurations }: MetadataImage): boolean {
   // A move first changes the preferred leader.
   if (partition.isLedByPreferredReplica) return false;
   if (partition.isLeaderBeingRemoved) return true;
   let names = batches.get(configurations);
   if (names === undefined) {
     const batch = configurations.properties(configResourceType.broker, "").get(balancerBatchKey);
-    names = new Set(parseBalancerBatch(batch).moves.map((move) => `${move.topic}-${move.partition}`));
+    names = new Set(parseBalancerMoveBatch(batch).moves.map((move) => `${move.topic}-${move.partition}`));
     batches.set(configurations, names);
   }
   return names.size > 0 && names.has(`${partition.topic}-${partition.index}`);

@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { PartitionImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
-import { type IsrChange, type LeaderContext, PartitionLeadership } from "./partition-leadership.ts";
+import { type IsrChange, type PartitionLeaderContext, PartitionLeadership } from "./partition-leadership.ts";
 
 const image: PartitionImage = {
   replicas: [1, 2, 3],
@@ -33,7 +33,7 @@ class Scenario {
   readonly leadership: PartitionLeadership;
 
   constructor(about: Partial<PartitionImage> = {}) {
-    const context: LeaderContext = {
+    const context: PartitionLeaderContext = {
       nodeId: 1,
       brokerEpoch: 1,
       lagTimeMaxMs,

@@ -13,7 +13,7 @@ import { type BrokerRegistration, directoryIdOfReplica, type PartitionImage } fr
 import { errorCode, type Int64 } from "@samsa/protocol";
 
 /** What a leader needs to know of its node. */
-export interface LeaderContext {
+export interface PartitionLeaderContext {
   readonly nodeId: number;
   /** -1 if the broker is not registered yet. */
   readonly brokerEpoch: number;
@@ -120,7 +120,7 @@ class Follower {
 }
 
 export class PartitionLeadership {
-  readonly #context: LeaderContext;
+  readonly #context: PartitionLeaderContext;
   #followers: Follower[] = [];
   #leaderEpoch = -1;
   #partitionEpoch = -1;
@@ -132,7 +132,7 @@ export class PartitionLeadership {
   /** The leader's log end offset when its epoch began. */
   epochStartOffset = 0;
 
-  constructor(context: LeaderContext) {
+  constructor(context: PartitionLeaderContext) {
     this.#context = context;
   }
 

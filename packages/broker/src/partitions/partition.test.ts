@@ -9,7 +9,7 @@ import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, compression } from "@samsa/protocol/records";
 import { buildTestBatch } from "../node/test-node.ts";
 import { TestPartitionContext } from "../replication/test-partition-context.ts";
-import { Partition } from "./partition.ts";
+import { HostedPartition } from "./partition.ts";
 import { openTestLogStore } from "./test-log-store.ts";
 
 const nodeId = 1;
@@ -32,7 +32,7 @@ for (const leader of [nodeId, 2, -1]) {
   test(`an append that is being decompressed is rejected when the leader epoch ends and ${leader} leads`, async () => {
     const { store, settle, world } = await openTestLogStore(nodeId);
     const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
-    const partition = new Partition({ log, context: new TestPartitionContext(nodeId, world.clock), image });
+    const partition = new HostedPartition({ log, context: new TestPartitionContext(nodeId, world.clock), image });
     const append = (records: Buffer): Promise<AppendResult> =>
       new Promise((resolve) => partition.append({ records, owner: undefined, origin: "client" }, resolve));
     const record = { timestamp: 1000, key: null, value: Buffer.alloc(1 << 20) };
@@ -57,7 +57,7 @@ for (const leader of [nodeId, 2, -1]) {
 test("a callback that waits for the high watermark runs once and asynchronously, also when the leadership ends", async () => {
   const { store, settle, world } = await openTestLogStore(nodeId);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
-  const partition = new Partition({
+  const partition = new HostedPartition({
     log,
     context: new TestPartitionContext(nodeId, world.clock),
     image: { ...image, isr: [1, 2] },
@@ -93,7 +93,7 @@ test("a write in progress when the leadership ends is not reported as committed"
   const { store, settle, world } = await openTestLogStore(nodeId);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
   const context = new TestPartitionContext(nodeId, world.clock);
-  const partition = new Partition({ log, context, image: { ...image, isr: [1, 2] } });
+  const partition = new HostedPartition({ log, context, image: { ...image, isr: [1, 2] } });
   const appended = new Promise<AppendResult>((resolve) =>
     partition.append({ records: buildTestBatch("value"), owner: undefined, origin: "client" }, resolve),
   );
@@ -109,7 +109,7 @@ test("a write in progress when the replica is removed from this node is not repo
   const { store, settle, world } = await openTestLogStore(nodeId);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
   const context = new TestPartitionContext(nodeId, world.clock);
-  const partition = new Partition({ log, context, image: { ...image, isr: [1, 2] } });
+  const partition = new HostedPartition({ log, context, image: { ...image, isr: [1, 2] } });
   const appended = new Promise<AppendResult>((resolve) =>
     partition.append({ records: buildTestBatch("value"), owner: undefined, origin: "client" }, resolve),
   );
@@ -125,7 +125,7 @@ test("a replica that left the ISR for lag does not rejoin just because it is at 
   const { store, settle, world } = await openTestLogStore(nodeId);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
   const context = new TestPartitionContext(nodeId, world.clock);
-  const partition = new Partition({ log, context, image: { ...image, isr: [1, 2] } });
+  const partition = new HostedPartition({ log, context, image: { ...image, isr: [1, 2] } });
   await settle(
     new Promise<AppendResult>((resolve) =>
       partition.append({ records: buildTestBatch("value"), owner: undefined, origin: "client" }, resolve),

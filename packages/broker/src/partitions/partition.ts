@@ -11,13 +11,13 @@ import type {
   AppendAtOffsetsRequest,
   AppendOrigin,
   AppendResult,
+  LocalLogStartState,
   LogConfig,
   OffsetForTimestampResult,
   PartitionLog,
   ReadRequest,
   ReadResult,
   SpecialTimestamp,
-  StateAfterRemoteLog,
 } from "@samsa/log";
 import { emptyReadResult } from "@samsa/log";
 import type { PartitionImage } from "@samsa/metadata/image";
@@ -29,20 +29,20 @@ import {
   type FollowerFetchSession,
   type IsrChange,
   type IsrChangeResponse,
-  type LeaderContext,
+  type PartitionLeaderContext,
   PartitionLeadership,
 } from "./partition-leadership.ts";
-import { type WaiterEntry, WaiterList } from "./waiter-list.ts";
+import { WaiterList, type WaiterListEntry } from "./waiter-list.ts";
 
 /**
  * Notified when a partition has more to read, and when it changes otherwise: another leader, another log start offset,
  * a failed log.
  */
 export interface PartitionWaiter {
-  partitionChanged(partition: Partition): void;
+  partitionChanged(partition: HostedPartition): void;
 }
 
-export interface PartitionAppend {
+export interface PartitionAppendRequest {
   readonly records: Buffer;
   readonly owner: SharedBuffer | undefined;
   readonly origin: AppendOrigin;
@@ -57,21 +57,27 @@ export interface RemoteLogAccess {
    * called when the next attempt will find them, or an error. If the next record is in the log's files, returns the
    * offset at which to continue.
    */
-  read(partition: Partition, request: ReadRequest, arrived: () => void): ReadResult | { readonly offset: number };
+  read(partition: HostedPartition, request: ReadRequest, arrived: () => void): ReadResult | { readonly offset: number };
   /** Never rejects; errors are returned as error codes. */
-  offsetForTimestamp(partition: Partition, timestamp: Int64 | SpecialTimestamp): Promise<OffsetForTimestampResult>;
+  offsetForTimestamp(
+    partition: HostedPartition,
+    timestamp: Int64 | SpecialTimestamp,
+  ): Promise<OffsetForTimestampResult>;
   /** Describes what is in remote storage; undefined if that is not known here. */
-  storedPart(partition: Partition): RemoteLogSummary | undefined;
+  storedPart(partition: HostedPartition): RemoteLogSummary | undefined;
   /**
    * Whether the partition's log is empty and may have to continue behind its copies. This node was elected, and leads when
    * `partition.lead` is called.
    */
-  holdsBack(partition: Partition): boolean;
+  holdsBack(partition: HostedPartition): boolean;
   /**
    * Returns how a log continues after the remote segment with this record. Rejects if it is not known yet, or cannot be
    * read now.
    */
-  beginningBehind(partition: Partition, record: OffsetAndEpoch): Promise<Omit<StateAfterRemoteLog, "logStartOffset">>;
+  beginningBehind(
+    partition: HostedPartition,
+    record: OffsetAndEpoch,
+  ): Promise<Omit<LocalLogStartState, "logStartOffset">>;
 }
 
 /** The copied segments of a partition. */
@@ -88,7 +94,7 @@ export interface OffsetAndEpoch {
 }
 
 /** What partitions need from the node; all of them share one object. */
-export interface PartitionContext extends LeaderContext {
+export interface PartitionContext extends PartitionLeaderContext {
   /** Undefined if the node has no remote storage. */
   readonly remoteRecords?: RemoteLogAccess | undefined;
   /** Undefined unless the node is diskless. */
@@ -97,19 +103,19 @@ export interface PartitionContext extends LeaderContext {
   /** Runs `callback` at the end of the turn. */
   defer(callback: () => void): void;
   /** Sends the change to the controller, and its response to `Partition.onInSyncSetResponse`. */
-  alterInSyncSet(partition: Partition, change: IsrChange): void;
+  alterInSyncSet(partition: HostedPartition, change: IsrChange): void;
   /**
    * Called when the partition gets another leader or epoch, when it gets its first other replica or loses its last one,
    * and when it is created or removed.
    */
-  leadershipChanged(partition: Partition): void;
+  leadershipChanged(partition: HostedPartition): void;
 }
 
 /**
  * The fields that an append reads come first, and those of the image are copied here
  * (docs/design/partitions.md#what-an-append-touches).
  */
-export class Partition {
+export class HostedPartition {
   readonly log: PartitionLog;
   /** 0, or the error code once the partition was removed. */
   #removedError = 0;
@@ -306,7 +312,7 @@ export class Partition {
    * `done` is called once, when this node's log has the records, and never synchronously. With `acks=all`, callers
    * check `underMinInSyncReplicas` first.
    */
-  append(request: PartitionAppend, done: (result: AppendResult) => void): void {
+  append(request: PartitionAppendRequest, done: (result: AppendResult) => void): void {
     const { records, owner, origin, transactionVersion } = request;
     const { length } = records;
     this.log.append({ records, owner, origin, leaderEpoch: this.leaderEpoch, transactionVersion }, (result) => {
@@ -488,7 +494,7 @@ export class Partition {
     return this.#leadership?.readersOf(offset) ?? [];
   }
 
-  addWaiter(waiter: PartitionWaiter): WaiterEntry<PartitionWaiter> {
+  addWaiter(waiter: PartitionWaiter): WaiterListEntry<PartitionWaiter> {
     if (this.#waiters === undefined) {
       this.#waiters = new WaiterList();
       this.#listenForOtherChanges();
@@ -507,7 +513,7 @@ export class Partition {
   }
 
   /** Idempotent. */
-  removeWaiter(entry: WaiterEntry<PartitionWaiter>): void {
+  removeWaiter(entry: WaiterListEntry<PartitionWaiter>): void {
     this.#waiters?.remove(entry);
   }
 

@@ -8,7 +8,7 @@ import { silentLogger } from "@samsa/env";
 import { defaultLogConfig } from "@samsa/log";
 import { emptyMetadataImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
 import { TestPartitionContext } from "../replication/test-partition-context.ts";
-import { ReplicaDirectories } from "./directories/replica-directories.ts";
+import { ReplicaDirectoryReporter } from "./directories/replica-directories.ts";
 import { HostedPartitions } from "./partitions.ts";
 import { openTestLogStore } from "./test-log-store.ts";
 
@@ -16,7 +16,7 @@ const nodeId = 1;
 const topicIds = { a: "kiRzcid2TNO3JShn3dDf-A", b: "AQIDBAUGBwgJCgsMDQ4PEA" } as const;
 
 /** Keeps every image with new partitions but the first from becoming visible until `released` is resolved. */
-class SlowDirectories extends ReplicaDirectories {
+class SlowDirectories extends ReplicaDirectoryReporter {
   readonly released = Promise.withResolvers<void>();
   #images = 0;
 

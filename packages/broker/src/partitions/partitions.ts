@@ -25,8 +25,8 @@ import {
 } from "@samsa/metadata/image";
 import { configResourceType, errorCode, zeroUuid } from "@samsa/protocol";
 import { isDirectoryAssignmentDeferred } from "./directories/renewed-replicas.ts";
-import type { ReplicaDirectories, ReplicaDirectory } from "./directories/replica-directories.ts";
-import { Partition, type PartitionContext } from "./partition.ts";
+import type { ReplicaDirectory, ReplicaDirectoryReporter } from "./directories/replica-directories.ts";
+import { HostedPartition, type PartitionContext } from "./partition.ts";
 
 /**
  * The number of logs that are opened or created concurrently. Enough to keep the disk busy; more would delay other
@@ -42,7 +42,7 @@ export interface HostedPartitionsOptions {
   readonly context: PartitionContext;
   /** The configuration of a topic's logs according to the image. */
   readonly logConfigFor: (topic: string, image: MetadataImage) => LogConfig;
-  readonly replicaDirectories: ReplicaDirectories;
+  readonly replicaDirectories: ReplicaDirectoryReporter;
   /** Called after each change of `visible`. */
   readonly onVisible: (image: MetadataImage) => void;
   /** Called when an image cannot become visible after `onMetadataUpdate` has returned: the node must stop. */
@@ -56,12 +56,12 @@ export class HostedPartitions {
    * The partitions of each topic by index, with holes for those on other nodes. An array and not a Map, so that
    * neighbours are adjacent in memory.
    */
-  readonly #byTopic = new Map<string, Partition[]>();
-  readonly #byTopicId = new Map<string, Partition[]>();
+  readonly #byTopic = new Map<string, HostedPartition[]>();
+  readonly #byTopicId = new Map<string, HostedPartition[]>();
   /** The partitions whose logs could not be opened, by `<topic>-<index>`. */
   readonly #offline = new Map<string, OfflineReplica>();
   /** Replicas in a new directory that is not reported to the controller yet. */
-  readonly #renewed = new Set<Partition>();
+  readonly #renewed = new Set<HostedPartition>();
   /** Names of topics whose refusal was logged. */
   readonly #refused = new Set<string>();
   /** Names of topics whose partitions are removed while the image that has them is still visible. */
@@ -86,11 +86,11 @@ export class HostedPartitions {
     return this.#image;
   }
 
-  get(topic: string, index: number): Partition | undefined {
+  get(topic: string, index: number): HostedPartition | undefined {
     return this.#byTopic.get(topic)?.[index];
   }
 
-  getById(topicId: string, index: number): Partition | undefined {
+  getById(topicId: string, index: number): HostedPartition | undefined {
     return this.#byTopicId.get(topicId)?.[index];
   }
 
@@ -115,11 +115,11 @@ export class HostedPartitions {
   }
 
   /** The partitions of the topic on this node. */
-  ofTopic(topic: string): readonly Partition[] {
+  ofTopic(topic: string): readonly HostedPartition[] {
     return withoutHoles(this.#byTopic.get(topic));
   }
 
-  *all(): IterableIterator<Partition> {
+  *all(): IterableIterator<HostedPartition> {
     for (const partitions of this.#byTopicId.values()) yield* withoutHoles(partitions);
   }
 
@@ -308,7 +308,7 @@ export class HostedPartitions {
   }
 
   /** Returns the replica's directory if it must be reported because the metadata has another one. */
-  #misplaced(partition: Partition, image: MetadataImage): ReplicaDirectory | undefined {
+  #misplaced(partition: HostedPartition, image: MetadataImage): ReplicaDirectory | undefined {
     const { nodeId, store } = this.#options;
     const { topic, topicId, index } = partition;
     const known = image.topics.partition(topicId, index);
@@ -396,7 +396,7 @@ export class HostedPartitions {
         }));
       this.#holdUntilVisible(log);
       log.updateConfig(config);
-      const opened = new Partition({ log, context, image: partition });
+      const opened = new HostedPartition({ log, context, image: partition });
       this.#offline.delete(`${topic.name}-${index}`);
       this.#add(opened);
       return this.#misplaced(opened, image);
@@ -428,13 +428,13 @@ export class HostedPartitions {
     throw new Error("the partition's log may be in an offline log directory");
   }
 
-  #add(partition: Partition): void {
+  #add(partition: HostedPartition): void {
     insert(this.#byTopic, partition.topic, partition);
     insert(this.#byTopicId, partition.topicId, partition);
   }
 
   /** The replica moved to another node. */
-  #leave(topic: TopicImage, index: number): Partition | undefined {
+  #leave(topic: TopicImage, index: number): HostedPartition | undefined {
     this.#offline.delete(`${topic.name}-${index}`);
     const partition = this.getById(topic.id, index);
     if (partition === undefined) return undefined;
@@ -446,7 +446,7 @@ export class HostedPartitions {
   }
 
   /** Returns the topic's partitions that were here, whose logs must still be deleted. */
-  #removeTopic(topic: TopicImage): readonly Partition[] {
+  #removeTopic(topic: TopicImage): readonly HostedPartition[] {
     const removed = withoutHoles(this.#byTopicId.get(topic.id));
     for (const partition of removed) partition.remove(errorCode.UNKNOWN_TOPIC_OR_PARTITION);
     this.#byTopicId.delete(topic.id);
@@ -459,7 +459,7 @@ export class HostedPartitions {
     return removed;
   }
 
-  #deleteLogs(removed: readonly Partition[]): Promise<void> {
+  #deleteLogs(removed: readonly HostedPartition[]): Promise<void> {
     const { store, logger } = this.#options;
     const names = removed.map(({ topic, index: partition }) => ({ topic, partition }));
     return store.delete(names, ({ topic, partition }, error) =>
@@ -504,7 +504,7 @@ interface Waiting {
 /** The changes that one image makes to the partitions here. */
 interface Changes {
   /** No longer visible; their logs must be deleted. */
-  readonly removed: Partition[];
+  readonly removed: HostedPartition[];
   readonly pending: Promise<void>[];
 }
 
@@ -514,12 +514,12 @@ interface MissingPartition {
   readonly partition: PartitionImage;
 }
 
-function insert(index: Map<string, Partition[]>, key: string, partition: Partition): void {
+function insert(index: Map<string, HostedPartition[]>, key: string, partition: HostedPartition): void {
   const partitions = index.get(key) ?? [];
   partitions[partition.index] = partition;
   index.set(key, partitions);
 }
 
-function withoutHoles(partitions: readonly Partition[] = []): Partition[] {
+function withoutHoles(partitions: readonly HostedPartition[] = []): HostedPartition[] {
   return partitions.filter(() => true);
 }

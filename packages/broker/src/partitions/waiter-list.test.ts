@@ -3,15 +3,15 @@ import assert from "node:assert";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import fc from "fast-check";
-import { type WaiterEntry, WaiterList } from "./waiter-list.ts";
+import { WaiterList, type WaiterListEntry } from "./waiter-list.ts";
 
 test("a waiter list contains exactly the remaining waiters, in any order of removal", () => {
   const steps = fc.array(fc.oneof(fc.constant("add" as const), fc.nat({ max: 20 })), { maxLength: 60, size: "max" });
   fc.assert(
     fc.property(steps, (all) => {
       const waiters = new WaiterList<number>();
-      const model = new Map<number, WaiterEntry<number>>();
-      const removed: WaiterEntry<number>[] = [];
+      const model = new Map<number, WaiterListEntry<number>>();
+      const removed: WaiterListEntry<number>[] = [];
       let next = 0;
       for (const step of all) {
         if (step === "add") {

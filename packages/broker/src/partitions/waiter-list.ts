@@ -5,27 +5,27 @@
  * to the new one. Once an old table is in the old generation, all later ones, and what they reference, survive until
  * the next full garbage collection.
  */
-export interface WaiterEntry<T> {
+export interface WaiterListEntry<T> {
   readonly waiter: T;
   /** The index in the list; -1 if removed. */
   at: number;
 }
 
 export class WaiterList<T> {
-  readonly #entries: WaiterEntry<T>[] = [];
+  readonly #entries: WaiterListEntry<T>[] = [];
 
   get size(): number {
     return this.#entries.length;
   }
 
-  add(waiter: T): WaiterEntry<T> {
+  add(waiter: T): WaiterListEntry<T> {
     const entry = { waiter, at: this.#entries.length };
     this.#entries.push(entry);
     return entry;
   }
 
   /** Idempotent. */
-  remove(entry: WaiterEntry<T>): void {
+  remove(entry: WaiterListEntry<T>): void {
     if (entry.at < 0) return;
     const last = this.#entries.pop();
     if (last !== undefined && last !== entry) {
@@ -37,7 +37,7 @@ export class WaiterList<T> {
 
   /** Calls `notify` for each current waiter; `notify` may remove any of them. */
   notifyEach(notify: (waiter: T) => void): void {
-    if (this.#entries.length === 1) notify((this.#entries[0] as WaiterEntry<T>).waiter);
+    if (this.#entries.length === 1) notify((this.#entries[0] as WaiterListEntry<T>).waiter);
     else for (const { waiter } of [...this.#entries]) notify(waiter);
   }
 }

@@ -9,13 +9,13 @@ import type { PartitionLog } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import {
   markersForOpenTransactions,
-  type OpenTransactions,
   type RemoteLog,
   type RemoteReader,
   recoveredLogStart,
   type TieredPartition,
+  type TransactionsOpenAtSegmentEnd,
 } from "@samsa/tiered";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 
 export interface LostLogRecoveryOptions {
   readonly nodeId: number;
@@ -32,7 +32,7 @@ const quietAttempts = 25;
 
 export class LostLogRecovery {
   readonly #options: LostLogRecoveryOptions;
-  readonly #held = new Set<Partition>();
+  readonly #held = new Set<HostedPartition>();
   /** The node has its metadata, so a partition without earlier leaders is new. */
   #isRunning = false;
   #isClosed = false;
@@ -42,7 +42,7 @@ export class LostLogRecovery {
   }
 
   /** See `RemoteLogAccess.holdsBack`. */
-  holdsBack(partition: Partition): boolean {
+  holdsBack(partition: HostedPartition): boolean {
     const isNew = this.#isRunning && partition.leaderEpoch === 0;
     if (isNew || partition.log.sizeInBytes > 0 || this.#isClosed) return false;
     if (!this.#held.has(partition)) {
@@ -72,7 +72,7 @@ export class LostLogRecovery {
     return (last && (await reader.openTransactions(partition, last)))?.unknown ?? [];
   }
 
-  async #settle(partition: Partition): Promise<void> {
+  async #settle(partition: HostedPartition): Promise<void> {
     const { nodeId, clock, logger } = this.#options;
     const isOver = () => this.#isClosed || partition.isRemoved || partition.leaderId !== nodeId;
     for (let attempt = 1; !isOver(); attempt++) {
@@ -90,7 +90,7 @@ export class LostLogRecovery {
   }
 
   /** Resolves to false if the leadership is changing. */
-  async #continueBehindCopies(partition: Partition): Promise<boolean> {
+  async #continueBehindCopies(partition: HostedPartition): Promise<boolean> {
     const { remoteLogOf, reader, logger } = this.#options;
     const { topic, topicId, index, log, leaderEpoch } = partition;
     const identity = { topic, topicId, partition: index };
@@ -118,7 +118,11 @@ export class LostLogRecovery {
   }
 
   /** Resolves to the number of markers when they are durable. */
-  async #endTransactions(log: PartitionLog, leaderEpoch: number, open: OpenTransactions | undefined): Promise<number> {
+  async #endTransactions(
+    log: PartitionLog,
+    leaderEpoch: number,
+    open: TransactionsOpenAtSegmentEnd | undefined,
+  ): Promise<number> {
     const committedLater = open?.committedLater ?? [];
     const markers = markersForOpenTransactions(log, {
       committedLater,

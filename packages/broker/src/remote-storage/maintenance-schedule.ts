@@ -11,9 +11,9 @@ import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import {
   cancelPendingSegmentDeletions,
-  copiedEndOffset,
   deleteRemoteSegments,
-  firstStoredOffset,
+  endOffsetCopiedToRemote,
+  firstRetainedRemoteOffset,
   maintainRemotePartition,
   type RecoveryMetadataWriter,
   type RemoteLog,
@@ -21,14 +21,14 @@ import {
   type RemotePartition,
   type TieredPartition,
 } from "@samsa/tiered";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
 import type { RemoteLogMetadataTopic } from "./metadata-topic.ts";
-import { PartitionTaskQueue } from "./partition-tasks.ts";
+import { RemoteLogTaskQueue } from "./partition-tasks.ts";
 import {
   type RemoteLogMetadataCache,
   type RemoteLogMetadataEntry,
-  tieredPartitionOf,
+  toTieredPartition,
 } from "./remote-log-metadata-cache.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 import type { SchemasBackup } from "./schemas-backup.ts";
@@ -55,7 +55,7 @@ export interface RemoteLogTaskSchedulerOptions
 export class RemoteLogTaskScheduler {
   readonly #options: RemoteLogTaskSchedulerOptions;
   readonly #maintenance: RemoteMaintenanceOptions;
-  readonly #tasks: PartitionTaskQueue;
+  readonly #tasks: RemoteLogTaskQueue;
   readonly #disks: DiskFullForecast;
   /** The partitions that this node was the last to lead, as far as it knows. */
   readonly #led = new Set<RemoteLogMetadataEntry>();
@@ -90,7 +90,7 @@ export class RemoteLogTaskScheduler {
     this.#maintenance = { world, store, prefix, brokerId: nodeId, write, beforeCopy, copied };
     const failed = (partition: TieredPartition, error: unknown, delayMs: number): void =>
       this.#failed(partition, error, delayMs);
-    this.#tasks = new PartitionTaskQueue({ clock: world.clock, tasksMax, failed });
+    this.#tasks = new RemoteLogTaskQueue({ clock: world.clock, tasksMax, failed });
     const directories = () => partitions.store.directories.map(({ path }) => path);
     this.#disks = new DiskFullForecast({
       ...{ world, logger, directories },
@@ -127,7 +127,7 @@ export class RemoteLogTaskScheduler {
     const metrics = new Map<string, RemoteTopicMetrics>();
     for (const partition of this.#options.partitions.all()) {
       const { log, topic } = partition;
-      const remote = log.isTiered && partition.isLeader ? this.#remoteLogOf(tieredPartitionOf(partition)) : undefined;
+      const remote = log.isTiered && partition.isLeader ? this.#remoteLogOf(toTieredPartition(partition)) : undefined;
       if (remote === undefined) continue;
       const ofTopic = metrics.get(topic) ?? Object.assign(new RemoteTopicMetrics(), this.#countsOf(topic));
       metrics.set(topic, ofTopic);
@@ -153,13 +153,13 @@ export class RemoteLogTaskScheduler {
   }
 
   /** Lets retention delete the files whose records are in the store. Leaders and followers do that by themselves. */
-  release(partition: Partition): void {
+  release(partition: HostedPartition): void {
     const { log } = partition;
-    const identity = tieredPartitionOf(partition);
+    const identity = toTieredPartition(partition);
     if (!log.isTiered || log.config.remoteLogCopyDisable || !this.#options.topic.isLoaded(identity)) return;
     const known = this.#options.known.of(identity);
     const isUnfenced = this.#unfenced.has(log);
-    log.holdRetention(remoteStorageRetentionHolder, isUnfenced ? 0 : copiedEndOffset({ ...known, log }));
+    log.holdRetention(remoteStorageRetentionHolder, isUnfenced ? 0 : endOffsetCopiedToRemote({ ...known, log }));
     if (isUnfenced) void this.#fence(log, known);
   }
 
@@ -176,11 +176,11 @@ export class RemoteLogTaskScheduler {
   }
 
   /** Returns the offset below which the records were deleted. A leader raises its log start offset to it. */
-  correctStart(partition: Partition): number {
+  correctStart(partition: HostedPartition): number {
     const { log } = partition;
-    const identity = tieredPartitionOf(partition);
+    const identity = toTieredPartition(partition);
     const remote = this.#remoteLogOf(identity);
-    const offset = remote === undefined ? log.logStartOffset : firstStoredOffset({ ...identity, remote, log });
+    const offset = remote === undefined ? log.logStartOffset : firstRetainedRemoteOffset({ ...identity, remote, log });
     if (partition.isLeader && Math.min(offset, log.highWatermark) > log.logStartOffset) {
       const fields = { from: log.logStartOffset, to: offset };
       this.#options.logger.info(
@@ -217,7 +217,7 @@ export class RemoteLogTaskScheduler {
     for (const partition of partitions.all()) {
       if (!partition.log.isTiered) continue;
       isNeeded = true;
-      const identity = tieredPartitionOf(partition);
+      const identity = toTieredPartition(partition);
       if (!this.#options.topic.isLoaded(identity)) continue;
       this.release(partition);
       if (!partition.isLeader) continue;
@@ -238,7 +238,7 @@ export class RemoteLogTaskScheduler {
     void this.#disks.check({ isFailing: isBehind });
   }
 
-  #copy(partition: Partition, known: RemoteLogMetadataEntry): void {
+  #copy(partition: HostedPartition, known: RemoteLogMetadataEntry): void {
     this.#led.add(known);
     const epoch = partition.leaderEpoch;
     const isOver = () => this.#isClosed || !partition.log.isTiered || partition.checkLeader(epoch) !== errorCode.NONE;

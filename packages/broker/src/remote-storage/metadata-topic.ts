@@ -3,19 +3,19 @@
  * its own log or from their leaders, and writes to them.
  */
 import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
-import { type ReadResult, TimeSlice } from "@samsa/log";
+import { EventLoopTimeSlice, type ReadResult } from "@samsa/log";
 import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import {
+  buildRemoteLogRecordHeaders,
   encodeRemoteLogRecord,
-  headersOfRemoteLogRecord,
   type RemoteLogRecord,
   remoteLogMetadataPartitionFor,
   type TieredPartition,
 } from "@samsa/tiered";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
 import {
   type InternalTopicLeaderClient,
@@ -117,7 +117,7 @@ export class RemoteLogMetadataTopic {
     if (index === undefined) throw new Error(`${remoteLogMetadataTopic} is not available`);
     const progress = this.#progressOf(index);
     const value = encodeRemoteLogRecord(record);
-    const headers = headersOfRemoteLogRecord(record);
+    const headers = buildRemoteLogRecordHeaders(record);
     const records = buildRecordBatch({ records: [{ timestamp: clock.nowMs(), key: null, value, headers }] });
     await progress.reached(await this.#append(index, records));
   }
@@ -189,7 +189,7 @@ export class RemoteLogMetadataTopic {
 
   async #follow(index: number, progress: RemoteMetadataReadProgress): Promise<void> {
     const { clock, logger, partitions } = this.#options;
-    const slice = new TimeSlice(clock);
+    const slice = new EventLoopTimeSlice(clock);
     let failures = 0;
     while (!this.#isClosed && this.#progress.get(index) === progress) {
       try {
@@ -231,7 +231,11 @@ export class RemoteLogMetadataTopic {
 }
 
 /** Replays the next batches of a partition that this node leads, or waits for them. */
-async function followHere(partition: Partition, progress: RemoteMetadataReadProgress, slice: TimeSlice): Promise<void> {
+async function followHere(
+  partition: HostedPartition,
+  progress: RemoteMetadataReadProgress,
+  slice: EventLoopTimeSlice,
+): Promise<void> {
   const { log } = partition;
   progress.nextOffset = Math.min(Math.max(progress.nextOffset, log.logStartOffset), log.logEndOffset);
   if (progress.nextOffset >= log.highWatermark) {
@@ -252,18 +256,18 @@ async function followHere(partition: Partition, progress: RemoteMetadataReadProg
   }
 }
 
-function flushed({ log }: Partition): Promise<void> {
+function flushed({ log }: HostedPartition): Promise<void> {
   return new Promise((resolve, reject) => log.flush((error) => (error === undefined ? resolve() : reject(error))));
 }
 
 /** Reads the next committed batches. */
-export function readCommittedBatches({ log }: Partition, offset: number): Promise<ReadResult> {
+export function readCommittedBatches({ log }: HostedPartition, offset: number): Promise<ReadResult> {
   const request = { offset, bytesMax: readBytesMax, minOneBatch: true, upTo: log.highWatermark };
   return new Promise((resolve) => log.read(request, resolve));
 }
 
 /** Resolves to the end offset of the batch when all in-sync replicas have it. */
-async function appendHere(partition: Partition, records: Buffer): Promise<number> {
+async function appendHere(partition: HostedPartition, records: Buffer): Promise<number> {
   if (partition.underMinInSyncReplicas) throw new Error(errorByCode(errorCode.NOT_ENOUGH_REPLICAS).name);
   const endOffset = await new Promise<number>((resolve, reject) => {
     partition.append({ records, owner: undefined, origin: "client" }, ({ error, lastOffset }) => {
@@ -275,7 +279,7 @@ async function appendHere(partition: Partition, records: Buffer): Promise<number
   return endOffset;
 }
 
-async function committed(partition: Partition, endOffset: number): Promise<void> {
+async function committed(partition: HostedPartition, endOffset: number): Promise<void> {
   const error = await new Promise<number>((resolve) => partition.whenCommitted(endOffset, resolve));
   if (error !== errorCode.NONE) throw new Error(errorByCode(error).name);
 }

@@ -8,14 +8,14 @@ import { backoffMs, type Clock } from "@samsa/env";
 import type { TieredPartition } from "@samsa/tiered";
 import { tieredPartitionKey } from "./remote-log-metadata-cache.ts";
 
-export interface PartitionTask {
+export interface RemoteLogTask {
   readonly partition: TieredPartition;
   readonly run: () => Promise<void>;
   /** The partition is led elsewhere, or the node stops: an error means nothing. */
   readonly isOver: () => boolean;
 }
 
-export interface PartitionTaskQueueOptions {
+export interface RemoteLogTaskQueueOptions {
   readonly clock: Clock;
   /** `remote.log.manager.copier.thread.pool.size`: the number of partitions that are copied at once. */
   readonly tasksMax: () => number;
@@ -30,13 +30,13 @@ interface Failures {
   readonly untilMs: number;
 }
 
-export class PartitionTaskQueue {
-  readonly #options: PartitionTaskQueueOptions;
-  readonly #waiting = new Map<string, PartitionTask>();
+export class RemoteLogTaskQueue {
+  readonly #options: RemoteLogTaskQueueOptions;
+  readonly #waiting = new Map<string, RemoteLogTask>();
   readonly #running = new Map<string, Promise<void>>();
   readonly #failures = new Map<string, Failures>();
 
-  constructor(options: PartitionTaskQueueOptions) {
+  constructor(options: RemoteLogTaskQueueOptions) {
     this.#options = options;
   }
 
@@ -46,7 +46,7 @@ export class PartitionTaskQueue {
   }
 
   /** Does nothing if the partition has a task already, or if its last one failed just now. */
-  add(task: PartitionTask): void {
+  add(task: RemoteLogTask): void {
     const key = tieredPartitionKey(task.partition);
     const isDue = (this.#failures.get(key)?.untilMs ?? 0) <= this.#options.clock.monotonicMs();
     if (!isDue || this.#running.has(key)) return;
@@ -68,7 +68,7 @@ export class PartitionTaskQueue {
   }
 
   /** Never rejects. */
-  async #run(key: string, { partition, run, isOver }: PartitionTask): Promise<void> {
+  async #run(key: string, { partition, run, isOver }: RemoteLogTask): Promise<void> {
     const { clock, failed } = this.#options;
     try {
       await run();

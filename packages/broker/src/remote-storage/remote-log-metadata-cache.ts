@@ -4,7 +4,7 @@
  * Invariant: `replay` is the only writer.
  */
 import { RemoteLog, type RemoteLogRecord, type TieredPartition } from "@samsa/tiered";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 
 export interface RemoteLogMetadataEntry extends TieredPartition {
   readonly remote: RemoteLog;
@@ -41,7 +41,7 @@ export class RemoteLogMetadataCache {
   }
 }
 
-export function tieredPartitionOf({ topic, topicId, index }: Partition): TieredPartition {
+export function toTieredPartition({ topic, topicId, index }: HostedPartition): TieredPartition {
   return { topic, topicId, partition: index };
 }
 

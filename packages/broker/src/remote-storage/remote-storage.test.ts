@@ -7,7 +7,7 @@ import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { FolderStore } from "@samsa/stores";
 import { writeTieredFixtureFiles } from "@samsa/tiered/testing";
 import type { NodeConfig } from "../configuration/node-config.ts";
-import { createNode, type Node } from "../node/node.ts";
+import { createNode, type KafkaNode } from "../node/node.ts";
 import { testNodeConfig, testNodeHost } from "../node/test-node.ts";
 import { formatSimulatedNode, simulatedClientPort } from "../simulated/index.ts";
 
@@ -44,7 +44,10 @@ class PassingStore extends FolderStore {
   }
 }
 
-async function withStorage(simulation: Simulation, body: (kafka: Kafka, node: Node) => Promise<void>): Promise<void> {
+async function withStorage(
+  simulation: Simulation,
+  body: (kafka: Kafka, node: KafkaNode) => Promise<void>,
+): Promise<void> {
   const node = await createNode(simulation.world(testNodeHost), config);
   await node.start();
   const kafka = new Kafka({ brokers: `${testNodeHost}:${simulatedClientPort}`, world: simulation.world("client") });
@@ -78,7 +81,7 @@ const orders = [{ topic: "orders", partition: 0 }];
 
 /** Runs `body` when most records are in the folder alone. */
 async function withOldRecords(
-  body: (kafka: Kafka, simulation: Simulation, node: Node) => Promise<void>,
+  body: (kafka: Kafka, simulation: Simulation, node: KafkaNode) => Promise<void>,
   settings: Partial<Record<string, string>> = {},
 ): Promise<void> {
   logLines.length = 0;
@@ -224,12 +227,12 @@ test("during an object store outage, remote reads wait, new records are served, 
     await until(simulation, () => logLines.some((line) => /are copied to .* again/.test(line)));
   }));
 
-async function metricOf(node: Node, name: string): Promise<number> {
+async function metricOf(node: KafkaNode, name: string): Promise<number> {
   const line = new RegExp(`^kafka_server_brokertopicmetrics_${name}\\{topic="orders"\\} (.*)$`, "m");
   return Number(line.exec(await pageOf(node))?.[1]);
 }
 
-async function pageOf(node: Node): Promise<string> {
+async function pageOf(node: KafkaNode): Promise<string> {
   let page = "";
   const metrics = { idleShare: 1, cpuSeconds: 0, residentBytes: 0, openFiles: undefined };
   for await (const part of node.metrics(metrics) ?? []) page += part;

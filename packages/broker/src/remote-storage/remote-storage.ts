@@ -8,10 +8,10 @@ import type { BrokerHealth } from "@samsa/client/connections";
 import { messageOf, type ObjectStore, ObjectStoreError, sleep, type World } from "@samsa/env";
 import {
   emptyReadResult,
+  type LocalLogStartState,
   type OffsetForTimestampResult,
   type ReadRequest,
   type SpecialTimestamp,
-  type StateAfterRemoteLog,
 } from "@samsa/log";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
@@ -30,12 +30,12 @@ import {
   TopicRecoveryService,
 } from "@samsa/tiered";
 import { NodeStartError } from "../configuration/node-start-error.ts";
-import type { OffsetAndEpoch, Partition, RemoteLogAccess, RemoteLogSummary } from "../partitions/partition.ts";
+import type { HostedPartition, OffsetAndEpoch, RemoteLogAccess, RemoteLogSummary } from "../partitions/partition.ts";
 import { LostLogRecovery } from "./lost-log-recovery.ts";
 import { RemoteLogTaskScheduler, type RemoteLogTaskSchedulerOptions } from "./maintenance-schedule.ts";
 import { RemoteLogMetadataTopic, type RemoteLogMetadataTopicOptions } from "./metadata-topic.ts";
 import { createRecoveredTopicAdmin } from "./recovered-topics.ts";
-import { RemoteLogMetadataCache, tieredPartitionOf } from "./remote-log-metadata-cache.ts";
+import { RemoteLogMetadataCache, toTieredPartition } from "./remote-log-metadata-cache.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 import { SchemasBackup } from "./schemas-backup.ts";
 import { findLocalOffsetByTimestamp, findOffsetByTimestamp, findTieredOffset } from "./tiered-list-offsets.ts";
@@ -71,7 +71,7 @@ export class RemoteStorage implements RemoteLogAccess {
   readonly #claims: RecoveryMetadataWriter;
   readonly recoveries: TopicRecoveryService;
   /** Wake the readers of partitions whose records are not replayed yet. */
-  readonly #waitingReaders = new Map<Partition, () => void>();
+  readonly #waitingReaders = new Map<HostedPartition, () => void>();
   /** Called when more partitions are loaded. */
   readonly #waiting = new Set<() => void>();
   #isClosed = false;
@@ -188,10 +188,10 @@ export class RemoteStorage implements RemoteLogAccess {
   }
 
   async beginningBehind(
-    partition: Partition,
+    partition: HostedPartition,
     { offset, epoch }: OffsetAndEpoch,
-  ): Promise<Omit<StateAfterRemoteLog, "logStartOffset">> {
-    const identity = tieredPartitionOf(partition);
+  ): Promise<Omit<LocalLogStartState, "logStartOffset">> {
+    const identity = toTieredPartition(partition);
     const remote = await this.#whenLoaded(identity);
     // The leader may have replayed the record of the copy first.
     if (remote?.copyWith(offset, epoch) === undefined) await this.#topic.caughtUp(identity);
@@ -200,11 +200,11 @@ export class RemoteStorage implements RemoteLogAccess {
     return this.#reader.stateBehind(identity, segment);
   }
 
-  read(partition: Partition, request: ReadRequest, arrived: () => void): RemoteReadResult {
+  read(partition: HostedPartition, request: ReadRequest, arrived: () => void): RemoteReadResult {
     // After a restart, the high watermark may be in the remote part. The reader waits for it, not for the store.
     if (request.offset >= request.upTo) return emptyReadResult(errorCode.NONE);
     const { log } = partition;
-    const identity = tieredPartitionOf(partition);
+    const identity = toTieredPartition(partition);
     const remote = this.remoteLogOf(identity);
     if (remote === undefined) {
       this.#waitingReaders.set(partition, arrived);
@@ -218,8 +218,8 @@ export class RemoteStorage implements RemoteLogAccess {
     );
   }
 
-  storedPart(partition: Partition): RemoteLogSummary | undefined {
-    const segments = this.remoteLogOf(tieredPartitionOf(partition))?.readable(partition.log);
+  storedPart(partition: HostedPartition): RemoteLogSummary | undefined {
+    const segments = this.remoteLogOf(toTieredPartition(partition))?.readable(partition.log);
     return (
       segments && {
         sizeInBytes: segments.reduce((sum, each) => sum + each.sizeInBytes, 0),
@@ -228,19 +228,19 @@ export class RemoteStorage implements RemoteLogAccess {
     );
   }
 
-  holdsBack(partition: Partition): boolean {
+  holdsBack(partition: HostedPartition): boolean {
     return this.#lostLogs.holdsBack(partition);
   }
 
   async offsetForTimestamp(
-    partition: Partition,
+    partition: HostedPartition,
     timestamp: Int64 | SpecialTimestamp,
   ): Promise<OffsetForTimestampResult> {
     const { log } = partition;
     if (timestamp === "earliest") this.#maintenance.correctStart(partition);
     if (timestamp === "earliest" || timestamp === "earliestLocal" || timestamp === "latest")
       return findLocalOffsetByTimestamp(log, timestamp);
-    const identity = tieredPartitionOf(partition);
+    const identity = toTieredPartition(partition);
     const isNothingCopied = this.#options.partitions.visible.topics.topic(remoteLogMetadataTopic) === undefined;
     const remote = isNothingCopied ? new RemoteLog() : await this.#whenLoaded(identity);
     if (remote === undefined) return notFound(errorCode.REQUEST_TIMED_OUT);

@@ -4,11 +4,11 @@
  * Invariant: a segment is copied after the schemas of its records, unless they have been unavailable for a long time.
  */
 import { type Clock, type Logger, messageOf, type ObjectStore, ObjectStoreError } from "@samsa/env";
-import { CoalescedTask, TimeSlice } from "@samsa/log";
+import { CoalescedTask, EventLoopTimeSlice } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { forEachRecord, recordBatch } from "@samsa/protocol/records";
 import { type SchemasBackupContent, writeSchemasBackup } from "@samsa/tiered";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
 import type { InternalTopicLeaderClient } from "./internal-topic-leader-client.ts";
 import { readCommittedBatches } from "./metadata-topic.ts";
@@ -79,7 +79,7 @@ export class SchemasBackup {
     const source = await this.#source(topicId);
     if (this.#saved?.topicId === topicId && this.#saved.endOffset === source.to) return;
     const saved = { topicId, endOffset: source.to };
-    const records = await latestRecords(source, new TimeSlice(this.#options.clock));
+    const records = await latestRecords(source, new EventLoopTimeSlice(this.#options.clock));
     await writeSchemasBackup(this.#options, this.#options.nodeId, { ...saved, records });
     this.#saved = saved;
   }
@@ -98,7 +98,7 @@ export class SchemasBackup {
   }
 }
 
-async function readHere(partition: Partition, offset: number): Promise<Buffer> {
+async function readHere(partition: HostedPartition, offset: number): Promise<Buffer> {
   const { error, parts, release } = await readCommittedBatches(partition, offset);
   const batches = Buffer.concat(parts);
   release();
@@ -107,7 +107,10 @@ async function readHere(partition: Partition, offset: number): Promise<Buffer> {
 }
 
 /** Returns what compaction would keep. */
-async function latestRecords({ from, to, read }: Source, slice: TimeSlice): Promise<SchemasBackupContent["records"]> {
+async function latestRecords(
+  { from, to, read }: Source,
+  slice: EventLoopTimeSlice,
+): Promise<SchemasBackupContent["records"]> {
   const latest = new Map<string, string>();
   let sizeInBytes = 0;
   const add = (key: string, value: string): void => {

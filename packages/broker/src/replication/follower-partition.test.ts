@@ -10,7 +10,7 @@ import { errorCode } from "@samsa/protocol";
 import type { FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
 import { recordBatch } from "@samsa/protocol/records";
 import { buildTestBatch } from "../node/test-node.ts";
-import { Partition } from "../partitions/partition.ts";
+import { HostedPartition } from "../partitions/partition.ts";
 import { openTestLogStore } from "../partitions/test-log-store.ts";
 import { FollowerPartition } from "./follower-partition.ts";
 import { TestPartitionContext } from "./test-partition-context.ts";
@@ -34,7 +34,7 @@ const image = {
 async function openFollower() {
   const { store, settle, world } = await openTestLogStore(1);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
-  const partition = new Partition({ log, context: new TestPartitionContext(1, world.clock), image });
+  const partition = new HostedPartition({ log, context: new TestPartitionContext(1, world.clock), image });
   const followed = new FollowerPartition(partition, {
     nodeId: 1,
     clock: world.clock,

@@ -11,7 +11,7 @@ import type { AppendResult, PartitionLog } from "@samsa/log";
 import { errorByCode, errorCode, type Int64 } from "@samsa/protocol";
 import type { FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
 import { batchesUpToEpoch, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import type { Partition, RemoteLogAccess } from "../partitions/partition.ts";
+import type { HostedPartition, RemoteLogAccess } from "../partitions/partition.ts";
 import type { FollowerFetchPosition } from "./follower-session.ts";
 import type { LeaderOffsetClient } from "./leader-offset-client.ts";
 
@@ -39,7 +39,7 @@ export interface FollowerPartitionOptions {
 }
 
 export class FollowerPartition {
-  readonly partition: Partition;
+  readonly partition: HostedPartition;
   readonly name: string;
   readonly leaderEpoch: number;
   /** The number of committed records that were still missing after the last fetch. */
@@ -55,7 +55,7 @@ export class FollowerPartition {
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   #lastLoggedError = "";
 
-  constructor(partition: Partition, options: FollowerPartitionOptions) {
+  constructor(partition: HostedPartition, options: FollowerPartitionOptions) {
     this.partition = partition;
     this.name = `${partition.topicId}-${partition.index}`;
     this.leaderEpoch = partition.leaderEpoch;

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import type { AlterPartitionRequest } from "@samsa/protocol/messages/alter-partition-request";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 import { IsrChangeQueue } from "./isr-change-queue.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
@@ -29,9 +29,9 @@ test("an AlterPartition retry for one partition delays no other partition, and a
     const change = { kind: "fewer", leaderEpoch: 0, partitionEpoch: 0, inSync: [] } as const;
     const partition = { topicId, index, isLeader, log: { name: `t-${index}` }, onInSyncSetResponse() {} };
     partition.onInSyncSetResponse = () => {
-      if (index === 0) changes.add(partition as unknown as Partition, change);
+      if (index === 0) changes.add(partition as unknown as HostedPartition, change);
     };
-    changes.add(partition as unknown as Partition, change);
+    changes.add(partition as unknown as HostedPartition, change);
   };
   requestChange(0);
   requestChange(1);

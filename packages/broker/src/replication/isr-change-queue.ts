@@ -10,7 +10,7 @@ import type { ControllerRequests } from "@samsa/metadata";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { AlterPartitionRequest } from "@samsa/protocol/messages/alter-partition-request";
 import type { AlterPartitionResponse } from "@samsa/protocol/messages/alter-partition-response";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 import type { IsrChange } from "../partitions/partition-leadership.ts";
 
 /** The first version with broker epochs (KIP-903). */
@@ -44,9 +44,9 @@ export class IsrChangeQueue {
   readonly counts: IsrChangeCounts = { more: 0, fewer: 0, refused: 0 };
   readonly #options: IsrChangeQueueOptions;
   #controller: AlterPartitionSender | undefined;
-  readonly #pending = new Map<Partition, IsrChange>();
+  readonly #pending = new Map<HostedPartition, IsrChange>();
   /** Partitions whose changes the controller has refused for now; they are requested again when `retry` fires. */
-  readonly #refused = new Set<Partition>();
+  readonly #refused = new Set<HostedPartition>();
   #isRequesting = false;
   #retry: Timer | undefined;
   #isClosed = false;
@@ -63,7 +63,7 @@ export class IsrChangeQueue {
   }
 
   /** A later change of the same partition replaces an earlier one that was not sent yet. */
-  add(partition: Partition, change: IsrChange): void {
+  add(partition: HostedPartition, change: IsrChange): void {
     this.#pending.set(partition, change);
     this.#requestSoon();
   }
@@ -116,7 +116,7 @@ export class IsrChangeQueue {
   /** Returns the error if all or some changes must be requested again; those are in `refused` then. */
   async #request(
     controller: AlterPartitionSender,
-    requested: readonly [Partition, IsrChange][],
+    requested: readonly [HostedPartition, IsrChange][],
   ): Promise<string | undefined> {
     const { nodeId, brokerEpoch } = this.#options;
     const request = { brokerId: nodeId, brokerEpoch: brokerEpoch(), topics: topicsOf(requested) };
@@ -172,7 +172,7 @@ export class IsrChangeQueue {
   }
 }
 
-function topicsOf(requested: readonly [Partition, IsrChange][]): AlterPartitionRequest["topics"] {
+function topicsOf(requested: readonly [HostedPartition, IsrChange][]): AlterPartitionRequest["topics"] {
   const topics = new Map<string, AlterPartitionRequest["topics"][number]["partitions"]>();
   for (const [{ topicId, index }, { inSync, leaderEpoch, partitionEpoch }] of requested) {
     const partitions = topics.get(topicId) ?? [];

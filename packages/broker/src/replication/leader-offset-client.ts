@@ -5,7 +5,7 @@ import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-reques
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import { offsetForLeaderEpochRequest } from "@samsa/protocol/messages/offset-for-leader-epoch-request";
 import { offsetForLeaderEpochResponse } from "@samsa/protocol/messages/offset-for-leader-epoch-response";
-import type { OffsetAndEpoch, Partition } from "../partitions/partition.ts";
+import type { HostedPartition, OffsetAndEpoch } from "../partitions/partition.ts";
 
 const listOffsetsApi = { request: listOffsetsRequest, response: listOffsetsResponse, lowestVersion: 4 };
 const epochEndApi = { request: offsetForLeaderEpochRequest, response: offsetForLeaderEpochResponse };
@@ -13,7 +13,7 @@ const epochEndApi = { request: offsetForLeaderEpochRequest, response: offsetForL
 const timestamps = { latest: -1, earliest: -2, earliestLocal: -4, earliestPendingUpload: -6 } as const;
 
 /** The start and the end offset of the leader's log. */
-export interface LeaderOffsets {
+export interface LeaderLogOffsetRange {
   readonly startOffset: number;
   readonly endOffset: number;
 }
@@ -27,11 +27,11 @@ export interface LastRemoteRecord extends OffsetAndEpoch {
 export class LeaderOffsetClient {
   readonly #connect: () => Promise<BrokerConnection>;
   readonly #nodeId: number;
-  readonly #partition: Partition;
+  readonly #partition: HostedPartition;
   readonly #leaderEpoch: number;
 
   constructor(
-    { partition, leaderEpoch }: { readonly partition: Partition; readonly leaderEpoch: number },
+    { partition, leaderEpoch }: { readonly partition: HostedPartition; readonly leaderEpoch: number },
     { connect, nodeId }: { readonly connect: () => Promise<BrokerConnection>; readonly nodeId: number },
   ) {
     this.#connect = connect;
@@ -40,7 +40,7 @@ export class LeaderOffsetClient {
     this.#leaderEpoch = leaderEpoch;
   }
 
-  async offsets(): Promise<LeaderOffsets> {
+  async offsets(): Promise<LeaderLogOffsetRange> {
     const { offset: endOffset } = await this.#find("latest");
     return { endOffset, startOffset: (await this.#find("earliest")).offset };
   }

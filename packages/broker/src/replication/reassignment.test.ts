@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { sleep } from "@samsa/env";
-import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
+import { brokerAndControllerRoles, TestCluster } from "../node/test-cluster.ts";
 
 interface Move {
   readonly from: number[];
@@ -15,7 +15,7 @@ interface Move {
 
 /** Node 1 leads, node 2 is new, and the other replicas are down. Returns the times until node 2 is in sync. */
 async function moveUnderLoad({ from, to, valueBytes, backlog }: Move) {
-  const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"], 3: ["broker"], 4: ["broker"] });
+  const cluster = new TestCluster({ 1: brokerAndControllerRoles, 2: ["broker"], 3: ["broker"], 4: ["broker"] });
   cluster.simulation.network.conditions.latencyUs = { min: 2000, max: 3000 };
   const world = cluster.simulation.world("client");
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, world });

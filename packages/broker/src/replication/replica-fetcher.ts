@@ -13,7 +13,7 @@ import type { BrokerRegistration } from "@samsa/metadata/image";
 import { type Encodable, errorByCode, errorCode } from "@samsa/protocol";
 import { type FetchRequest, fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { type FetchResponse, fetchResponse } from "@samsa/protocol/messages/fetch-response";
-import type { Partition, RemoteLogAccess } from "../partitions/partition.ts";
+import type { HostedPartition, RemoteLogAccess } from "../partitions/partition.ts";
 import { FollowerPartition } from "./follower-partition.ts";
 import { type FollowerFetchPosition, FollowerFetchSessionClient } from "./follower-session.ts";
 import { LeaderOffsetClient } from "./leader-offset-client.ts";
@@ -45,8 +45,8 @@ export interface ReplicaFetcherContext {
   /** Whether the replication quota may delay any partition. */
   readonly isThrottled: boolean;
   /** How long the quota delays the partition. */
-  throttledMs(partition: Partition): number;
-  received(partition: Partition, bytes: number): void;
+  throttledMs(partition: HostedPartition): number;
+  received(partition: HostedPartition, bytes: number): void;
   /** Undefined if the node has no remote storage. */
   readonly remoteRecords: RemoteLogAccess | undefined;
   /** `follower.fetch.last.tiered.offset.enable` */
@@ -78,7 +78,7 @@ export class ReplicaFetcher {
   }
 
   /** Starts following the partition, or starts again in another leader epoch. */
-  follow(partition: Partition): void {
+  follow(partition: HostedPartition): void {
     const { nodeId, world, logger, fetchSettings } = this.#context;
     const followed = new FollowerPartition(partition, {
       nodeId,
@@ -99,7 +99,7 @@ export class ReplicaFetcher {
   }
 
   /** Idempotent. */
-  leave(partition: Partition): void {
+  leave(partition: HostedPartition): void {
     const name = `${partition.topicId}-${partition.index}`;
     const followed = this.#followed.get(name);
     if (followed === undefined) return;

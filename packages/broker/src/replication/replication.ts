@@ -12,7 +12,7 @@ import type { DirectoryJournal, Logger, Timer, World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { type BrokerRegistration, emptyMetadataImage, type MetadataImage } from "@samsa/metadata/image";
 import { TrafficCounters } from "../metrics/topic-counters.ts";
-import type { Partition, PartitionContext, RemoteLogAccess } from "../partitions/partition.ts";
+import type { HostedPartition, PartitionContext, RemoteLogAccess } from "../partitions/partition.ts";
 import type { IsrChange } from "../partitions/partition-leadership.ts";
 import { type AlterPartitionSender, type IsrChangeCounts, IsrChangeQueue } from "./isr-change-queue.ts";
 import { ReplicaFetcher, type ReplicaFetcherContext, type ReplicaFetchSettings } from "./replica-fetcher.ts";
@@ -22,7 +22,7 @@ import { ThrottledReplicas } from "./throttled-replicas.ts";
 /** A throttled follower waits at most this long before it checks whether the throttle was raised or removed. */
 const throttleCheckMs = 1000;
 
-export interface ReplicationOptions {
+export interface ReplicationServiceOptions {
   readonly world: World;
   readonly nodeId: number;
   /** `inter.broker.listener.name`: the listener on which leaders are fetched from. */
@@ -33,7 +33,7 @@ export interface ReplicationOptions {
   readonly configuration: () => BrokerConfig;
 }
 
-export class Replication implements PartitionContext, ReplicaFetcherContext {
+export class ReplicationService implements PartitionContext, ReplicaFetcherContext {
   readonly world: World;
   readonly journal: DirectoryJournal | undefined;
   readonly nodeId: number;
@@ -44,16 +44,16 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
   remoteRecords: RemoteLogAccess | undefined;
   lagTimeMaxMs: number;
   fetchSettings: ReplicaFetchSettings;
-  readonly #options: ReplicationOptions;
+  readonly #options: ReplicationServiceOptions;
   #image: MetadataImage = emptyMetadataImage;
   readonly #changes: IsrChangeQueue;
   readonly #fetchers = new Map<number, ReplicaFetcher>();
   /** The broker from which each partition is fetched. */
-  readonly #sources = new Map<Partition, number>();
+  readonly #sources = new Map<HostedPartition, number>();
   /** Partitions that this node leads and that have other replicas. */
-  readonly #led = new Set<Partition>();
+  readonly #led = new Set<HostedPartition>();
   /** Partitions whose leadership changed since the last visible image. */
-  #changed = new Set<Partition>();
+  #changed = new Set<HostedPartition>();
   /** Undefined before the broker is registered, and once it leaves the cluster. */
   #registeredEpoch: (() => number) | undefined;
   #lagCheck: Timer | undefined;
@@ -61,7 +61,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
   readonly #leaderQuota: ReplicationQuota;
   readonly #followerQuota: ReplicationQuota;
 
-  constructor(options: ReplicationOptions) {
+  constructor(options: ReplicationServiceOptions) {
     const { world, nodeId, connectionSettings, configuration } = options;
     this.#options = options;
     this.world = world;
@@ -140,11 +140,11 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
     return this.#image.cluster.broker(id);
   }
 
-  alterInSyncSet(partition: Partition, change: IsrChange): void {
+  alterInSyncSet(partition: HostedPartition, change: IsrChange): void {
     this.#changes.add(partition, change);
   }
 
-  leadershipChanged(partition: Partition): void {
+  leadershipChanged(partition: HostedPartition): void {
     this.#changed.add(partition);
   }
 
@@ -160,29 +160,29 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
     return this.#followerQuota.isExceeded;
   }
 
-  throttledMs(partition: Partition): number {
+  throttledMs(partition: HostedPartition): number {
     if (!this.#followerQuota.isExceeded || !this.#counts("follower", partition)) return 0;
     return partition.isInSync(this.nodeId) ? 0 : Math.min(this.#followerQuota.leftMs, throttleCheckMs);
   }
 
-  received(partition: Partition, bytes: number): void {
+  received(partition: HostedPartition, bytes: number): void {
     partition.traffic.replicationBytesIn += bytes;
     if (bytes > 0 && this.#counts("follower", partition)) this.#followerQuota.record(bytes);
   }
 
   /** Whether the quota keeps a follower from getting records of the partition now. */
-  isHeldBack(partition: Partition, replicaId: number): boolean {
+  isHeldBack(partition: HostedPartition, replicaId: number): boolean {
     return this.#leaderQuota.isExceeded && !partition.isInSync(replicaId) && this.#counts("leader", partition);
   }
 
   /** Counts bytes sent to a follower. */
-  sent(partition: Partition, bytes: number): void {
+  sent(partition: HostedPartition, bytes: number): void {
     partition.traffic.replicationBytesOut += bytes;
     if (bytes > 0 && this.#counts("leader", partition)) this.#leaderQuota.record(bytes);
   }
 
   /** Whether the partition counts against the quota of the role. */
-  #counts(role: "leader" | "follower", { topic, index }: Partition): boolean {
+  #counts(role: "leader" | "follower", { topic, index }: HostedPartition): boolean {
     return this.#throttled.isThrottled(this.#image, role, topic, index);
   }
 
@@ -193,7 +193,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
     for (const partition of changed) this.#applyTo(partition);
   }
 
-  #applyTo(partition: Partition): void {
+  #applyTo(partition: HostedPartition): void {
     const { isLeader, isRemoved, leaderId } = partition;
     if (isLeader && !isRemoved) this.#led.add(partition);
     else this.#led.delete(partition);

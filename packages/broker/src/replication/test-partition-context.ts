@@ -1,7 +1,7 @@
 /** For tests of partitions without a cluster: all brokers are alive, and the test responds for the controller. */
 import type { Clock } from "@samsa/env";
 import { TrafficCounters } from "../metrics/topic-counters.ts";
-import type { Partition, PartitionContext } from "../partitions/partition.ts";
+import type { HostedPartition, PartitionContext } from "../partitions/partition.ts";
 import type { IsrChange } from "../partitions/partition-leadership.ts";
 
 export class TestPartitionContext implements PartitionContext {
@@ -30,7 +30,7 @@ export class TestPartitionContext implements PartitionContext {
     this.#clock.defer(callback);
   }
 
-  alterInSyncSet(_partition: Partition, change: IsrChange): void {
+  alterInSyncSet(_partition: HostedPartition, change: IsrChange): void {
     this.requested.push(change);
   }
 

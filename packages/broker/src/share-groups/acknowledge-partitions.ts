@@ -2,8 +2,8 @@
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { ClientConnection } from "../handlers/client-connection.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import type { Partition } from "../partitions/partition.ts";
-import { missingPartitionError } from "../topics/missing-partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
+import { missingPartitionErrorCode } from "../topics/missing-partition.ts";
 import type { Acknowledgement } from "./partition-state/share-partition.ts";
 
 interface AcknowledgedBatch {
@@ -36,7 +36,7 @@ export interface AcknowledgedPartition {
   readonly partitionIndex: number;
   readonly error: number;
   /** Undefined if this node does not host it. */
-  readonly partition: Partition | undefined;
+  readonly partition: HostedPartition | undefined;
 }
 
 const renewing = 4;
@@ -62,7 +62,7 @@ export function acknowledgeSharePartitions(
     if (!connection.allows("READ", { type: "TOPIC", name: topic }))
       return response(errorCode.TOPIC_AUTHORIZATION_FAILED);
     if (partition === undefined)
-      return response(missingPartitionError(services, { topic, partition: partitionIndex, usesTopicIds: true }));
+      return response(missingPartitionErrorCode(services, { topic, partition: partitionIndex, usesTopicIds: true }));
     const leaderError = partition.checkLeader(-1);
     if (leaderError !== errorCode.NONE) return response(leaderError);
     if (acknowledgements.length === 0) return response(errorCode.NONE);

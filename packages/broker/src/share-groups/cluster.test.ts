@@ -5,13 +5,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
-import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
+import { brokerAndControllerRoles, TestCluster } from "../node/test-cluster.ts";
 
 const recordCount = 600;
 const deliveriesMax = 5;
 
 test("a share group consumes and acknowledges every record although each broker is killed once", async () => {
-  const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles });
+  const cluster = new TestCluster({
+    1: brokerAndControllerRoles,
+    2: brokerAndControllerRoles,
+    3: brokerAndControllerRoles,
+  });
   await cluster.settle(async () => {
     await cluster.start();
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });

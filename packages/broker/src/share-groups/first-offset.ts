@@ -1,6 +1,6 @@
 /** The offset at which a share group starts in a partition that it has not read yet. */
 import { errorCode } from "@samsa/protocol";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 import type { ShareGroupSettings } from "./share-settings.ts";
 
 interface FirstOffset {
@@ -9,7 +9,7 @@ interface FirstOffset {
 }
 
 export async function findShareStartOffset(
-  partition: Partition,
+  partition: HostedPartition,
   beginsAt: ShareGroupSettings["beginsAt"],
   nowMs: number,
 ): Promise<FirstOffset> {

@@ -8,7 +8,7 @@
 import type { SharePartitionKey, ShareStateStore } from "@samsa/coordinator";
 import type { Clock, Logger, Timer } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 import { WaiterList } from "../partitions/waiter-list.ts";
 import type { DeadLetterQueueWriter } from "./dead-letters/dead-letters.ts";
 import { findShareStartOffset } from "./first-offset.ts";
@@ -47,7 +47,7 @@ const endingErrors: ReadonlySet<number> = new Set([
 
 export class LeaderSharePartition {
   readonly key: SharePartitionKey;
-  readonly partition: Partition;
+  readonly partition: HostedPartition;
   readonly settings: () => ShareGroupSettings;
   readonly waiters: WaiterList<SharePartitionWaiter> = new WaiterList();
   readonly #context: LeaderSharePartitionContext;
@@ -67,7 +67,7 @@ export class LeaderSharePartition {
 
   constructor(
     key: SharePartitionKey,
-    partition: Partition,
+    partition: HostedPartition,
     settings: () => ShareGroupSettings,
     context: LeaderSharePartitionContext,
   ) {

@@ -5,7 +5,7 @@ import type {
   ShareFetchResponse,
   ShareFetchResponsePartitionData,
 } from "@samsa/protocol/messages/share-fetch-response";
-import type { RequestExchange } from "../handlers/handler.ts";
+import type { RequestResponseExchange } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import { CurrentLeaderHints } from "../topics/current-leaders.ts";
 import { type AcknowledgedPartition, acknowledgeSharePartitions } from "./acknowledge-partitions.ts";
@@ -17,12 +17,12 @@ const modesVersion = 2;
 const recordLimit = 1;
 
 export class ShareFetchExchange {
-  readonly #exchange: RequestExchange<ShareFetchRequest, ShareFetchResponse>;
+  readonly #exchange: RequestResponseExchange<ShareFetchRequest, ShareFetchResponse>;
   readonly #services: NodeServices;
   readonly #session: ShareSession;
 
   constructor(
-    exchange: RequestExchange<ShareFetchRequest, ShareFetchResponse>,
+    exchange: RequestResponseExchange<ShareFetchRequest, ShareFetchResponse>,
     services: NodeServices,
     session: ShareSession,
   ) {

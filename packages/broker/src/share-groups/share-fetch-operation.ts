@@ -12,8 +12,8 @@ import { unreadablePartitionErrors } from "../fetching/fetch-operation.ts";
 import type { ClientConnection } from "../handlers/client-connection.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import { fetchMinBytesPerPartitionMax, fetchWaitMsMax } from "../limits.ts";
-import type { Partition, PartitionWaiter } from "../partitions/partition.ts";
-import { missingPartitionError } from "../topics/missing-partition.ts";
+import type { HostedPartition, PartitionWaiter } from "../partitions/partition.ts";
+import { missingPartitionErrorCode } from "../topics/missing-partition.ts";
 import type { LeaderSharePartition, SharePartitionWaiter } from "./leader-share-partition.ts";
 import type { AcquiredRecords } from "./partition-state/acquired-records.ts";
 import { abortedOffsetRanges, batchBytesInRange, splitIntoBatches } from "./read-batches.ts";
@@ -37,7 +37,7 @@ export interface ShareFetchOptions {
 
 export interface ShareFetchPartitionResult extends TopicIdPartition {
   readonly error: number;
-  readonly led: Partition | undefined;
+  readonly led: HostedPartition | undefined;
   readonly parts: readonly Buffer[];
   readonly acquired: readonly AcquiredRecords[];
   release(): void;
@@ -139,7 +139,7 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
     if (topic !== "" && !options.connection.allows("READ", { type: "TOPIC", name: topic }))
       error = errorCode.TOPIC_AUTHORIZATION_FAILED;
     else if (partition === undefined)
-      error = missingPartitionError(services, { topic, partition: target.partition, usesTopicIds: true });
+      error = missingPartitionErrorCode(services, { topic, partition: target.partition, usesTopicIds: true });
     else
       error = partition.checkLeader(-1) || (partition.log.config.isBeingRestored ? errorCode.KAFKA_STORAGE_ERROR : 0);
     if (partition !== undefined && error === errorCode.NONE) return shareGroups.of(options.session.groupId, partition);
@@ -147,7 +147,7 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
     return undefined;
   }
 
-  #fail({ topicId, partition }: TopicIdPartition, error: number, led: Partition | undefined): void {
+  #fail({ topicId, partition }: TopicIdPartition, error: number, led: HostedPartition | undefined): void {
     this.#failed.push({ topicId, partition, error, led, parts: [], acquired: [], release: nothing });
   }
 

@@ -2,7 +2,7 @@
 import type { ShareStateStore } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
 import { DeadLetterQueueWriter, type DeadLetterQueueWriterOptions } from "./dead-letters/dead-letters.ts";
 import { LeaderSharePartition, type LeaderSharePartitionContext } from "./leader-share-partition.ts";
@@ -12,7 +12,7 @@ import { cachedShareGroupSettings, type ShareGroupSettings } from "./share-setti
 /** The level of `share.version` with dead letter topics (KIP-1191). */
 const deadLettersLevel = 2;
 
-export interface ShareGroupsOptions {
+export interface LeaderSharePartitionsOptions {
   readonly world: Pick<World, "clock" | "logger">;
   readonly partitions: HostedPartitions;
   readonly configuration: EffectiveConfiguration;
@@ -22,17 +22,17 @@ export interface ShareGroupsOptions {
 
 interface LedGroup {
   readonly settings: () => ShareGroupSettings;
-  readonly partitions: Map<Partition, LeaderSharePartition>;
+  readonly partitions: Map<HostedPartition, LeaderSharePartition>;
 }
 
-export class ShareGroups {
+export class LeaderSharePartitions {
   readonly sessions: ShareSessions;
-  readonly #options: ShareGroupsOptions;
+  readonly #options: LeaderSharePartitionsOptions;
   readonly #groups = new Map<string, LedGroup>();
   readonly #context: LeaderSharePartitionContext;
   readonly #deadLetters: DeadLetterQueueWriter;
 
-  constructor(options: ShareGroupsOptions) {
+  constructor(options: LeaderSharePartitionsOptions) {
     this.#options = options;
     const { world, store, configuration, partitions } = options;
     const { clock } = world;
@@ -55,7 +55,7 @@ export class ShareGroups {
   }
 
   /** The group's state of a partition that this node leads; call its `load` before using it. */
-  of(groupId: string, partition: Partition): LeaderSharePartition {
+  of(groupId: string, partition: HostedPartition): LeaderSharePartition {
     const known = this.find(groupId, partition);
     if (known !== undefined) return known;
     const group = this.#groups.get(groupId) ?? { settings: this.#newSettings(groupId), partitions: new Map() };
@@ -67,7 +67,7 @@ export class ShareGroups {
   }
 
   /** Returns undefined if the group has read nothing of it since this node became the leader. */
-  find(groupId: string, partition: Partition): LeaderSharePartition | undefined {
+  find(groupId: string, partition: HostedPartition): LeaderSharePartition | undefined {
     const share = this.#groups.get(groupId)?.partitions.get(partition);
     if (share === undefined || share.isCurrent()) return share;
     share.end();

@@ -17,7 +17,7 @@ import { createBufferPool, type Simulation } from "@samsa/env/simulated";
 import { randomUuid } from "@samsa/protocol";
 import type { InitialVoter } from "@samsa/raft";
 import type { NodeConfig, NodeRole } from "../configuration/node-config.ts";
-import { createNode, type Node } from "../node/node.ts";
+import { createNode, type KafkaNode } from "../node/node.ts";
 import type { NodeInspection } from "../node/node-view.ts";
 import { formatSimulatedNode } from "./format-simulated-node.ts";
 import { simulatedClientPort, simulatedControllerPort, simulatedNodeConfig } from "./simulated-node-config.ts";
@@ -39,7 +39,7 @@ export interface SimulatedClusterOptions {
 }
 
 interface Life {
-  readonly node: Node;
+  readonly node: KafkaNode;
   readonly pool: BufferPool;
 }
 
@@ -168,11 +168,11 @@ export class SimulatedCluster {
   }
 
   /** The topics that are tables, as a running node sees them. */
-  tablesOf(id: number): Node["tables"] {
+  tablesOf(id: number): KafkaNode["tables"] {
     return this.nodeOf(id).tables;
   }
 
-  nodeOf(id: number): Node {
+  nodeOf(id: number): KafkaNode {
     const life = this.#lives.get(id);
     assert(life !== undefined, `node ${id} is running`);
     return life.node;

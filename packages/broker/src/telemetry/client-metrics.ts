@@ -11,7 +11,11 @@ import { errorCode, ProtocolError, randomUuid, zeroUuid } from "@samsa/protocol"
 import type { PushTelemetryRequest } from "@samsa/protocol/messages/push-telemetry-request";
 import { compression, DecompressedSizeError, decompress } from "@samsa/protocol/records";
 import { telemetryClientsMax, telemetrySamplesPerClientMax, telemetrySamplesTotalMax } from "../limits.ts";
-import { type ClientProperties, findMetricSubscription, type MetricSubscription } from "./metric-subscriptions.ts";
+import {
+  findMetricSubscription,
+  type MetricSubscription,
+  type TelemetryClientProperties,
+} from "./metric-subscriptions.ts";
 import { type ClientMetricSample, decodeMetricSamples, TooManySamplesError } from "./read-samples.ts";
 
 export interface ClientMetricsOptions {
@@ -23,7 +27,7 @@ export interface ClientMetricsOptions {
 
 /** A client that pushes metrics. */
 export interface TelemetryClient {
-  readonly properties: ClientProperties;
+  readonly properties: TelemetryClientProperties;
   samples: readonly ClientMetricSample[];
 }
 
@@ -62,7 +66,7 @@ export class ClientMetrics {
   /** Returns the subscription and the id of the client, or an error code. */
   subscribe(
     instanceId: string,
-    properties: ClientProperties,
+    properties: TelemetryClientProperties,
   ): { readonly id: string; readonly subscription: MetricSubscription } | number {
     const id = instanceId === zeroUuid ? randomUuid(this.#options.random.bytes(16)) : instanceId;
     const client = this.#clientOf(id, properties);
@@ -75,7 +79,7 @@ export class ClientMetrics {
   }
 
   /** Returns an error code. */
-  push(request: PushTelemetryRequest, properties: ClientProperties): number {
+  push(request: PushTelemetryRequest, properties: TelemetryClientProperties): number {
     if (request.clientInstanceId === zeroUuid) return errorCode.INVALID_REQUEST;
     const client = this.#clientOf(request.clientInstanceId, properties);
     if (client.isLeaving) return errorCode.INVALID_REQUEST;
@@ -119,7 +123,7 @@ export class ClientMetrics {
     client.samples = samples;
   }
 
-  #clientOf(id: string, properties: ClientProperties): Client {
+  #clientOf(id: string, properties: TelemetryClientProperties): Client {
     this.#forgetSilent();
     const nowMs = this.#options.clock.monotonicMs();
     const configurations = this.#options.configurations();

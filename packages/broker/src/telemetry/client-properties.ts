@@ -1,11 +1,11 @@
 /** The properties of a client that metrics subscriptions can match. */
-import type { RequestExchange } from "../handlers/handler.ts";
-import type { ClientProperties } from "./metric-subscriptions.ts";
+import type { RequestResponseExchange } from "../handlers/handler.ts";
+import type { TelemetryClientProperties } from "./metric-subscriptions.ts";
 
 export function telemetryClientProperties({
   clientId,
   connection,
-}: Pick<RequestExchange<unknown, unknown>, "clientId" | "connection">): ClientProperties {
+}: Pick<RequestResponseExchange<unknown, unknown>, "clientId" | "connection">): TelemetryClientProperties {
   return new Map([
     ["client_id", clientId ?? ""],
     ["client_software_name", connection.client.name],

@@ -8,7 +8,7 @@ import { crc32c } from "@samsa/protocol/records";
 import { RE2JS } from "re2js";
 
 /** A client's properties, by the names used in `match`. */
-export type ClientProperties = ReadonlyMap<string, string>;
+export type TelemetryClientProperties = ReadonlyMap<string, string>;
 
 export interface MetricSubscription {
   /** Changes with the subscription, so that clients notice. */
@@ -22,7 +22,7 @@ const allMetrics = "*";
 const intervalMsDefault = 300_000;
 
 export function findMetricSubscription(
-  client: ClientProperties,
+  client: TelemetryClientProperties,
   configurations: ConfigurationsImage,
 ): MetricSubscription {
   const metrics = new Set<string>();
@@ -62,7 +62,7 @@ function listOf(text = ""): string[] {
 }
 
 /** For example `client_id=shop-.*`; the pattern must match the whole property. */
-function isMatch(client: ClientProperties, pattern: string): boolean {
+function isMatch(client: TelemetryClientProperties, pattern: string): boolean {
   const [key = "", expression = ""] = pattern.split("=").map((part) => part.trim());
   try {
     return RE2JS.compile(expression).matches(client.get(key) ?? "");

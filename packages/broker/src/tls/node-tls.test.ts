@@ -8,7 +8,7 @@ import { rootCertificates } from "node:tls";
 import type { FileStatus, TlsListenerOptions, World } from "@samsa/env";
 import { BrokerConfig } from "@samsa/metadata/configuration";
 import { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
-import { NodeTls } from "./node-tls.ts";
+import { NodeCertificates } from "./node-tls.ts";
 
 const store = (name: string) => readFileSync(join(import.meta.dirname, "../../../metadata/src/tls/testdata", name));
 const subjectOf = ({ cert }: TlsListenerOptions) => new X509Certificate(String(cert)).publicKey.asymmetricKeyType;
@@ -56,7 +56,10 @@ async function open(properties: Record<string, string> = {}, securityProtocol: "
     listeners: [{ name: "SSL", host: "", port: 0, securityProtocol }],
     encryptedAt: { brokers: "SSL", controllers: undefined },
   } as const;
-  const tls = await NodeTls.open(world, { config, configuration: new EffectiveConfiguration({ config, logger }) });
+  const tls = await NodeCertificates.open(world, {
+    config,
+    configuration: new EffectiveConfiguration({ config, logger }),
+  });
   tls.follow([{ config: { name: "SSL" }, renewTls: (options) => void state.renewed.push(options) }]);
   const replace = async (name: string) => {
     state.bytes = store(name);

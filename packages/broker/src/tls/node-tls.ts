@@ -35,14 +35,14 @@ interface Certificates {
   readonly atControllers: TlsOptions | undefined;
 }
 
-export interface NodeTlsOptions {
+export interface NodeCertificatesOptions {
   readonly config: Pick<NodeConfig, "listeners" | "encryptedAt" | "properties">;
   readonly configuration: EffectiveConfiguration;
 }
 
-export class NodeTls {
+export class NodeCertificates {
   readonly #world: World;
-  readonly #options: NodeTlsOptions;
+  readonly #options: NodeCertificatesOptions;
   readonly #allowed: AllowedCertificateChanges;
   readonly #identifiers: ReadonlyMap<string, (certificate: Buffer | undefined) => Principal>;
   readonly #ages: CertificateExpiryWarnings;
@@ -55,7 +55,7 @@ export class NodeTls {
   #renewing: Promise<void> = Promise.resolve();
   #isClosed = false;
 
-  private constructor(world: World, options: NodeTlsOptions, certificates: Certificates, filesSeen: string) {
+  private constructor(world: World, options: NodeCertificatesOptions, certificates: Certificates, filesSeen: string) {
     this.#world = world;
     this.#ages = new CertificateExpiryWarnings(world);
     this.#options = options;
@@ -75,11 +75,11 @@ export class NodeTls {
   }
 
   /** Rejects with `NodeStartError` if a TLS listener has no valid certificate. */
-  static async open(world: World, options: NodeTlsOptions): Promise<NodeTls> {
+  static async open(world: World, options: NodeCertificatesOptions): Promise<NodeCertificates> {
     const { current } = options.configuration;
     const filesSeen = await stateOfFiles(world, options.config, current);
     try {
-      return new NodeTls(world, options, await readCertificates(world, options.config, current), filesSeen);
+      return new NodeCertificates(world, options, await readCertificates(world, options.config, current), filesSeen);
     } catch (error) {
       throw error instanceof ConfigurationError ? new NodeStartError(error.message) : error;
     }
@@ -202,7 +202,7 @@ function toCompare({ listeners, atBrokers, atControllers }: Certificates) {
   return [[...listeners], atBrokers, atControllers];
 }
 
-type Encrypted = NodeTlsOptions["config"];
+type Encrypted = NodeCertificatesOptions["config"];
 
 function encryptedNames({ listeners, encryptedAt }: Encrypted): string[] {
   const own = listeners.filter(({ securityProtocol }) => securityProtocol.endsWith("SSL")).map(({ name }) => name);

@@ -11,7 +11,7 @@ import { errorByCode, errorCode } from "@samsa/protocol";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { topicAutoCreationsMax } from "../limits.ts";
 import { isInternalTopic } from "./internal-topics.ts";
-import { unknownTopicError } from "./unknown-topic.ts";
+import { unknownTopicErrorCode } from "./unknown-topic.ts";
 
 const createTopicsVersion = 7;
 
@@ -30,7 +30,7 @@ export class AutoTopicCreator {
   /** Starts the creation of the allowed topics on the client's behalf; returns at once. */
   create(names: readonly string[], context: RequestContext): void {
     const creatable = names.filter((name) => {
-      const wrong = unknownTopicError(name) !== errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      const wrong = unknownTopicErrorCode(name) !== errorCode.UNKNOWN_TOPIC_OR_PARTITION;
       return !wrong && !isInternalTopic(name) && !this.#inFlight.has(name);
     });
     const taken = creatable.slice(0, Math.max(0, topicAutoCreationsMax - this.#inFlight.size));

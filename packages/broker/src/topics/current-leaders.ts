@@ -4,7 +4,7 @@
  */
 import { errorCode } from "@samsa/protocol";
 import type { NodeServices } from "../handlers/node-services.ts";
-import type { Partition } from "../partitions/partition.ts";
+import type { HostedPartition } from "../partitions/partition.ts";
 
 export interface NodeEndpoint {
   readonly nodeId: number;
@@ -26,7 +26,7 @@ export class CurrentLeaderHints {
   /** Returns the fields to add to a partition's response. */
   forError(
     error: number,
-    partition: Partition | undefined,
+    partition: HostedPartition | undefined,
   ): { currentLeader?: { leaderId: number; leaderEpoch: number } } {
     const moved = error === errorCode.NOT_LEADER_OR_FOLLOWER || error === errorCode.FENCED_LEADER_EPOCH;
     if (!moved || partition === undefined) return {};

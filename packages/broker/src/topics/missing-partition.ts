@@ -10,7 +10,7 @@ export interface RequestedPartition {
 }
 
 /** The error code for a partition that `services.partitions` does not have. */
-export function missingPartitionError(services: NodeServices, named: RequestedPartition): number {
+export function missingPartitionErrorCode(services: NodeServices, named: RequestedPartition): number {
   const { topic, partition, usesTopicIds } = named;
   const { partitions } = services;
   if (usesTopicIds && topic === "") return errorCode.UNKNOWN_TOPIC_ID;

@@ -2,7 +2,7 @@
 import { invalidTopicNameReason } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 
-export function unknownTopicError(name: string): number {
+export function unknownTopicErrorCode(name: string): number {
   return invalidTopicNameReason(name) === undefined
     ? errorCode.UNKNOWN_TOPIC_OR_PARTITION
     : errorCode.INVALID_TOPIC_EXCEPTION;

@@ -15,9 +15,9 @@ import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import {
   type AdminRequestSender,
-  missingItemResponse,
+  errorCodeToOutcome,
+  missingResponseItemError,
   type Outcome,
-  outcomeOfErrorCode,
   throwOnErrorCode,
 } from "./requests/requests.ts";
 import type { ChangeOptions } from "./topics.ts";
@@ -111,9 +111,9 @@ export class ConfigsAdmin {
           ...(version >= documentationVersion ? { includeDocumentation: documentation } : {}),
         }),
       });
-      const [returned = missingItemResponse] = results;
+      const [returned = missingResponseItemError] = results;
       const what = `describing the configuration of ${titleOf(resource)}`;
-      return outcomeOfErrorCode(resource, returned, what, () => ({
+      return errorCodeToOutcome(resource, returned, what, () => ({
         configs: (results[0]?.configs ?? []).map(entryOf),
       }));
     });
@@ -134,9 +134,9 @@ export class ConfigsAdmin {
         deadline,
         message: () => ({ resources: [{ ...addressOf(change), configs: operationsOf(change) }], validateOnly }),
       });
-      return outcomeOfErrorCode(
+      return errorCodeToOutcome(
         { type: change.type, name: change.name },
-        responses[0] ?? missingItemResponse,
+        responses[0] ?? missingResponseItemError,
         what,
         () => ({}),
       );

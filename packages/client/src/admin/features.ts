@@ -6,8 +6,8 @@ import { updateFeaturesResponse } from "@samsa/protocol/messages/update-features
 import type { CallOptions } from "../cluster/deadline.ts";
 import {
   type AdminRequestSender,
+  errorCodeToOutcome,
   type Outcome,
-  outcomeOfErrorCode,
   remainingTimeoutMs,
   throwOnErrorCode,
 } from "./requests/requests.ts";
@@ -97,6 +97,6 @@ export async function updateFeatures(
   return updates.map(({ name }) => {
     const own = response.results.find(({ feature }) => feature === name);
     const returned = own === undefined || response.errorCode !== 0 ? response : own;
-    return outcomeOfErrorCode({ name }, returned, `changing feature ${name}`, () => ({}));
+    return errorCodeToOutcome({ name }, returned, `changing feature ${name}`, () => ({}));
   });
 }

@@ -13,9 +13,9 @@ import type { CallOptions } from "../cluster/deadline.ts";
 import type { TopicPartition } from "../offsets/topic-partition.ts";
 import {
   type AdminRequestSender,
-  captureItemOutcome,
+  errorCodeToOutcome,
   type Outcome,
-  outcomeOfErrorCode,
+  runAndCaptureOutcome,
   throwOnErrorCode,
 } from "./requests/requests.ts";
 
@@ -66,7 +66,7 @@ export class LogDirsAdmin {
     const requested = brokers ?? (await this.#requests.brokers(deadline));
     return Promise.all(
       requested.map((broker) =>
-        captureItemOutcome({ broker }, async () => {
+        runAndCaptureOutcome({ broker }, async () => {
           const { results } = await this.#requests.send({
             what: `describing the log directories of broker ${broker}`,
             target: { broker },
@@ -89,7 +89,7 @@ export class LogDirsAdmin {
     const deadline = this.#requests.deadline(options);
     return Promise.all(
       replicas.map(({ broker, path, topic, partition }) =>
-        captureItemOutcome({ broker, path, topic, partition }, async () => {
+        runAndCaptureOutcome({ broker, path, topic, partition }, async () => {
           const what = `moving ${topic}-${partition} to ${path} on broker ${broker}`;
           await this.#requests.send({
             what,
@@ -108,7 +108,7 @@ export class LogDirsAdmin {
 
 function directoryOf(returned: DescribeLogDirsResponseDescribeLogDirsResult): LogDirectories["directories"][number] {
   const path = returned.logDir;
-  return outcomeOfErrorCode({ path }, returned, `log directory ${path}`, () => ({
+  return errorCodeToOutcome({ path }, returned, `log directory ${path}`, () => ({
     totalBytes: Number(returned.totalBytes),
     usableBytes: Number(returned.usableBytes),
     isCordoned: returned.isCordoned,

@@ -7,11 +7,11 @@ import { electLeadersResponse } from "@samsa/protocol/messages/elect-leaders-res
 import { listPartitionReassignmentsRequest } from "@samsa/protocol/messages/list-partition-reassignments-request";
 import { listPartitionReassignmentsResponse } from "@samsa/protocol/messages/list-partition-reassignments-response";
 import type { CallOptions } from "../cluster/deadline.ts";
-import { groupPartitionsByTopic, partitionName, type TopicPartition } from "../offsets/topic-partition.ts";
+import { formatTopicPartition, groupPartitionsByTopic, type TopicPartition } from "../offsets/topic-partition.ts";
 import {
   type AdminRequestSender,
+  errorCodeToOutcome,
   type Outcome,
-  outcomeOfErrorCode,
   remainingTimeoutMs,
   sortInRequestOrder,
   throwOnErrorCode,
@@ -88,8 +88,8 @@ export class PartitionsAdmin {
     const returned = response.responses.flatMap(({ name: topic, partitions: ofTopic }) =>
       ofTopic.map((each) => ({ topic, partition: each.partitionIndex, ...each })),
     );
-    return sortInRequestOrder(partitions, returned, partitionName).map((each) =>
-      outcomeOfErrorCode(partitionOf(each), each, `reassigning ${partitionName(each)}`, () => ({})),
+    return sortInRequestOrder(partitions, returned, formatTopicPartition).map((each) =>
+      errorCodeToOutcome(partitionOf(each), each, `reassigning ${formatTopicPartition(each)}`, () => ({})),
     );
   }
 
@@ -148,9 +148,9 @@ export class PartitionsAdmin {
     const returned = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
       partitionResult.map((each) => ({ topic, partition: each.partitionId, ...each })),
     );
-    return sortInRequestOrder(partitions ?? [], returned, partitionName).map((each) => {
+    return sortInRequestOrder(partitions ?? [], returned, formatTopicPartition).map((each) => {
       if (each.errorCode === errorCode.ELECTION_NOT_NEEDED) return { ...partitionOf(each), isElected: false };
-      return outcomeOfErrorCode(partitionOf(each), each, `electing a leader of ${partitionName(each)}`, () => ({
+      return errorCodeToOutcome(partitionOf(each), each, `electing a leader of ${formatTopicPartition(each)}`, () => ({
         isElected: true,
       }));
     });

@@ -5,7 +5,7 @@ import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-reques
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import type { CallOptions } from "../cluster/deadline.ts";
 import { groupPartitionsByTopic, type TopicPartition, type TopicPartitionOffset } from "../offsets/topic-partition.ts";
-import { type AdminRequestSender, type Outcome, outcomeOfErrorCode, remainingTimeoutMs } from "./requests/requests.ts";
+import { type AdminRequestSender, errorCodeToOutcome, type Outcome, remainingTimeoutMs } from "./requests/requests.ts";
 import { sendToLeaders } from "./requests/send-to-leaders.ts";
 
 /** Kafka's special timestamps for positions in the log, and the versions of ListOffsets that know them. */
@@ -68,7 +68,7 @@ export class RecordsAdmin {
       return response.topics.flatMap(({ name: topic, partitions: returned }) =>
         returned.map((found) => {
           const item = { topic, partition: found.partitionIndex };
-          return outcomeOfErrorCode(item, found, `finding the offset of ${topic}-${found.partitionIndex}`, () => ({
+          return errorCodeToOutcome(item, found, `finding the offset of ${topic}-${found.partitionIndex}`, () => ({
             offset: Number(found.offset),
             timestamp: Number(found.timestamp),
             leaderEpoch: found.leaderEpoch,
@@ -99,7 +99,7 @@ export class RecordsAdmin {
         returned.map((deleted) => {
           const item = { topic, partition: deleted.partitionIndex };
           const what = `deleting records of ${topic}-${deleted.partitionIndex}`;
-          return outcomeOfErrorCode(item, deleted, what, () => ({ lowWatermark: Number(deleted.lowWatermark) }));
+          return errorCodeToOutcome(item, deleted, what, () => ({ lowWatermark: Number(deleted.lowWatermark) }));
         }),
       );
     });

@@ -12,8 +12,8 @@ import { KafkaError } from "../kafka-error.ts";
 import { checkConfigValuesAreStrings } from "./configs.ts";
 import {
   type AdminRequestSender,
+  errorCodeToOutcome,
   type Outcome,
-  outcomeOfErrorCode,
   remainingTimeoutMs,
   sortInRequestOrder,
   throwOnErrorCode,
@@ -97,7 +97,7 @@ export class TopicsAdmin {
       check: ({ topics: returned }) => checkController(returned),
     });
     return sortInRequestOrder(topics, response.topics, byName).map((topic) =>
-      outcomeOfErrorCode({ name: topic.name }, topic, `creating topic ${topic.name}`, () => ({
+      errorCodeToOutcome({ name: topic.name }, topic, `creating topic ${topic.name}`, () => ({
         id: topic.topicId,
         partitions: topic.numPartitions,
         replicationFactor: topic.replicationFactor,
@@ -122,7 +122,7 @@ export class TopicsAdmin {
     return sortInRequestOrder(requested, response.responses, byName).map((topic) => {
       const name = topic.name ?? "";
       if (topic.errorCode === errorCode.NONE) this.#requests.cluster.removed(name);
-      return outcomeOfErrorCode({ name }, topic, `deleting topic ${name}`, () => ({}));
+      return errorCodeToOutcome({ name }, topic, `deleting topic ${name}`, () => ({}));
     });
   }
 
@@ -148,7 +148,7 @@ export class TopicsAdmin {
       check: ({ results }) => checkController(results),
     });
     return sortInRequestOrder(topics, response.results, byName).map((topic) =>
-      outcomeOfErrorCode({ name: topic.name }, topic, `adding partitions to topic ${topic.name}`, () => ({})),
+      errorCodeToOutcome({ name: topic.name }, topic, `adding partitions to topic ${topic.name}`, () => ({})),
     );
   }
 }

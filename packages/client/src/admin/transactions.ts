@@ -18,10 +18,10 @@ import { groupPartitionsByTopic, type TopicPartition } from "../offsets/topic-pa
 import { findHangingTransactions, type HangingTransactionSearchOptions } from "./hanging-transactions.ts";
 import {
   type AdminRequestSender,
-  captureItemOutcome,
+  errorCodeToOutcome,
   type OnMissing,
   type Outcome,
-  outcomeOfErrorCode,
+  runAndCaptureOutcome,
   throwOnErrorCode,
 } from "./requests/requests.ts";
 import { sendToLeaders } from "./requests/send-to-leaders.ts";
@@ -142,7 +142,7 @@ export class TransactionsAdmin {
     const deadline = this.#requests.deadline(options);
     return Promise.all(
       transactionalIds.map((transactionalId) =>
-        captureItemOutcome({ transactionalId }, async () => {
+        runAndCaptureOutcome({ transactionalId }, async () => {
           const what = `describing the transaction of ${transactionalId}`;
           const { transactionStates } = await this.#requests.send({
             what,
@@ -189,7 +189,7 @@ export class TransactionsAdmin {
       return response.topics.flatMap(({ name: topic, partitions: returned }) =>
         returned.map((found) => {
           const item = { topic, partition: found.partitionIndex };
-          return outcomeOfErrorCode(
+          return errorCodeToOutcome(
             item,
             found,
             `describing the producers of ${topic}-${found.partitionIndex}`,
@@ -246,7 +246,7 @@ export class TransactionsAdmin {
       });
       const returned = response.markers[0]?.topics[0]?.partitions[0] ?? { errorCode: -1 };
       return [
-        outcomeOfErrorCode(
+        errorCodeToOutcome(
           { topic, partition },
           returned,
           `aborting a transaction in ${topic}-${partition}`,

@@ -15,7 +15,7 @@ import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinat
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { type MetadataResponse, metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import type { ApiDefinition, RequestBuilder } from "../connections/api.ts";
-import { type BrokerAddress, formatBrokerAddress, gatewayAddressOf } from "../connections/broker-address.ts";
+import { type BrokerAddress, brokerAddressViaGateway, formatBrokerAddress } from "../connections/broker-address.ts";
 import type { BrokerConnection } from "../connections/broker-connection.ts";
 import type { ConnectionPool, ConnectionPurpose } from "../connections/connections.ts";
 import type { ClientActivityRecorder } from "../diagnostics/activity.ts";
@@ -340,7 +340,7 @@ export class Cluster {
   /** A client behind a gateway cannot use the addresses that brokers have among themselves. */
   #reachable(id: number, address: BrokerAddress): BrokerAddress {
     const gateway = this.#options.bootstrap[0]?.url;
-    return gateway === undefined ? address : gatewayAddressOf(gateway, id, address);
+    return gateway === undefined ? address : brokerAddressViaGateway(gateway, id, address);
   }
 
   /**

@@ -98,7 +98,7 @@ function shown(url: string): string {
 }
 
 /** Returns the address of a broker for a client that uses the gateway: `wss://host/kafka/3` for broker 3. */
-export function gatewayAddressOf(gateway: string, id: number, { host, port }: BrokerAddress): BrokerAddress {
+export function brokerAddressViaGateway(gateway: string, id: number, { host, port }: BrokerAddress): BrokerAddress {
   const url = new URL(gateway);
   url.pathname = `${url.pathname.replace(/\/$/, "")}/${id}`;
   return { host, port, url: url.href };

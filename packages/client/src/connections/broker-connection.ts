@@ -18,7 +18,7 @@ import type { ApiDefinition, PooledResponse, RequestBuilder } from "./api.ts";
 import { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
 import { connectError, noResponseError, notKafkaBrokerError, requestEncodingError } from "./connection-errors.ts";
 import type { ConnectionSettings } from "./connection-settings.ts";
-import { DelayedRequests } from "./delayed-requests.ts";
+import { DelayedRequestQueue } from "./delayed-requests.ts";
 import { poolLargeBuffersOnly, unpooledBuffers } from "./unpooled-buffers.ts";
 import { withTimeout } from "./with-timeout.ts";
 
@@ -76,7 +76,7 @@ export class BrokerConnection {
   #renewAtMs = Number.POSITIVE_INFINITY;
   /** When the authenticated session expires. */
   #expiresMs = Number.POSITIVE_INFINITY;
-  readonly #held = new DelayedRequests();
+  readonly #held = new DelayedRequestQueue();
   /** The total time for which the broker has throttled this connection. */
   #throttledMs = 0;
   #isRetired = false;

@@ -3,7 +3,7 @@
  *
  * Invariant: requests are sent in the order in which they were added.
  */
-export class DelayedRequests {
+export class DelayedRequestQueue {
   readonly #waiting: (() => void)[] = [];
   #holds = 0;
 

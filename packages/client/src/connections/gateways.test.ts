@@ -5,7 +5,7 @@ import { type RunningNode, startNode } from "samsa";
 import { Kafka } from "../kafka.ts";
 import { FakeGateway } from "../testing/fake-gateway.ts";
 import { text } from "../values/value-type.ts";
-import { formatBrokerAddress, gatewayAddressOf, parseBrokerAddresses } from "./broker-address.ts";
+import { brokerAddressViaGateway, formatBrokerAddress, parseBrokerAddresses } from "./broker-address.ts";
 
 let node: RunningNode;
 let gateway: FakeGateway;
@@ -23,10 +23,10 @@ after(async () => {
 test("a gateway URL without a broker id connects to any broker, and one with a broker id connects to that broker", () => {
   const [any] = parseBrokerAddresses("wss://shop.example.org/kafka/?via=eu", undefined);
   assert.deepEqual(any, { host: "shop.example.org", port: 443, url: "wss://shop.example.org/kafka/?via=eu" });
-  const third = gatewayAddressOf(any?.url ?? "", 3, { host: "10.0.0.3", port: 9092 });
+  const third = brokerAddressViaGateway(any?.url ?? "", 3, { host: "10.0.0.3", port: 9092 });
   assert.deepEqual(third, { host: "10.0.0.3", port: 9092, url: "wss://shop.example.org/kafka/3?via=eu" });
   assert.equal(formatBrokerAddress(third), "wss://shop.example.org/kafka/3");
-  assert.equal(gatewayAddressOf("ws://[::1]:8080", 0, third).url, "ws://[::1]:8080/0");
+  assert.equal(brokerAddressViaGateway("ws://[::1]:8080", 0, third).url, "ws://[::1]:8080/0");
 });
 
 for (const { brokers, tls, says } of [

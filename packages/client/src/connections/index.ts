@@ -10,17 +10,17 @@ export { apiVersionsCodec } from "./sasl/api-versions-codec.ts";
 export { createSaslAuthenticator, type PasswordLogin, type SaslOptions } from "./sasl/authenticator.ts";
 export {
   type NodeCredential,
-  pendingLoginUsername,
   signForwardedFor,
+  usernameBeforeLogin,
   verifyForwardedFor,
 } from "./sasl/forwarded-for.ts";
 export { type ForwardedSaslRequest, saslAuthenticateCodec } from "./sasl/sasl-authenticate-codec.ts";
 export {
   type BrokerHealth,
+  type BrokerServersReport,
   type DiskHealth,
   describeServersRequest,
   describeServersResponse,
   type ServerDescription,
   type ServerState,
-  type ServersOfBroker,
 } from "./servers-message.ts";

@@ -47,7 +47,7 @@ export interface BrokerHealth {
   readonly journalProblem?: string | undefined;
 }
 
-export interface ServersOfBroker {
+export interface BrokerServersReport {
   readonly brokerId: number;
   /** The user of this connection, such as `User:anna`. */
   readonly principal: string;
@@ -65,7 +65,7 @@ export interface DescribeServersRequest extends DescribeClusterRequest {
 }
 
 export interface DescribeServersResponse extends DescribeClusterResponse {
-  readonly ofBroker?: ServersOfBroker | undefined;
+  readonly ofBroker?: BrokerServersReport | undefined;
 }
 
 /** Kafka numbers its own tags from 0. */
@@ -133,7 +133,7 @@ export const describeServersResponse: MessageCodec<DescribeServersResponse> = {
       clusterAuthorizedOperations: reader.int32("clusterAuthorizedOperations"),
     };
     const text = readTaggedString(reader, tag);
-    return text === undefined ? response : { ...response, ofBroker: JSON.parse(text) as ServersOfBroker };
+    return text === undefined ? response : { ...response, ofBroker: JSON.parse(text) as BrokerServersReport };
   },
 };
 

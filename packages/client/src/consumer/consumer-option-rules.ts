@@ -1,19 +1,19 @@
 /** The rules for the options of a consumer. */
 import type { Logger } from "@samsa/env";
 import {
+  anyOfRule,
   booleanRule,
   checkOption,
   checkOptions,
   functionRule,
   listRule,
   minimumRule,
-  type OptionRule,
   type OptionRules,
+  type OptionValidationRule,
   objectRule,
   oneOfRule,
   requiredRule,
   stringRule,
-  unionRule,
   wholeNumberRule,
 } from "../check-options.ts";
 import type { TopicPartition } from "../offsets/topic-partition.ts";
@@ -21,21 +21,21 @@ import type { ConsumerOptions } from "./consumer-options.ts";
 
 const anyNumber = minimumRule(0);
 const offset = wholeNumberRule(0, Number.MAX_SAFE_INTEGER);
-export const nonEmptyNameRule: OptionRule = {
+export const nonEmptyNameRule: OptionValidationRule = {
   admits: (value) => typeof value === "string" && value !== "",
   says: "a non-empty string",
 };
-const pattern: OptionRule = {
+const pattern: OptionValidationRule = {
   admits: (value) => objectRule.admits(value) && "source" in (value as object),
   says: "a RegExp",
 };
-export const topicsRule: OptionRule = unionRule(
+export const topicsRule: OptionValidationRule = anyOfRule(
   "a topic name, a list of names, or a RegExp",
   nonEmptyNameRule,
   listRule(nonEmptyNameRule),
   pattern,
 );
-const partition: OptionRule = {
+const partition: OptionValidationRule = {
   admits: (value) => {
     if (!objectRule.admits(value)) return false;
     const caller = value as Partial<TopicPartition & { readonly offset: number }>;
@@ -44,7 +44,7 @@ const partition: OptionRule = {
   },
   says: "in the form { topic, partition } or { topic, partition, offset }",
 };
-const deadLetters: OptionRule = {
+const deadLetters: OptionValidationRule = {
   admits: (value) =>
     objectRule.admits(value) &&
     nonEmptyNameRule.admits((value as { readonly deadLetterTopic?: unknown }).deadLetterTopic),
@@ -52,12 +52,12 @@ const deadLetters: OptionRule = {
 };
 
 // Java's numbers for the first and the last record work too.
-const startPosition = unionRule(
+const startPosition = anyOfRule(
   '"earliest", "latest", "none", or a time in milliseconds',
   oneOfRule("earliest", "latest", "none"),
   minimumRule(-2),
 );
-const startPositions: OptionRule = {
+const startPositions: OptionValidationRule = {
   // A Date or a Map has no values of its own, and must not pass for an object without topics.
   admits: (value) =>
     Object.prototype.toString.call(value) === "[object Object]" &&
@@ -65,7 +65,7 @@ const startPositions: OptionRule = {
   says: "an object with start positions",
 };
 const assignorName = oneOfRule("range", "roundrobin", "cooperative-sticky", "RoundRobinAssigner");
-const customAssignor: OptionRule = {
+const customAssignor: OptionValidationRule = {
   admits: (value) => {
     const { name, assign } = (value ?? {}) as { readonly name?: unknown; readonly assign?: unknown };
     return nonEmptyNameRule.admits(name) && functionRule.admits(assign);
@@ -78,10 +78,10 @@ export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
   topics: topicsRule,
   partitions: listRule(partition),
   until: oneOfRule("end"),
-  from: unionRule(`${startPosition.says}, or an object with these by topic`, startPosition, startPositions),
+  from: anyOfRule(`${startPosition.says}, or an object with these by topic`, startPosition, startPositions),
   key: objectRule,
   value: objectRule,
-  onBadRecord: unionRule(
+  onBadRecord: anyOfRule(
     '"stop", "skip", { deadLetterTopic } or a function',
     oneOfRule("stop", "skip"),
     deadLetters,
@@ -89,7 +89,7 @@ export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
   ),
   isolation: oneOfRule("read_committed", "read_uncommitted"),
   protocol: oneOfRule("classic", "consumer"),
-  assignors: listRule(unionRule(`${assignorName.says}, or ${customAssignor.says}`, assignorName, customAssignor)),
+  assignors: listRule(anyOfRule(`${assignorName.says}, or ${customAssignor.says}`, assignorName, customAssignor)),
   instanceId: nonEmptyNameRule,
   sessionTimeoutMs: wholeNumberRule(1),
   heartbeatIntervalMs: wholeNumberRule(1),

@@ -205,7 +205,7 @@ export function resolveConsumerSettings(
   };
 }
 
-export function startPositionOf({ from }: ConsumerSettings, topic: string): StartPosition {
+export function startPositionForTopic({ from }: ConsumerSettings, topic: string): StartPosition {
   if (typeof from !== "object") return from;
   return (Object.hasOwn(from, topic) ? from[topic] : undefined) ?? "latest";
 }

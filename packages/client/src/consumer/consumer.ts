@@ -26,11 +26,16 @@ import {
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
 import { isRetriablePartitionError } from "../offsets/retriable-errors.ts";
 import type { LogPosition, TopicPartition } from "../offsets/topic-partition.ts";
-import { prepareDeserialization, recordOriginOf, waitUntilDeserializable } from "../values/prepare-record.ts";
+import { createRecordOrigin, prepareDeserialization, waitUntilDeserializable } from "../values/prepare-record.ts";
 import { decodeValue, type ValueType } from "../values/value-type.ts";
 import { ConsumedRecord } from "./consumed-record.ts";
 import { checkOffset, checkRecordCount, checkTimestampArgument, checkTopics } from "./consumer-option-rules.ts";
-import { type BadRecord, type ConsumerOptions, type ConsumerSettings, startPositionOf } from "./consumer-options.ts";
+import {
+  type BadRecord,
+  type ConsumerOptions,
+  type ConsumerSettings,
+  startPositionForTopic,
+} from "./consumer-options.ts";
 import { AssignedPartitions } from "./group/assigned-partitions.ts";
 import { OffsetCommitter } from "./group/commits.ts";
 import { createMembership } from "./group/create-membership.ts";
@@ -44,13 +49,13 @@ import { ConsumerLoopContext } from "./loop-context.ts";
 import { EndOffsetWatcher } from "./reading/end-offset-watcher.ts";
 import {
   FetchedRecordIterator,
-  markProcessed,
+  markRecordProcessed,
   type RecordInProgress,
-  takeRecordBatch,
+  takeConsecutiveRecords,
 } from "./reading/fetched-record-iterator.ts";
 import { Fetcher } from "./reading/fetcher.ts";
 import { NewPartitionDetector } from "./reading/new-partitions.ts";
-import type { PartitionState } from "./reading/partition-state.ts";
+import type { ConsumedPartitionState } from "./reading/partition-state.ts";
 import { StartPositionResolver } from "./reading/positions.ts";
 import { ReceivedRecord } from "./received-record.ts";
 
@@ -112,7 +117,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#topics = options.topics === undefined ? undefined : new SubscribedTopics(options.topics, context.logger);
     const membershipOptions = { ...context, topics: this.#topics };
     this.#membership = createMembership(membershipOptions, options as unknown as ConsumerOptions<never, never>);
-    const byName = new Map<string, PartitionState>();
+    const byName = new Map<string, ConsumedPartitionState>();
     this.#commits = new OffsetCommitter({ ...context, membership: this.#membership, partitions: byName });
     this.#callbacks = new RebalanceCallbacks(options, (error) => this.#ready.fail(error));
     this.#assigned = new AssignedPartitions({
@@ -135,7 +140,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const reading = {
       ...context,
       partitions: () => this.#assigned.inTurn,
-      failed: (partition: PartitionState, error: unknown) => this.#failPartition(partition, error),
+      failed: (partition: ConsumedPartitionState, error: unknown) => this.#failPartition(partition, error),
     };
     this.#positions = new StartPositionResolver({
       ...reading,
@@ -211,7 +216,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
           yield record;
           this.#limit.done();
         }
-        markProcessed(taken);
+        markRecordProcessed(taken);
       }
     } finally {
       this.#endLoop();
@@ -227,7 +232,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       for (;;) {
         const first = await this.#ready.next();
         if (first === undefined) return;
-        const taken = takeRecordBatch(first, recordsMax, bytesMax);
+        const taken = takeConsecutiveRecords(first, recordsMax, bytesMax);
         first.progress.join(taken.length);
         const records: ConsumedRecord<Key, Value>[] = [];
         let validCount = 0;
@@ -249,7 +254,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
           yield records;
           this.#limit.done();
         }
-        for (const each of taken.slice(0, validCount)) markProcessed(each);
+        for (const each of taken.slice(0, validCount)) markRecordProcessed(each);
         if (validCount === taken.length) continue;
         if (this.#continuesAfter(first)) throw failure;
         this.#abandon();
@@ -288,7 +293,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
           const prepared = this.#prepared(taken);
           if (prepared !== undefined && !(await prepared)) return;
           await this.#handle(taken, traced);
-          markProcessed(taken);
+          markRecordProcessed(taken);
         });
       }
       await lanes.idle();
@@ -498,7 +503,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     });
   }
 
-  #prepare(added: readonly PartitionState[]): void {
+  #prepare(added: readonly ConsumedPartitionState[]): void {
     this.#paused.apply();
     if (this.#options.onAssigned) this.#callbacks.waitFor(this.#positions.noteEnds(added, this.#ending.signal));
   }
@@ -539,9 +544,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const { key: keyType, value: valueType } = this.#types;
     const where = `of the record at offset ${offset} of ${state.name}`;
     try {
-      const keyOrigin = recordOriginOf(keyType as never, "key", headers);
+      const keyOrigin = createRecordOrigin(keyType as never, "key", headers);
       const key = raw.key === null ? (null as Key) : decodeValue(keyType, raw.key, () => `the key ${where}`, keyOrigin);
-      const valueOrigin = recordOriginOf(valueType as never, "value", headers);
+      const valueOrigin = createRecordOrigin(valueType as never, "value", headers);
       const value = decodeValue(valueType, raw.value, () => `the value ${where}`, valueOrigin);
       const fields = { topic, partition, offset, timestamp, key, value, leaderEpoch };
       return new ConsumedRecord(fields, headers, this.#commits, taken.topicId);
@@ -568,11 +573,11 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** The position is before the start or after the end of the log. */
-  async #notInLog(state: PartitionState): Promise<void> {
+  async #notInLog(state: ConsumedPartitionState): Promise<void> {
     const { cluster, settings } = this.#context;
     const { onDeleted } = this.#options;
     const { topic, partition, fetchOffset: offset, seeks } = state;
-    const from = startPositionOf(settings, topic);
+    const from = startPositionForTopic(settings, topic);
     if (offset === undefined || (onDeleted === undefined && !cluster.isBehindGateway) || from === "none") {
       this.#startOver(state);
       return;
@@ -605,7 +610,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     }
   }
 
-  #startOver(state: PartitionState): void {
+  #startOver(state: ConsumedPartitionState): void {
     const { name, fetchOffset } = state;
     this.#context.logger.warn("The fetch offset is out of range: resetting it", {
       partition: name,
@@ -617,10 +622,10 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** Unfinished records before the new position are delivered again. */
-  #goBack(state: PartitionState, { offset, leaderEpoch }: LogPosition): void {
+  #goBack(state: ConsumedPartitionState, { offset, leaderEpoch }: LogPosition): void {
     const { name, fetchOffset, progress } = state;
     const message = `the log of ${name} was truncated: the records from offset ${offset} on differ from those that were read`;
-    if (startPositionOf(this.#context.settings, state.topic) === "none") {
+    if (startPositionForTopic(this.#context.settings, state.topic) === "none") {
       this.#failPartition(state, new KafkaError("OFFSET_OUT_OF_RANGE", message));
       return;
     }
@@ -632,7 +637,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
    * The new topic is read from its first record on, whatever `from` says, because the consumer was there before the
    * topic.
    */
-  #beginNewTopic(state: PartitionState): void {
+  #beginNewTopic(state: ConsumedPartitionState): void {
     this.#context.logger.warn("The topic was deleted and created again: reading it from its first record", {
       partition: state.name,
     });
@@ -640,7 +645,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#fetcher.wake();
   }
 
-  async #seekToTime(state: PartitionState, timestamp: number, deadline: Deadline): Promise<void> {
+  async #seekToTime(state: ConsumedPartitionState, timestamp: number, deadline: Deadline): Promise<void> {
     checkTimestampArgument("consumer.seek", timestamp);
     const { cluster, settings } = this.#context;
     const { isReadCommitted } = settings;
@@ -649,7 +654,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** The loop throws the error when it is this partition's turn. The other partitions are read on. */
-  #failPartition(state: PartitionState, error: unknown): void {
+  #failPartition(state: ConsumedPartitionState, error: unknown): void {
     state.fail(error);
     this.#ready.add(state);
   }

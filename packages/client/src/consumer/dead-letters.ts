@@ -6,7 +6,7 @@
  * original record stays where it was read.
  */
 import type { Logger } from "@samsa/env";
-import { partitionOfKey } from "@samsa/protocol";
+import { murmur2PartitionForKey } from "@samsa/protocol";
 import type { Cluster } from "../cluster/cluster.ts";
 import { KafkaError } from "../kafka-error.ts";
 
@@ -61,7 +61,7 @@ export class DeadLetterWriter {
     const all = this.#cluster.metadata.topics.get(topic)?.partitions ?? [];
     const led = all.filter(({ leader }) => leader >= 0);
     if (key === null || led.length === 0) return {};
-    const chosen = led[partitionOfKey(key, led.length)];
+    const chosen = led[murmur2PartitionForKey(key, led.length)];
     return chosen === undefined ? {} : { partition: chosen.partition };
   }
 }

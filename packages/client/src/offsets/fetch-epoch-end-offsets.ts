@@ -5,7 +5,7 @@ import { offsetForLeaderEpochResponse } from "@samsa/protocol/messages/offset-fo
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { requirePartitionLeader } from "./list-offsets.ts";
-import { partitionError } from "./retriable-errors.ts";
+import { createPartitionError } from "./retriable-errors.ts";
 
 const api = { request: offsetForLeaderEpochRequest, response: offsetForLeaderEpochResponse };
 
@@ -36,7 +36,7 @@ export function fetchEpochEndOffsets(
     );
     const ends = new Map<number, number>();
     for (const found of responses.flatMap(({ topics }) => topics).flatMap(({ partitions }) => partitions)) {
-      if (found.errorCode !== errorCode.NONE) throw partitionError(found.errorCode, what);
+      if (found.errorCode !== errorCode.NONE) throw createPartitionError(found.errorCode, what);
       ends.set(found.partition, Number(found.endOffset));
     }
     return ends;

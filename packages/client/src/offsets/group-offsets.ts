@@ -8,7 +8,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import type { GroupIdentity, GroupOffsetCommit } from "./group-identity.ts";
-import { commitError } from "./retriable-errors.ts";
+import { createOffsetCommitError } from "./retriable-errors.ts";
 import {
   groupPartitionsByTopic,
   type LogPosition,
@@ -161,7 +161,8 @@ export async function commitOffsets(cluster: Cluster, now: () => GroupOffsetComm
         const name = responseName || (names.get(topicId) ?? topicId);
         for (const { partitionIndex, errorCode: code } of partitions) {
           if (unknownTopicCodes.has(code)) await checkTopic(cluster, name, deadline);
-          if (code !== 0) throw commitError(code, `committing the offset of ${name}-${partitionIndex}`, requested);
+          if (code !== 0)
+            throw createOffsetCommitError(code, `committing the offset of ${name}-${partitionIndex}`, requested);
         }
       }
     },

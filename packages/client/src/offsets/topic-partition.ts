@@ -6,7 +6,7 @@ export interface TopicPartition {
 }
 
 /** The name of the partition as Kafka writes it: `orders-0`. */
-export function partitionName({ topic, partition }: TopicPartition): string {
+export function formatTopicPartition({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
 }
 

@@ -5,7 +5,7 @@
  * call, the next `flush` or `close` rejects with the reason.
  */
 import { importClientModule } from "../import-client-module.ts";
-import { LazyResult } from "./lazy-result.ts";
+import { LazyProxyCallResult } from "./lazy-result.ts";
 
 type Method = (...given: readonly unknown[]) => unknown;
 type Members = Readonly<Record<PropertyKey, unknown>>;
@@ -41,9 +41,9 @@ export function createLazyProxy<Part extends object>(
     if (isClosed) call("close", []);
     return loading;
   };
-  const call = (name: PropertyKey, given: readonly unknown[]): LazyResult => {
+  const call = (name: PropertyKey, given: readonly unknown[]): LazyProxyCallResult => {
     const called = loaded().then((found) => ({ result: (found[name] as Method)(...given) }));
-    const result = new LazyResult(called);
+    const result = new LazyProxyCallResult(called);
     called.catch((error: unknown) => {
       if (!result.isSeen) unseen ??= { error };
     });

@@ -2,7 +2,7 @@
  * The result of a method of a part that is still to be loaded. Like a `Delivery`, it need not be awaited, and only then
  * is the method's own result awaited: a producer keeps the failures that nobody has seen for `flush`.
  */
-export class LazyResult implements Promise<unknown> {
+export class LazyProxyCallResult implements Promise<unknown> {
   readonly [Symbol.toStringTag]: string = "LazyResult";
   /** Whether somebody has awaited the result. */
   isSeen = false;

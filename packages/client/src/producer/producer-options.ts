@@ -1,14 +1,14 @@
 /** The options of a producer. Unless stated otherwise, the defaults are those of Kafka's Java producer. */
 import type { Logger } from "@samsa/env";
 import {
+  anyOfRule,
   booleanRule,
   checkOptions,
   functionRule,
   minimumRule,
-  type OptionRule,
   type OptionRules,
+  type OptionValidationRule,
   oneOfRule,
-  unionRule,
   wholeNumberRule,
 } from "../check-options.ts";
 import { KafkaError } from "../kafka-error.ts";
@@ -96,7 +96,7 @@ export interface ProducerSettings extends SendingLimits {
 /** The field in the request has room for 32,767 bytes, and a character may take three. */
 const transactionalIdCharactersMax = 10_000;
 
-const valueType: OptionRule = {
+const valueType: OptionValidationRule = {
   admits: (type) => typeof type === "object" && type !== null && "encode" in type && typeof type.encode === "function",
   says: "a value type such as text or json()",
 };
@@ -113,7 +113,7 @@ export const producerOptionRules: OptionRules<ProducerOptions<never, never>> = {
   requestBytesMax: wholeNumberRule(1),
   bufferBytes: wholeNumberRule(1, Number.MAX_SAFE_INTEGER),
   deliveryTimeoutMs: minimumRule(1),
-  partitioner: unionRule(
+  partitioner: anyOfRule(
     `a function, or one of ${partitionerNames.join(", ")}`,
     functionRule,
     oneOfRule(...partitionerNames),

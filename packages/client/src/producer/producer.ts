@@ -20,7 +20,7 @@ import { isRecordList, MultiRecordSendResult } from "./multi-record-send-result.
 import { resolvePartitioner } from "./partitioners/partitioner.ts";
 import { RecordAccumulator } from "./placing/accumulator.ts";
 import {
-  type AtomicUnitRecord,
+  type AtomicWriteRecord,
   checkTopicName,
   type EncodedRecord,
   validateHeaders,
@@ -34,9 +34,9 @@ import {
   resolveProducerSettings,
   type SendingLimits,
 } from "./producer-options.ts";
-import type { AtomicUnitMetadata, BatchSettings, ProducerBatch } from "./sending/producer-batch.ts";
-import { Sender } from "./sending/sender.ts";
-import { type SendInTransaction, Transaction } from "./transactions/transaction.ts";
+import type { AtomicWriteMetadata, BatchSettings, ProducerBatch } from "./sending/producer-batch.ts";
+import { ProduceRequestSender } from "./sending/sender.ts";
+import { Transaction, type TransactionalSendFunction } from "./transactions/transaction.ts";
 import { TransactionRunner } from "./transactions/transactions.ts";
 import { type UnhandledFailure, UnhandledFailures } from "./unhandled-failures.ts";
 
@@ -72,7 +72,7 @@ export interface ProducerContext {
   readonly closed: (producer: Producer<never, never>) => void;
 }
 
-export interface ValueTypes<Key, Value> {
+export interface KeyAndValueTypes<Key, Value> {
   readonly key: ValueType<Key>;
   readonly value: ValueType<Value>;
 }
@@ -80,11 +80,11 @@ export interface ValueTypes<Key, Value> {
 /** Sends records to topics. `kafka.producer()` creates it. */
 export class Producer<Key, Value> {
   readonly #context: ProducerContext;
-  readonly #types: ValueTypes<Key, Value>;
+  readonly #types: KeyAndValueTypes<Key, Value>;
   readonly #completeHeaders: (headers: readonly HeaderToWrite[] | undefined) => readonly HeaderToWrite[] | undefined;
   readonly #settings: ProducerSettings;
   readonly #accumulator: RecordAccumulator;
-  readonly #sender: Sender;
+  readonly #sender: ProduceRequestSender;
   readonly #transactions: TransactionRunner;
   readonly #unsettled = new Set<ProducerBatch>();
   #flushed: (() => void)[] = [];
@@ -93,7 +93,7 @@ export class Producer<Key, Value> {
   #isClosed = false;
 
   /** @internal */
-  constructor(context: ProducerContext, types: ValueTypes<Key, Value>, options: ProducerOptions<Key, Value>) {
+  constructor(context: ProducerContext, types: KeyAndValueTypes<Key, Value>, options: ProducerOptions<Key, Value>) {
     const { cluster, logger, number, requestTimeoutMs } = context;
     this.#context = context;
     this.#types = types;
@@ -104,7 +104,7 @@ export class Producer<Key, Value> {
     };
     const settings = this.#settings;
     const identity = new ProducerIdentity(cluster, settings);
-    this.#sender = new Sender({
+    this.#sender = new ProduceRequestSender({
       cluster,
       logger,
       settings,
@@ -178,13 +178,18 @@ export class Producer<Key, Value> {
   async sendUnit(
     topic: TopicInfo,
     partition: number,
-    records: readonly AtomicUnitRecord[],
+    records: readonly AtomicWriteRecord[],
     own: BatchSettings,
-  ): Promise<AtomicUnitMetadata> {
+  ): Promise<AtomicWriteMetadata> {
     this.#checkSending(undefined);
     const { failure } = this.#transactions;
     if (failure !== undefined) throw failure.error;
-    return this.#accumulator.addUnit(topic, partition, records, own) as Promise<unknown> as Promise<AtomicUnitMetadata>;
+    return this.#accumulator.addUnit(
+      topic,
+      partition,
+      records,
+      own,
+    ) as Promise<unknown> as Promise<AtomicWriteMetadata>;
   }
 
   /**
@@ -242,7 +247,7 @@ export class Producer<Key, Value> {
     options: CallOptions = {},
   ): Promise<Result> {
     if (this.#isClosed) throw new KafkaError("CLOSED", "the producer is closed");
-    const add: SendInTransaction<Key, Value> = (topic, record, check) => {
+    const add: TransactionalSendFunction<Key, Value> = (topic, record, check) => {
       try {
         check();
       } catch (error) {

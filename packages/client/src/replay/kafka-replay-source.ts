@@ -1,6 +1,6 @@
 /** Reads the committed records of all partitions of a topic, for `ReplayedTopic`. */
 import { sleep } from "@samsa/env";
-import type { PartitionState } from "../consumer/reading/partition-state.ts";
+import type { ConsumedPartitionState } from "../consumer/reading/partition-state.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { createTopic, type ReplayedTopicSettings } from "./create-topic.ts";
@@ -121,7 +121,7 @@ async function* readFrom(
   }
 }
 
-function partOf(state: PartitionState): ReplayedBatch {
+function partOf(state: ConsumedPartitionState): ReplayedBatch {
   const { partition } = state;
   const records: ReplayedRecord[] = [];
   while (state.hasReady && records.length < partRecordsMax) {

@@ -23,7 +23,7 @@ import { KeyOrderedRunner } from "../consumer/key-ordered-runner.ts";
 import { ConsumerLoopContext } from "../consumer/loop-context.ts";
 import { traceRecordHandler, traceRecordLoop } from "../diagnostics/traced-processing.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { partitionName, type TopicPartition } from "../offsets/topic-partition.ts";
+import { formatTopicPartition, type TopicPartition } from "../offsets/topic-partition.ts";
 import { prepareDeserialization, waitUntilDeserializable } from "../values/prepare-record.ts";
 import type { ValueType } from "../values/value-type.ts";
 import { AcknowledgementFailures } from "./acknowledgement-failures.ts";
@@ -324,7 +324,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   }
 
   #warn(what: string, { locked, raw, deliveryCount }: RecordInProgress, error?: unknown): void {
-    const place = { partition: partitionName(locked.partition), offset: raw.offset, deliveryCount };
+    const place = { partition: formatTopicPartition(locked.partition), offset: raw.offset, deliveryCount };
     this.#context.logger.warn(what, error === undefined ? place : { ...place, error });
   }
 

@@ -7,12 +7,12 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { type PartitionWithTopicId, topicIdPartitionKey } from "../consumer/group/epochs/partitions-by-id.ts";
 import {
-  currentLeader,
+  currentPartitionLeaderId,
   type PartitionInBackoff,
   PartitionsInBackoff,
 } from "../consumer/reading/partitions-in-backoff.ts";
 import { isRetriablePartitionError } from "../offsets/retriable-errors.ts";
-import { partitionName } from "../offsets/topic-partition.ts";
+import { formatTopicPartition } from "../offsets/topic-partition.ts";
 import type { LockedRecords, RecordInProgress } from "./locked-records.ts";
 import type { ShareConsumerSettings } from "./share-consumer-options.ts";
 import { ShareLeaderFetcher, type ShareLeaderFetcherOptions } from "./share-leader.ts";
@@ -51,7 +51,7 @@ export class ShareFetcher {
   add(partitions: readonly PartitionWithTopicId[]): void {
     for (const partition of partitions) {
       this.#options.cluster.trackTopic(partition.topic);
-      const state = { ...partition, name: partitionName(partition), isTroubled: false, hasFailed: false };
+      const state = { ...partition, name: formatTopicPartition(partition), isTroubled: false, hasFailed: false };
       this.#partitions.set(topicIdPartitionKey(partition), state);
     }
     this.#wake();
@@ -164,7 +164,7 @@ export class ShareFetcher {
   #leaderOf(partition: ReadPartition): number {
     const { cluster } = this.#options;
     try {
-      const leader = currentLeader(cluster, partition);
+      const leader = currentPartitionLeaderId(cluster, partition);
       // The name may belong to another topic now, whose partitions the group assigns later.
       return cluster.metadata.topics.get(partition.topic)?.id === partition.topicId ? leader : -1;
     } catch (error) {

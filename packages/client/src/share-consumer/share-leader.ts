@@ -17,7 +17,7 @@ import { AcquisitionLocks } from "./locks.ts";
 import { PendingAcknowledgements } from "./pending-acknowledgements.ts";
 import type { ShareConsumerSettings } from "./share-consumer-options.ts";
 import {
-  acknowledgementErrorOf,
+  findAcknowledgementError,
   lockLostErrorCodes,
   missingPartitionError,
   type ShareAcknowledgeResult,
@@ -261,7 +261,7 @@ export class ShareLeaderFetcher {
     this.#isAcknowledging = false;
     if (response === undefined) return;
     const again = acknowledged.filter((each) => {
-      const error = acknowledgementErrorOf(response, each.partition);
+      const error = findAcknowledgementError(response, each.partition);
       if (error === undefined) return false;
       // The broker keeps the records locked while it cannot store their acknowledgements.
       const mayCount = error.retriable && !lockLostErrorCodes.has(error.code) && !isLast;
@@ -280,7 +280,8 @@ export class ShareLeaderFetcher {
     const response = await this.#request([], () => sendShareAcknowledge(this.#context(), request, { isRenewal: true }));
     let mayCount = false;
     for (const locked of aging) {
-      const error = response === undefined ? missingPartitionError : acknowledgementErrorOf(response, locked.partition);
+      const error =
+        response === undefined ? missingPartitionError : findAcknowledgementError(response, locked.partition);
       if (error === undefined) this.#locks.renewed(locked);
       else if (error.retriable) mayCount = true;
       else locked.isRenewable = false;

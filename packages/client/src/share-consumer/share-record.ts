@@ -1,6 +1,6 @@
 /** A record of a share group, as the application receives it. */
 import { ReceivedRecord, type ReceivedRecordFields } from "../consumer/received-record.ts";
-import { recordOriginOf } from "../values/prepare-record.ts";
+import { createRecordOrigin } from "../values/prepare-record.ts";
 import { decodeValue, type ValueType } from "../values/value-type.ts";
 import type { RecordInProgress } from "./locked-records.ts";
 
@@ -39,8 +39,8 @@ export function deserializeShareRecord<Key, Value>(
 ): ShareRecord<Key, Value> {
   const { topic, partition } = taken.locked.partition;
   const { offset, timestamp, leaderEpoch, key: keyBytes, value: valueBytes, headers } = taken.raw;
-  const keyOrigin = recordOriginOf(types.key as never, "key", headers);
-  const valueOrigin = recordOriginOf(types.value as never, "value", headers);
+  const keyOrigin = createRecordOrigin(types.key as never, "key", headers);
+  const valueOrigin = createRecordOrigin(types.value as never, "value", headers);
   const where = `of the record at offset ${offset} of ${topic}-${partition}`;
   const key = keyBytes === null ? (null as Key) : decodeValue(types.key, keyBytes, () => `the key ${where}`, keyOrigin);
   const value = decodeValue(types.value, valueBytes, () => `the value ${where}`, valueOrigin);

@@ -147,7 +147,7 @@ function checkWhole(
 }
 
 /** Returns undefined if the acknowledgements of the partition were accepted. */
-export function acknowledgementErrorOf(
+export function findAcknowledgementError(
   { errors }: ShareAcknowledgeResult,
   partition: PartitionWithTopicId,
 ): KafkaError | undefined {

@@ -27,14 +27,14 @@ export function prepareDeserialization(
   types: Types,
   { key, value, headers }: RecordToPrepare,
 ): Promise<unknown> | undefined {
-  const ofKey = key === null ? undefined : types.key.prepare?.(key, recordOriginOf(types.key, "key", headers));
+  const ofKey = key === null ? undefined : types.key.prepare?.(key, createRecordOrigin(types.key, "key", headers));
   const ofValue =
-    value === null ? undefined : types.value.prepare?.(value, recordOriginOf(types.value, "value", headers));
+    value === null ? undefined : types.value.prepare?.(value, createRecordOrigin(types.value, "value", headers));
   return ofKey === undefined || ofValue === undefined ? (ofKey ?? ofValue) : Promise.all([ofKey, ofValue]);
 }
 
 /** Undefined for records without headers and for types that do not look at them, so that most records need none. */
-export function recordOriginOf(
+export function createRecordOrigin(
   type: Preparing,
   part: "key" | "value",
   headers: Headers | undefined,

@@ -3,7 +3,7 @@
  * decides it. The ACLs are read from the cluster and evaluated as its brokers do.
  */
 import type { Admin } from "@samsa/client";
-import { type AccessDecision, type AccessQuery, explainAccess, resourcesForAccessQuery } from "@samsa/metadata/acls";
+import { type AccessDecision, type AccessQuery, aclResourcesForAccessQuery, explainAccess } from "@samsa/metadata/acls";
 import {
   aclClusterResourceName,
   aclOperationsByResourceType,
@@ -37,7 +37,7 @@ export async function explainAcls(
   const principal = parsePrincipal(user);
   const question: AccessQuery = { ...resource, principal, operation, host: options.host };
   const lists = await Promise.all(
-    resourcesForAccessQuery(question).map((each) => acls.list({ ...each, patternType: "MATCH" })),
+    aclResourcesForAccessQuery(question).map((each) => acls.list({ ...each, patternType: "MATCH" })),
   );
   const decision = explainAccess(lists.flat(), question);
   const { elsewhere, ...fromHost } = decision;

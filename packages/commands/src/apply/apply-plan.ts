@@ -8,7 +8,7 @@ import { type Admin, KafkaError } from "@samsa/client";
 import type { ConfigEntry, TopicInfo } from "@samsa/client/internals";
 import { configKeysOfScope } from "@samsa/metadata/configuration";
 import { resultOrKafkaError } from "../terminal/output.ts";
-import { type ClusterFile, type DeclaredTopic, formatAcl, formatQuotaEntity } from "./cluster-file.ts";
+import { type ClusterSpecFile, type DeclaredTopic, formatAcl, formatQuotaEntity } from "./cluster-file.ts";
 import type { YamlLineError } from "./yaml-reader.ts";
 
 export interface PlannedChange {
@@ -30,7 +30,7 @@ type Fail = (line: number, message: string) => [];
 /** The changes are in the order of their execution. ACLs come last, because they may lock out the caller. */
 export async function planClusterChanges(
   admin: Admin,
-  file: ClusterFile,
+  file: ClusterSpecFile,
 ): Promise<{ readonly changes: readonly PlannedChange[]; readonly errors: readonly YamlLineError[] }> {
   const errors = [...file.errors];
   const fail: Fail = (line, message) => {
@@ -51,7 +51,7 @@ function validated(send: (options: { validateOnly: boolean }) => Promise<Outcome
   return { validate: () => send({ validateOnly: true }), execute: () => send({ validateOnly: false }) };
 }
 
-async function topicChanges(admin: Admin, topics: ClusterFile["topics"], fail: Fail): Promise<PlannedChange[]> {
+async function topicChanges(admin: Admin, topics: ClusterSpecFile["topics"], fail: Fail): Promise<PlannedChange[]> {
   const found = topics.length === 0 ? [] : await admin.topics.describe(topics.map(({ name }) => name));
   const changes = topics.map(async (topic, index): Promise<PlannedChange[]> => {
     const { name, line, isAbsent } = topic;
@@ -159,7 +159,7 @@ function lossOf(key: string, before: string, after: string): string[] {
   return [];
 }
 
-async function quotaChanges(admin: Admin, quotas: ClusterFile["quotas"], fail: Fail): Promise<PlannedChange[]> {
+async function quotaChanges(admin: Admin, quotas: ClusterSpecFile["quotas"], fail: Fail): Promise<PlannedChange[]> {
   const all = quotas.length === 0 ? [] : await resultOrKafkaError(admin.quotas.describe());
   if (KafkaError.is(all)) return fail(quotas[0]?.line ?? 1, all.message);
   const existing = new Map(all.map(({ entity, values }) => [formatQuotaEntity(entity), values]));
@@ -178,7 +178,7 @@ async function quotaChanges(admin: Admin, quotas: ClusterFile["quotas"], fail: F
   });
 }
 
-async function aclChanges(admin: Admin, acls: ClusterFile["acls"], fail: Fail): Promise<PlannedChange[]> {
+async function aclChanges(admin: Admin, acls: ClusterSpecFile["acls"], fail: Fail): Promise<PlannedChange[]> {
   const all = acls.length === 0 ? [] : await resultOrKafkaError(admin.acls.list());
   if (KafkaError.is(all)) return fail(acls[0]?.line ?? 1, all.message);
   const existing = new Set(all.map(formatAcl));

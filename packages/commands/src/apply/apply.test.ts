@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { type RunningNode, startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
-import { parseClusterFile } from "./cluster-file.ts";
+import { parseClusterSpecFile } from "./cluster-file.ts";
 
 let node: RunningNode;
 const directory = mkdtempSync(join(tmpdir(), "samsa-apply-"));
@@ -117,7 +117,7 @@ quotas:
 });
 
 test("samsa apply reports syntax errors, duplicate keys, contradictions and empty files with a line number", () => {
-  const lines = (text: string) => parseClusterFile(text).errors.map(({ line }) => line);
+  const lines = (text: string) => parseClusterSpecFile(text).errors.map(({ line }) => line);
   const acl = "  - { principal: User:a, topic: a, operations: READ";
   assert.deepEqual(lines("topics:\n  a:\n  a: absent\n"), [3]);
   assert.deepEqual(lines("topics:\n\ta:\n"), [2]);

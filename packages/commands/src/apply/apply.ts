@@ -10,7 +10,7 @@ import { printResult, resultOrKafkaError } from "../terminal/output.ts";
 import { escapeControlCharacters } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type PlannedChange, planClusterChanges } from "./apply-plan.ts";
-import { parseClusterFile } from "./cluster-file.ts";
+import { parseClusterSpecFile } from "./cluster-file.ts";
 import { exportCluster } from "./export-cluster.ts";
 import type { YamlLineError } from "./yaml-reader.ts";
 
@@ -36,7 +36,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   command.action(async (path: string | undefined, options: ApplyOptions) => {
     if (options.export) return exportTo(terminal, path, options);
     if (path === undefined) throw new StartError("Missing file. Usage: samsa apply FILE, or samsa apply FILE --export");
-    const file = parseClusterFile(readText(path));
+    const file = parseClusterSpecFile(readText(path));
     let isReported = false;
     await withKafka(options, async (kafka) => {
       const { changes, errors } = await planClusterChanges(kafka.admin(), file);

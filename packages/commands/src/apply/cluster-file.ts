@@ -31,7 +31,7 @@ export interface DeclaredQuota extends Declared {
   readonly values: ReadonlyMap<string, number | null>;
 }
 
-export interface ClusterFile {
+export interface ClusterSpecFile {
   readonly topics: readonly DeclaredTopic[];
   readonly acls: readonly DeclaredAcl[];
   readonly quotas: readonly DeclaredQuota[];
@@ -55,7 +55,7 @@ export const quotaEntityKeys: Readonly<Record<keyof Quota["entity"], string>> = 
 };
 
 /** Entries with an error are left out, so that the cluster can still validate the others. */
-export function parseClusterFile(text: string): ClusterFile {
+export function parseClusterSpecFile(text: string): ClusterSpecFile {
   const reader = new YamlReader(text);
   const root = reader.map(reader.root, ["topics", "acls", "quotas"]);
   if (root.size === 0 && reader.errors.length === 0) reader.fail({ line: 1 }, "The file has no topics, acls or quotas");

@@ -9,7 +9,7 @@ import { StartError } from "../calling/start-error.ts";
 import type { ClusterOptions } from "../cluster-command/connection.ts";
 import type { BackupManifest, ConfigValues, ResourceConfigBackup, TopicMetadata } from "./manifest.ts";
 
-export interface ExportedMetadata
+export interface ExportedClusterMetadata
   extends Pick<BackupManifest, "clusterId" | "nextProducerId" | "topicDefaults" | "settings" | "credentials"> {
   readonly hasRemoteStorage: boolean;
   readonly topics: readonly TopicMetadata[];
@@ -100,7 +100,7 @@ export class BackupClient {
     return leader;
   }
 
-  async exportMetadata(broker: number): Promise<ExportedMetadata> {
+  async exportMetadata(broker: number): Promise<ExportedClusterMetadata> {
     return metadataOf(await this.send("reading the metadata", broker, exportApi, {}));
   }
 
@@ -121,7 +121,12 @@ export function requireAllSucceeded<Each extends { readonly error?: KafkaError |
   return outcomes as Exclude<Each, { readonly error: KafkaError }>[];
 }
 
-function metadataOf({ clusterId, hasRemoteStorage, configs, ...response }: ExportMetadataResponse): ExportedMetadata {
+function metadataOf({
+  clusterId,
+  hasRemoteStorage,
+  configs,
+  ...response
+}: ExportMetadataResponse): ExportedClusterMetadata {
   const settingsOf = (entries: readonly { name: string; value: string }[] = []): ConfigValues =>
     Object.fromEntries(
       entries.filter(({ name }) => !notPortableKeys.has(name)).map(({ name, value }) => [name, value]),

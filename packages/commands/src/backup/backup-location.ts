@@ -15,11 +15,11 @@ import { parseStoreLocation } from "@samsa/stores";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import {
+  type BackupDataObject,
   type BackupManifest,
   backupObjectsOfTopics,
   decodeBackupManifest,
   encodeBackupManifest,
-  type StoredBatchesObject,
 } from "./manifest.ts";
 
 const manifestPattern = /^manifests\/(\d{10})\.jsonl$/;
@@ -97,14 +97,14 @@ export class BackupLocation {
     backup: Pick<BackupManifest, "number" | "id">,
     { topicId, partition, endOffset }: { topicId: string; partition: number; endOffset: number },
     batches: Buffer,
-  ): Promise<StoredBatchesObject> {
+  ): Promise<BackupDataObject> {
     const key = `records/${topicId}/${partition}/${String(endOffset).padStart(20, "0")}.${backup.number}.${backup.id}.log`;
     await this.#store.put(this.#prefix + key, objectContentFromBytes(batches));
     return { key, sizeInBytes: batches.length, crc: crc32c(batches), endOffset };
   }
 
   /** Rejects with `StartError` if the object is missing or damaged. */
-  async readRecords({ key, sizeInBytes, crc }: StoredBatchesObject, topic: string): Promise<Buffer> {
+  async readRecords({ key, sizeInBytes, crc }: BackupDataObject, topic: string): Promise<Buffer> {
     const refusal = (problem: string) =>
       new StartError(
         `The backup is damaged: ${this.url}/${key}, with records of ${topic}, ${problem}.\n--backup NUMBER restores an older backup, and --topics restores other topics.`,

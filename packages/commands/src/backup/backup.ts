@@ -14,9 +14,9 @@ import {
 import { printResult } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { BackupClient, type ExportedMetadata } from "./backup-client.ts";
+import { BackupClient, type ExportedClusterMetadata } from "./backup-client.ts";
 import { BackupLocation } from "./backup-location.ts";
-import { ConcurrentTransfer } from "./concurrent-transfer.ts";
+import { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
 import { backUpPartition, type PartitionBackupContext } from "./copy-partition.ts";
 import { type BackupManifest, backupSizeInBytes, type PartitionBackup, type TopicBackup } from "./manifest.ts";
 import { BackupRetentionHolds } from "./retention-holds.ts";
@@ -74,7 +74,7 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
     for (const topic of unfinishedRestores.keys()) warn(`${topic} is left out, because its restore is not finished.`);
     const access = { credentials, acls: (await client.acls()) ?? [], quotas: await client.admin.quotas.describe() };
     const left = () => `; ${holds.pendingTopics?.size} of ${snapshot.topics.length} topics are left`;
-    const transfer = new ConcurrentTransfer(terminal, world.clock, "Copying", left);
+    const transfer = new ConcurrentTransferRunner(terminal, world.clock, "Copying", left);
     const topics = await copyTopics({ ...context, transfer }, holds, snapshot, options.full ? [] : previous.topics);
     const { timestamp, groups } = snapshot;
     manifest = { ...backup, clusterId, timestamp, nextProducerId, topicDefaults, settings, ...access, groups, topics };
@@ -127,7 +127,7 @@ async function previousBackup(
 }
 
 /** The id is not enough: Helm charts and containers give a new cluster the id of the one that it replaces. */
-function refuseOtherCluster({ url }: BackupLocation, last: BackupManifest, cluster: ExportedMetadata): void {
+function refuseOtherCluster({ url }: BackupLocation, last: BackupManifest, cluster: ExportedClusterMetadata): void {
   if (last.clusterId !== cluster.clusterId)
     throw new StartError(
       `${url} has the backups of cluster ${last.clusterId}, and this is cluster ${cluster.clusterId}. Use another location, or --force to back up to this one anyway.`,

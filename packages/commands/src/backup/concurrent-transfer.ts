@@ -7,7 +7,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 const concurrency = 4;
 const progressMs = 5000;
 
-export class ConcurrentTransfer {
+export class ConcurrentTransferRunner {
   bytes = 0;
   readonly #terminal: Terminal;
   readonly #clock: Clock;

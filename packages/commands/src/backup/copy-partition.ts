@@ -12,14 +12,14 @@ import { iterateStoredBatches, recordBatch, type StoredBatch } from "@samsa/prot
 import { StartError } from "../calling/start-error.ts";
 import type { BackupClient } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
-import type { ConcurrentTransfer } from "./concurrent-transfer.ts";
-import type { BackupManifest, PartitionBackup, StoredBatchesObject, TopicMetadata } from "./manifest.ts";
+import type { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
+import type { BackupDataObject, BackupManifest, PartitionBackup, TopicMetadata } from "./manifest.ts";
 
 export interface PartitionBackupContext {
   readonly client: BackupClient;
   readonly location: BackupLocation;
   readonly backup: Pick<BackupManifest, "number" | "id">;
-  readonly transfer: ConcurrentTransfer;
+  readonly transfer: ConcurrentTransferRunner;
   /** The sizes of the objects in the location, by key. */
   readonly stored: ReadonlyMap<string, number>;
   /** Collects the brokers from which records were fetched. */
@@ -97,7 +97,7 @@ export async function backUpPartition(
 async function reusableObjects(
   context: PartitionBackupContext,
   source: PartitionToBackUp,
-): Promise<StoredBatchesObject[]> {
+): Promise<BackupDataObject[]> {
   const { topic, previous, startOffset, endOffset } = source;
   if (previous === undefined) return [];
   const name = nameOf(source);

@@ -12,7 +12,7 @@ const format = 1;
 export type ConfigValues = Readonly<Record<string, string>>;
 
 /** An object with whole batches as they were fetched. It continues where the previous one of its partition ends. */
-export interface StoredBatchesObject {
+export interface BackupDataObject {
   readonly key: string;
   readonly sizeInBytes: number;
   readonly crc: number;
@@ -25,7 +25,7 @@ export interface PartitionBackup {
   readonly endOffset: number;
   /** The last batch's offset, size, leader epoch and CRC in hex, by which the next backup recognises the log. */
   readonly lastBatch: string;
-  readonly objects: readonly StoredBatchesObject[];
+  readonly objects: readonly BackupDataObject[];
 }
 
 export interface TopicMetadata {
@@ -100,7 +100,7 @@ export function decodeBackupManifest(bytes: Buffer, name: string): BackupManifes
   return Number(crc) === crc32c(body) ? (JSON.parse(body.toString()) as BackupManifest) : undefined;
 }
 
-export function backupObjectsOfTopics(topics: readonly TopicBackup[]): StoredBatchesObject[] {
+export function backupObjectsOfTopics(topics: readonly TopicBackup[]): BackupDataObject[] {
   return topics.flatMap(({ partitions }) => partitions.flatMap(({ objects }) => objects));
 }
 

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
 import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
-import { type BackupClient, type ExportedMetadata, requireAllSucceeded } from "./backup-client.ts";
+import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
 import type { BackupManifest, GroupBackup } from "./manifest.ts";
 import { formatTruncatedList } from "./restore-plan.ts";
 
@@ -23,7 +23,7 @@ export async function reserveProducerIds(client: BackupClient, next: number): Pr
 export async function restoreSettings(
   { admin }: BackupClient,
   settings: BackupManifest["settings"],
-  target: ExportedMetadata,
+  target: ExportedClusterMetadata,
   warn: Warn,
 ): Promise<void> {
   for (const { type, name, configs } of settings) {
@@ -72,7 +72,7 @@ export async function restoreGroup(
 export async function restoreSecurityMetadata(
   client: BackupClient,
   { credentials, quotas, acls }: Pick<BackupManifest, "credentials" | "quotas" | "acls">,
-  target: ExportedMetadata,
+  target: ExportedClusterMetadata,
   warn: Warn,
 ): Promise<void> {
   const { admin } = client;

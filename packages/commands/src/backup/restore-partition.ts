@@ -9,13 +9,13 @@ import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records
 import { buildControlBatch, buildRecordBatch, iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
 import type { BackupClient } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
-import type { ConcurrentTransfer } from "./concurrent-transfer.ts";
+import type { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
 import type { PartitionBackup } from "./manifest.ts";
 
 export interface RestoreContext {
   readonly client: BackupClient;
   readonly location: BackupLocation;
-  readonly transfer: ConcurrentTransfer;
+  readonly transfer: ConcurrentTransferRunner;
   /** The cluster had given out the producer ids below this one before the restore. */
   readonly usedProducerIds: number;
 }

@@ -5,9 +5,9 @@ import { iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
 import { StartError } from "../calling/start-error.ts";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type BackupClient, type ExportedMetadata, requireAllSucceeded } from "./backup-client.ts";
+import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
-import { ConcurrentTransfer } from "./concurrent-transfer.ts";
+import { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
 import {
   type BackupManifest,
   backupSizeInBytes,
@@ -30,7 +30,7 @@ export interface TopicRestorePlan {
 }
 
 export interface RestorePlan {
-  readonly target: ExportedMetadata;
+  readonly target: ExportedClusterMetadata;
   readonly topics: readonly TopicRestorePlan[];
   /** The schemas that are added to those that the cluster has. */
   readonly schemasToMerge: TopicBackup | undefined;
@@ -118,7 +118,7 @@ function refuseExisting(names: readonly string[]): void {
 function creationOf(
   { name, partitionCount, replicationFactor, configs: own }: TopicBackup,
   { id, topicDefaults }: BackupManifest,
-  target: ExportedMetadata,
+  target: ExportedClusterMetadata,
   brokerCount: number,
 ): TopicRestorePlan["creation"] {
   const pinned = Object.entries(topicDefaults).filter(
@@ -163,7 +163,7 @@ export async function verifyBackupRecords(
   topics: readonly TopicBackup[],
 ): Promise<VerifiedBackupSummary> {
   const total = ` of ${readableSize(backupSizeInBytes(topics))}`;
-  const transfer = new ConcurrentTransfer(terminal, location.clock, "Checking", () => total);
+  const transfer = new ConcurrentTransferRunner(terminal, location.clock, "Checking", () => total);
   const objects = topics.flatMap(({ name, partitions }) =>
     partitions.flatMap((partition) => partition.objects.map((object) => ({ name, object }))),
   );

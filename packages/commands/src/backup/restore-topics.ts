@@ -10,7 +10,7 @@ import { configResourceType, errorCode } from "@samsa/protocol";
 import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 import { StartError } from "../calling/start-error.ts";
-import { type BackupClient, type ExportedMetadata, requireAllSucceeded } from "./backup-client.ts";
+import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
 import { splitIntoChunks } from "./restore-metadata.ts";
 import { type RestorePlan, splitIntoCreateTopicsRequests } from "./restore-plan.ts";
 
@@ -75,11 +75,14 @@ export async function openRestoredTopicsToClients(
   return paused;
 }
 
-function hasTopics({ topics }: ExportedMetadata, ids: ReadonlyMap<string, string>): boolean {
+function hasTopics({ topics }: ExportedClusterMetadata, ids: ReadonlyMap<string, string>): boolean {
   return topics.filter(({ name, id }) => ids.get(name) === id).length === ids.size;
 }
 
-async function untilAllBrokersHave(client: BackupClient, has: (metadata: ExportedMetadata) => boolean): Promise<void> {
+async function untilAllBrokersHave(
+  client: BackupClient,
+  has: (metadata: ExportedClusterMetadata) => boolean,
+): Promise<void> {
   await client.cluster.persist("waiting for the brokers' metadata", client.deadline(), async () => {
     for (const broker of await client.brokers())
       if (!has(await client.exportMetadata(broker)))

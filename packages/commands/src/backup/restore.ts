@@ -16,7 +16,7 @@ import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { BackupClient } from "./backup-client.ts";
 import { BackupLocation } from "./backup-location.ts";
-import { ConcurrentTransfer } from "./concurrent-transfer.ts";
+import { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
 import { type BackupManifest, backupSizeInBytes, type TopicBackup } from "./manifest.ts";
 import { reserveProducerIds, restoreGroup, restoreSecurityMetadata, restoreSettings } from "./restore-metadata.ts";
 import { restorePartition } from "./restore-partition.ts";
@@ -29,7 +29,7 @@ import {
   verifyBackupRecords,
 } from "./restore-plan.ts";
 import { createTopicsForRestore, openRestoredTopicsToClients } from "./restore-topics.ts";
-import { readLatestValuesByKey, readRunningConnectorNames } from "./saved-records.ts";
+import { readLatestBackupValuesByKey, readRunningConnectorNames } from "./saved-records.ts";
 
 interface RestoreOptions extends ClusterOptions, RestoreSelection {
   readonly backup?: number;
@@ -149,7 +149,7 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge, plan);
   const isWhole = options.topics === undefined;
   const total = ` of ${readableSize(backupSizeInBytes(topics))}`;
-  const transfer = new ConcurrentTransfer(terminal, location.clock, "Restoring", () => total);
+  const transfer = new ConcurrentTransferRunner(terminal, location.clock, "Restoring", () => total);
   let abortedTransactions = 0;
   let pausedRetention: string[];
   try {
@@ -215,7 +215,7 @@ async function mergeSchemas(
   const isSameRegistry = plan.target.topics.some(({ id }) => id === schemas.id);
   const isNeeded = (key: string) =>
     plan.topics.some(({ saved: { name } }) => key.includes(`"${name}-`) || key.includes(`:${name}-`));
-  const all = Array.from(await readLatestValuesByKey(location, schemas), ([key, value]) => ({ key, value }));
+  const all = Array.from(await readLatestBackupValuesByKey(location, schemas), ([key, value]) => ({ key, value }));
   const saved = isSameRegistry ? all.filter(({ key }) => isNeeded(key)) : all;
   if (saved.length === 0) return;
   const { conflict } = await restoreRegistry(client.kafka, saved);

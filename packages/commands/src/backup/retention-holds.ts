@@ -3,7 +3,7 @@ import { sleep } from "@samsa/env";
 import { holdForBackupRequest } from "@samsa/protocol/messages/hold-for-backup-request";
 import { type HoldForBackupResponse, holdForBackupResponse } from "@samsa/protocol/messages/hold-for-backup-response";
 import { StartError } from "../calling/start-error.ts";
-import type { BackupClient, ExportedMetadata } from "./backup-client.ts";
+import type { BackupClient, ExportedClusterMetadata } from "./backup-client.ts";
 
 const api = { request: holdForBackupRequest, response: holdForBackupResponse };
 /** Brokers end a hold after a minute. */
@@ -38,7 +38,7 @@ export class BackupRetentionHolds {
   }
 
   /** The metadata of the broker that had the newest at the last request. */
-  exportMetadata(): Promise<ExportedMetadata> {
+  exportMetadata(): Promise<ExportedClusterMetadata> {
     return this.#client.exportMetadata(this.#freshestBroker);
   }
 

@@ -33,7 +33,7 @@ async function* committedRecords(location: BackupLocation, topic: TopicBackup): 
 }
 
 /** The latest value of each key, in the order in which they were written. */
-export async function readLatestValuesByKey(
+export async function readLatestBackupValuesByKey(
   location: BackupLocation,
   topic: TopicBackup,
 ): Promise<Map<string, string>> {

@@ -8,13 +8,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { KafkaError, type TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
-import { type BackupClient, type ExportedMetadata, requireAllSucceeded } from "./backup-client.ts";
+import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
 import type { GroupBackup, TopicMetadata } from "./manifest.ts";
 import type { BackupRetentionHolds } from "./retention-holds.ts";
 
 export interface ClusterSnapshot {
   readonly timestamp: number;
-  readonly metadata: ExportedMetadata;
+  readonly metadata: ExportedClusterMetadata;
   readonly groups: readonly GroupBackup[];
   /** Without the topics that are being restored. */
   readonly topics: readonly (TopicMetadata & { readonly endOffsets: readonly number[] })[];
@@ -46,7 +46,7 @@ export async function takeClusterSnapshot(client: BackupClient, holds: BackupRet
  */
 async function coordinatorEpochs(
   client: BackupClient,
-  { coordinatorTopics }: ExportedMetadata,
+  { coordinatorTopics }: ExportedClusterMetadata,
 ): Promise<Map<string, number>> {
   const found = await listOffsets(client, coordinatorTopics, "latest");
   return new Map(found.map(({ topic, partition, leaderEpoch }) => [`${topic}-${partition}`, leaderEpoch]));
@@ -68,7 +68,7 @@ async function listOffsets(
 async function read(
   client: BackupClient,
   holds: BackupRetentionHolds,
-  before: ExportedMetadata,
+  before: ExportedClusterMetadata,
 ): Promise<ClusterSnapshot> {
   const timestamp = client.cluster.world.clock.nowMs();
   const groups = await readGroups(client, before);
@@ -93,7 +93,7 @@ async function read(
   };
 }
 
-function usableTopics({ topics, unfinishedRestores }: ExportedMetadata): TopicMetadata[] {
+function usableTopics({ topics, unfinishedRestores }: ExportedClusterMetadata): TopicMetadata[] {
   return topics.filter(({ name }) => !unfinishedRestores.has(name));
 }
 
@@ -107,7 +107,10 @@ export async function listOffsetsByTopicId(
   return new Map(topics.map(({ id, name }) => [id, (byTopic.get(name) ?? []).map(({ offset }) => offset)]));
 }
 
-async function readGroups({ kafka }: BackupClient, { unfinishedRestores }: ExportedMetadata): Promise<GroupBackup[]> {
+async function readGroups(
+  { kafka }: BackupClient,
+  { unfinishedRestores }: ExportedClusterMetadata,
+): Promise<GroupBackup[]> {
   // The admin client also reads the lag, and would wait for a topic that is being restored until the pause is over.
   const admin = kafka.admin(unfinishedRestores.size > 0 ? { brokerTimeoutMs: 1000 } : {});
   const listed = await admin.groups.list();

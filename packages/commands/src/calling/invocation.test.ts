@@ -4,19 +4,19 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { commandPrefix, resolveFromCallerDirectory, shellQuote } from "./invocation.ts";
+import { commandLinePrefix, resolveFromCallerDirectory, shellQuote } from "./invocation.ts";
 
 const byHand = { env: {}, argv: ["/opt/node", "/opt/a b/main.ts", "start"] };
 const byNpm = { ...byHand, env: { npm_package_name: "samsa", npm_lifecycle_event: "start", INIT_CWD: "/home/me" } };
 
-test("commandPrefix matches how the CLI was invoked: through npm, by name or with node", () => {
+test("commandLinePrefix matches how the CLI was invoked: through npm, by name or with node", () => {
   for (const npm_lifecycle_event of ["start", "samsa", "npx"])
-    assert.equal(commandPrefix({ ...byNpm, env: { ...byNpm.env, npm_lifecycle_event } }), "npx samsa");
-  assert.equal(commandPrefix({ env: {}, argv: ["/opt/node", "/usr/bin/samsa"] }), "samsa");
+    assert.equal(commandLinePrefix({ ...byNpm, env: { ...byNpm.env, npm_lifecycle_event } }), "npx samsa");
+  assert.equal(commandLinePrefix({ env: {}, argv: ["/opt/node", "/usr/bin/samsa"] }), "samsa");
   for (const script of ["node_modules/.bin/samsa", "node_modules/samsa/bin/samsa.js"])
-    assert.equal(commandPrefix({ env: {}, argv: ["/opt/node", `/home/me/project/${script}`] }), "npx samsa");
-  assert.equal(commandPrefix(byHand), "/opt/node '/opt/a b/main.ts'");
-  assert.equal(commandPrefix({ ...byHand, env: { npm_lifecycle_event: "test" } }), commandPrefix(byHand));
+    assert.equal(commandLinePrefix({ env: {}, argv: ["/opt/node", `/home/me/project/${script}`] }), "npx samsa");
+  assert.equal(commandLinePrefix(byHand), "/opt/node '/opt/a b/main.ts'");
+  assert.equal(commandLinePrefix({ ...byHand, env: { npm_lifecycle_event: "test" } }), commandLinePrefix(byHand));
 });
 
 test("relative paths in command arguments are resolved from the directory in which npm was called", () => {

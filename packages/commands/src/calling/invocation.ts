@@ -20,7 +20,7 @@ function isNpmScript({ env }: CommandInvocation): boolean {
 }
 
 /** Returns the words that precede the sub-command on the caller's command line, such as `npx samsa`. */
-export function commandPrefix(invocation: CommandInvocation = process): string {
+export function commandLinePrefix(invocation: CommandInvocation = process): string {
   if (isNpmScript(invocation)) return "npx samsa";
   const [node = "node", script = "samsa"] = invocation.argv;
   // The script's path has one of these forms: with npm's symlinks, or without them, where the platform has none.

@@ -1,7 +1,7 @@
 /** `--command-config`: reads the settings of Kafka's Java clients that concern the connection to the brokers. */
 import type { KafkaOptions } from "@samsa/client";
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
-import { parseJaasConfig, readTokenSource, type TokenSource } from "@samsa/metadata/configuration";
+import { type OauthTokenSource, parseJaasConfig, readOauthTokenSource } from "@samsa/metadata/configuration";
 import { StartError } from "../calling/start-error.ts";
 import { saslOptionsFromLogin } from "../logins/oauth-token.ts";
 import { javaSystemProperty } from "../properties/java-options.ts";
@@ -64,11 +64,11 @@ function saslOf(properties: Properties): Sasl {
 }
 
 /** The URLs that may be used for tokens are configured in KAFKA_OPTS, as for Kafka's own commands, or in the file. */
-function tokenSourceOf(properties: Properties): TokenSource {
+function tokenSourceOf(properties: Properties): OauthTokenSource {
   const options = loginOptions(properties.get("sasl.jaas.config") ?? "");
   const textOf = (key: string) => properties.get(key) ?? javaSystemProperty(process.env.KAFKA_OPTS ?? "", key);
   try {
-    return readTokenSource(properties.get("sasl.login.callback.handler.class"), options, textOf);
+    return readOauthTokenSource(properties.get("sasl.login.callback.handler.class"), options, textOf);
   } catch (error) {
     throw new StartError(messageOf(error));
   }

@@ -1,7 +1,7 @@
 /** Parses and formats partitions: `orders` for all partitions of a topic, `orders:0,2` for some. */
 import type { Admin, TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
-import { chooseTopics } from "./topic-names.ts";
+import { selectRequestedTopics } from "./topic-names.ts";
 
 export async function resolvePartitionArguments(
   admin: Pick<Admin, "topics">,
@@ -10,7 +10,7 @@ export async function resolvePartitionArguments(
   const all = await admin.topics.list();
   return texts.flatMap((text) => {
     const colon = text.indexOf(":");
-    const [topic] = chooseTopics(all, [colon < 0 ? text : text.slice(0, colon)]);
+    const [topic] = selectRequestedTopics(all, [colon < 0 ? text : text.slice(0, colon)]);
     if (topic === undefined) return [];
     const existing = topic.partitions.map(({ partition }) => partition);
     const requested = colon < 0 ? existing : parsePartitionNumbers(text.slice(colon + 1));
@@ -55,7 +55,7 @@ export function findMatchingPartitions(topics: readonly Topic[], patterns: strin
     if (topic === undefined) throw new StartError(`${text}: expected topic:partition or topic:from-to`);
     const first = Number(only ?? from ?? 0);
     const end = only !== undefined ? first + 1 : to === undefined || to === "" ? Number.POSITIVE_INFINITY : Number(to);
-    return { topics: topic === "" ? topics : chooseTopics(topics, [topic]), first, end };
+    return { topics: topic === "" ? topics : selectRequestedTopics(topics, [topic]), first, end };
   });
   const found = topics.flatMap((topic) =>
     topic.partitions

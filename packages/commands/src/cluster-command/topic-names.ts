@@ -13,7 +13,10 @@ interface Named {
  * Returns all topics if nothing is requested. Throws `StartError` if a name or pattern matches none, with a similar
  * name if there is one.
  */
-export function chooseTopics<Topic extends Named>(topics: readonly Topic[], requested: readonly string[]): Topic[] {
+export function selectRequestedTopics<Topic extends Named>(
+  topics: readonly Topic[],
+  requested: readonly string[],
+): Topic[] {
   if (requested.length === 0) return [...topics];
   const chosen = new Set<Topic>();
   const texts = requested.flatMap((each) => each.split(",")).map((each) => each.trim());

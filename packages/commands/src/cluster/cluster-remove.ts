@@ -12,8 +12,8 @@ import { StartError } from "../calling/start-error.ts";
 import { setBrokerCordoned } from "../reassignment/cordon.ts";
 import { describeClusterLoad, type Reassignment, withTargetReplicas } from "../reassignment/describe-load.ts";
 import { showReassignmentChanges } from "../reassignment/show-changes.ts";
-import { partitionName } from "../reassignment/sizes.ts";
-import { type PartitionChange, removeThrottles, setReplicationThrottles } from "../reassignment/throttle.ts";
+import { formatPartitionName } from "../reassignment/sizes.ts";
+import { type PartitionReplicasChange, removeThrottles, setReplicationThrottles } from "../reassignment/throttle.ts";
 import { watchReassignment } from "../reassignment/watch-reassignment.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
 import { type OutputOptions, printResult, resultOrKafkaError } from "../terminal/output.ts";
@@ -137,7 +137,7 @@ async function drain(removal: Removal): Promise<boolean> {
 }
 
 /** Includes the reassignments that already move replicas away from the node. Rejects with `StartError`. */
-async function planDrain({ admin, id, options }: Removal): Promise<PartitionChange[]> {
+async function planDrain({ admin, id, options }: Removal): Promise<PartitionReplicasChange[]> {
   // In this order: the replicas of a reassignment that ends in between are then known all the same.
   const reassignments = await admin.partitions.reassignments();
   const current = await describeClusterLoad(admin);
@@ -149,11 +149,11 @@ async function planDrain({ admin, id, options }: Removal): Promise<PartitionChan
   const { moves, blocked } = planBalance({ ...load, brokers }, { lostBrokers: [id], isHealingOnly: true });
   const [first] = blocked;
   if (first !== undefined && options.force !== true) throw new StartError(refusalOf(first, load));
-  const targets = new Map(load.partitions.map((each) => [partitionName(each), each.replicas]));
-  for (const move of moves) targets.set(partitionName(move), move.after);
-  const inProgress = new Map(reassignments.map((each) => [partitionName(each), each]));
+  const targets = new Map(load.partitions.map((each) => [formatPartitionName(each), each.replicas]));
+  for (const move of moves) targets.set(formatPartitionName(move), move.after);
+  const inProgress = new Map(reassignments.map((each) => [formatPartitionName(each), each]));
   return current.partitions.flatMap(({ topic, partition, hasLeader, ...described }) => {
-    const name = partitionName({ topic, partition });
+    const name = formatPartitionName({ topic, partition });
     const { replicas, adding } = inProgress.get(name) ?? { ...described, adding: [] as readonly number[] };
     if (!replicas.includes(id)) return [];
     if (!hasLeader && options.force === true) return [];
@@ -179,12 +179,12 @@ function withoutSurplusReplicas(load: ClusterLoad, id: number, { replicationFact
 }
 
 function refusalOf(move: BlockedMove, { partitions }: ClusterLoad): string {
-  const name = partitionName(move);
+  const name = formatPartitionName(move);
   if (move.missing === "leader")
     return `${name} has no leader, so it cannot be copied from node ${move.broker}. Start its brokers or delete the topic; --force leaves it without a leader.`;
   if (move.missing === "space")
     return `No other broker has room for ${name} (${readableSize(move.bytes)}). Add a node or free some space; --force ignores the free space.`;
-  const left = (partitions.find((each) => partitionName(each) === name)?.replicas.length ?? 0) - 1;
+  const left = (partitions.find((each) => formatPartitionName(each) === name)?.replicas.length ?? 0) - 1;
   const fewer = left > 0 ? `, or accept fewer replicas with --replication-factor ${left}` : "";
   return `No other broker can take the replica of ${name}: each has one already, is offline or cordoned, or lacks remote storage. Add a node first${fewer}.`;
 }
@@ -197,7 +197,7 @@ export async function unregisterBroker({ terminal, admin, id, options }: Removal
   const alone = own.find(({ leader, inSyncReplicas }) => leader === id && inSyncReplicas.length === 1);
   if (alone !== undefined && options.force !== true)
     throw new StartError(
-      `${partitionName(alone)} would have no leader, because only broker ${id} is in sync. samsa cluster remove ${id} copies the replicas first; --force overrides.`,
+      `${formatPartitionName(alone)} would have no leader, because only broker ${id} is in sync. samsa cluster remove ${id} copies the replicas first; --force overrides.`,
     );
   await admin.cluster.unregister(id);
   printResult(terminal, options, { id }, () => `Broker ${id} is no longer registered.\n`);

@@ -5,9 +5,9 @@
 
 import {
   featureDependencies,
+  featureLevelsForRelease,
   featureNames,
   kafkaReleases,
-  levelsOfRelease,
   metadataVersionName,
   newestKafkaRelease,
 } from "@samsa/metadata/releases";
@@ -30,7 +30,7 @@ export function checkFeatureName(name: string): string {
 }
 
 export function featureLevelsOfRelease(release: string): ReadonlyMap<string, number> {
-  const levels = levelsOfRelease(release);
+  const levels = featureLevelsForRelease(release);
   if (levels === undefined)
     throw new StartError(`Unknown release ${release}; expected one of: ${kafkaReleases.join(", ")}.`);
   return levels;

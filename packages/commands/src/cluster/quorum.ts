@@ -20,7 +20,7 @@ import { formatTimestamp, readableDuration } from "../terminal/readable.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { addController, type QuorumChangeOptions, removeController, type VoterConfigReader } from "./quorum-change.ts";
-import { quorumLeaderTimeMs } from "./voter-removal.ts";
+import { quorumLeaderClockMs } from "./voter-removal.ts";
 
 export type { VoterConfigReader } from "./quorum-change.ts";
 
@@ -90,7 +90,7 @@ async function describeQuorum(admin: Admin): Promise<Quorum> {
 function status(quorum: Quorum): string {
   const { leaderId, leaderEpoch, highWatermark, voters, observers } = quorum;
   const isSilent = ({ lastFetchTimestamp }: Quorum["voters"][number]) =>
-    quorumLeaderTimeMs(quorum) - lastFetchTimestamp > silentMsMax;
+    quorumLeaderClockMs(quorum) - lastFetchTimestamp > silentMsMax;
   const leader = voters.find(({ id }) => id === leaderId);
   const followers = [...voters, ...observers].filter(({ id }) => id !== leaderId);
   const lag = Math.max(

@@ -11,14 +11,14 @@ const waitMsMax = 4000;
 const pollMs = 200;
 
 /** Returns the time of the description on the leader's clock. */
-export function quorumLeaderTimeMs({ voters }: Quorum): number {
+export function quorumLeaderClockMs({ voters }: Quorum): number {
   return Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp));
 }
 
 /** Rejects with `StartError` unless a majority of the other voters fetches from the leader from now on. */
 export async function checkVoterRemoval(admin: Admin, id: number): Promise<void> {
   let quorum = await admin.cluster.quorum();
-  const sinceMs = quorumLeaderTimeMs(quorum) + freshAfterMs;
+  const sinceMs = quorumLeaderClockMs(quorum) + freshAfterMs;
   const deadlineMs = performance.now() + waitMsMax;
   for (;;) {
     const { voters, leaderId } = quorum;

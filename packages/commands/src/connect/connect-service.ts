@@ -1,5 +1,5 @@
 /** A client for the REST API of Connect workers, Samsa's or Kafka's. */
-import { commandPrefix } from "../calling/invocation.ts";
+import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { type ServerAccess, sendServerRequest, serverUrl } from "../sql-prompt/server-request.ts";
 
@@ -89,7 +89,7 @@ export class ConnectRestClient {
       (error: NodeJS.ErrnoException) => {
         const hint =
           error.code === "ECONNREFUSED"
-            ? ` ${commandPrefix()} start --connect starts one with a node, and ${commandPrefix()} connect worker for any cluster.`
+            ? ` ${commandLinePrefix()} start --connect starts one with a node, and ${commandLinePrefix()} connect worker for any cluster.`
             : "";
         throw new StartError(`No Connect worker responds at ${this.address}: ${error.message || error.code}.${hint}`);
       },

@@ -7,7 +7,7 @@ import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
-import { addServerOptions, findServer, type ServerOptions, serverKinds } from "../servers/find-server.ts";
+import { addServerOptions, findServer, type ServerOptions, sidecarServerKinds } from "../servers/find-server.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -19,7 +19,7 @@ import {
   type PluginSetting,
   pluginConfigPath,
 } from "./connect-service.ts";
-import { worstConnectorState } from "./connector-state.ts";
+import { mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
 
 interface ConnectOptions extends ServerOptions {
@@ -58,7 +58,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       await service.request("PUT", `${pathOf(name)}/config`, { ...given, "connector.class": connector });
       const status = await startedStatus(service, name);
       printResult(terminal, options, status, () => formatConnectorTable([{ status }], Date.now()));
-      if (worstConnectorState({ status }) === "FAILED") process.exitCode = 1;
+      if (mostSevereConnectorState({ status }) === "FAILED") process.exitCode = 1;
     });
   const change = (word: string, description: string, method: string, path: string, message: string) =>
     addServiceOptions(command.command(word))
@@ -147,7 +147,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
 }
 
 function addServiceOptions(command: Command): Command {
-  return addServerOptions(command, serverKinds.connect)
+  return addServerOptions(command, sidecarServerKinds.connect)
     .option("--url <address>", "the address of the worker; by default that of the cluster")
     .option("--json", "print one JSON value");
 }
@@ -155,7 +155,12 @@ function addServiceOptions(command: Command): Command {
 /** Options may stand before or after the sub-command. */
 async function opened(called: Command, terminal: Terminal) {
   const options: ConnectOptions = { ...called.parent?.opts(), ...called.opts() };
-  const found = await findServer(options.url, { kind: serverKinds.connect, options, terminal, urlOption: "--url" });
+  const found = await findServer(options.url, {
+    kind: sidecarServerKinds.connect,
+    options,
+    terminal,
+    urlOption: "--url",
+  });
   return { ...found, options, service: new ConnectRestClient(found.url, found.access) };
 }
 
@@ -169,7 +174,7 @@ async function startedStatus(service: ConnectRestClient, name: string): Promise<
   for (;;) {
     const status = await service.request<ConnectorStatus>("GET", `${pathOf(name)}/status`);
     const isSettled = status.tasks.length > 0 || ["FAILED", "STOPPED", "PAUSED"].includes(status.connector.state);
-    if ((isSettled && worstConnectorState({ status }) !== "UNASSIGNED") || Date.now() > endMs) return status;
+    if ((isSettled && mostSevereConnectorState({ status }) !== "UNASSIGNED") || Date.now() > endMs) return status;
     await sleep(pollIntervalMs);
   }
 }

@@ -2,7 +2,7 @@
 import type { ListedConnector } from "./connect-service.ts";
 
 /** The state of the connector, unless one of its tasks is worse off. */
-export function worstConnectorState({ status: { connector, tasks } }: ListedConnector): string {
+export function mostSevereConnectorState({ status: { connector, tasks } }: ListedConnector): string {
   const worst = ["FAILED", "RESTARTING", "UNASSIGNED"].find((state) => tasks.some((task) => task.state === state));
   return connector.state === "RUNNING" ? (worst ?? connector.state) : connector.state;
 }

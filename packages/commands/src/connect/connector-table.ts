@@ -5,15 +5,15 @@ import type { ListedConnector } from "./connect-service.ts";
 import {
   connectorFailureReasons,
   countTasksByWorker,
+  mostSevereConnectorState,
   oldestUnwrittenRecordAgeMs,
-  worstConnectorState,
 } from "./connector-state.ts";
 
 export function formatConnectorTable(connectors: readonly ListedConnector[], nowMs: number): string {
   const states: TableColumns<ListedConnector> = {
     NAME: ({ status }) => status.name,
     TYPE: ({ status }) => status.type,
-    STATE: worstConnectorState,
+    STATE: mostSevereConnectorState,
     TASKS: ({ status }) => status.tasks.length,
   };
   // Kafka's workers do not report it.

@@ -12,6 +12,6 @@ export {
 export {
   connectorFailureReasons,
   countTasksByWorker,
+  mostSevereConnectorState,
   oldestUnwrittenRecordAgeMs,
-  worstConnectorState,
 } from "./connector-state.ts";

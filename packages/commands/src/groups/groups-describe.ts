@@ -5,7 +5,7 @@ import { formatGroupMembers, formatGroupOffsets, formatGroupState } from "../kaf
 import { compareTopicPartitions } from "../terminal/by-partition.ts";
 import { type OutputOptions, printErrors, printResult, resultOrKafkaError } from "../terminal/output.ts";
 import { readableDuration } from "../terminal/readable.ts";
-import { formatTable, unknownCell } from "../terminal/table.ts";
+import { formatTable, unknownCellText } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface DescribeGroupOptions extends OutputOptions {
@@ -37,9 +37,9 @@ interface Position extends TopicPartition {
 const dash = (value: string | number | null) => value ?? "-";
 /** If there is no lag, no time is shown. */
 export const formatLagTime = (ms: number | null) => (ms === null || ms === 0 ? "-" : readableDuration(ms));
-/** Returns `unknownCell` instead of the text if its request has failed. */
-export const textOrUnknownCell = ({ error }: { readonly error?: KafkaError | undefined }, text: string | number) =>
-  error === undefined ? text : unknownCell;
+/** Returns `unknownCellText` instead of the text if its request has failed. */
+export const cellTextOrUnknown = ({ error }: { readonly error?: KafkaError | undefined }, text: string | number) =>
+  error === undefined ? text : unknownCellText;
 
 export async function describeGroups(
   terminal: Terminal,
@@ -78,9 +78,9 @@ export async function describeGroups(
         PARTITION: ({ partition }) => partition,
         ...(options.verbose === true ? epoch : {}),
         "CURRENT-OFFSET": ({ offset }) => dash(offset),
-        "LOG-END-OFFSET": ({ endOffset }) => endOffset ?? unknownCell,
-        LAG: (position) => (position.endOffset === null ? unknownCell : dash(position.lag)),
-        WAITING: (position) => textOrUnknownCell(position, formatLagTime(position.waitingMs)),
+        "LOG-END-OFFSET": ({ endOffset }) => endOffset ?? unknownCellText,
+        LAG: (position) => (position.endOffset === null ? unknownCellText : dash(position.lag)),
+        WAITING: (position) => cellTextOrUnknown(position, formatLagTime(position.waitingMs)),
         "CONSUMER-ID": ({ memberId }) => dash(memberId),
         HOST: ({ host }) => dash(host),
         "CLIENT-ID": ({ clientId }) => dash(clientId),

@@ -10,9 +10,9 @@ import {
   printResult,
   resultOrKafkaError,
 } from "../terminal/output.ts";
-import { formatTable, unknownCell } from "../terminal/table.ts";
+import { formatTable, unknownCellText } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { formatLagTime, textOrUnknownCell } from "./groups-describe.ts";
+import { cellTextOrUnknown, formatLagTime } from "./groups-describe.ts";
 import { fetchShareGroupLag } from "./share-groups-describe.ts";
 
 type ListedGroup = Awaited<ReturnType<Admin["groups"]["list"]>>[number];
@@ -58,8 +58,8 @@ export async function showGroupsOverview(
       GROUP: ({ groupId }) => groupId,
       TYPE: ({ type }) => type,
       STATE: ({ state }) => state,
-      LAG: ({ lag }) => lag ?? unknownCell,
-      WAITING: (row) => textOrUnknownCell(row, formatLagTime(row.waitingMs)),
+      LAG: ({ lag }) => lag ?? unknownCellText,
+      WAITING: (row) => cellTextOrUnknown(row, formatLagTime(row.waitingMs)),
     });
   printResult(terminal, options, [...rows, ...unheard], () => (isCut ? `${shown()}${summary(groups)}` : shown()));
 }

@@ -9,7 +9,7 @@ import {
   resultOrKafkaError,
   successfulOutcomes,
 } from "../terminal/output.ts";
-import { formatTable, unknownCell } from "../terminal/table.ts";
+import { formatTable, unknownCellText } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface DescribeShareGroupOptions extends OutputOptions {
@@ -42,7 +42,7 @@ export async function showShareGroupsOverview(terminal: Terminal, admin: Admin, 
     formatTable(rows, {
       GROUP: ({ groupId }) => groupId,
       STATE: ({ state }) => state,
-      LAG: ({ lag }) => lag ?? unknownCell,
+      LAG: ({ lag }) => lag ?? unknownCellText,
     }),
   );
 }
@@ -86,8 +86,8 @@ export async function describeShareGroups(
       TOPIC: ({ topic }) => topic,
       PARTITION: ({ partition }) => partition,
       ...(options.verbose === true ? { "LEADER-EPOCH": (each: Position) => dash(each.leaderEpoch) } : {}),
-      "START-OFFSET": ({ startOffset, error }) => (error === undefined ? dash(startOffset) : unknownCell),
-      LAG: ({ lag, error }) => (error === undefined ? dash(lag) : unknownCell),
+      "START-OFFSET": ({ startOffset, error }) => (error === undefined ? dash(startOffset) : unknownCellText),
+      LAG: ({ lag, error }) => (error === undefined ? dash(lag) : unknownCellText),
     }),
   );
 }

@@ -9,7 +9,7 @@ import {
   unreachableClusterFinding,
 } from "@samsa/health";
 import { type Command, InvalidArgumentError } from "commander";
-import { commandPrefix, shellQuote } from "../calling/invocation.ts";
+import { commandLinePrefix, shellQuote } from "../calling/invocation.ts";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, openKafka, parseWholeNumber } from "../cluster-command/connection.ts";
@@ -80,7 +80,7 @@ function connectionArguments(command: Command, { bootstrapServer, commandConfig 
 function runnable(finding: HealthFinding, connection: string): HealthFinding {
   const words = finding.command?.slice("samsa ".length);
   if (words === undefined) return finding;
-  return { ...finding, command: `${commandPrefix()} ${words}${words.startsWith("security ") ? "" : connection}` };
+  return { ...finding, command: `${commandLinePrefix()} ${words}${words.startsWith("security ") ? "" : connection}` };
 }
 
 function textOf({ severity, code, cause, advice, command }: HealthFinding): string {

@@ -4,13 +4,13 @@ import type { ClusterState, ServerWorkloads } from "@samsa/health";
 import { StartError } from "../calling/start-error.ts";
 import type { ClusterOptions } from "../cluster-command/connection.ts";
 import { ConnectRestClient, type ListedConnector } from "../connect/connect-service.ts";
-import { connectorFailureReasons, worstConnectorState } from "../connect/connector-state.ts";
+import { connectorFailureReasons, mostSevereConnectorState } from "../connect/connector-state.ts";
 import {
-  type FoundServer,
   findServerInCluster,
-  type ServerKind,
   ServerNotFoundError,
-  serverKinds,
+  type ServerUrlAndLogin,
+  type SidecarServerKind,
+  sidecarServerKinds,
 } from "../servers/find-server.ts";
 import { TablesRestClient } from "../tables/tables-service.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -29,7 +29,10 @@ interface ListedQuery {
 /** Each server knows only its own failed queries and commits, so all of them are requested. */
 export async function readServerWorkloads(kafka: Kafka, state: ClusterState, caller: Caller): Promise<ServerWorkloads> {
   const failedRequests: NonNullable<ServerWorkloads["failedRequests"]>[number][] = [];
-  async function fromEach<Item>(kind: ServerKind, read: (server: FoundServer) => Promise<readonly Item[]>) {
+  async function fromEach<Item>(
+    kind: SidecarServerKind,
+    read: (server: ServerUrlAndLogin) => Promise<readonly Item[]>,
+  ) {
     const running = state.brokers.filter(({ servers = [] }) =>
       servers.some(({ name, state, url }) => name === kind.name && state === "ready" && url !== null),
     );
@@ -47,9 +50,9 @@ export async function readServerWorkloads(kafka: Kafka, state: ClusterState, cal
     return (await Promise.all(results)).flat();
   }
   const [connectors, queries, tables] = await Promise.all([
-    fromEach(serverKinds.connect, failedConnectors),
-    fromEach(serverKinds.sql, (server) => failedQueries(server, caller.options)),
-    fromEach(serverKinds.tables, ({ url, access }) => new TablesRestClient(url, access).list()),
+    fromEach(sidecarServerKinds.connect, failedConnectors),
+    fromEach(sidecarServerKinds.sql, (server) => failedQueries(server, caller.options)),
+    fromEach(sidecarServerKinds.tables, ({ url, access }) => new TablesRestClient(url, access).list()),
   ]);
   const withProblemsLast = tables.toSorted((a, b) => Number(a.problem !== null) - Number(b.problem !== null));
   return {
@@ -64,15 +67,15 @@ function lastOfEach<Item>(items: readonly Item[], keyOf: (item: Item) => string)
   return [...new Map(items.map((item) => [keyOf(item), item])).values()];
 }
 
-async function failedConnectors({ url, access }: FoundServer) {
+async function failedConnectors({ url, access }: ServerUrlAndLogin) {
   const service = new ConnectRestClient(url, access);
   const listed = await service.request<Record<string, ListedConnector>>("GET", "/connectors?expand=status");
   return Object.values(listed)
-    .filter((connector) => worstConnectorState(connector) === "FAILED")
+    .filter((connector) => mostSevereConnectorState(connector) === "FAILED")
     .map((connector) => ({ name: connector.status.name, reason: connectorFailureReasons(connector).join(" ") }));
 }
 
-async function failedQueries({ url, access }: FoundServer, { timeout = 0 }: ClusterOptions) {
+async function failedQueries({ url, access }: ServerUrlAndLogin, { timeout = 0 }: ClusterOptions) {
   const { SqlRestClient: SqlService } = await import("../sql-prompt/sql-service.ts");
   const session = { properties: new Map(), variables: new Map(), commandSequenceNumber: -1 };
   const [listed] = await new SqlService(url, access).execute("SHOW QUERIES;", session, AbortSignal.timeout(timeout));

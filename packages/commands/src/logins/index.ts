@@ -1,2 +1,2 @@
 export { saslOptionsFromLogin } from "./oauth-token.ts";
-export { sendWebRequest } from "./web-request.ts";
+export { sendLoginHttpRequest } from "./web-request.ts";

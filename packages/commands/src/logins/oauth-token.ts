@@ -3,11 +3,11 @@ import { readFile } from "node:fs/promises";
 import type { CustomLogin, KafkaOptions } from "@samsa/client";
 import type {
   InterNodeLogin,
+  OauthTokenSource,
   TokenEndpointConfig,
-  TokenSource,
   UnsignedTokenConfig,
 } from "@samsa/metadata/configuration";
-import { sendWebRequest } from "./web-request.ts";
+import { sendLoginHttpRequest } from "./web-request.ts";
 
 type SaslOptions = Exclude<KafkaOptions["sasl"], CustomLogin | undefined>;
 
@@ -22,7 +22,7 @@ export function saslOptionsFromLogin(login: InterNodeLogin): SaslOptions {
   return { mechanism: "OAUTHBEARER", token: tokenFrom(source), extensions: Object.fromEntries(source.extensions) };
 }
 
-function tokenFrom(source: TokenSource): () => Promise<string> {
+function tokenFrom(source: OauthTokenSource): () => Promise<string> {
   if (source.kind === "unsigned") return async () => unsignedToken(source);
   if (source.kind === "file") return async () => (await readFile(new URL(source.url), "utf8")).trim();
   return usedAgain(() => requestToken(source));
@@ -40,7 +40,7 @@ async function requestToken(server: TokenEndpointConfig): Promise<string> {
   const { url, clientId, clientSecret, scope, encodesHeader, tls } = server;
   const encoded = (text: string) => (encodesHeader ? formEncoded(text) : text);
   const credentials = Buffer.from(`${encoded(clientId)}:${encoded(clientSecret)}`).toString("base64");
-  const response = await sendWebRequest({
+  const response = await sendLoginHttpRequest({
     url,
     tls,
     timeoutMs: (server.connectTimeoutMs || defaultTimeoutMs) + (server.readTimeoutMs || defaultTimeoutMs),

@@ -4,7 +4,7 @@ import { createRealWorld, type FileSystem, messageOf, silentLogger, type TlsOpti
 /** Far more than such responses need, which have some thousand bytes. */
 const responseBytesMax = 1024 * 1024;
 
-export interface WebRequest {
+export interface LoginHttpRequest {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
   /** If set, the request is a POST. */
@@ -16,7 +16,13 @@ export interface WebRequest {
 }
 
 /** Rejects with an error that names the server and contains nothing from the request. */
-export async function sendWebRequest({ url, headers = {}, body, tls, timeoutMs }: WebRequest): Promise<string> {
+export async function sendLoginHttpRequest({
+  url,
+  headers = {},
+  body,
+  tls,
+  timeoutMs,
+}: LoginHttpRequest): Promise<string> {
   const target = new URL(url);
   const { protocol, host, pathname } = target;
   const { http, files } = createRealWorld({ logger: silentLogger });

@@ -2,16 +2,19 @@
 import type { ClusterLoad } from "@samsa/metadata/balancing";
 import { StartError } from "../calling/start-error.ts";
 import { readableSize } from "../terminal/readable.ts";
-import { partitionName } from "./sizes.ts";
-import { addedReplicaIds, type PartitionChange } from "./throttle.ts";
+import { formatPartitionName } from "./sizes.ts";
+import { addedReplicaIds, type PartitionReplicasChange } from "./throttle.ts";
 
 /** Throws `StartError` if a target lacks the free space or the remote storage for its new replicas. */
-export function checkTargetBrokers({ brokers, partitions }: ClusterLoad, changes: readonly PartitionChange[]): void {
-  const byName = new Map(partitions.map((each) => [partitionName(each), each]));
+export function checkTargetBrokers(
+  { brokers, partitions }: ClusterLoad,
+  changes: readonly PartitionReplicasChange[],
+): void {
+  const byName = new Map(partitions.map((each) => [formatPartitionName(each), each]));
   for (const { id, usableBytesSum, isOnline, hasRemoteStorage } of brokers) {
     const copies = changes
       .filter(({ before, after }) => addedReplicaIds(before, after).includes(id))
-      .flatMap(({ after }) => byName.get(partitionName(after)) ?? []);
+      .flatMap(({ after }) => byName.get(formatPartitionName(after)) ?? []);
     const tiered = copies.find(({ isTiered }) => isTiered);
     if (tiered !== undefined && isOnline && !hasRemoteStorage)
       throw new StartError(

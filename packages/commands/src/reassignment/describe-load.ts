@@ -10,10 +10,10 @@ import {
   machineNameOfEndpoints,
   measureClusterLoad,
   type PartitionMove,
-  parseBalancerBatch,
+  parseBalancerMoveBatch,
   readBalancerSettings,
 } from "@samsa/metadata/balancing";
-import { partitionName } from "./sizes.ts";
+import { formatPartitionName } from "./sizes.ts";
 
 export type Reassignment = Awaited<ReturnType<Admin["partitions"]["reassignments"]>>[number];
 
@@ -48,14 +48,14 @@ export async function describeClusterLoad(admin: Admin): Promise<ClusterLoad> {
 /** The traffic is the growth of each partition within a second. */
 export async function describeClusterLoadWithTraffic(admin: Admin): Promise<ClusterLoad> {
   const before = new Map(
-    (await describeClusterLoad(admin)).partitions.map((each) => [partitionName(each), each.bytes]),
+    (await describeClusterLoad(admin)).partitions.map((each) => [formatPartitionName(each), each.bytes]),
   );
   const startedMs = performance.now();
   await sleep(trafficSampleMs);
   const { brokers, partitions } = await describeClusterLoad(admin);
   const seconds = (performance.now() - startedMs) / 1000;
   const grown = partitions.map((each) => {
-    const growth = each.bytes - (before.get(partitionName(each)) ?? each.bytes);
+    const growth = each.bytes - (before.get(formatPartitionName(each)) ?? each.bytes);
     return { ...each, bytesPerSecond: Math.max(0, growth) / seconds };
   });
   return { brokers, partitions: grown };
@@ -110,23 +110,26 @@ export async function describeBalancer(admin: Admin): Promise<BalancerState> {
     return own.length === 0 || settings.size > 0;
   };
   if (!(await read(""))) for (const { id } of (await admin.cluster.describe()).brokers) if (await read(`${id}`)) break;
-  return { ...readBalancerSettings(settings), moves: parseBalancerBatch(settings.get(balancerBatchKey)).moves };
+  return { ...readBalancerSettings(settings), moves: parseBalancerMoveBatch(settings.get(balancerBatchKey)).moves };
 }
 
 /** Returns undefined if an operator has started the reassignment. */
-export function balancerMoveOf({ moves }: BalancerState, reassignment: Reassignment): PartitionMove | undefined {
+export function findBalancerMove({ moves }: BalancerState, reassignment: Reassignment): PartitionMove | undefined {
   return moves.find(
     (move) =>
-      partitionName(move) === partitionName(reassignment) &&
+      formatPartitionName(move) === formatPartitionName(reassignment) &&
       isMoveInProgress(move, reassignment.replicas, reassignment.removing),
   );
 }
 
 /** Gives partitions that are being reassigned the replicas that they will have. */
 export function withTargetReplicas(load: ClusterLoad, reassignments: readonly Reassignment[]): ClusterLoad {
-  const byName = new Map(reassignments.map((each) => [partitionName(each), each]));
+  const byName = new Map(reassignments.map((each) => [formatPartitionName(each), each]));
   const partitions = load.partitions.map((each) => {
-    const { replicas, removing } = byName.get(partitionName(each)) ?? { ...each, removing: [] as readonly number[] };
+    const { replicas, removing } = byName.get(formatPartitionName(each)) ?? {
+      ...each,
+      removing: [] as readonly number[],
+    };
     return { ...each, replicas: replicas.filter((id) => !removing.includes(id)) };
   });
   return { ...load, partitions };

@@ -1,6 +1,6 @@
 /** The log directories of replicas on their brokers, and moves between them. */
 import type { Admin, TopicPartition } from "@samsa/client";
-import { partitionName } from "./sizes.ts";
+import { formatPartitionName } from "./sizes.ts";
 
 export type ReplicaDirectory = Parameters<Admin["logDirs"]["move"]>[0][number];
 
@@ -11,8 +11,9 @@ export async function loadReplicaDirectoryLookup(
   const paths = new Map<string, string>();
   for (const { broker, directories = [] } of await admin.logDirs.describe())
     for (const { path, replicas = [] } of directories)
-      for (const replica of replicas) if (!replica.isFuture) paths.set(`${partitionName(replica)} ${broker}`, path);
-  return (partition, broker) => paths.get(`${partitionName(partition)} ${broker}`);
+      for (const replica of replicas)
+        if (!replica.isFuture) paths.set(`${formatPartitionName(replica)} ${broker}`, path);
+  return (partition, broker) => paths.get(`${formatPartitionName(partition)} ${broker}`);
 }
 
 /** Returns the replicas that are not in their target directory yet. `isMoving`: the replica is being copied there. */
@@ -25,7 +26,7 @@ export async function listPendingLogDirMoves(
   return replicas.flatMap((target) => {
     const directories = found.find(({ broker }) => broker === target.broker)?.directories ?? [];
     const { replicas = [] } = directories.find(({ path }) => path === target.path) ?? {};
-    const replica = replicas.find((each) => partitionName(each) === partitionName(target));
+    const replica = replicas.find((each) => formatPartitionName(each) === formatPartitionName(target));
     return replica?.isFuture === false ? [] : [{ ...target, isMoving: replica !== undefined }];
   });
 }

@@ -3,7 +3,7 @@ import type { Admin } from "@samsa/client";
 import { type ClusterLoad, planBalance } from "@samsa/metadata/balancing";
 import { StartError } from "../calling/start-error.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
-import { chooseTopics } from "../cluster-command/topic-names.ts";
+import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { compareTopicPartitions } from "../terminal/by-partition.ts";
 import {
   describeBalancer,
@@ -14,8 +14,8 @@ import {
 import { readReassignmentFile, readTopicsToMoveFile } from "./kafka-json.ts";
 import type { BrokerWithRack, PartitionReplicas } from "./placement.ts";
 import { planReassignment } from "./plan.ts";
-import { partitionName } from "./sizes.ts";
-import type { PartitionChange } from "./throttle.ts";
+import { formatPartitionName } from "./sizes.ts";
+import type { PartitionReplicasChange } from "./throttle.ts";
 
 export interface TargetAssignmentOptions {
   readonly topics?: string;
@@ -34,7 +34,7 @@ type Topic = Awaited<ReturnType<Admin["topics"]["list"]>>[number];
 export interface RequestedReassignment {
   /** The current replicas of all selected partitions. */
   readonly before: readonly PartitionReplicas[];
-  readonly changes: readonly PartitionChange[];
+  readonly changes: readonly PartitionReplicasChange[];
   /** The names of partitions that cannot be copied now because they have no leader. */
   readonly withoutLeader: ReadonlySet<string>;
   readonly load: ClusterLoad;
@@ -59,13 +59,13 @@ export async function resolveRequestedReassignment(
   ]);
   const load = withTargetReplicas(measured, reassignments);
   const all = load.partitions.map(({ topic, partition, replicas }) => ({ topic, partition, replicas }));
-  const withoutLeader = new Set(load.partitions.filter(({ hasLeader }) => !hasLeader).map(partitionName));
+  const withoutLeader = new Set(load.partitions.filter(({ hasLeader }) => !hasLeader).map(formatPartitionName));
   const { brokers: unfenced } = await admin.cluster.describe();
   const brokers = load.brokers.filter(({ id }) => unfenced.some((broker) => broker.id === id));
   if (options.reassignmentJsonFile !== undefined) {
     const plan = checkedFile(options.reassignmentJsonFile, all, brokers);
-    const planned = new Set(plan.map(partitionName));
-    const before = all.filter((each) => planned.has(partitionName(each)));
+    const planned = new Set(plan.map(formatPartitionName));
+    const before = all.filter((each) => planned.has(formatPartitionName(each)));
     return { before, changes: changesOf(measured.partitions, plan), withoutLeader, load };
   }
   const names = new Set(chosenTopics(topics, options).map(({ name }) => name));
@@ -136,10 +136,13 @@ export function partitionReplicasOfTopic({ name, partitions }: Topic): Partition
   return partitions.map(({ partition, replicas }) => ({ topic: name, partition, replicas }));
 }
 
-function changesOf(before: readonly PartitionReplicas[], plan: readonly PartitionReplicas[]): PartitionChange[] {
-  const known = new Map(before.map((each) => [partitionName(each), each]));
+function changesOf(
+  before: readonly PartitionReplicas[],
+  plan: readonly PartitionReplicas[],
+): PartitionReplicasChange[] {
+  const known = new Map(before.map((each) => [formatPartitionName(each), each]));
   return plan
-    .map((after) => ({ after, before: known.get(partitionName(after)) ?? after }))
+    .map((after) => ({ after, before: known.get(formatPartitionName(after)) ?? after }))
     .filter((change) => change.before.replicas.join() !== change.after.replicas.join());
 }
 
@@ -148,11 +151,11 @@ function checkedFile(
   all: readonly PartitionReplicas[],
   brokers: readonly { readonly id: number }[],
 ): readonly PartitionReplicas[] {
-  const known = new Set(all.map(partitionName));
+  const known = new Set(all.map(formatPartitionName));
   const { partitions: plan } = readReassignmentFile(file);
   for (const partition of plan) {
-    if (!known.has(partitionName(partition)))
-      throw new StartError(`${file}: partition ${partitionName(partition)} does not exist.`);
+    if (!known.has(formatPartitionName(partition)))
+      throw new StartError(`${file}: partition ${formatPartitionName(partition)} does not exist.`);
     checkBrokers(partition.replicas, brokers);
   }
   return plan;
@@ -165,7 +168,7 @@ function checkedFile(
 function chosenTopics(topics: readonly Topic[], options: TargetAssignmentOptions): Topic[] {
   const { topics: names, topicsToMoveJsonFile: file, internal, replicationFactor, removeBroker } = options;
   const named = [...(names === undefined ? [] : [names]), ...(file === undefined ? [] : readTopicsToMoveFile(file))];
-  if (named.length > 0) return chooseTopics(topics, named);
+  if (named.length > 0) return selectRequestedTopics(topics, named);
   const hasInternal = internal === true || replicationFactor === undefined || removeBroker !== undefined;
   return topics.filter(({ isInternal }) => !isInternal || hasInternal);
 }

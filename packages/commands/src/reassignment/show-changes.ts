@@ -5,8 +5,8 @@ import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { PartitionReplicas } from "./placement.ts";
 import { partitionReplicasOfTopic } from "./requested-changes.ts";
-import { fetchReplicaSizes, largestReplicaBytes, partitionName } from "./sizes.ts";
-import { addedReplicaIds, type PartitionChange } from "./throttle.ts";
+import { fetchReplicaSizes, formatPartitionName, largestReplicaBytes } from "./sizes.ts";
+import { addedReplicaIds, type PartitionReplicasChange } from "./throttle.ts";
 
 /** More rows would push the totals off the screen. */
 const rowsMax = 40;
@@ -14,7 +14,7 @@ const rowsMax = 40;
 export async function showReassignmentChanges(
   terminal: Terminal,
   admin: Admin,
-  changes: readonly PartitionChange[],
+  changes: readonly PartitionReplicasChange[],
 ): Promise<void> {
   const sizes = await fetchReplicaSizes(admin);
   const rows = changes.map(({ before, after }) => ({ before, after, copies: addedReplicaIds(before, after) }));
@@ -34,10 +34,10 @@ export async function showReassignmentChanges(
 }
 
 /** Counts all topics, also the unchanged ones. */
-async function brokersTable(admin: Admin, changes: readonly PartitionChange[]): Promise<string> {
+async function brokersTable(admin: Admin, changes: readonly PartitionReplicasChange[]): Promise<string> {
   const before = (await admin.topics.list()).flatMap(partitionReplicasOfTopic);
-  const changed = new Map(changes.map(({ after }) => [partitionName(after), after]));
-  const after = before.map((each) => changed.get(partitionName(each)) ?? each);
+  const changed = new Map(changes.map(({ after }) => [formatPartitionName(after), after]));
+  const after = before.map((each) => changed.get(formatPartitionName(each)) ?? each);
   const ids = [...new Set([...before, ...after].flatMap(({ replicas }) => replicas))].toSorted((a, b) => a - b);
   const replicas = (all: readonly PartitionReplicas[], id: number) =>
     all.filter((each) => each.replicas.includes(id)).length;

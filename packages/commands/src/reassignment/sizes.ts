@@ -10,21 +10,21 @@ export async function fetchReplicaSizes(admin: Admin): Promise<ReplicaSizes> {
     for (const { replicas = [] } of directories)
       for (const replica of replicas) {
         if (replica.isFuture) continue;
-        const ofPartition = sizes.get(partitionName(replica)) ?? new Map<number, number>();
-        sizes.set(partitionName(replica), ofPartition.set(broker, replica.sizeInBytes));
+        const ofPartition = sizes.get(formatPartitionName(replica)) ?? new Map<number, number>();
+        sizes.set(formatPartitionName(replica), ofPartition.set(broker, replica.sizeInBytes));
       }
   return sizes;
 }
 
 /** Returns the size of the partition's largest replica. */
 export function largestReplicaBytes(sizes: ReplicaSizes, partition: TopicPartition): number {
-  return Math.max(0, ...(sizes.get(partitionName(partition))?.values() ?? []));
+  return Math.max(0, ...(sizes.get(formatPartitionName(partition))?.values() ?? []));
 }
 
 export function replicaBytesOnBroker(sizes: ReplicaSizes, partition: TopicPartition, broker: number): number {
-  return sizes.get(partitionName(partition))?.get(broker) ?? 0;
+  return sizes.get(formatPartitionName(partition))?.get(broker) ?? 0;
 }
 
-export function partitionName({ topic, partition }: TopicPartition): string {
+export function formatPartitionName({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
 }

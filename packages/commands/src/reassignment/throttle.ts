@@ -14,7 +14,7 @@ const moveRate = "replica.alter.log.dirs.io.max.bytes.per.second";
 const leaders = "leader.replication.throttled.replicas";
 const followers = "follower.replication.throttled.replicas";
 
-export interface PartitionChange {
+export interface PartitionReplicasChange {
   readonly before: PartitionReplicas;
   readonly after: PartitionReplicas;
 }
@@ -29,7 +29,7 @@ const absentCodes: ReadonlySet<string> = new Set(["CONNECTION_FAILED", "TIMED_OU
 export async function setReplicationThrottles(
   terminal: Terminal,
   admin: Admin,
-  changes: readonly PartitionChange[],
+  changes: readonly PartitionReplicasChange[],
   bytesPerSecond: number,
 ): Promise<number[]> {
   const copied = changes.filter(({ before, after }) => addedReplicaIds(before, after).length > 0);

@@ -4,8 +4,8 @@ import type { Admin } from "@samsa/client";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { Reassignment } from "./describe-load.ts";
-import { fetchReplicaSizes, largestReplicaBytes, partitionName, replicaBytesOnBroker } from "./sizes.ts";
-import { addedReplicaIds, type PartitionChange } from "./throttle.ts";
+import { fetchReplicaSizes, formatPartitionName, largestReplicaBytes, replicaBytesOnBroker } from "./sizes.ts";
+import { addedReplicaIds, type PartitionReplicasChange } from "./throttle.ts";
 
 const intervalMs = 500;
 const barWidth = 30;
@@ -22,16 +22,20 @@ export async function watchReassignment(
     changes,
     isShown,
     endsIfOffline = false,
-  }: { readonly changes: readonly PartitionChange[]; readonly isShown: boolean; readonly endsIfOffline?: boolean },
+  }: {
+    readonly changes: readonly PartitionReplicasChange[];
+    readonly isShown: boolean;
+    readonly endsIfOffline?: boolean;
+  },
 ): Promise<boolean> {
   const interrupt = new AbortController();
   const ignoreInterrupts = terminal.onInterrupt(() => interrupt.abort());
-  const names = new Set(changes.map(({ after }) => partitionName(after)));
+  const names = new Set(changes.map(({ after }) => formatPartitionName(after)));
   let lastReason: string | undefined;
   try {
     while (!interrupt.signal.aborted) {
-      const own = (await admin.partitions.reassignments()).filter((each) => names.has(partitionName(each)));
-      const inProgress = new Set(own.map(partitionName));
+      const own = (await admin.partitions.reassignments()).filter((each) => names.has(formatPartitionName(each)));
+      const inProgress = new Set(own.map(formatPartitionName));
       if (isShown) terminal.write(`\r${await progressOf(admin, changes, inProgress)}${clearToLineEnd}`);
       if (inProgress.size === 0) return true;
       const { brokers } = await admin.cluster.describe();
@@ -59,7 +63,7 @@ function reasonToWait({ replicas, adding, removing }: Reassignment, isOffline: (
 
 async function progressOf(
   admin: Admin,
-  changes: readonly PartitionChange[],
+  changes: readonly PartitionReplicasChange[],
   inProgress: ReadonlySet<string>,
 ): Promise<string> {
   const sizes = await fetchReplicaSizes(admin);
@@ -69,7 +73,7 @@ async function progressOf(
     const size = largestReplicaBytes(sizes, after);
     for (const broker of addedReplicaIds(before, after)) {
       bytes += size;
-      copiedBytes += inProgress.has(partitionName(after)) ? replicaBytesOnBroker(sizes, after, broker) : size;
+      copiedBytes += inProgress.has(formatPartitionName(after)) ? replicaBytesOnBroker(sizes, after, broker) : size;
     }
   }
   const done = changes.length - inProgress.size;

@@ -10,7 +10,7 @@ import {
   findServerInCluster,
   registryOptionsForServer,
   ServerNotFoundError,
-  serverKinds,
+  sidecarServerKinds,
 } from "../servers/find-server.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { createTerminalWarningLogger } from "../terminal/warnings.ts";
@@ -20,14 +20,14 @@ import { type DecodedValue, registryValueType } from "./registry-values.ts";
 const unknownSchemasMax = 10;
 
 /** An address, true for the cluster's registry, or false for --no-registry. */
-export type RegistryOption = string | boolean | undefined;
+export type RegistryFlagValue = string | boolean | undefined;
 
 /** In `samsa produce --registry orders`, the word after the option is the topic. `include` replaces a topic. */
 export function takeTopicFromRegistryOption(
-  registry: RegistryOption,
+  registry: RegistryFlagValue,
   topic: string | undefined,
   include?: string,
-): { readonly registry: RegistryOption; readonly topic: string | undefined } {
+): { readonly registry: RegistryFlagValue; readonly topic: string | undefined } {
   const isTopic = (topic ?? include) === undefined && typeof registry === "string" && /^[\w.-]+$/.test(registry);
   return isTopic ? { registry: true, topic: registry } : { registry, topic };
 }
@@ -47,7 +47,7 @@ export class ClusterSchemaRegistry implements AsyncDisposable {
 
   /** Rejects with `ServerNotFoundError`, `StartError` or the client's error. */
   async find(isOptional = false): Promise<RegistryOptions> {
-    const search = { kind: serverKinds.registry, options: this.#options, terminal: this.#terminal, isOptional };
+    const search = { kind: sidecarServerKinds.registry, options: this.#options, terminal: this.#terminal, isOptional };
     const found = await findServerInCluster(this.#kafka, { ...search, urlOption: "--registry URL" });
     return registryOptionsForServer(this.#logins.use(found));
   }

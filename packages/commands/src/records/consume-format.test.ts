@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ConsumedRecord, float32, float64, int32, int64 } from "@samsa/client";
-import { exactNumber } from "@samsa/values";
+import { toRawJsonNumber } from "@samsa/values";
 import { createJsonRecordFormatter, createRecordFormatter } from "./consume-format.ts";
 import type { ValueTypeName } from "./consume-values.ts";
 import { SchemaDecodedValue } from "./registry-values.ts";
@@ -44,7 +44,7 @@ test("samsa consume detects int32, int64 and float64 values by their bytes and p
 });
 
 test("samsa consume --json keeps the digits of decimals and the sign of zero in a value with a schema", () => {
-  const value = new SchemaDecodedValue([exactNumber("12345678901234567.89"), -0, 2n ** 53n], 1);
+  const value = new SchemaDecodedValue([toRawJsonNumber("12345678901234567.89"), -0, 2n ** 53n], 1);
   const line = String(createJsonRecordFormatter({ isOutputTty: false })(Object.assign(recordOf(null), { value })));
   assert.match(line, /"value":\["12345678901234567\.89",-0\.0,"9007199254740992"\]/);
 });

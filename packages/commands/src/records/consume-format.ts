@@ -5,7 +5,7 @@ import { toJsonSafeValue } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { StartError } from "../calling/start-error.ts";
 import { escapeBytesForTerminal, escapeControlCharacters } from "../terminal/readable.ts";
-import { decodeNumber, type ValueTypeName, valueTypeOfDeserializer } from "./consume-values.ts";
+import { decodeNumber, type ValueTypeName, valueTypeForDeserializerClass } from "./consume-values.ts";
 import { type DecodedValue, SchemaDecodedValue } from "./registry-values.ts";
 
 type Record = ConsumedRecord<DecodedValue, DecodedValue>;
@@ -53,7 +53,7 @@ export function createRecordFormatter(
     if (!formatterPropertyKeys.some((known) => known === key))
       throw new StartError(`Unknown formatter property ${key}; expected one of: ${formatterPropertyKeys.join(", ")}`);
   const setting = (key: FormatterKey) => properties.get(key) ?? defaults[key];
-  const typeBy = (key: FormatterKey) => (setting(key) === "" ? undefined : valueTypeOfDeserializer(setting(key)));
+  const typeBy = (key: FormatterKey) => (setting(key) === "" ? undefined : valueTypeForDeserializerClass(setting(key)));
   const ofKeys = keyType ?? typeBy("key.deserializer");
   const ofValues = valueType ?? typeBy("value.deserializer");
   const ofHeaders = typeBy("headers.deserializer");

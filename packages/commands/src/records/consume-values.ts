@@ -29,7 +29,7 @@ const ofClasses: ReadonlyMap<string, ValueTypeName> = new Map([
 const kafkasClasses = "org.apache.kafka.common.serialization.";
 
 /** Throws `StartError` if the class is not one of Kafka's own. */
-export function valueTypeOfDeserializer(name: string): ValueTypeName {
+export function valueTypeForDeserializerClass(name: string): ValueTypeName {
   const type = name.startsWith(kafkasClasses) ? ofClasses.get(name.slice(kafkasClasses.length)) : undefined;
   if (type === undefined)
     throw new StartError(

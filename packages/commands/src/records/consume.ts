@@ -15,17 +15,17 @@ import {
   withKafka,
 } from "../cluster-command/connection.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
-import { chooseTopics, compileAnchoredPattern } from "../cluster-command/topic-names.ts";
+import { compileAnchoredPattern, selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { createTerminalWarningLogger } from "../terminal/warnings.ts";
-import { ClusterSchemaRegistry, type RegistryOption, takeTopicFromRegistryOption } from "./cluster-registry.ts";
+import { ClusterSchemaRegistry, type RegistryFlagValue, takeTopicFromRegistryOption } from "./cluster-registry.ts";
 import {
   createJsonRecordFormatter,
   createRecordFormatter,
   formatterPropertyKeys,
   type RecordFormatter,
 } from "./consume-format.ts";
-import { type ValueTypeName, valueTypeNames, valueTypeOfDeserializer } from "./consume-values.ts";
+import { type ValueTypeName, valueTypeForDeserializerClass, valueTypeNames } from "./consume-values.ts";
 import {
   type DecodedValue,
   registryOptionsFromProperties,
@@ -50,7 +50,7 @@ interface ConsumeOptions extends ClusterOptions {
   readonly formatter?: string;
   readonly key?: ValueTypeName;
   readonly value?: ValueTypeName;
-  readonly registry?: RegistryOption;
+  readonly registry?: RegistryFlagValue;
   readonly keyDeserializer?: string;
   readonly valueDeserializer?: string;
   readonly commandProperty?: readonly string[];
@@ -127,8 +127,9 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     );
     const types = {
       isOutputTty: terminal.isOutputTty,
-      keyType: key ?? (keyDeserializer === undefined ? undefined : valueTypeOfDeserializer(keyDeserializer)),
-      valueType: value ?? (valueDeserializer === undefined ? undefined : valueTypeOfDeserializer(valueDeserializer)),
+      keyType: key ?? (keyDeserializer === undefined ? undefined : valueTypeForDeserializerClass(keyDeserializer)),
+      valueType:
+        value ?? (valueDeserializer === undefined ? undefined : valueTypeForDeserializerClass(valueDeserializer)),
     };
     const format = options.json === true ? createJsonRecordFormatter(types) : createRecordFormatter(properties, types);
     await withKafka(
@@ -184,7 +185,7 @@ async function consumerOptions(kafka: Kafka, name: string | undefined, options: 
     return { ...common, topics: pattern, ...(group === undefined ? {} : { group }) };
   }
   const topics = await kafka.admin().topics.list();
-  const topic = chooseTopics(topics, [name ?? ""])[0]?.name ?? "";
+  const topic = selectRequestedTopics(topics, [name ?? ""])[0]?.name ?? "";
   if (partition === undefined) {
     if (offset !== undefined) throw new StartError("--offset requires --partition.");
     return { ...common, topics: topic, ...(group === undefined ? {} : { group }) };

@@ -16,7 +16,7 @@ import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { readLines, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { createTerminalWarningLogger } from "../terminal/warnings.ts";
-import { ClusterSchemaRegistry, type RegistryOption, takeTopicFromRegistryOption } from "./cluster-registry.ts";
+import { ClusterSchemaRegistry, type RegistryFlagValue, takeTopicFromRegistryOption } from "./cluster-registry.ts";
 import { createLineParser, readerPropertyKeys, withSchemaEncoding } from "./produce-lines.ts";
 import { loadSchemaEncoders, registryOptionsFromProperties, splitOffRegistryProperties } from "./registry-values.ts";
 
@@ -25,7 +25,7 @@ interface ProduceOptions extends ClusterOptions {
   readonly readerProperty?: readonly string[];
   readonly property?: readonly string[];
   readonly readerConfig?: string;
-  readonly registry?: RegistryOption;
+  readonly registry?: RegistryFlagValue;
   readonly commandProperty?: readonly string[];
   readonly producerProperty?: readonly string[];
   readonly compressionCodec?: string | true;

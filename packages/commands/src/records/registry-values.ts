@@ -36,7 +36,7 @@ export function splitOffRegistryProperties(
 /** Records without a schema are returned unchanged: keys are often strings. */
 export async function registryValueType(options: RegistryOptions, logger: Logger): Promise<ValueType<DecodedValue>> {
   const { RegistryError } = await import("@samsa/registry/api");
-  const { textReader } = await import("@samsa/registry/text-reader");
+  const { createJsonTextValueType: textReader } = await import("@samsa/registry/text-reader");
   const type = textReader(options, logger);
   const logged = new Set<string>();
   return {

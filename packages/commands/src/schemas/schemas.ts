@@ -9,11 +9,11 @@ import { addCommandActions, parseAction, requireArgument } from "../cluster-comm
 import { collectRepeatedOption, parseWholeNumber } from "../cluster-command/connection.ts";
 import {
   addServerOptions,
-  type FoundServer,
   findServer,
   registryOptionsForServer,
   type ServerOptions,
-  serverKinds,
+  type ServerUrlAndLogin,
+  sidecarServerKinds,
 } from "../servers/find-server.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
 import { printResult } from "../terminal/output.ts";
@@ -50,7 +50,7 @@ const defaultTimeoutMs = 30_000;
 
 export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: false });
-  addServerOptions(command, serverKinds.registry)
+  addServerOptions(command, sidecarServerKinds.registry)
     .option("--registry <url>", "the address of the registry; by default that of the cluster")
     .option("--version <number>", "show, check, delete: this version of the subject, or latest", versionNumber)
     .addOption(
@@ -73,7 +73,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   command.action(async (words: readonly string[], options: SchemasOptions) => {
     const { action = "list", names } = parseAction(command, actions, words);
     await using found = await findServer(options.registry, {
-      kind: serverKinds.registry,
+      kind: sidecarServerKinds.registry,
       options,
       terminal,
       urlOption: "--registry",
@@ -107,7 +107,7 @@ interface ActionContext {
 type RegistryRequester = <ResponseBody>(method: Method, path: string, body?: object) => Promise<ResponseBody>;
 type Method = "GET" | "POST" | "PUT" | "DELETE";
 
-function registryAt(found: FoundServer, options: SchemasOptions): RegistryRequester {
+function registryAt(found: ServerUrlAndLogin, options: SchemasOptions): RegistryRequester {
   const failed = (error: unknown): never => {
     const message = messageOf(error);
     const hint =

@@ -1,24 +1,24 @@
 /** Requests the list of sidecar servers from the brokers of a Samsa cluster. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
+  type BrokerServersReport,
   describeServersRequest,
   describeServersResponse,
   type ServerDescription,
-  type ServersOfBroker,
 } from "@samsa/client/connections";
 import { Deadline } from "@samsa/client/internals";
 import { formatAddress } from "../terminal/readable.ts";
 
-export interface ServerOnBroker extends ServerDescription {
+export interface SidecarOnBroker extends ServerDescription {
   readonly brokerId: number;
 }
 
-export interface BrokerWithServers {
+export interface BrokerWithSidecars {
   readonly id: number;
   readonly host: string;
   readonly port: number;
   /** Undefined for a broker of Apache Kafka, and for one that does not respond. */
-  readonly servers: readonly ServerOnBroker[] | undefined;
+  readonly servers: readonly SidecarOnBroker[] | undefined;
   readonly error?: KafkaError;
 }
 
@@ -43,14 +43,14 @@ export async function describeServers(
  * Returns all brokers with their servers. The first broker's response is enough if `isEnough` says so; the other brokers
  * are then missing.
  */
-export async function describeBrokersWithServers(
+export async function describeBrokersWithSidecars(
   kafka: Kafka,
-  isEnough: (first: ServersOfBroker | undefined) => boolean = () => false,
+  isEnough: (first: BrokerServersReport | undefined) => boolean = () => false,
   timeoutMs?: number,
-): Promise<{ readonly clusterId: string; readonly brokers: readonly BrokerWithServers[] }> {
+): Promise<{ readonly clusterId: string; readonly brokers: readonly BrokerWithSidecars[] }> {
   const { clusterId, brokers: all, ofBroker: first } = await describeServers(kafka, "any", timeoutMs);
   const chosen = isEnough(first) ? all.filter(({ brokerId }) => brokerId === first?.brokerId) : all;
-  const brokers = chosen.map(async ({ brokerId: id, host, port }): Promise<BrokerWithServers> => {
+  const brokers = chosen.map(async ({ brokerId: id, host, port }): Promise<BrokerWithSidecars> => {
     try {
       const own =
         id === first?.brokerId ? first : (await describeServers(kafka, { broker: id }, otherBrokerMsMax)).ofBroker;

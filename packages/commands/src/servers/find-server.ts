@@ -12,15 +12,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { Command } from "commander";
-import { commandPrefix } from "../calling/invocation.ts";
+import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { openKafka } from "../cluster-command/connection.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type LoginOptions, loginFromOptions, type ServerLogin } from "./access.ts";
-import { type BrokerWithServers, describeBrokersWithServers, type ServerOnBroker } from "./cluster-servers.ts";
+import { type BrokerWithSidecars, describeBrokersWithSidecars, type SidecarOnBroker } from "./cluster-servers.ts";
 import { createTokenLogin } from "./token-login.ts";
 
-export interface ServerKind {
+export interface SidecarServerKind {
   /** As the cluster reports it. */
   readonly name: string;
   readonly title: string;
@@ -30,7 +30,7 @@ export interface ServerKind {
   readonly passwordVariable: string;
 }
 
-export const serverKinds = {
+export const sidecarServerKinds = {
   registry: {
     ...{ name: "registry", title: "schema registry", defaultUrl: "http://localhost:8081" },
     ...{ flag: "--registry", passwordVariable: "SAMSA_REGISTRY_PASSWORD" },
@@ -47,14 +47,14 @@ export const serverKinds = {
     ...{ name: "tables", title: "catalog of tables", defaultUrl: "http://localhost:8181" },
     ...{ flag: "--tables LOCATION", passwordVariable: "SAMSA_TABLES_PASSWORD" },
   },
-} as const satisfies Record<string, ServerKind>;
+} as const satisfies Record<string, SidecarServerKind>;
 
 export interface ServerOptions extends LoginOptions {
   readonly bootstrapServer?: string;
 }
 
 /** Disposing it ends a login that was created for it. */
-export interface FoundServer extends AsyncDisposable {
+export interface ServerUrlAndLogin extends AsyncDisposable {
   readonly url: string;
   readonly access: ServerLogin;
   /** The name of the user who logs in; undefined without a login. */
@@ -73,7 +73,7 @@ export class ServerNotFoundError extends StartError {
 }
 
 interface Search {
-  readonly kind: ServerKind;
+  readonly kind: SidecarServerKind;
   readonly options: LoginOptions;
   readonly terminal: Terminal;
   /** The command's option for the address, for messages; undefined if it has none. */
@@ -91,7 +91,7 @@ const defaultBrokers = "localhost:9092";
 const probeMsMax = 1000;
 
 /** The options for finding a server and for logging in. The command adds the one for the server's address. */
-export function addServerOptions(command: Command, { passwordVariable }: ServerKind): Command {
+export function addServerOptions(command: Command, { passwordVariable }: SidecarServerKind): Command {
   return command
     .option("--bootstrap-server <list>", "comma-separated addresses of brokers, which report where the server is")
     .option("--command-config <file>", "a configuration file for Kafka's clients, with the truststore and the login")
@@ -106,7 +106,7 @@ export function addServerOptions(command: Command, { passwordVariable }: ServerK
 export async function findServer(
   url: string | undefined,
   search: Search & { readonly options: ServerOptions },
-): Promise<FoundServer> {
+): Promise<ServerUrlAndLogin> {
   const { kind, options } = search;
   const { bootstrapServer } = options;
   if (url !== undefined) return findServerAtAddress(url, search);
@@ -122,7 +122,7 @@ export async function findServer(
   return findServerAtAddress(kind.defaultUrl, search);
 }
 
-async function serverOfBrokers(bootstrapServer: string, search: Search): Promise<FoundServer> {
+async function serverOfBrokers(bootstrapServer: string, search: Search): Promise<ServerUrlAndLogin> {
   await using stack = new AsyncDisposableStack();
   const kafka = stack.use(await openKafka({ ...search.options, bootstrapServer }));
   await kafka.connect();
@@ -132,13 +132,16 @@ async function serverOfBrokers(bootstrapServer: string, search: Search): Promise
 }
 
 /** The server at an address that the user has named. */
-export async function findServerAtAddress(url: string, { kind, options, terminal }: Search): Promise<FoundServer> {
+export async function findServerAtAddress(
+  url: string,
+  { kind, options, terminal }: Search,
+): Promise<ServerUrlAndLogin> {
   const access = await loginFromOptions(options, terminal, kind.passwordVariable);
   return { url, access, user: access.login?.split(":")[0], [Symbol.asyncDispose]: async () => {} };
 }
 
 /** `kafka` must stay open until the result is disposed. Rejects like `findServer`. */
-export async function findServerInCluster(kafka: Kafka, search: Search): Promise<FoundServer> {
+export async function findServerInCluster(kafka: Kafka, search: Search): Promise<ServerUrlAndLogin> {
   const { kind, urlOption } = search;
   const server = await waitForServer(kafka, search);
   const found = await findServerAtAddress(server.url, search);
@@ -162,7 +165,7 @@ export async function findServerInCluster(kafka: Kafka, search: Search): Promise
   };
 }
 
-export function registryOptionsForServer({ url, access: { login, ca } }: FoundServer): RegistryOptions {
+export function registryOptionsForServer({ url, access: { login, ca } }: ServerUrlAndLogin): RegistryOptions {
   const [username, ...password] = login?.split(":") ?? [];
   return {
     url,
@@ -177,12 +180,12 @@ type ClusterSearch = Omit<Search, "options" | "terminal">;
 export async function waitForServer(
   kafka: Kafka,
   search: ClusterSearch,
-): Promise<ServerOnBroker & { readonly url: string }> {
+): Promise<SidecarOnBroker & { readonly url: string }> {
   const { kind, waitsForIdle = false, isOptional = false, brokerId } = search;
   const endMs = performance.now() + startWait.msMax;
   let queriesAllBrokers = brokerId !== undefined;
   for (;;) {
-    const { brokers: all } = await describeBrokersWithServers(kafka, (first) =>
+    const { brokers: all } = await describeBrokersWithSidecars(kafka, (first) =>
       first === undefined
         ? isOptional
         : !queriesAllBrokers && first.servers.some(({ name, url }) => name === kind.name && url !== null),
@@ -205,7 +208,7 @@ export async function waitForServer(
   }
 }
 
-function noServer(brokers: readonly BrokerWithServers[], { kind, urlOption }: ClusterSearch): ServerNotFoundError {
+function noServer(brokers: readonly BrokerWithSidecars[], { kind, urlOption }: ClusterSearch): ServerNotFoundError {
   const { name, title, flag } = kind;
   const elsewhere = urlOption === undefined ? "" : `${urlOption} names one that runs elsewhere.`;
   const servers = brokers.flatMap(({ servers: own = [] }) => own.filter((server) => server.name === name));
@@ -236,12 +239,12 @@ function noServer(brokers: readonly BrokerWithServers[], { kind, urlOption }: Cl
     );
   return new ServerNotFoundError(
     "none",
-    `This cluster runs no ${title}. ${commandPrefix()} start ${flag} starts one, and ${elsewhere}`,
+    `This cluster runs no ${title}. ${commandLinePrefix()} start ${flag} starts one, and ${elsewhere}`,
   );
 }
 
 /** On another machine, a loopback address would be that of an unrelated program. */
-async function isReachable(kafka: Kafka, url: string, broker: BrokerWithServers): Promise<boolean> {
+async function isReachable(kafka: Kafka, url: string, broker: BrokerWithSidecars): Promise<boolean> {
   if (!isLoopback(new URL(url).hostname) || isLoopback(broker.host)) return true;
   const address = await kafka.cluster.world.network.addressOf(broker.host).catch(() => "");
   return (

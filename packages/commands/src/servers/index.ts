@@ -1,3 +1,3 @@
 export { describeServers } from "./cluster-servers.ts";
-export { ServerNotFoundError, serverKinds, waitForServer } from "./find-server.ts";
+export { ServerNotFoundError, sidecarServerKinds, waitForServer } from "./find-server.ts";
 export { parseTokenUserName } from "./token-login.ts";

@@ -5,7 +5,7 @@ import { printResult } from "../terminal/output.ts";
 import { formatAddress } from "../terminal/readable.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type BrokerWithServers, describeBrokersWithServers } from "./cluster-servers.ts";
+import { type BrokerWithSidecars, describeBrokersWithSidecars } from "./cluster-servers.ts";
 
 interface Row {
   readonly name: string;
@@ -20,7 +20,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   command.action((options: ClusterOptions) =>
     withKafka(options, async (kafka) => {
       const [{ clusterId, brokers }, registered] = await Promise.all([
-        describeBrokersWithServers(kafka, undefined, options.timeout),
+        describeBrokersWithSidecars(kafka, undefined, options.timeout),
         // Brokers before Kafka 4.0 do not report fenced ones.
         kafka
           .admin()
@@ -53,7 +53,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   );
 }
 
-function rowsOf(broker: BrokerWithServers): readonly Row[] {
+function rowsOf(broker: BrokerWithSidecars): readonly Row[] {
   const { id: node, servers = [], error } = broker;
   return [
     { name: "broker", node, state: error === undefined ? "ready" : "unreachable", address: formatAddress(broker) },

@@ -37,10 +37,13 @@ const questions = [
 /** The maximum delay of a completion. */
 const timeoutMs = 1000;
 
-export type CompletionNames = Readonly<Record<Kind, ReadonlySet<string>>>;
+export type SqlCompletionNames = Readonly<Record<Kind, ReadonlySet<string>>>;
 
 /** Names that the server does not return in time are missing. */
-export async function fetchCompletionNames(service: SqlRestClient, state: SqlSessionState): Promise<CompletionNames> {
+export async function fetchCompletionNames(
+  service: SqlRestClient,
+  state: SqlSessionState,
+): Promise<SqlCompletionNames> {
   const names = {
     sources: new Set(""),
     columns: new Set(""),
@@ -66,7 +69,7 @@ function itemsOf(value: unknown, list: string): readonly unknown[] {
 }
 
 /** `typed`: the text before the cursor. Returns the completions of the last word, and that word. */
-export function completeSqlInput(typed: string, names: CompletionNames): [readonly string[], string] {
+export function completeSqlInput(typed: string, names: SqlCompletionNames): [readonly string[], string] {
   const before = typed.slice(typed.lastIndexOf(";") + 1);
   const [, last = "", word = ""] = /(?:([A-Za-z]+)\s+)?([\w.`'-]*)$/.exec(before) ?? [];
   const kind = kindsBehind.get(last.toUpperCase());
@@ -82,7 +85,7 @@ export function completeSqlInput(typed: string, names: CompletionNames): [readon
   return [different.length === 1 ? [`${different[0]} `] : different, word];
 }
 
-function wordsAt(before: string, word: string, names: CompletionNames): string[] {
+function wordsAt(before: string, word: string, names: SqlCompletionNames): string[] {
   if (before.trim() === word) return [...firstWords];
   // Without a first letter there would be too many completions.
   if (word === "") return [];

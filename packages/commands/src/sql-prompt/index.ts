@@ -2,7 +2,7 @@
 export { sqlKeywords } from "./completion.ts";
 export { formatSqlType } from "./results/description.ts";
 export { formatKsqlEntityOrJson } from "./results/entity.ts";
-export { parseResultColumns, parseRowMessage, throwIfErrorMessage } from "./results/rows.ts";
+export { parseQueryStreamRow, parseResultColumns, throwIfQueryStreamError } from "./results/rows.ts";
 export { sendServerRequest } from "./server-request.ts";
 export { getJsonField, SqlRestClient } from "./sql-service.ts";
-export { StatementReader } from "./statement-reader.ts";
+export { SqlStatementSplitter } from "./statement-reader.ts";

@@ -4,7 +4,7 @@
  */
 import { createInterface, type Interface } from "node:readline";
 import { Writable } from "node:stream";
-import type { Keyboard } from "../terminal/terminal.ts";
+import type { InteractiveTerminal } from "../terminal/terminal.ts";
 
 /** `end`: Ctrl-D. `interrupt`: Ctrl-C; `isEmpty` is false if it has discarded a typed text. */
 export type EditorInput =
@@ -20,7 +20,7 @@ export interface LineEditorOptions {
 }
 
 export class LineEditor {
-  readonly #keyboard: Keyboard;
+  readonly #keyboard: InteractiveTerminal;
   readonly #interface: Interface;
   readonly #typed: EditorInput[] = [];
   readonly #history: readonly string[];
@@ -30,7 +30,7 @@ export class LineEditor {
   #wake: (() => void) | undefined;
   #stop: AbortController | undefined;
 
-  constructor(keyboard: Keyboard, { history, complete }: LineEditorOptions) {
+  constructor(keyboard: InteractiveTerminal, { history, complete }: LineEditorOptions) {
     this.#keyboard = keyboard;
     this.#history = history;
     this.#interface = createInterface({

@@ -1,22 +1,22 @@
 /** The interactive prompt: a statement may span several lines and runs when its semicolon is entered. */
 import { inspect } from "node:util";
 import { isUserFacingError, unwrapSuppressedError } from "../calling/start-error.ts";
-import type { Keyboard } from "../terminal/terminal.ts";
-import { type CompletionNames, completeSqlInput, fetchCompletionNames } from "./completion.ts";
+import type { InteractiveTerminal } from "../terminal/terminal.ts";
+import { completeSqlInput, fetchCompletionNames, type SqlCompletionNames } from "./completion.ts";
 import { SqlHistory, sqlHistoryPath } from "./history.ts";
 import { LineEditor } from "./line-editor.ts";
-import type { PromptScreen } from "./screen.ts";
+import type { SqlPromptScreen } from "./screen.ts";
 import type { SqlRestClient } from "./sql-service.ts";
 import type { SqlSession } from "./sql-session.ts";
-import { type StatementInput, StatementReader } from "./statement-reader.ts";
+import { type EnteredSqlStatement, SqlStatementSplitter } from "./statement-reader.ts";
 
 const help = `Statements end with a semicolon and may span several lines:\n\n  SHOW STREAMS;  SHOW TABLES;  SHOW TOPICS;  SHOW QUERIES;  SHOW FUNCTIONS;\n  DESCRIBE name;               columns; with EXTENDED also topic, queries and statistics\n  PRINT topic FROM BEGINNING;  the records of a topic\n  SELECT * FROM name EMIT CHANGES LIMIT 10;\n  SET 'auto.offset.reset' = 'earliest';  queries start at the earliest row\n  RUN SCRIPT 'file.sql';       runs the statements in a file\n  SPOOL 'file.txt';            copies all output to a file, until SPOOL OFF;\n\nTab completes words and names. Ctrl-C cancels a query; exit or Ctrl-D leaves the prompt.\n`;
 
 interface Prompt {
-  readonly keyboard: Keyboard;
+  readonly keyboard: InteractiveTerminal;
   readonly service: SqlRestClient;
   readonly session: SqlSession;
-  readonly screen: PromptScreen;
+  readonly screen: SqlPromptScreen;
 }
 
 /** Resolves when the user exits. */
@@ -24,8 +24,8 @@ export async function runSqlPrompt({ keyboard, service, session, screen }: Promp
   const { version, serviceId } = await service.greet();
   screen.remark(`Connected to ${service.address}, version ${version}, service ${serviceId}. Type help for help.`);
   const history = new SqlHistory(sqlHistoryPath());
-  let reader = new StatementReader();
-  let names: Promise<CompletionNames> | undefined;
+  let reader = new SqlStatementSplitter();
+  let names: Promise<SqlCompletionNames> | undefined;
   const editor = new LineEditor(keyboard, {
     history: history.entries,
     async complete(line) {
@@ -33,7 +33,7 @@ export async function runSqlPrompt({ keyboard, service, session, screen }: Promp
       return completeSqlInput(reader.begun + line, await names);
     },
   });
-  const run = async (statement: StatementInput) => {
+  const run = async (statement: EnteredSqlStatement) => {
     history.add(statement.text);
     try {
       await editor.whileBusy((signal) => session.run(statement, signal));
@@ -58,7 +58,7 @@ export async function runSqlPrompt({ keyboard, service, session, screen }: Promp
         keyboard.screen.write("\n");
         screen.remark("Press Ctrl-C again to leave, or use exit or Ctrl-D.");
       }
-      reader = new StatementReader();
+      reader = new SqlStatementSplitter();
       continue;
     }
     isLeaving = false;
@@ -69,7 +69,7 @@ export async function runSqlPrompt({ keyboard, service, session, screen }: Promp
       continue;
     }
     for (const statement of reader.add(`${typed.text}\n`)) if (!(await run(statement))) break;
-    if (!reader.isInside) reader = new StatementReader();
+    if (!reader.isInside) reader = new SqlStatementSplitter();
   }
   editor.close();
 }

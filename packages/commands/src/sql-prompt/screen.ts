@@ -6,7 +6,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 /** The width of terminals that do not report it. */
 const defaultColumns = 80;
 
-export class PromptScreen {
+export class SqlPromptScreen {
   /** Writes one JSON value per line instead of tables. */
   readonly isJson: boolean;
   readonly #terminal: Terminal;

@@ -1,7 +1,7 @@
 /** A client for the HTTP API of SQL servers, Samsa's or ksqlDB's: one statement per request, with streamed rows. */
 import { createRealWorld, type HttpStreamResponse, readHttpResponse, silentLogger } from "@samsa/env";
 import { parseExactJson, printUnquotedJson } from "@samsa/values";
-import { commandPrefix } from "../calling/invocation.ts";
+import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 
 /** The part of a session that is sent with each statement. */
@@ -154,7 +154,7 @@ export class SqlRestClient {
   #explained(error: unknown): unknown {
     const { code, name, message } = error as NodeJS.ErrnoException;
     if (code === "ECONNREFUSED") {
-      const start = `${commandPrefix()} sql server --bootstrap-server localhost:9092`;
+      const start = `${commandLinePrefix()} sql server --bootstrap-server localhost:9092`;
       return new StartError(`No SQL server is listening at ${this.address}. To start one: ${start}`);
     }
     if (code === "ECONNRESET") return new StartError(`${this.address} closed the connection. Is it a SQL server?`);

@@ -10,9 +10,9 @@ import { isUserFacingError, StartError } from "../calling/start-error.ts";
 import { decodeTextFile } from "../properties/file-text.ts";
 import { formatKsqlEntityOrJson } from "./results/entity.ts";
 import { showQueryRows } from "./results/rows.ts";
-import type { PromptScreen } from "./screen.ts";
+import type { SqlPromptScreen } from "./screen.ts";
 import { getJsonField, type SqlRestClient, type SqlSessionState } from "./sql-service.ts";
-import { type StatementInput, StatementReader } from "./statement-reader.ts";
+import { type EnteredSqlStatement, SqlStatementSplitter } from "./statement-reader.ts";
 
 /** The maximum depth of scripts that run scripts, which stops a script that runs itself. */
 const scriptDepthMax = 20;
@@ -25,7 +25,7 @@ const lookUp = /\bFROM\s+(`[^`]+`|"[^"]+"|\w+)(?:\s+(?:AS\s+)?\w+)?\s+WHERE\b/i;
 
 export class SqlSession {
   readonly #service: SqlRestClient;
-  readonly #screen: PromptScreen;
+  readonly #screen: SqlPromptScreen;
   readonly #properties = new Map<string, string>();
   readonly #variables = new Map<string, string>();
   /** The sources of earlier look-ups, as they were written. */
@@ -33,7 +33,7 @@ export class SqlSession {
   #commandSequenceNumber = -1;
   #scriptDepth = 0;
 
-  constructor(service: SqlRestClient, screen: PromptScreen) {
+  constructor(service: SqlRestClient, screen: SqlPromptScreen) {
     this.#service = service;
     this.#screen = screen;
   }
@@ -44,7 +44,7 @@ export class SqlSession {
   }
 
   /** Resolves when the statement is complete or the signal is aborted. Rejects if the statement fails. */
-  async run({ text, margin }: StatementInput, signal: AbortSignal): Promise<void> {
+  async run({ text, margin }: EnteredSqlStatement, signal: AbortSignal): Promise<void> {
     this.#screen.note(`sql> ${text}\n`);
     try {
       if (ownStatement.test(text)) await this.#runOwn(margin + text, signal);
@@ -72,7 +72,7 @@ export class SqlSession {
   }
 
   async runText(text: string, signal: AbortSignal): Promise<void> {
-    const reader = new StatementReader();
+    const reader = new SqlStatementSplitter();
     for (const statement of [...reader.add(`${text.replaceAll("\r\n", "\n")}\n`), ...reader.end()]) {
       if (signal.aborted) return;
       await this.run(statement, signal);

@@ -1,10 +1,10 @@
 /** Statements are split correctly in any notation, and keep their position. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { StatementReader } from "./statement-reader.ts";
+import { SqlStatementSplitter } from "./statement-reader.ts";
 
 const textsOf = (...lines: string[]): string[] => {
-  const reader = new StatementReader();
+  const reader = new SqlStatementSplitter();
   return [...lines.flatMap((line) => reader.add(`${line}\n`)), ...reader.end()].map(({ text }) => text);
 };
 
@@ -18,7 +18,7 @@ test("a semicolon ends a SQL statement only between tokens, not inside a token",
 });
 
 test("StatementReader reports whether a statement is still incomplete", () => {
-  const reader = new StatementReader();
+  const reader = new SqlStatementSplitter();
   const isInsideAfter = (line: string) => {
     reader.add(`${line}\n`);
     return reader.isInside;
@@ -28,7 +28,7 @@ test("StatementReader reports whether a statement is still incomplete", () => {
 
 test("StatementReader pads each statement to its original line and column in the script", () => {
   const script = "-- first\nA;  B\n;\n\n  C; D";
-  const reader = new StatementReader();
+  const reader = new SqlStatementSplitter();
   const statements = [...reader.add(`${script}\n`), ...reader.end()];
   assert.equal(statements.length, 4);
   for (const { text, margin } of statements) {

@@ -18,13 +18,13 @@ const closings = new Map([
 const firstOfStatement = /--|\/\*|[^\s;]/g;
 const nextInStatement = /--|\/\*|['"`;]/g;
 
-export interface StatementInput {
+export interface EnteredSqlStatement {
   readonly text: string;
   /** Line feeds and spaces in the place of the preceding text, so that errors refer to positions in the whole text. */
   readonly margin: string;
 }
 
-export class StatementReader {
+export class SqlStatementSplitter {
   #text = "";
   /** The text before this position has been scanned. */
   #position = 0;
@@ -48,9 +48,9 @@ export class StatementReader {
    * `lines` must end with a line feed. Returns the statements that end in them. Throws `StartError` if a statement is
    * too long.
    */
-  add(lines: string): StatementInput[] {
+  add(lines: string): EnteredSqlStatement[] {
     this.#text += lines;
-    const found: StatementInput[] = [];
+    const found: EnteredSqlStatement[] = [];
     for (let end = this.#nextEnd(); end !== undefined; end = this.#nextEnd()) found.push(this.#take(end));
     if (this.#text.length > statementLengthMax)
       throw new StartError(`A statement can have at most ${statementLengthMax} characters.`);
@@ -58,7 +58,7 @@ export class StatementReader {
   }
 
   /** Returns the last statement, whose semicolon may be missing. */
-  end(): StatementInput[] {
+  end(): EnteredSqlStatement[] {
     return this.#start === undefined ? [] : [this.#take(this.#text.length)];
   }
 
@@ -86,7 +86,7 @@ export class StatementReader {
     return undefined;
   }
 
-  #take(end: number): StatementInput {
+  #take(end: number): EnteredSqlStatement {
     const start = this.#start ?? 0;
     this.#cut(start);
     const margin = "\n".repeat(this.#linesBefore) + " ".repeat(this.#columnsBefore);

@@ -5,12 +5,12 @@
 import { type Command, Option } from "commander";
 import { collectRepeatedOption } from "../cluster-command/connection.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
-import { addServerOptions, findServer, type ServerOptions, serverKinds } from "../servers/find-server.ts";
+import { addServerOptions, findServer, type ServerOptions, sidecarServerKinds } from "../servers/find-server.ts";
 import { runSqlPrompt } from "../sql-prompt/prompt.ts";
-import { PromptScreen } from "../sql-prompt/screen.ts";
+import { SqlPromptScreen } from "../sql-prompt/screen.ts";
 import { SqlRestClient } from "../sql-prompt/sql-service.ts";
 import { SqlSession } from "../sql-prompt/sql-session.ts";
-import { StatementReader } from "../sql-prompt/statement-reader.ts";
+import { SqlStatementSplitter } from "../sql-prompt/statement-reader.ts";
 import { readLines, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { defineCommand as defineTest } from "./sql-test.ts";
@@ -23,7 +23,7 @@ interface SqlOptions extends ServerOptions {
 }
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addServerOptions(command, serverKinds.sql)
+  addServerOptions(command, sidecarServerKinds.sql)
     .argument("[address]", "the address of the SQL server; by default that of the cluster")
     .option("-e, --execute <statements>", "run these statements and exit")
     .addOption(new Option("-f, --file <script>", "run the statements in a file and exit").conflicts("execute"))
@@ -37,13 +37,13 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   defineTest(command.command("test").description("run ksqlDB's test files, without a broker"), terminal);
   command.action(async (address: string | undefined, options: SqlOptions) => {
     await using found = await findServer(address, {
-      kind: serverKinds.sql,
+      kind: sidecarServerKinds.sql,
       options,
       terminal,
       urlOption: "The argument ADDRESS",
     });
     const service = new SqlRestClient(found.url, found.access);
-    const screen = new PromptScreen(terminal, options.json === true);
+    const screen = new SqlPromptScreen(terminal, options.json === true);
     const session = new SqlSession(service, screen);
     for (const [name, value] of propertiesFromPairsAndFile(options.define ?? [])) session.define(name, value);
     const { keyboard } = terminal;
@@ -60,7 +60,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
 
 /** Runs each statement as soon as it is complete. */
 async function runLines(session: SqlSession, input: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
-  const reader = new StatementReader();
+  const reader = new SqlStatementSplitter();
   for await (const line of readLines(stripBom(input)))
     for (const statement of reader.add(`${line}\n`)) {
       await session.run(statement, signal);

@@ -3,7 +3,7 @@ import { StartError } from "../calling/start-error.ts";
 import { type ServerAccess, sendServerRequest, serverUrl } from "../sql-prompt/server-request.ts";
 
 /** As the server describes a table. */
-export interface TableState {
+export interface IcebergTableStatus {
   readonly name: string;
   readonly topic: string;
   readonly topicId: string;
@@ -64,12 +64,12 @@ export class TablesRestClient {
     return this.#url.origin;
   }
 
-  list(): Promise<readonly TableState[]> {
+  list(): Promise<readonly IcebergTableStatus[]> {
     return this.#request("GET", "/samsa/tables");
   }
 
   /** Returns null if the topic is no table. */
-  read(topic: string): Promise<TableState | null> {
+  read(topic: string): Promise<IcebergTableStatus | null> {
     return this.#request("GET", `/samsa/topics/${encodeURIComponent(topic)}`);
   }
 
@@ -77,7 +77,7 @@ export class TablesRestClient {
    * Empties the table of the topic, which then gets all records that the topic still has. With `upgrade`, a table of an
    * earlier release gets the column types of a new one.
    */
-  rebuild(topic: string, { upgrade = false } = {}): Promise<TableState> {
+  rebuild(topic: string, { upgrade = false } = {}): Promise<IcebergTableStatus> {
     return this.#request("POST", `/samsa/topics/${encodeURIComponent(topic)}/rebuild${upgrade ? "?upgrade=true" : ""}`);
   }
 

@@ -1,22 +1,22 @@
 /** `samsa tables`: the topics that are tables, how complete they are, and how to read them. */
 
 import type { Command } from "commander";
-import { commandPrefix } from "../calling/invocation.ts";
+import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import {
   addServerOptions,
-  type FoundServer,
   findServer,
   ServerNotFoundError,
   type ServerOptions,
-  serverKinds,
+  type ServerUrlAndLogin,
+  sidecarServerKinds,
 } from "../servers/find-server.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
 import { printResult } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
-import { formatTable, unknownCell } from "../terminal/table.ts";
+import { formatTable, unknownCellText } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { CatalogUnreachableError, type TableState, TablesRestClient } from "./tables-service.ts";
+import { CatalogUnreachableError, type IcebergTableStatus, TablesRestClient } from "./tables-service.ts";
 
 interface TablesOptions extends ServerOptions {
   readonly url?: string;
@@ -66,26 +66,26 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         terminal,
         options,
         rebuilt,
-        () => `The table ${name} is being rebuilt. ${commandPrefix()} tables shows the progress.\n`,
+        () => `The table ${name} is being rebuilt. ${commandLinePrefix()} tables shows the progress.\n`,
       );
     });
 }
 
 function addServiceOptions(command: Command): Command {
-  return addServerOptions(command, serverKinds.tables)
+  return addServerOptions(command, sidecarServerKinds.tables)
     .option("--url <address>", "the address of the tables' catalog; by default that of the cluster")
     .option("--json", "print JSON");
 }
 
-function findCatalog(options: TablesOptions, terminal: Terminal): Promise<FoundServer> {
-  return findServer(options.url, { kind: serverKinds.tables, options, terminal, urlOption: "--url" });
+function findCatalog(options: TablesOptions, terminal: Terminal): Promise<ServerUrlAndLogin> {
+  return findServer(options.url, { kind: sidecarServerKinds.tables, options, terminal, urlOption: "--url" });
 }
 
 function creationHint(): string {
-  return `${commandPrefix()} topics create NAME --table creates a topic with a table, and ${commandPrefix()} topics alter NAME --table adds one.`;
+  return `${commandLinePrefix()} topics create NAME --table creates a topic with a table, and ${commandLinePrefix()} topics alter NAME --table adds one.`;
 }
 
-function tableCalled(name: string, tables: readonly TableState[]): TableState {
+function tableCalled(name: string, tables: readonly IcebergTableStatus[]): IcebergTableStatus {
   // Several topics can name one table.
   const named = tables.filter((each) => each.name === name);
   const found = named.find(({ uuid }) => uuid !== null) ?? named[0];
@@ -93,7 +93,7 @@ function tableCalled(name: string, tables: readonly TableState[]): TableState {
   return found;
 }
 
-function shown(tables: readonly TableState[], duckdbLine: string): string {
+function shown(tables: readonly IcebergTableStatus[], duckdbLine: string): string {
   const rows = formatTable(tables, {
     TABLE: ({ name }) => name,
     TOPIC: ({ topic }) => topic,
@@ -101,7 +101,7 @@ function shown(tables: readonly TableState[], duckdbLine: string): string {
     UNFIT: ({ unfitRows }) => unfitRows,
     FILES: ({ files }) => files,
     SIZE: ({ bytes }) => readableSize(bytes),
-    "LAG (RECORDS)": ({ lag }) => lag ?? unknownCell,
+    "LAG (RECORDS)": ({ lag }) => lag ?? unknownCellText,
     "ONE ROW PER": ({ isLatest }) => (isLatest ? "key" : "record"),
   });
   const problems = tables.flatMap(({ name, problem, warnings = [] }) =>

@@ -4,12 +4,12 @@ import { escapeControlCharacters } from "./readable.ts";
 export type TableColumns<Row> = Readonly<Record<string, (row: Row) => string | number>>;
 
 /** Replaces a value that a broker has not reported. The reason is printed to standard error. */
-export const unknownCell = "unknown";
+export const unknownCellText = "unknown";
 
 const gap = "  ";
 /** A number, optionally with a unit. */
 const numberPattern = /^-?\d+(\.\d+)?( [A-Za-z]+)?$/;
-const placeholders: ReadonlySet<string> = new Set(["-", unknownCell]);
+const placeholders: ReadonlySet<string> = new Set(["-", unknownCellText]);
 
 /** Returns the table with a header line and a final line feed; an empty string if there are no rows. */
 export function formatTable<Row>(rows: readonly Row[], columns: TableColumns<Row>): string {

@@ -12,7 +12,7 @@ export interface Terminal {
   readonly isTyped: boolean;
   readonly input: AsyncIterable<Uint8Array>;
   /** For editing lines; undefined unless both input and output are terminals. */
-  readonly keyboard?: Keyboard | undefined;
+  readonly keyboard?: InteractiveTerminal | undefined;
   /** The width of the output in characters. */
   readonly columns?: number | undefined;
   write(text: string | Uint8Array): void;
@@ -26,7 +26,7 @@ export interface Terminal {
   onTerminate?(stop: () => void): () => void;
 }
 
-export interface Keyboard {
+export interface InteractiveTerminal {
   readonly keys: NodeJS.ReadableStream;
   readonly screen: NodeJS.WritableStream & Partial<Pick<WriteStream, "columns">>;
 }

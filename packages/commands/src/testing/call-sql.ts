@@ -91,7 +91,7 @@ async function run(terminal: Terminal, args: readonly string[]): Promise<number>
   return 0;
 }
 
-export interface PromptSession {
+export interface SqlPromptTestSession {
   /** Everything that has been written to the screen. */
   readonly screen: string;
   press(keys: string): void;
@@ -103,7 +103,7 @@ export interface PromptSession {
 }
 
 /** Runs the command on a terminal of the given width. */
-export function startSqlPrompt(args: readonly string[], columns = 80): PromptSession {
+export function startSqlPrompt(args: readonly string[], columns = 80): SqlPromptTestSession {
   const keys = new PassThrough();
   const screen = Object.assign(new PassThrough({ encoding: "utf8" }), { columns });
   let shown = "";

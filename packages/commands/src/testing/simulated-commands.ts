@@ -6,7 +6,7 @@ import { Kafka } from "@samsa/client";
 import { silentLogger, sleep } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import type { HealthFinding } from "@samsa/health";
-import { commandPrefix } from "../calling/invocation.ts";
+import { commandLinePrefix } from "../calling/invocation.ts";
 import { callCommand } from "./call-command.ts";
 
 const stepMs = 100;
@@ -75,7 +75,8 @@ export class SimulatedCommands extends SimulatedCluster {
 
   /** Runs the command of a finding as it is printed. */
   async follow({ command }: HealthFinding, ...more: string[]): Promise<void> {
-    const words = command?.slice(commandPrefix().length + 1).split(" ") ?? assert.fail("the finding has no command");
+    const words =
+      command?.slice(commandLinePrefix().length + 1).split(" ") ?? assert.fail("the finding has no command");
     const { code, stderr } = await callCommand({ world: this.#world }, [...words, ...more]);
     assert.equal(code, 0, stderr);
   }

@@ -5,7 +5,7 @@ import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { listFencedBrokers } from "../cluster-command/fenced-brokers.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
-import { chooseTopics } from "../cluster-command/topic-names.ts";
+import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { formatLogDirectories } from "../kafka-output/topics.ts";
 import { type PartialResultError, printResult, successfulOutcomes } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
@@ -31,7 +31,9 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     const topics = [...(options.topicList === undefined ? [] : [options.topicList]), ...names];
     await withAdmin(options, async (admin) => {
       const requested =
-        topics.length === 0 ? undefined : chooseTopics(await admin.topics.list(), topics).map(({ name }) => name);
+        topics.length === 0
+          ? undefined
+          : selectRequestedTopics(await admin.topics.list(), topics).map(({ name }) => name);
       const brokers = await admin.logDirs.describe(brokersOf(options));
       const found = successfulOutcomes(terminal, brokers).flatMap(({ broker, directories: all }) =>
         all.map((directory) => ({ broker, ...directory })),

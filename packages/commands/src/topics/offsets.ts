@@ -6,10 +6,10 @@ import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { findMatchingPartitions, parsePartitionNumbers } from "../cluster-command/partition-names.ts";
-import { chooseTopics } from "../cluster-command/topic-names.ts";
+import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { formatPartitionOffsets } from "../kafka-output/topics.ts";
 import { printErrors, printResult } from "../terminal/output.ts";
-import { formatTable, unknownCell } from "../terminal/table.ts";
+import { formatTable, unknownCellText } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface OffsetsOptions extends ClusterOptions {
@@ -75,7 +75,7 @@ async function chosen(admin: Admin, names: readonly string[], options: OffsetsOp
   );
   if (options.topicPartitions !== undefined) return findMatchingPartitions(all, options.topicPartitions);
   const requested = options.partitions === undefined ? undefined : parsePartitionNumbers(options.partitions);
-  const topics = chooseTopics(all, [...names, ...(options.topic === undefined ? [] : [options.topic])]);
+  const topics = selectRequestedTopics(all, [...names, ...(options.topic === undefined ? [] : [options.topic])]);
   return topics.flatMap(({ name: topic, partitions }) =>
     partitions
       .filter(({ partition }) => requested?.includes(partition) ?? true)
@@ -109,9 +109,9 @@ async function showEnds(
       formatTable(rows, {
         TOPIC: ({ topic }) => topic,
         PARTITION: ({ partition }) => partition,
-        EARLIEST: ({ earliest }) => earliest ?? unknownCell,
-        LATEST: ({ latest }) => latest ?? unknownCell,
-        RECORDS: ({ records }) => records ?? unknownCell,
+        EARLIEST: ({ earliest }) => earliest ?? unknownCellText,
+        LATEST: ({ latest }) => latest ?? unknownCellText,
+        RECORDS: ({ records }) => records ?? unknownCellText,
       }),
     () => formatPartitionOffsets(rows.map(({ topic, partition, latest: offset }) => ({ topic, partition, offset }))),
   );
@@ -140,7 +140,7 @@ async function showOffsets(
       formatTable(rows, {
         TOPIC: ({ topic }) => topic,
         PARTITION: ({ partition }) => partition,
-        OFFSET: ({ offset }) => offset ?? unknownCell,
+        OFFSET: ({ offset }) => offset ?? unknownCellText,
       }),
     () => formatPartitionOffsets(rows),
   );

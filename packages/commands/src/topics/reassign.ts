@@ -18,7 +18,7 @@ import {
 } from "../cluster-command/connection.ts";
 import { checkTargetBrokers } from "../reassignment/check-targets.ts";
 import { setBrokerCordoned } from "../reassignment/cordon.ts";
-import { balancerMoveOf, describeBalancer } from "../reassignment/describe-load.ts";
+import { describeBalancer, findBalancerMove } from "../reassignment/describe-load.ts";
 import {
   listPendingLogDirMoves,
   loadReplicaDirectoryLookup,
@@ -32,9 +32,9 @@ import {
   type TargetAssignmentOptions,
 } from "../reassignment/requested-changes.ts";
 import { showReassignmentChanges } from "../reassignment/show-changes.ts";
-import { partitionName } from "../reassignment/sizes.ts";
+import { formatPartitionName } from "../reassignment/sizes.ts";
 import {
-  type PartitionChange,
+  type PartitionReplicasChange,
   removeThrottles,
   setLogDirMoveThrottles,
   setReplicationThrottles,
@@ -129,7 +129,7 @@ async function list({ terminal, admin, options }: Run): Promise<void> {
       REPLICAS: ({ replicas }) => ids(replicas),
       ADDING: ({ adding }) => ids(adding),
       REMOVING: ({ removing }) => ids(removing),
-      BALANCER: (each) => balancerMoveOf(balancer, each)?.reason ?? "-",
+      BALANCER: (each) => findBalancerMove(balancer, each)?.reason ?? "-",
     }),
   );
   if (found.length === 0) terminal.writeMessage(noneInProgress);
@@ -143,8 +143,8 @@ async function generate({ terminal, admin, options }: Run): Promise<void> {
     ...options,
     ...(hasTargetAssignment(options) ? {} : { balance: true }),
   });
-  const changed = new Map(changes.map(({ after }) => [partitionName(after), after]));
-  const proposed = before.map((each) => changed.get(partitionName(each)) ?? each);
+  const changed = new Map(changes.map(({ after }) => [formatPartitionName(after), after]));
+  const proposed = before.map((each) => changed.get(formatPartitionName(each)) ?? each);
   const texts = [
     formatReassignmentJson(before, await loadReplicaDirectoryLookup(admin)),
     formatReassignmentJson(proposed),
@@ -178,9 +178,9 @@ async function execute(run: Run): Promise<void> {
   const sentences = [
     ...(begun.length === 0
       ? []
-      : [`Successfully started partition reassignments for ${begun.map(partitionName).join()}\n`]),
+      : [`Successfully started partition reassignments for ${begun.map(formatPartitionName).join()}\n`]),
     ...moved.map(
-      (each) => `Successfully started moving ${partitionName(each)} on broker ${each.broker} to ${each.path}\n`,
+      (each) => `Successfully started moving ${formatPartitionName(each)} on broker ${each.broker} to ${each.path}\n`,
     ),
   ];
   printResult(terminal, options, [...begun, ...moved], () => sentences.join(""));
@@ -192,11 +192,11 @@ async function reassign(run: Run): Promise<void> {
   const { changes: requested, withoutLeader, load } = await resolveRequestedReassignment(admin, options);
   await refuseAnother(run);
   const directories = replicaDirectoriesOf(options);
-  const changes = requested.filter(({ before }) => !withoutLeader.has(partitionName(before)));
+  const changes = requested.filter(({ before }) => !withoutLeader.has(formatPartitionName(before)));
   for (const { before } of requested)
-    if (withoutLeader.has(partitionName(before)))
+    if (withoutLeader.has(formatPartitionName(before)))
       terminal.writeError(
-        `${partitionName(before)} has no leader, so it cannot be copied from ${before.replicas.join()}.`,
+        `${formatPartitionName(before)} has no leader, so it cannot be copied from ${before.replicas.join()}.`,
       );
   if (options.force !== true) checkTargetBrokers(load, changes);
   if (requested.length + directories.length === 0) terminal.writeMessage(nothingToDo);
@@ -208,8 +208,8 @@ async function reassign(run: Run): Promise<void> {
   await protectFromBalancer(run, load);
   const { begun, withoutThrottle } = await begin(run, changes);
   await moveBetweenDirectories(run, directories);
-  const names = new Set(begun.map(partitionName));
-  const inProgress = changes.filter(({ after }) => names.has(partitionName(after)));
+  const names = new Set(begun.map(formatPartitionName));
+  const inProgress = changes.filter(({ after }) => names.has(formatPartitionName(after)));
   const isShown = terminal.isOutputTty && options.json !== true;
   if (!(await watchReassignment(terminal, admin, { changes: inProgress, isShown })))
     return terminal.writeMessage(
@@ -261,18 +261,18 @@ async function refuseAnother({ admin, options }: Run): Promise<void> {
   // In this order: the balancer stores a batch before it starts the moves.
   const inProgress = await admin.partitions.reassignments();
   const balancer = await describeBalancer(admin);
-  const others = inProgress.filter((each) => balancerMoveOf(balancer, each) === undefined).map(partitionName);
+  const others = inProgress.filter((each) => findBalancerMove(balancer, each) === undefined).map(formatPartitionName);
   // The balancer may have finished a batch in between.
   if (
     others.length > 0 &&
-    (await admin.partitions.reassignments()).some((each) => others.includes(partitionName(each)))
+    (await admin.partitions.reassignments()).some((each) => others.includes(formatPartitionName(each)))
   )
     throw new StartError(
       "Other reassignments are in progress (samsa reassign list); use --additional to start this one as well.",
     );
 }
 
-async function begin({ terminal, admin, options }: Run, changes: readonly PartitionChange[]) {
+async function begin({ terminal, admin, options }: Run, changes: readonly PartitionReplicasChange[]) {
   const { throttle, disallowReplicationFactorChange } = options;
   const withoutThrottle =
     throttle === undefined ? [] : await setReplicationThrottles(terminal, admin, changes, throttle);
@@ -293,13 +293,13 @@ async function begin({ terminal, admin, options }: Run, changes: readonly Partit
  * Elects the preferred leaders at once, which the cluster itself would do only after minutes, and reports partitions
  * whose reassignment was cancelled.
  */
-async function finish({ terminal, admin, options }: Run, changes: readonly PartitionChange[]): Promise<void> {
+async function finish({ terminal, admin, options }: Run, changes: readonly PartitionReplicasChange[]): Promise<void> {
   const now = await replicasAfter(admin, changes);
-  const done = changes.filter(({ after }) => now.get(partitionName(after)) === after.replicas.join());
+  const done = changes.filter(({ after }) => now.get(formatPartitionName(after)) === after.replicas.join());
   for (const { after } of changes)
-    if (now.get(partitionName(after)) !== after.replicas.join())
+    if (now.get(formatPartitionName(after)) !== after.replicas.join())
       terminal.writeError(
-        `${partitionName(after)} was not reassigned: it is on ${now.get(partitionName(after)) ?? "no broker"}, not on ${after.replicas.join()}.`,
+        `${formatPartitionName(after)} was not reassigned: it is on ${now.get(formatPartitionName(after)) ?? "no broker"}, not on ${after.replicas.join()}.`,
       );
   if (done.length === 0) return;
   successfulOutcomes(terminal, await admin.partitions.electLeaders(done.map(({ after }) => after)));
@@ -307,30 +307,34 @@ async function finish({ terminal, admin, options }: Run, changes: readonly Parti
 }
 
 /** Retries while the replicas are not the planned ones, because the metadata of the responding broker may lag. */
-async function replicasAfter(admin: Admin, changes: readonly PartitionChange[]): Promise<Map<string, string>> {
+async function replicasAfter(admin: Admin, changes: readonly PartitionReplicasChange[]): Promise<Map<string, string>> {
   for (const deadlineMs = performance.now() + metadataDelayMsMax; ; await sleep(100)) {
     const topics = await admin.topics.list();
     const now = new Map(
-      topics.flatMap(partitionReplicasOfTopic).map((each) => [partitionName(each), each.replicas.join()]),
+      topics.flatMap(partitionReplicasOfTopic).map((each) => [formatPartitionName(each), each.replicas.join()]),
     );
-    const isDone = changes.every(({ after }) => now.get(partitionName(after)) === after.replicas.join());
+    const isDone = changes.every(({ after }) => now.get(formatPartitionName(after)) === after.replicas.join());
     if (isDone || performance.now() > deadlineMs) return now;
   }
 }
 
 async function verify({ terminal, admin, options }: Run): Promise<void> {
   const topics = await admin.topics.list();
-  const now = new Map(topics.flatMap(partitionReplicasOfTopic).map((each) => [partitionName(each), each.replicas]));
-  const inProgress = (await admin.partitions.reassignments()).map(partitionName);
+  const now = new Map(
+    topics.flatMap(partitionReplicasOfTopic).map((each) => [formatPartitionName(each), each.replicas]),
+  );
+  const inProgress = (await admin.partitions.reassignments()).map(formatPartitionName);
   const file = options.reassignmentJsonFile;
   const { partitions: requested, directories } = file === undefined ? noReassignment : readReassignmentFile(file);
   const elsewhere = await listPendingLogDirMoves(admin, directories);
-  inProgress.push(...elsewhere.filter(({ isMoving }) => isMoving).map(partitionName));
+  inProgress.push(...elsewhere.filter(({ isMoving }) => isMoving).map(formatPartitionName));
   const rows = requested.map(({ topic, partition, replicas }) => {
-    const present = now.get(partitionName({ topic, partition })) ?? [];
-    const isComplete = !elsewhere.some((each) => partitionName(each) === partitionName({ topic, partition }));
+    const present = now.get(formatPartitionName({ topic, partition })) ?? [];
+    const isComplete = !elsewhere.some(
+      (each) => formatPartitionName(each) === formatPartitionName({ topic, partition }),
+    );
     const isDone = present.join() === replicas.join() && isComplete;
-    const state = inProgress.includes(partitionName({ topic, partition }))
+    const state = inProgress.includes(formatPartitionName({ topic, partition }))
       ? "under way"
       : isDone
         ? "done"
@@ -348,7 +352,7 @@ async function verify({ terminal, admin, options }: Run): Promise<void> {
   );
   for (const replica of elsewhere.filter(({ isMoving }) => !isMoving))
     terminal.writeMessage(
-      `${partitionName(replica)} on broker ${replica.broker} is not being moved to ${replica.path}.`,
+      `${formatPartitionName(replica)} on broker ${replica.broker} is not being moved to ${replica.path}.`,
     );
   if (inProgress.length > 0)
     return terminal.writeMessage(`${counted(inProgress.length, "partition")} still being reassigned.`);
@@ -358,9 +362,10 @@ async function verify({ terminal, admin, options }: Run): Promise<void> {
 
 async function cancel({ terminal, admin, options }: Run): Promise<void> {
   const { reassignmentJsonFile: file } = options;
-  const named = file === undefined ? undefined : new Set(readReassignmentFile(file).partitions.map(partitionName));
+  const named =
+    file === undefined ? undefined : new Set(readReassignmentFile(file).partitions.map(formatPartitionName));
   const inProgress = await admin.partitions.reassignments();
-  const chosen = inProgress.filter((each) => named?.has(partitionName(each)) ?? true);
+  const chosen = inProgress.filter((each) => named?.has(formatPartitionName(each)) ?? true);
   if (chosen.length === 0) terminal.writeMessage(noneInProgress);
   const outcomes = await admin.partitions.reassign(
     chosen.map(({ topic, partition }) => ({ topic, partition, replicas: null })),

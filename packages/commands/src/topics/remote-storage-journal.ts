@@ -3,14 +3,14 @@ import { type JournalStatus, readableDuration, readableSize } from "@samsa/env";
 
 const dayMs = 86_400_000;
 
-export interface JournalReport extends JournalStatus {
+export interface DisklessJournalReport extends JournalStatus {
   /** At the average rate since the node's start. */
   readonly writeRequestsPerDay: number;
   readonly readRequestsPerDay: number;
   readonly downloadBytes: number;
 }
 
-export function buildJournalReport(status: JournalStatus): JournalReport {
+export function buildDisklessJournalReport(status: JournalStatus): DisklessJournalReport {
   const perDay = (count: number): number => Math.round((count * dayMs) / Math.max(1, status.countedMs));
   return {
     ...status,
@@ -20,7 +20,7 @@ export function buildJournalReport(status: JournalStatus): JournalReport {
   };
 }
 
-export function formatJournalReport(report: JournalReport): string {
+export function formatDisklessJournalReport(report: DisklessJournalReport): string {
   const count = (value: number): string => value.toLocaleString("en-US");
   const rows = [
     ["Journal", `${report.location}, up to object ${report.lastObject}`],

@@ -4,12 +4,12 @@ import { readableSize } from "@samsa/env";
 import { Argument, type Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, withAdmin } from "../cluster-command/connection.ts";
-import { chooseTopics } from "../cluster-command/topic-names.ts";
+import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { describeServers } from "../servers/cluster-servers.ts";
 import { printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
-import { formatTable, unknownCell } from "../terminal/table.ts";
+import { formatTable, unknownCellText } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { buildJournalReport, formatJournalReport } from "./remote-storage-journal.ts";
+import { buildDisklessJournalReport, formatDisklessJournalReport } from "./remote-storage-journal.ts";
 import { type RecoverTopicsOptions, recoverTopics } from "./remote-storage-recover.ts";
 
 const recoverWord = "recover";
@@ -57,13 +57,13 @@ export function defineCommand(command: Command, terminal: Terminal, restore?: Re
       return runRestore(terminal, restore, names.slice(1), options);
     await withAdmin(options, async (admin, kafka) => {
       const status = (await describeServers(kafka, "any")).ofBroker?.journal;
-      const journal = status && buildJournalReport(status);
+      const journal = status && buildDisklessJournalReport(status);
       if (options.journal === true) {
         if (journal === undefined)
           throw new StartError("The node is not diskless, or this user may not describe the cluster.");
-        return printResult(terminal, options, journal, () => formatJournalReport(journal));
+        return printResult(terminal, options, journal, () => formatDisklessJournalReport(journal));
       }
-      if (journal !== undefined && options.json !== true) terminal.write(`${formatJournalReport(journal)}\n`);
+      if (journal !== undefined && options.json !== true) terminal.write(`${formatDisklessJournalReport(journal)}\n`);
       const partitions = await tieredPartitions(terminal, admin, names);
       const rows = await stateOf(kafka, admin, partitions);
       printErrors(terminal, rows);
@@ -90,7 +90,7 @@ async function runRestore(
 }
 
 async function tieredPartitions(terminal: Terminal, admin: Admin, names: readonly string[]): Promise<TopicPartition[]> {
-  const topics = chooseTopics(await admin.topics.list(), names);
+  const topics = selectRequestedTopics(await admin.topics.list(), names);
   const described = await admin.configs.describe(
     topics.map(({ name }) => ({ type: "topic", name })),
     { keys: [tieredKey] },
@@ -158,11 +158,11 @@ function shown(rows: readonly PartitionState[]): string {
   return formatTable(rows, {
     TOPIC: ({ topic }) => topic,
     PARTITION: ({ partition }) => partition,
-    EARLIEST: ({ earliest }) => earliest ?? unknownCell,
-    "ON BROKER FROM": ({ local }) => local ?? unknownCell,
-    "COPIED UP TO": ({ remote }) => (remote === -1 ? "-" : (remote ?? unknownCell)),
-    "LAG (RECORDS)": ({ lag }) => lag ?? unknownCell,
-    "LAG (TIME)": ({ lagMs }) => (lagMs === null ? unknownCell : durationText(lagMs)),
+    EARLIEST: ({ earliest }) => earliest ?? unknownCellText,
+    "ON BROKER FROM": ({ local }) => local ?? unknownCellText,
+    "COPIED UP TO": ({ remote }) => (remote === -1 ? "-" : (remote ?? unknownCellText)),
+    "LAG (RECORDS)": ({ lag }) => lag ?? unknownCellText,
+    "LAG (TIME)": ({ lagMs }) => (lagMs === null ? unknownCellText : durationText(lagMs)),
   });
 }
 

@@ -11,21 +11,21 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { chooseTopics } from "../cluster-command/topic-names.ts";
+import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type DescribeTopicsFilters, describeTopics, hasDescribeFilter } from "./topics-describe.ts";
 import {
-  addTableOptions,
+  addIcebergTableOptions,
   addUnsupportedTableHint,
-  type TopicTableOptions,
+  type IcebergTableOptions,
   tableConfigChanges,
   topicConfigsForTable,
-  waitForTable,
+  waitForIcebergTable,
 } from "./with-table.ts";
 
-interface TopicsOptions extends Omit<ClusterOptions, "commandConfig">, DescribeTopicsFilters, TopicTableOptions {
+interface TopicsOptions extends Omit<ClusterOptions, "commandConfig">, DescribeTopicsFilters, IcebergTableOptions {
   readonly topic?: readonly string[];
   readonly topicId?: string;
   readonly partitions?: number;
@@ -80,7 +80,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     )
     .option("--exit-code", "with --under-replicated and similar filters: exit with code 1 if a partition matches")
     .option("--partition-size-limit-per-response <number>", "ignored", parseWholeNumber);
-  addTableOptions(command);
+  addIcebergTableOptions(command);
   addClusterOptions(command);
   addOutputOptions(command);
   command.action(async (words: readonly string[], options: TopicsOptions) => {
@@ -142,12 +142,12 @@ async function existing(
     return found;
   }
   const existing = ifExists === true ? requested.filter((name) => exists(all, name)) : requested;
-  return requested.length > 0 && existing.length === 0 ? [] : chooseTopics(all, existing);
+  return requested.length > 0 && existing.length === 0 ? [] : selectRequestedTopics(all, existing);
 }
 
-function exists(all: Parameters<typeof chooseTopics>[0], name: string): boolean {
+function exists(all: Parameters<typeof selectRequestedTopics>[0], name: string): boolean {
   try {
-    return chooseTopics(all, [name]).length > 0;
+    return selectRequestedTopics(all, [name]).length > 0;
   } catch (error) {
     if (error instanceof StartError) return false;
     throw error;
@@ -244,7 +244,7 @@ async function alterTables(
 }
 
 async function addTable(terminal: Terminal, admin: Admin, topic: string, options: TopicsOptions): Promise<void> {
-  const made = await waitForTable({ terminal, admin }, topic, options);
+  const made = await waitForIcebergTable({ terminal, admin }, topic, options);
   if (made !== undefined && options.json !== true)
     printResult(terminal, options, made, () => `The table ${made.name} is at ${made.location}.\n`);
 }

@@ -5,20 +5,20 @@ import type { Admin, KafkaError } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { parseColumnList } from "@samsa/values";
 import { type Command, Option } from "commander";
-import { commandPrefix } from "../calling/invocation.ts";
+import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import {
-  type FoundServer,
   findServer,
   findServerAtAddress,
   ServerNotFoundError,
   type ServerOptions,
-  serverKinds,
+  type ServerUrlAndLogin,
+  sidecarServerKinds,
 } from "../servers/find-server.ts";
-import { CatalogUnreachableError, type TableState, TablesRestClient } from "../tables/tables-service.ts";
+import { CatalogUnreachableError, type IcebergTableStatus, TablesRestClient } from "../tables/tables-service.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export interface TopicTableOptions extends ServerOptions {
+export interface IcebergTableOptions extends ServerOptions {
   readonly bootstrapServer: string;
   /** False for --no-table. */
   readonly table?: boolean;
@@ -37,7 +37,7 @@ const tableColumnsKey = "samsa.table.columns";
 const waitMsMax = 20_000;
 const pollIntervalMs = 100;
 
-export function addTableOptions(command: Command): void {
+export function addIcebergTableOptions(command: Command): void {
   command
     .option("--table", "create, alter: the topic is also a table for DuckDB, pandas and Spark")
     .addOption(new Option("--no-table", "alter: stop writing to the table; its files remain"))
@@ -52,13 +52,13 @@ export function addTableOptions(command: Command): void {
     .option("--user <name>", "with --table: log in to the catalog as this user; the password is prompted for")
     .option(
       "--password-file <file>",
-      `read the password from the first line of a file; or set ${serverKinds.tables.passwordVariable}`,
+      `read the password from the first line of a file; or set ${sidecarServerKinds.tables.passwordVariable}`,
     );
 }
 
 /** Returns the topic's configuration. Throws `StartError` if the options contradict each other. */
 export function topicConfigsForTable(
-  { table, latest, columns, tableName, replaceTable }: TopicTableOptions,
+  { table, latest, columns, tableName, replaceTable }: IcebergTableOptions,
   topics: readonly string[],
 ): Readonly<Record<string, string>> {
   const [topic = "", ...others] = topics;
@@ -87,7 +87,7 @@ function checkedColumns(columns: string): string {
 
 /** Returns the config changes that turn a topic's table on or off. Throws like `topicConfigsForTable`. */
 export function tableConfigChanges(
-  options: TopicTableOptions,
+  options: IcebergTableOptions,
   topics: readonly string[],
 ): {
   readonly set: Readonly<Record<string, string>>;
@@ -111,11 +111,11 @@ export function addUnsupportedTableHint<Outcome extends { readonly error?: Kafka
 }
 
 /** Rejects with `StartError` if the topic cannot have this table; then it has none. */
-export async function waitForTable(
+export async function waitForIcebergTable(
   { terminal, admin }: { readonly terminal: Terminal; readonly admin: Admin },
   topic: string,
-  options: TopicTableOptions,
-): Promise<TableState | undefined> {
+  options: IcebergTableOptions,
+): Promise<IcebergTableStatus | undefined> {
   await using found = await findCatalog(options, terminal);
   if (found === undefined) {
     if (options.replaceTable === true) terminal.writeMessage(notReplaced(options.tableName ?? topic));
@@ -126,7 +126,7 @@ export async function waitForTable(
   let isReplaced = false;
   // The server may still list a deleted topic of the same name.
   const [described] = await admin.topics.describe([topic]);
-  const isMeant = (each: TableState) =>
+  const isMeant = (each: IcebergTableStatus) =>
     each.topic === topic &&
     each.topicId === (described?.id ?? each.topicId) &&
     each.name === (options.tableName ?? topic) &&
@@ -159,7 +159,7 @@ export async function waitForTable(
     } else if (Date.now() > endMs) {
       const reason = state?.problem ?? `no catalog of tables responds at ${service.address}`;
       terminal.writeMessage(
-        `The table does not exist yet: ${reason.replace(/\.$/, "")}. ${commandPrefix()} tables shows when it does.`,
+        `The table does not exist yet: ${reason.replace(/\.$/, "")}. ${commandLinePrefix()} tables shows when it does.`,
       );
       if (options.replaceTable === true && !isReplaced) terminal.writeMessage(notReplaced(options.tableName ?? topic));
       return undefined;
@@ -169,8 +169,8 @@ export async function waitForTable(
 }
 
 /** Resolves to undefined, with a warning, if the cluster has no catalog that this command can use. */
-async function findCatalog(options: TopicTableOptions, terminal: Terminal): Promise<FoundServer | undefined> {
-  const search = { kind: serverKinds.tables, options, terminal, urlOption: "--tables-url", waitsForIdle: true };
+async function findCatalog(options: IcebergTableOptions, terminal: Terminal): Promise<ServerUrlAndLogin | undefined> {
+  const search = { kind: sidecarServerKinds.tables, options, terminal, urlOption: "--tables-url", waitsForIdle: true };
   try {
     return await findServer(options.tablesUrl, search);
   } catch (error) {
@@ -183,23 +183,26 @@ async function findCatalog(options: TopicTableOptions, terminal: Terminal): Prom
 }
 
 function notReplaced(table: string): string {
-  return `No table was replaced. If there is an old one, ${commandPrefix()} tables rebuild ${table} replaces it.`;
+  return `No table was replaced. If there is an old one, ${commandLinePrefix()} tables rebuild ${table} replaces it.`;
 }
 
 /** An existing table keeps its kind, because the topic may not have all of its records any more. */
-function otherRows({ name, isLatest }: TableState): string {
+function otherRows({ name, isLatest }: IcebergTableStatus): string {
   const [now, then] = isLatest
     ? ["only the latest row of each key", "a row for each record"]
     : ["a row for each record", "only the latest row of each key"];
-  return `The table ${name} still has ${now}. ${commandPrefix()} tables rebuild ${name} fills it again from the topic, with ${then}.`;
+  return `The table ${name} still has ${now}. ${commandLinePrefix()} tables rebuild ${name} fills it again from the topic, with ${then}.`;
 }
 
-function otherTypes({ name }: TableState): string {
+function otherTypes({ name }: IcebergTableStatus): string {
   return `The table ${name} keeps the types of its columns. With --replace-table it is filled again from the topic, with the new types.`;
 }
 
 /** Resolves to undefined if the user is not authorized, for example because the login has no password. */
-async function tablesOf(service: TablesRestClient, terminal: Terminal): Promise<readonly TableState[] | undefined> {
+async function tablesOf(
+  service: TablesRestClient,
+  terminal: Terminal,
+): Promise<readonly IcebergTableStatus[] | undefined> {
   try {
     return await service.list();
   } catch (error) {

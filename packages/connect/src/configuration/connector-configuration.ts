@@ -26,7 +26,7 @@ import {
   commonSourceSettings,
 } from "./common-settings.ts";
 import { createSecretMasker, type SecretMasker } from "./hidden-secrets.ts";
-import { didYouMean } from "./nearest-name.ts";
+import { formatDidYouMeanHint } from "./nearest-name.ts";
 import { parseTopicCreationSettings } from "./new-topics.ts";
 import { type ConnectorPlugin, findPlugin, type PluginRegistry } from "./plugins.ts";
 import { type RawSettings, readSettings } from "./read-settings.ts";
@@ -42,7 +42,7 @@ const frameworkSettings = {
 };
 export type FrameworkSettings = Settings<typeof frameworkSettings>;
 
-export interface Converters {
+export interface RecordConverters {
   readonly key: Converter;
   readonly value: Converter;
   readonly header: Converter;
@@ -56,7 +56,7 @@ export interface ConnectorConfiguration {
   readonly framework: FrameworkSettings;
   /** The connector's own settings. */
   readonly own: Settings<SettingDefinitions>;
-  readonly converters: Converters;
+  readonly converters: RecordConverters;
   /** The short name of the key converter, and whether it has schemas. */
   readonly keyFormat: string;
   readonly transform: Transform;
@@ -73,7 +73,7 @@ export interface ConnectorConfiguration {
   readonly definitions: SettingDefinitions;
 }
 
-export interface ConfigurationContext {
+export interface ConnectorConfigContext {
   readonly plugins: PluginRegistry;
   readonly secrets: SecretProviders;
   /** `key.converter`, `value.converter` and theirs, for connectors that set none. */
@@ -86,7 +86,7 @@ export interface ConfigurationContext {
 /** Rejects with ConnectError if there is no such connector. */
 export async function readConnectorConfiguration(
   stored: StringMap,
-  { plugins, secrets, defaults: defaultValue, registry, world }: ConfigurationContext,
+  { plugins, secrets, defaults: defaultValue, registry, world }: ConnectorConfigContext,
 ): Promise<ConnectorConfiguration> {
   const { plugin, connector } = await loadConnector(plugins, stored["connector.class"] ?? "");
   const written = withSamsaDefaults(stored, plugin, connector.config);
@@ -117,7 +117,7 @@ export async function readConnectorConfiguration(
     errors.push(...found.errors);
     return found.converter ?? defaultValue;
   };
-  const made: Converters = {
+  const made: RecordConverters = {
     key: converter("key.converter", builtInConverters, plainConverter),
     value: converter("value.converter", builtInConverters, plainConverter),
     header: converter(
@@ -187,7 +187,7 @@ function converterIn(
   setting: string,
   available: readonly ConverterPlugin[],
   given: RawSettings,
-  { defaults, registry, world }: Pick<ConfigurationContext, "defaults" | "registry" | "world">,
+  { defaults, registry, world }: Pick<ConnectorConfigContext, "defaults" | "registry" | "world">,
 ): FoundConverter | undefined {
   const isOwn = given.texts[setting] !== undefined;
   const settings = isOwn ? given : { written: defaults, texts: defaults };
@@ -197,7 +197,7 @@ function converterIn(
   if (plugin === undefined) {
     const names = available.map(({ names: [name] }) => name);
     const hint =
-      didYouMean(
+      formatDidYouMeanHint(
         written,
         available.flatMap((each) => each.names),
       ) || ` Valid names are ${names.join(", ")}.`;
@@ -277,7 +277,10 @@ function otherSettings(written: StringMap, definitions: SettingDefinitions, rule
       // Kafka Connect passes over it, too: the worker's converter has settings of its own.
       passedOver.push(`${setting} (without ${converter})`);
     else {
-      const hint = didYouMean(setting, [...Object.keys(definitions), ...ignored.filter((each) => each.length > 3)]);
+      const hint = formatDidYouMeanHint(setting, [
+        ...Object.keys(definitions),
+        ...ignored.filter((each) => each.length > 3),
+      ]);
       errors.push({ setting, message: `There is no such setting.${hint}` });
     }
   }

@@ -85,7 +85,7 @@ export interface ConfigValidationResult {
 }
 
 /** `errors`: those of the configuration, and what the connector's own check has found. */
-export function describeValidation(
+export function buildConfigValidationResult(
   { plugin, definitions, written }: ConnectorConfiguration,
   errors: readonly SettingError[],
 ): ConfigValidationResult {

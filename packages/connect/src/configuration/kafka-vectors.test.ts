@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { isExactNumber, parseLosslessJson, printJson, printUnquotedJson } from "@samsa/values";
+import { isRawJsonNumber, parseLosslessJson, printJson, printUnquotedJson } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { builtInHeaderConverters } from "../converters/index.ts";
 import { JsonConverter } from "../converters/json-converter.ts";
@@ -93,7 +93,7 @@ function comparable(result: unknown, given: Case): unknown {
   const walk = (value: unknown, name = ""): unknown => {
     if (name === "bytes" && isNumberText) return walk(parseLosslessJson(String(value)));
     if (name === "optional" && isOptional) return true;
-    const isNumber = typeof value === "number" || typeof value === "bigint" || isExactNumber(value);
+    const isNumber = typeof value === "number" || typeof value === "bigint" || isRawJsonNumber(value);
     if (isNumber) return float === undefined ? value : float(Number(printUnquotedJson(value)));
     if (typeof value !== "object" || value === null) return value;
     return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, walk(each, key)]));

@@ -22,7 +22,7 @@ function nearestName(written: string, names: Iterable<string>): string | undefin
 }
 
 /** Returns a sentence with a space before it, or nothing. */
-export function didYouMean(written: string, names: Iterable<string>): string {
+export function formatDidYouMeanHint(written: string, names: Iterable<string>): string {
   const nearest = nearestName(written, names);
   return nearest === undefined ? "" : ` Did you mean ${nearest}?`;
 }

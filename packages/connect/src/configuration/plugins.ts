@@ -2,7 +2,7 @@
 import type { SettingDefinitions, SinkConnector, SourceConnector } from "../connector/index.ts";
 import { builtInConverters, builtInHeaderConverters } from "../converters/index.ts";
 import { builtInPredicates, builtInTransforms, type TransformPlugin } from "../transforms/index.ts";
-import { didYouMean } from "./nearest-name.ts";
+import { formatDidYouMeanHint } from "./nearest-name.ts";
 
 export interface ConnectorPlugin {
   /** The name for `connector.class`. */
@@ -64,7 +64,7 @@ export class PluginRegistry {
     const names = this.connectors.map(({ name }) => name).join(", ");
     if (written === "") return `The configuration needs connector.class. Available connectors are ${names}.`;
     const known = this.connectors.flatMap(({ name, replaces }) => [name, ...replaces]);
-    return `There is no connector ${written.slice(0, 200)}.${didYouMean(written, known)} Available connectors are: ${names}.`;
+    return `There is no connector ${written.slice(0, 200)}.${formatDidYouMeanHint(written, known)} Available connectors are: ${names}.`;
   }
 
   /** A transform, predicate or converter. */

@@ -1,7 +1,7 @@
 /** Texts into the values that a definition declares. All errors are reported at once. */
 import type { SettingDefinition, SettingDefinitions, SettingError, Settings, SettingType } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import { didYouMean } from "./nearest-name.ts";
+import { formatDidYouMeanHint } from "./nearest-name.ts";
 
 export interface RawSettings {
   /** As the user has written them. Messages show only these, since `texts` has the secrets. */
@@ -62,7 +62,8 @@ function valueIn(text: string, shown: string, definition: SettingDefinition): Re
     const requested: readonly unknown[] = Array.isArray(read) ? read : [read];
     for (const each of requested) {
       const found = values.some((valid) => valid.toLowerCase() === String(each).toLowerCase());
-      if (!found) return { wrong: `${shown} is not one of ${values.join(", ")}.${didYouMean(String(each), values)}` };
+      if (!found)
+        return { wrong: `${shown} is not one of ${values.join(", ")}.${formatDidYouMeanHint(String(each), values)}` };
     }
   }
   if (typeof read === "number") {

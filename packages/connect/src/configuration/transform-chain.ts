@@ -12,7 +12,7 @@ import {
   type TransformPlugin,
 } from "../transforms/index.ts";
 import { findKeyChangingTransforms, type TransformStep } from "./key-transforms.ts";
-import { didYouMean } from "./nearest-name.ts";
+import { formatDidYouMeanHint } from "./nearest-name.ts";
 import { findPlugin } from "./plugins.ts";
 import { type RawSettings, readSettings } from "./read-settings.ts";
 
@@ -81,7 +81,7 @@ export function createTransformChain(
     const message =
       written === undefined
         ? `A value is required. Valid values are ${names.join(", ")}.`
-        : `${written.slice(0, 200)} is not a known type.${didYouMean(written, names) || ` Valid values are ${names.join(", ")}.`}`;
+        : `${written.slice(0, 200)} is not a known type.${formatDidYouMeanHint(written, names) || ` Valid values are ${names.join(", ")}.`}`;
     errors.push({ setting, message });
   };
   const conditions = new Map<string, RecordPredicate>();
@@ -114,7 +114,7 @@ export function createTransformChain(
     const { predicate, negate } = when.values;
     const condition = conditions.get(predicate);
     if (predicate !== "" && !requested.predicates.includes(predicate)) {
-      const message = `${predicate} is not one of the predicates.${didYouMean(predicate, requested.predicates)}`;
+      const message = `${predicate} is not one of the predicates.${formatDidYouMeanHint(predicate, requested.predicates)}`;
       errors.push({ setting: `${prefix}predicate`, message });
     }
     if (read.errors.length > 0) continue;

@@ -9,7 +9,7 @@ export interface SourceTable {
 }
 
 /** It also reads its own result. */
-export function sourceTableOf(source: unknown): SourceTable | undefined {
+export function parseSourceTable(source: unknown): SourceTable | undefined {
   const fields = isPlainObject(source) ? source : {};
   const isCollection = fields.connector === "mongodb";
   const { schema = isCollection ? fields.db : undefined, table = isCollection ? fields.collection : undefined } =

@@ -8,7 +8,7 @@ import {
   type PlainObject,
   rowTypeOfSourceColumns,
   type Type,
-  typeOfConnectName,
+  typeOfConnectLogicalName,
 } from "@samsa/values";
 import { logicalTypeNames } from "./logical-names.ts";
 import { memoize } from "./memoize.ts";
@@ -24,13 +24,13 @@ export interface TypeMappingOptions {
   readonly ignoresLogical?: boolean;
 }
 
-export function encodedTypeOfSchema(schema: Schema | undefined, options: TypeMappingOptions): Type {
+export function encodedTypeOfConnectSchema(schema: Schema | undefined, options: TypeMappingOptions): Type {
   if (schema === undefined) return anyJson;
   const { type, name, parameters, logical } = schema;
-  const known = (options.ignoresLogical ? undefined : logical) ?? typeOfConnectName(name, parameters);
+  const known = (options.ignoresLogical ? undefined : logical) ?? typeOfConnectLogicalName(name, parameters);
   if (known?.kind === "decimal" && name === logicalTypeNames.decimal) return { ...known, encoding: options.decimals };
   if (known !== undefined) return known;
-  const typeOf = (member: Schema | undefined): Type => encodedTypeOfSchema(member, options);
+  const typeOf = (member: Schema | undefined): Type => encodedTypeOfConnectSchema(member, options);
   switch (type) {
     case "struct":
       return { kind: type, fields: (schema.fields ?? []).map((each) => ({ name: each.field, type: typeOf(each) })) };
@@ -50,15 +50,16 @@ export function encodedTypeOfSchema(schema: Schema | undefined, options: TypeMap
 const types = new WeakMap<Schema, Type>();
 
 /** The type and encoding of a `Data`'s value. It is the same object for the same schema. */
-export const typeOfSchema = (schema: Schema): Type =>
-  memoize(types, schema, () => encodedTypeOfSchema(schema, { decimals: "text" }));
+export const valueTypeOfConnectSchema = (schema: Schema): Type =>
+  memoize(types, schema, () => encodedTypeOfConnectSchema(schema, { decimals: "text" }));
 
-export const typeOfData = ({ schema, logical }: Data): Type | undefined => (schema ? typeOfSchema(schema) : logical);
+export const valueTypeOfConnectData = ({ schema, logical }: Data): Type | undefined =>
+  schema ? valueTypeOfConnectSchema(schema) : logical;
 
 /** The schema of a database's column, with `logical` for itself or for its items. */
-export function withColumnType(schema: Schema): Schema {
-  if (schema.items !== undefined) return { ...schema, items: withColumnType(schema.items) };
-  const logical = typeOfSchema(schema);
+export function withLogicalColumnType(schema: Schema): Schema {
+  if (schema.items !== undefined) return { ...schema, items: withLogicalColumnType(schema.items) };
+  const logical = valueTypeOfConnectSchema(schema);
   return isNestedType(logical) ? schema : { ...schema, logical };
 }
 
@@ -73,12 +74,12 @@ export interface SinkRecordTypes {
  * fields of its value. Records with the same types get the same objects.
  */
 export function sinkRecordTypesOf({ key, value }: Pick<SinkRecord, "key" | "value">): SinkRecordTypes {
-  const type = typeOfData(value);
-  if (!isDebeziumEnvelope(value.value)) return { key: typeOfData(key), value: type };
+  const type = valueTypeOfConnectData(value);
+  if (!isDebeziumEnvelope(value.value)) return { key: valueTypeOfConnectData(key), value: type };
   if (type?.kind === "struct")
-    return { key: typeOfData(key), value: type.fields.find(({ name }) => name === "after")?.type };
+    return { key: valueTypeOfConnectData(key), value: type.fields.find(({ name }) => name === "after")?.type };
   const listed = listedTypes(value.value, key.value);
-  return { key: typeOfData(key) ?? listed.key, value: listed.value };
+  return { key: valueTypeOfConnectData(key) ?? listed.key, value: listed.value };
 }
 
 const listedTypesMax = 1000;

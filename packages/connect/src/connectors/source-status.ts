@@ -8,7 +8,7 @@ import type { SettingDefinitions, SourceBatch, SourceContext, SourcePartition } 
 
 type Context = Pick<SourceContext<SettingDefinitions>, "offsetOf" | "report" | "name">;
 
-export interface SourceStatusOptions {
+export interface SourceProblemReporterOptions {
   /** Tells the events apart from those of other tasks and servers. */
   readonly owner: SourcePartition;
   /** Logs each text once. */
@@ -22,7 +22,7 @@ const listedMax = 3;
 /** Earlier events are only in the log. */
 const storedMax = 100;
 
-export class SourceStatus {
+export class SourceProblemReporter {
   readonly #context: Context;
   readonly #warn: (text: string) => void;
   readonly #partition: SourcePartition;
@@ -30,7 +30,7 @@ export class SourceStatus {
   #problems: readonly string[] = [];
   #isStored: boolean;
 
-  constructor(context: Context, { owner, warn, isFirst }: SourceStatusOptions) {
+  constructor(context: Context, { owner, warn, isFirst }: SourceProblemReporterOptions) {
     this.#context = context;
     this.#warn = warn;
     this.#partition = { ...owner, samsa: "differences" };

@@ -1,5 +1,5 @@
 /** Several tasks share files or partitions by their names, so that new ones need no new division. */
-import { partitionOfKey } from "@samsa/client/internals";
+import { murmur2PartitionForKey } from "@samsa/client/internals";
 import type { TaskSettings } from "../connector/index.ts";
 
 export function splitIntoTasks(tasksMax: number): readonly TaskSettings[] {
@@ -8,5 +8,5 @@ export function splitIntoTasks(tasksMax: number): readonly TaskSettings[] {
 
 /** Tasks that were stored by others have no parts. */
 export function isAssignedToTask(name: string, { part = "0", parts = "1" }: TaskSettings): boolean {
-  return partitionOfKey(Buffer.from(name), Number(parts)) === Number(part);
+  return murmur2PartitionForKey(Buffer.from(name), Number(parts)) === Number(part);
 }

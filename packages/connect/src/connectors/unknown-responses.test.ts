@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { type BinlogEvent, BinlogEventDecoder } from "./mysql/binlog/binlog-events.ts";
 import { CommittedTransactionReader } from "./mysql/binlog/committed-transactions.ts";
 import { parseBinlogStatement } from "./mysql/binlog/statements.ts";
-import { type BinlogPosition, initialPosition } from "./mysql/position.ts";
+import { type BinlogPosition, initialBinlogPosition } from "./mysql/position.ts";
 import { parseBulkResults } from "./opensearch/bulk-items.ts";
 import { unwrapRedisReplies } from "./redis/redis-replies.ts";
 
@@ -126,7 +126,7 @@ seeded(
         next: async () => ({ event: log[at++] ?? assert.fail("ended"), bytes: 1 }),
       };
     };
-    const start = initialPosition({ file: "binlog.000001", pos: 4, gtids: "" });
+    const start = initialBinlogPosition({ file: "binlog.000001", pos: 4, gtids: "" });
     let reader = new CommittedTransactionReader(open, start, pick([3, 1000]));
     const read: number[] = [];
     while (reader.position.pos < log.length + 4) {

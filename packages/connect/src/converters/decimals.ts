@@ -2,12 +2,12 @@
 import {
   ConversionError,
   decimalDigitsMax,
-  exactNumber,
   formatDecimal,
-  integerOfTwosComplement,
+  fromTwosComplement,
   parseDecimal,
   printUnquotedJson,
   rescaleDecimalExactly,
+  toRawJsonNumber,
   toTwosComplement,
   UnconvertibleValue,
 } from "@samsa/values";
@@ -42,10 +42,10 @@ export function formatDecimalAtScale(value: unknown, scale: number): string {
 
 /** A decimal as a number in JSON, with all its digits. */
 export function decimalToJsonNumber(value: unknown): unknown {
-  if (typeof value === "string" && /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/.test(value)) return exactNumber(value);
+  if (typeof value === "string" && /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/.test(value)) return toRawJsonNumber(value);
   const { digits, scale } = decimalOf(value);
-  return exactNumber(formatDecimal(digits, scale));
+  return toRawJsonNumber(formatDecimal(digits, scale));
 }
 
-export const decimalOfBytes = (bytes: Uint8Array, scale: number): string =>
-  formatDecimal(integerOfTwosComplement(bytes), scale);
+export const decimalBytesToText = (bytes: Uint8Array, scale: number): string =>
+  formatDecimal(fromTwosComplement(bytes), scale);

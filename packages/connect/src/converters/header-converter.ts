@@ -1,6 +1,6 @@
 /** Headers as texts, as Connect's SimpleHeaderConverter has them: numbers, lists and objects become values again. */
 
-import { isExactNumber, parseLosslessJson } from "@samsa/values";
+import { isRawJsonNumber, parseLosslessJson } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { type Converter, defineConverterPlugin } from "./converter.ts";
 import { formatLogicalTime, valueToTextBytes } from "./value-text.ts";
@@ -27,7 +27,7 @@ function valueIn(bytes: Buffer): Data {
     try {
       const value = parseLosslessJson(text);
       // A text such as 007 or 1e3 would not be the same again.
-      if (!isExactNumber(value) && (typeof value === "object" || String(value) === text)) return { value };
+      if (!isRawJsonNumber(value) && (typeof value === "object" || String(value) === text)) return { value };
     } catch {
       // It only looks like JSON.
     }

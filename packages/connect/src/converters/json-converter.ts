@@ -4,10 +4,10 @@ import { isPlainObject, parseLosslessJson, printJson } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
 import { type Converter, defineConverterPlugin } from "./converter.ts";
-import { createJsonDecoder, isConnectSchema, schemaOfJson, schemaToJsonText } from "./json-schemas.ts";
+import { connectSchemaFromJson, createJsonDecoder, isConnectSchema, schemaToJsonText } from "./json-schemas.ts";
 import { type DecimalFormat, toJsonValue } from "./json-values.ts";
 import { createConversionLossCheck } from "./registry/read-losses.ts";
-import { registryTypeOf } from "./registry/registry-types.ts";
+import { connectSchemaToRegistryType } from "./registry/registry-types.ts";
 
 export interface JsonConverterOptions {
   /** Undefined: writes none, and reads both. */
@@ -66,9 +66,9 @@ export class JsonConverter implements Converter {
   }
 
   #readerOf(json: unknown): Reader {
-    const schema = schemaOfJson(json);
+    const schema = connectSchemaFromJson(json);
     const decode = createJsonDecoder(schema, this.#options.replacesNull);
-    const findLoss = createConversionLossCheck(registryTypeOf(schema, "text"), true);
+    const findLoss = createConversionLossCheck(connectSchemaToRegistryType(schema, "text"), true);
     return (payload) => {
       const [value, loss] = [decode(payload), findLoss?.(payload)];
       return loss === undefined ? { schema, value } : { schema, value, loss };

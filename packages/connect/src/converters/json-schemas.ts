@@ -1,9 +1,9 @@
 /** The schemas that JsonConverter writes into records, and the values that it reads with them. */
-import { isExactNumber, isPlainObject, printUnquotedJson } from "@samsa/values";
+import { isPlainObject, isRawJsonNumber, printUnquotedJson } from "@samsa/values";
 import type { Schema, SchemaField } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
-import { decimalOfBytes, decimalScaleOf, formatDecimalAtScale } from "./decimals.ts";
+import { decimalBytesToText, decimalScaleOf, formatDecimalAtScale } from "./decimals.ts";
 import { toJsonValue } from "./json-values.ts";
 import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "./value-mappers.ts";
 
@@ -36,13 +36,13 @@ const depthMax = 100;
 export const isConnectSchema = (json: unknown): boolean => isPlainObject(json) && types.has(json.type);
 
 /** Throws if the schema is invalid. Its defaults are decoded, and a record cannot set `logical`. */
-export function schemaOfJson(json: unknown, depth = 0): Schema {
+export function connectSchemaFromJson(json: unknown, depth = 0): Schema {
   const { logical: _, fields, items, keys, values, default: given, ...rest } = isPlainObject(json) ? json : {};
   if (!types.has(rest.type))
     throw new Error(`The schema has the unknown type ${printUnquotedJson(rest.type).slice(0, 100)}.`);
   if (depth > depthMax) throw new Error(`The schema is nested more than ${depthMax} levels deep.`);
   if (rest.type === "struct" && !Array.isArray(fields)) throw new Error("The schema has a struct without fields.");
-  const member = (each: unknown): Schema => schemaOfJson(each, depth + 1);
+  const member = (each: unknown): Schema => connectSchemaFromJson(each, depth + 1);
   const field = (each: unknown): SchemaField => {
     if (isPlainObject(each) && typeof each.field === "string") return { ...member(each), field: each.field };
     throw new Error("The schema has a field without a name.");
@@ -75,7 +75,7 @@ function presentDecoder(schema: Schema, replacesNull: boolean): ValueMapper {
   if (schema.name === logicalTypeNames.decimal) {
     const scale = decimalScaleOf(schema);
     return (value) =>
-      typeof value === "string" ? decimalOfBytes(toBytes(value), scale) : formatDecimalAtScale(value, scale);
+      typeof value === "string" ? decimalBytesToText(toBytes(value), scale) : formatDecimalAtScale(value, scale);
   }
   switch (schema.type) {
     case "bytes":
@@ -83,7 +83,7 @@ function presentDecoder(schema: Schema, replacesNull: boolean): ValueMapper {
     case "float":
     case "double":
       return (value) =>
-        specialFloats.has(value) || typeof value === "bigint" || isExactNumber(value)
+        specialFloats.has(value) || typeof value === "bigint" || isRawJsonNumber(value)
           ? Number(printUnquotedJson(value))
           : value;
     case "array":

@@ -3,13 +3,13 @@
  * Each schema is compiled once. Errors are MisfitErrors, with the path of the value.
  */
 import {
-  bufferOf,
-  exactNumber,
-  isExactNumber,
   isMap,
+  isRawJsonNumber,
   parseLosslessJson,
   setOwnField,
   shortestFloat32,
+  toBufferView,
+  toRawJsonNumber,
 } from "@samsa/values";
 import type { Schema } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
@@ -57,16 +57,16 @@ export function toJsonValue(
 /** JSON has no NaN and Infinity. Kafka Connect writes them as strings, too. */
 function jsonNumber(value: number): unknown {
   if (!Number.isFinite(value)) return String(value);
-  return Object.is(value, -0) ? exactNumber("-0.0") : value;
+  return Object.is(value, -0) ? toRawJsonNumber("-0.0") : value;
 }
 
 /** A Date becomes ISO text, a Set a list, and a Map an object, or a list of pairs unless its keys are strings. */
 function withoutSchema(value: unknown, depth = 0): unknown {
-  if (typeof value === "bigint") return exactNumber(String(value));
+  if (typeof value === "bigint") return toRawJsonNumber(String(value));
   if (typeof value === "number") return jsonNumber(value);
-  if (typeof value !== "object" || value === null || isExactNumber(value)) return value;
+  if (typeof value !== "object" || value === null || isRawJsonNumber(value)) return value;
   if (depth > depthMax) throw new Error(`The value is nested more than ${depthMax} levels deep.`);
-  if (ArrayBuffer.isView(value)) return bufferOf(value).toString("base64");
+  if (ArrayBuffer.isView(value)) return toBufferView(value).toString("base64");
   const inner = (member: unknown): unknown => withoutSchema(member, depth + 1);
   if (Array.isArray(value)) return value.map(inner);
   if ("toJSON" in value && typeof value.toJSON === "function")

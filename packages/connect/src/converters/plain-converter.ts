@@ -2,7 +2,7 @@
  * For connectors that name no converter: texts and bytes as they are, everything else as JSON. It reads both, and JSON
  * with a schema in each record, too.
  */
-import { bufferOf } from "@samsa/values";
+import { toBufferView } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { type Converter, defineConverterPlugin } from "./converter.ts";
 import { JsonConverter } from "./json-converter.ts";
@@ -15,7 +15,7 @@ export const plainConverter: Converter = {
   toBytes(topic, data) {
     const { value } = data;
     if (typeof value === "string") return Buffer.from(value);
-    return ArrayBuffer.isView(value) ? bufferOf(value) : json.toBytes(topic, data);
+    return ArrayBuffer.isView(value) ? toBufferView(value) : json.toBytes(topic, data);
   },
   fromBytes(topic, bytes) {
     // Only objects and lists: a text such as 007 or 1.50 would not be the same as a number.

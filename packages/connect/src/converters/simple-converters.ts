@@ -1,10 +1,10 @@
 /** Text, bytes and single numbers, in the bytes that Kafka's own serializers write. */
 import {
-  bufferOf,
   createDecoder,
   normalizeInteger,
   shortestFloat32,
   throwIfUnconvertible,
+  toBufferView,
   type ValueDecoder,
 } from "@samsa/values";
 import type { SchemaType } from "../connector/index.ts";
@@ -42,7 +42,7 @@ export const bytesConverterPlugin = defineConverterPlugin({
   create: () => ({
     toBytes(_, { value }) {
       if (value === null) return null;
-      if (ArrayBuffer.isView(value)) return bufferOf(value);
+      if (ArrayBuffer.isView(value)) return toBufferView(value);
       throw new Error("The value is not bytes.");
     },
     fromBytes: (_, value) => ({ schema: { type: "bytes", optional: true }, value }),

@@ -1,6 +1,5 @@
 /** The parts from which converters compile the change of a whole value. They throw ConversionError. */
 import {
-  bufferOf,
   ConversionError,
   decodeTextToBytes,
   getOwnField,
@@ -9,7 +8,8 @@ import {
   multiplyAdd,
   type PlainObject,
   setOwnField,
-  typeOfConnectName,
+  toBufferView,
+  typeOfConnectLogicalName,
   UnconvertibleValue,
 } from "@samsa/values";
 import type { Schema } from "../connector/index.ts";
@@ -80,7 +80,7 @@ export function mapEntriesOf(value: unknown): (readonly [unknown, unknown])[] {
 
 /** JSON has bytes in base64. */
 export function toBytes(value: unknown): Buffer {
-  if (ArrayBuffer.isView(value)) return bufferOf(value);
+  if (ArrayBuffer.isView(value)) return toBufferView(value);
   return (
     (typeof value === "string" ? decodeTextToBytes(value, "base64") : undefined) ??
     throwConversionError(value, "is not base64")
@@ -94,7 +94,7 @@ export const isDate = (value: unknown): value is { toJSON(): string } =>
 
 /** Turns a JavaScript Date into the number that the schema's name stands for, or into ISO text. Other values stay. */
 export function dateValueMapper({ type, name }: Schema): ValueMapper {
-  const named = typeOfConnectName(name);
+  const named = typeOfConnectLogicalName(name);
   return (value) => {
     if (!isDate(value)) return value;
     const ms = Number(value);
@@ -108,12 +108,12 @@ export function dateValueMapper({ type, name }: Schema): ValueMapper {
 }
 
 /** Without a schema, an object with `toJSON` stands for its result. Dates and bytes have types of their own. */
-export function jsonFormOf(value: unknown): unknown {
+export function applyToJsonMethod(value: unknown): unknown {
   return hasMembers(value) && "toJSON" in value && typeof value.toJSON === "function" ? value.toJSON() : value;
 }
 
-/** Like `jsonFormOf`, where fields are expected: if the result of `toJSON` has none, the object's properties count. */
+/** Like `applyToJsonMethod`, where fields are expected: if the result of `toJSON` has none, the object's properties count. */
 export function structFormOf(value: unknown): unknown {
-  const form = jsonFormOf(value);
+  const form = applyToJsonMethod(value);
   return form === value || isPlainObject(form) || Object.keys(value as object).length === 0 ? form : value;
 }

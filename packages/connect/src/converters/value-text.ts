@@ -1,5 +1,5 @@
 /** Values as text, for `StringConverter`, headers, files and `Cast`. */
-import { bufferOf, formatIsoDate, formatIsoTime, formatIsoTimestamp } from "@samsa/values";
+import { formatIsoDate, formatIsoTime, formatIsoTimestamp, toBufferView } from "@samsa/values";
 import type { Schema } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { toJsonValue } from "./json-values.ts";
@@ -7,14 +7,14 @@ import { toJsonValue } from "./json-values.ts";
 /** Strings stay as they are, bytes are read as UTF-8, and objects become JSON. */
 export function valueToText(schema: Schema | undefined, value: unknown): string {
   if (typeof value !== "object") return String(value);
-  if (ArrayBuffer.isView(value)) return bufferOf(value).toString();
+  if (ArrayBuffer.isView(value)) return toBufferView(value).toString();
   const json = toJsonValue(schema, value, "NUMERIC");
   return typeof json === "string" ? json : JSON.stringify(json);
 }
 
 /** Like `valueToText`, but bytes that are not UTF-8 stay unchanged. */
 export const valueToTextBytes = (schema: Schema | undefined, value: unknown): Buffer =>
-  ArrayBuffer.isView(value) ? bufferOf(value) : Buffer.from(valueToText(schema, value));
+  ArrayBuffer.isView(value) ? toBufferView(value) : Buffer.from(valueToText(schema, value));
 
 const dayMs = 86_400_000;
 

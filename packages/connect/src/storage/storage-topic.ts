@@ -11,7 +11,7 @@ export interface StorageTopicSettings {
   readonly replicationFactor: number | undefined;
 }
 
-export interface TopicReplay {
+export interface StorageTopicReplayTarget {
   replay(key: string, value: string | undefined, partition: number): void;
   /** The topic has lost records, so everything is replayed again. `replayed` resolves after that. */
   clear(replayed: Promise<void>): void;
@@ -22,7 +22,7 @@ export function createStorageTopic(
   kafka: Kafka,
   logger: Logger,
   settings: StorageTopicSettings,
-  state: TopicReplay,
+  state: StorageTopicReplayTarget,
 ): ReplayedTopic {
   const { name } = settings;
   const check = ({ cleanupPolicy }: { readonly cleanupPolicy: string }): void => {

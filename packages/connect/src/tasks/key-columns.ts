@@ -11,7 +11,7 @@ const windowBound: Type = { kind: "timestamptz", digits: 3 };
 const columnTypes = new WeakMap<RecordTypes, StructType>();
 
 /** `converted`: what the converter has read. Returns undefined if that is a struct already, or if the bytes do not fit. */
-export function keyColumnsOf(bytes: Buffer | null, converted: Data, types: RecordTypes): Data | undefined {
+export function decodeKeyColumns(bytes: Buffer | null, converted: Data, types: RecordTypes): Data | undefined {
   const { key: type, window, keyFormat } = types;
   if (bytes === null || type?.kind !== "struct") return undefined;
   const bounds = window === undefined ? [] : windowColumns[window];

@@ -4,7 +4,7 @@ import { backoffMs, type Clock, sleep, type Timer } from "@samsa/env";
 import { messageWithCauses } from "../connect-error.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { ConnectorState } from "../storage/statuses.ts";
-import { type TaskProgress, TaskStopped, taskStopTimeoutMs, whenAborted } from "./task-context.ts";
+import { type TaskProgressListener, TaskStopped, taskStopTimeoutMs, whenAborted } from "./task-context.ts";
 
 const pauseMsMin = 1000;
 const pauseMsMax = 300_000;
@@ -20,7 +20,7 @@ const fenced: ReadonlySet<string> = new Set(["PRODUCER_FENCED", "INVALID_PRODUCE
 
 export interface RunningTaskOptions {
   readonly clock: Clock;
-  readonly run: (signal: AbortSignal, progress: TaskProgress) => Promise<void>;
+  readonly run: (signal: AbortSignal, progress: TaskProgressListener) => Promise<void>;
   readonly report: (state: ConnectorState, trace: string | undefined) => void;
   /**
    * Called when the task is fenced. Resolves when the group has confirmed that it belongs to this worker, or when the
@@ -91,7 +91,7 @@ export class RunningTask {
   }
 
   /** The reports of one run. */
-  #progress(signal: AbortSignal): TaskProgress {
+  #progress(signal: AbortSignal): TaskProgressListener {
     const { clock, report } = this.#options;
     let isRunning = false;
     let trace: string | undefined;

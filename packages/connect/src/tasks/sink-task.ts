@@ -18,7 +18,7 @@ import type { ConnectRecord } from "../transforms/index.ts";
 import { compileRegex } from "../transforms/patterns.ts";
 import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
-import { isRowSink, SinkKeyChecker, type SinkKeyStorage } from "./row-keys/sink-keys.ts";
+import { isRowSink, SinkKeyFormatChecker, type SinkKeyFormatStorage } from "./row-keys/sink-keys.ts";
 import type { RoutedRecord } from "./send-records.ts";
 import {
   createConnectorContext,
@@ -29,10 +29,10 @@ import {
 } from "./task-context.ts";
 import { MissingTopicCreator } from "./topics.ts";
 import {
-  droppedOldRowMessage,
-  droppedTruncateMessage,
-  isOldRowDropped,
-  isTruncateDropped,
+  droppedBeforeImageWarning,
+  droppedTruncateWarning,
+  transformsDroppedBeforeImage,
+  transformsDroppedTruncate,
 } from "./truncate-records.ts";
 import { DeclaredTypesReader } from "./types-header.ts";
 
@@ -54,7 +54,7 @@ export const sinkBatchBytesMax = 4 * 1024 * 1024;
 export async function runSinkTask(
   context: TaskContext,
   connector: SinkConnector,
-  storage: SinkKeyStorage,
+  storage: SinkKeyFormatStorage,
 ): Promise<void> {
   const { kafka, configuration, connectorName, signal } = context;
   const { framework } = configuration;
@@ -222,17 +222,19 @@ class SinkTask {
   readonly #bad: BadRecordReporter;
   readonly #topics: MissingTopicCreator;
   readonly #types = new DeclaredTypesReader();
-  readonly #keys: SinkKeyChecker | undefined;
+  readonly #keys: SinkKeyFormatChecker | undefined;
   /** The losses in a converter that are reported, each with its topic. */
   readonly #lossy = new Set<string>();
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
-  constructor(context: TaskContext, sink: OpenSink, storage: SinkKeyStorage) {
+  constructor(context: TaskContext, sink: OpenSink, storage: SinkKeyFormatStorage) {
     this.#context = context;
     this.#sink = sink;
     this.#bad = new BadRecordReporter(context);
     const { configuration, progress } = context;
-    this.#keys = isRowSink(configuration) ? new SinkKeyChecker(configuration, storage, progress.problem) : undefined;
+    this.#keys = isRowSink(configuration)
+      ? new SinkKeyFormatChecker(configuration, storage, progress.problem)
+      : undefined;
     const { framework } = configuration;
     const replicationFactor = framework["errors.deadletterqueue.topic.replication.factor"];
     this.#topics = new MissingTopicCreator(context.kafka, () => ({ partitions: 1, replicationFactor, configs: {} }));
@@ -302,9 +304,9 @@ class SinkTask {
       stage = "TRANSFORMATION";
       const given = { topic, partition, offset, ...typed, headers, timestampMs: timestamp };
       const changed = transform(given, (problem) => this.#context.progress.problem(problem));
-      if (isTruncateDropped(given, changed)) this.#context.progress.problem(droppedTruncateMessage(topic));
-      if (changed !== undefined && isOldRowDropped(given, changed))
-        this.#context.progress.problem(droppedOldRowMessage(topic));
+      if (transformsDroppedTruncate(given, changed)) this.#context.progress.problem(droppedTruncateWarning(topic));
+      if (changed !== undefined && transformsDroppedBeforeImage(given, changed))
+        this.#context.progress.problem(droppedBeforeImageWarning(topic));
       if (changed === undefined) return undefined;
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;

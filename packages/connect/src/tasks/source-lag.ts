@@ -1,15 +1,15 @@
 /** The lag of a source: what it has not read, and what it has read but Kafka has not committed. */
 import type { SourceLag } from "../connector/index.ts";
-import type { TaskCounts } from "./task-context.ts";
+import type { TaskMetrics } from "./task-context.ts";
 
 export class SourceLagTracker {
-  readonly #counts: TaskCounts;
+  readonly #counts: TaskMetrics;
   #records: number | undefined;
   #bytes: number | undefined;
   #uncommitted = 0;
   #hasEnded = false;
 
-  constructor(counts: TaskCounts) {
+  constructor(counts: TaskMetrics) {
     this.#counts = counts;
   }
 

@@ -13,7 +13,7 @@ import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
 import { findRejectedRecords, isRecordRejectedError, isRecordTooLargeError } from "./refused-records.ts";
 import { keyFormatsConnectorName } from "./row-keys/key-formats.ts";
-import { type KeyFormatToStore, SourceKeyChecker, topicRoutingOf } from "./row-keys/source-keys.ts";
+import { createTopicRouting, type KeyFormatToStore, SourceKeyFormatChecker } from "./row-keys/source-keys.ts";
 import { type RoutedRecord, recordSizeInBytes, sendRecords } from "./send-records.ts";
 import { createSnapshotRequestReader } from "./snapshot-requests.ts";
 import { SourceLagTracker } from "./source-lag.ts";
@@ -21,10 +21,10 @@ import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
 import { createConnectorContext, type TaskContext, taskStopTimeoutMs, whenAborted } from "./task-context.ts";
 import { MissingTopicCreator } from "./topics.ts";
 import {
-  droppedOldRowMessage,
-  droppedTruncateMessage,
-  isOldRowDropped,
-  isTruncateDropped,
+  droppedBeforeImageWarning,
+  droppedTruncateWarning,
+  transformsDroppedBeforeImage,
+  transformsDroppedTruncate,
 } from "./truncate-records.ts";
 import { TypesHeaderCache } from "./types-header.ts";
 
@@ -106,7 +106,7 @@ class SourceTask {
   readonly #queue = new SourceQueue();
   readonly #lag: SourceLagTracker;
   readonly #types: TypesHeaderCache | undefined;
-  readonly #keys: SourceKeyChecker;
+  readonly #keys: SourceKeyFormatChecker;
   #hasEnded = false;
   #wake = (): void => {};
   #committed: (offset: SourceOffset, partition: SourcePartition) => void = () => {};
@@ -124,7 +124,7 @@ class SourceTask {
     }));
     this.#bad = new BadRecordReporter(context);
     this.#lag = new SourceLagTracker(context.counts);
-    this.#keys = new SourceKeyChecker(context.kafka, context.configuration, {
+    this.#keys = new SourceKeyFormatChecker(context.kafka, context.configuration, {
       offsets: options.storage.offsets,
       connectorName: context.connectorName,
       hasConnector: options.hasConnector,
@@ -174,7 +174,7 @@ class SourceTask {
       offset: offsetOf({}),
       offsetOf,
       offsets: storage.offsets.of(connectorName),
-      ...topicRoutingOf(storage.offsets, this.#context.configuration),
+      ...createTopicRouting(storage.offsets, this.#context.configuration),
       takeSnapshotRequests: createSnapshotRequestReader(storage.offsets, connectorName),
       onCommitted: (committed) => {
         this.#committed = committed;
@@ -337,9 +337,9 @@ class SourceTask {
       if (record.refused !== undefined) throw new Error(record.refused);
       stage = "TRANSFORMATION";
       const transformed = transform(given, this.#options.reportLoss);
-      if (isTruncateDropped(given, transformed)) this.#options.reportLoss(droppedTruncateMessage(topic));
+      if (transformsDroppedTruncate(given, transformed)) this.#options.reportLoss(droppedTruncateWarning(topic));
       if (transformed === undefined) return undefined;
-      if (isOldRowDropped(given, transformed)) this.#options.reportLoss(droppedOldRowMessage(topic));
+      if (transformsDroppedBeforeImage(given, transformed)) this.#options.reportLoss(droppedBeforeImageWarning(topic));
       const changed = this.#keys.marked(given, transformed);
       stage = "KEY_CONVERTER";
       const key = await converters.key.toBytes(changed.topic, changed.key);

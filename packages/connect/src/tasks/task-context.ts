@@ -9,7 +9,7 @@ import type { StringMap } from "../storage/configurations.ts";
 /** How long a connector may take to end after it was told to. */
 export const taskStopTimeoutMs = 5000;
 
-export interface TaskProgress {
+export interface TaskProgressListener {
   /** The task has begun. */
   readonly started: () => void;
   /** The task has done a part of its work. */
@@ -22,7 +22,7 @@ export interface TaskProgress {
   readonly problem: (reason: string | undefined) => void;
 }
 
-export interface TaskCounts {
+export interface TaskMetrics {
   /** Records that are written, since the task has started. */
   records: number;
   /** Records that are left out because of their data. */
@@ -34,7 +34,7 @@ export interface TaskCounts {
   newestMs: number | undefined;
 }
 
-export function createEmptyTaskCounts(): TaskCounts {
+export function createEmptyTaskMetrics(): TaskMetrics {
   return { records: 0, skipped: 0, behindRecords: undefined, behindBytes: undefined, newestMs: undefined };
 }
 
@@ -45,12 +45,12 @@ export interface TaskContext {
   readonly task: number;
   /** The settings of the task: those of the connector, and what the connector has added for this task. */
   readonly settings: StringMap;
-  readonly counts: TaskCounts;
+  readonly counts: TaskMetrics;
   readonly logger: Logger;
   /** Aborted when the task has to stop. */
   readonly signal: AbortSignal;
   readonly access: MachineAccess;
-  readonly progress: TaskProgress;
+  readonly progress: TaskProgressListener;
   /** Resolves when the group confirms that the task belongs to this worker, or when the signal is aborted. */
   readonly confirmed: () => Promise<void>;
   /** The task reads or writes the topic. */
@@ -115,7 +115,11 @@ export function raceWithAbort<Result>(
 }
 
 /** Resolves when the work ends, or after this time, even if the work goes on. */
-export async function waitAtMost(clock: Clock, timeMsMax: number, work: Promise<unknown> | undefined): Promise<void> {
+export async function waitForWorkOrTimeout(
+  clock: Clock,
+  timeMsMax: number,
+  work: Promise<unknown> | undefined,
+): Promise<void> {
   const late = Promise.withResolvers<void>();
   const timer = clock.setTimer(timeMsMax, late.resolve);
   await Promise.race([work, late.promise]).finally(() => timer.cancel());

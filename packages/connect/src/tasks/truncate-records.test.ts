@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
-import { isStoredRow } from "../connectors/redis/stored-rows.ts";
+import { isRedisValueSinkRow } from "../connectors/redis/stored-rows.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { isOldRowDropped, isTruncateDropped } from "./truncate-records.ts";
+import { transformsDroppedBeforeImage, transformsDroppedTruncate } from "./truncate-records.ts";
 
 function event(op: string): ConnectRecord {
   const value = { op, before: null, after: op === "t" ? null : { id: 1 }, source: { schema: "public", table: "a" } };
@@ -19,19 +19,19 @@ test("a truncate record counts as dropped if transforms remove the record, or bo
   const envelope = event("t");
   const empty = { ...envelope, value: { value: null } };
   const unwrapped = { ...empty, headers: [{ key: truncateHeaderName, value: true }] };
-  assert.equal(isTruncateDropped(envelope, unwrapped), false);
-  assert.equal(isTruncateDropped(envelope, empty), true);
-  assert.equal(isTruncateDropped(unwrapped, undefined), true);
-  assert.equal(isTruncateDropped(empty, undefined), false);
+  assert.equal(transformsDroppedTruncate(envelope, unwrapped), false);
+  assert.equal(transformsDroppedTruncate(envelope, empty), true);
+  assert.equal(transformsDroppedTruncate(unwrapped, undefined), true);
+  assert.equal(transformsDroppedTruncate(empty, undefined), false);
 });
 
 test("the before image of an update or a delete counts as dropped if transforms remove the envelope of a record without a key", () => {
   const row = { ...event("u"), value: { value: { id: 1 } } };
-  assert.equal(isOldRowDropped(event("u"), row), true);
-  assert.equal(isOldRowDropped(event("d"), { ...row, value: { value: null } }), true);
-  assert.equal(isOldRowDropped(event("c"), row), false);
-  assert.equal(isOldRowDropped(event("u"), event("u")), false);
-  assert.equal(isOldRowDropped(event("u"), { ...row, key: row.value }), false);
+  assert.equal(transformsDroppedBeforeImage(event("u"), row), true);
+  assert.equal(transformsDroppedBeforeImage(event("d"), { ...row, value: { value: null } }), true);
+  assert.equal(transformsDroppedBeforeImage(event("c"), row), false);
+  assert.equal(transformsDroppedBeforeImage(event("u"), event("u")), false);
+  assert.equal(transformsDroppedBeforeImage(event("u"), { ...row, key: row.value }), false);
 });
 
 test("the Redis sink recognizes a key such as users:7 as one of its rows, but not users:count or users:7:profile", () => {
@@ -42,6 +42,6 @@ test("the Redis sink recognizes a key such as users:7 as one of its rows, but no
     ["users:count", 5, false],
     ["users:7:profile", { id: 7, theme: "dark" }, false],
   ] as const)
-    assert.equal(isStoredRow(name, stored, "users:${key}"), expected, name);
-  assert.equal(isStoredRow("app:7:users", { id: 7 }, "app:${key}:users"), true);
+    assert.equal(isRedisValueSinkRow(name, stored, "users:${key}"), expected, name);
+  assert.equal(isRedisValueSinkRow("app:7:users", { id: 7 }, "app:${key}:users"), true);
 });

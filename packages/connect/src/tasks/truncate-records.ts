@@ -12,21 +12,21 @@ const hasTruncateHeader = ({ headers }: Pick<ConnectRecord, "headers">): boolean
   headers.some(({ key }) => key === truncateHeaderName);
 
 /** `changed`: the result of the transforms. */
-export function isTruncateDropped(given: ConnectRecord, changed: ConnectRecord | undefined): boolean {
+export function transformsDroppedTruncate(given: ConnectRecord, changed: ConnectRecord | undefined): boolean {
   if (changed !== undefined && (changed.value.value !== null || hasTruncateHeader(changed))) return false;
   return isTruncateEvent(given.value) || hasTruncateHeader(given);
 }
 
-export const droppedTruncateMessage = (topic: string): string =>
+export const droppedTruncateWarning = (topic: string): string =>
   `The table of ${topic} was truncated or is read again, but a transform has dropped that record, so copies keep its earlier rows. The transform unwrap keeps such records if the source has column.propagate.source.type=.*`;
 
 /** Whether the transforms have left nothing that identifies the row of an update or a deletion. */
-export function isOldRowDropped(given: ConnectRecord, changed: ConnectRecord): boolean {
+export function transformsDroppedBeforeImage(given: ConnectRecord, changed: ConnectRecord): boolean {
   const event = given.value.value;
   if ((given.key.value ?? changed.key.value ?? null) !== null || !isChangeEvent(given.value)) return false;
   if (!isPlainObject(event) || (event.op !== "u" && event.op !== "d")) return false;
   return !isChangeEvent(changed.value);
 }
 
-export const droppedOldRowMessage = (topic: string): string =>
+export const droppedBeforeImageWarning = (topic: string): string =>
   `The table of ${topic} has no key, and a transform has dropped the old row of an update or a deletion, so copies keep that row. Give the table a key, set message.key.columns in the source, or remove the transform unwrap.`;

@@ -18,10 +18,10 @@ import type { ConnectorConfiguration } from "../configuration/connector-configur
 import type { Data, Schema } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
-import { encodedTypeOfSchema } from "../connector/types.ts";
+import { encodedTypeOfConnectSchema } from "../connector/types.ts";
 import type { Converter } from "../converters/index.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { keyColumnsOf } from "./key-columns.ts";
+import { decodeKeyColumns } from "./key-columns.ts";
 
 interface WrittenHeader {
   readonly key: string;
@@ -79,11 +79,11 @@ const structSchemaOf = ({ schema, value }: Data): Schema =>
 function writtenType(schema: Schema, { structs }: Converter): { type: Type; isLost: boolean } | undefined {
   if (schema === noSchema || structs === undefined) return undefined;
   const { decimals, hasSchema } = structs;
-  const type = encodedTypeOfSchema(schema, { decimals });
+  const type = encodedTypeOfConnectSchema(schema, { decimals });
   if (!hasSchema) return { type, isLost: !isTextOnly(schema) };
   return {
     type,
-    isLost: printType(type) !== printType(encodedTypeOfSchema(schema, { decimals, ignoresLogical: true })),
+    isLost: printType(type) !== printType(encodedTypeOfConnectSchema(schema, { decimals, ignoresLogical: true })),
   };
 }
 
@@ -117,7 +117,7 @@ export class DeclaredTypesReader {
       key: types.key && new DeclaredType(types.key),
       value: types.value && new DeclaredType(types.envelope ? debeziumEnvelopeType(types.value) : types.value),
     }));
-    const columns = keyColumnsOf(keyBytes, key, types);
+    const columns = decodeKeyColumns(keyBytes, key, types);
     const typedKey = columns === undefined ? (declared.key?.apply(key) ?? key) : { ...key, columns };
     return { key: typedKey, value: declared.value?.apply(value) ?? value };
   }

@@ -3,8 +3,8 @@ import type { OpenSink, SettingDefinitions, SinkConnector, SinkRecord } from "..
 import {
   type ConnectorCheckOptions,
   ConnectorUnderTest,
-  NumberedTestTexts,
-  recordProblemMessage,
+  formatFaultyRecordNumbers,
+  NumberedTestPayloads,
 } from "./checked-connector.ts";
 
 export interface SinkCheckOptions extends ConnectorCheckOptions {
@@ -34,7 +34,7 @@ export async function checkSink<Definitions extends SettingDefinitions>(
 ): Promise<void> {
   const state: WriteState = { failsNext: false };
   await using checked = await ConnectorUnderTest.open(observed(connector as SinkConnector, state), options);
-  const texts = new NumberedTestTexts();
+  const texts = new NumberedTestPayloads();
   let producedOffset: number | undefined;
   const produce = async (added: readonly string[]): Promise<void> => {
     await using producer = checked.kafka.producer({ requestBytesMax: 2 ** 30 });
@@ -44,7 +44,8 @@ export async function checkSink<Definitions extends SettingDefinitions>(
       producedOffset = (await producer.send(options.topic, record)).offset;
     }
   };
-  const missing = async () => recordProblemMessage(texts.compare(await options.read()).missing, "missing or changed");
+  const missing = async () =>
+    formatFaultyRecordNumbers(texts.compare(await options.read()).missing, "missing or changed");
   const verify = async (): Promise<void> => {
     await checked.eventually(() =>
       state.writtenOffset !== producedOffset ? "It does not write all records." : undefined,
@@ -53,7 +54,7 @@ export async function checkSink<Definitions extends SettingDefinitions>(
     if (connector.commitsOffsets === true) await checked.eventually(missing);
     else checked.fail(await missing());
     if (options.isExactlyOnce)
-      checked.fail(recordProblemMessage(texts.compare(await options.read()).doubled, "written twice"));
+      checked.fail(formatFaultyRecordNumbers(texts.compare(await options.read()).doubled, "written twice"));
   };
   await checked.create({ topics: options.topic });
   await produce(texts.create(5));

@@ -3,8 +3,8 @@ import type { SettingDefinitions, SourceConnector } from "../connector/index.ts"
 import {
   type ConnectorCheckOptions,
   ConnectorUnderTest,
-  NumberedTestTexts,
-  recordProblemMessage,
+  formatFaultyRecordNumbers,
+  NumberedTestPayloads,
 } from "./checked-connector.ts";
 
 export interface SourceCheckOptions extends ConnectorCheckOptions {
@@ -30,18 +30,18 @@ export async function checkSource<Definitions extends SettingDefinitions>(
     interruptible(connector as SourceConnector, interruption),
     options,
   );
-  const texts = new NumberedTestTexts();
+  const texts = new NumberedTestPayloads();
   let first = 0;
   const compared = async () => texts.compare(await recordsOf(checked, options.topic), first);
   const addAndVerify = async (added: readonly string[]): Promise<void> => {
     await options.add(added);
-    await checked.eventually(async () => recordProblemMessage((await compared()).missing, "missing or changed"));
-    checked.fail(recordProblemMessage((await compared()).doubled, "written twice"));
+    await checked.eventually(async () => formatFaultyRecordNumbers((await compared()).missing, "missing or changed"));
+    checked.fail(formatFaultyRecordNumbers((await compared()).doubled, "written twice"));
   };
   await checked.create("topic" in connector.config ? { topic: options.topic } : {});
   // A database's first row can be in both its snapshot and its log.
   await options.add(texts.create(1));
-  await checked.eventually(async () => recordProblemMessage((await compared()).missing, "missing or changed"));
+  await checked.eventually(async () => formatFaultyRecordNumbers((await compared()).missing, "missing or changed"));
   first = texts.count;
   await addAndVerify(texts.create(5));
 

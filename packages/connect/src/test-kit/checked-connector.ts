@@ -24,7 +24,7 @@ const pollMs = 20;
 const textPattern = /check(\d+)x+end/g;
 
 /** Numbered texts of letters and digits, which are found in any format. */
-export class NumberedTestTexts {
+export class NumberedTestPayloads {
   readonly #texts: string[] = [];
 
   create(count: number, length = 1): string[] {
@@ -48,7 +48,7 @@ export class NumberedTestTexts {
   }
 }
 
-export const recordProblemMessage = (numbers: readonly number[], state: string): string | undefined =>
+export const formatFaultyRecordNumbers = (numbers: readonly number[], state: string): string | undefined =>
   numbers.length === 0 ? undefined : `These records are ${state}: ${numbers.join(", ")}.`;
 
 export class ConnectorUnderTest implements AsyncDisposable {

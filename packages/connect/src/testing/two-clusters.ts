@@ -19,7 +19,7 @@ interface RunningNode {
   stop(): Promise<void>;
 }
 
-export interface TwoClusters extends AsyncDisposable {
+export interface MirrorTestClusters extends AsyncDisposable {
   readonly sourceNode: RunningNode;
   readonly source: Kafka;
   readonly target: TestWorker;
@@ -27,7 +27,7 @@ export interface TwoClusters extends AsyncDisposable {
   mirror(name: string, settings: StringMap, initialState?: "STOPPED"): Promise<void>;
 }
 
-export async function openTwoClusters(startNode: () => Promise<RunningNode>): Promise<TwoClusters> {
+export async function openMirrorTestClusters(startNode: () => Promise<RunningNode>): Promise<MirrorTestClusters> {
   const [sourceNode, targetNode] = await Promise.all([startNode(), startNode()]);
   const source = new Kafka({ brokers: sourceNode.bootstrapServers, logger: silentLogger });
   const target = await openTestWorker(targetNode.bootstrapServers);

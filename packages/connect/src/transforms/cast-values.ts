@@ -3,7 +3,7 @@ import {
   createDecoder,
   createValuePrinter,
   defaultUnavailablePlaceholder,
-  isExactNumber,
+  isRawJsonNumber,
   placeholderPredicate,
   shortestFloat32,
   type Type,
@@ -12,7 +12,7 @@ import {
 import type { Data, SchemaType } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
-import { typeOfData } from "../connector/types.ts";
+import { valueTypeOfConnectData } from "../connector/types.ts";
 import { formatLogicalTime, valueToText } from "../converters/value-text.ts";
 
 const integerBits: Partial<Record<SchemaType, number>> = { int8: 8, int16: 16, int32: 32, int64: 64 };
@@ -47,7 +47,7 @@ const decimalReaders = new WeakMap<Type, (value: unknown) => string>();
 
 /** The text of a decimal that is in bytes, a message or a JSON number. Undefined for other values. */
 function decodedDecimalOf(data: Data): string | undefined {
-  const type = isBlankText(data.value) ? undefined : typeOfData(data);
+  const type = isBlankText(data.value) ? undefined : valueTypeOfConnectData(data);
   if ((type?.kind !== "decimal" && type?.kind !== "numeric") || (type.encoding ?? "text") === "text") return undefined;
   return memoize(decimalReaders, type, () => {
     const [decode, print] = [createDecoder(type), createValuePrinter(type)];
@@ -57,7 +57,7 @@ function decodedDecimalOf(data: Data): string | undefined {
 
 function operandOf({ schema, value }: Data): Operand | undefined {
   if (schema?.name === logicalTypeNames.decimal) return { decimal: String(value) };
-  if (isExactNumber(value)) return Number(value.rawJSON);
+  if (isRawJsonNumber(value)) return Number(value.rawJSON);
   if (typeof value !== "number") return typeof value === "object" ? undefined : (value as Operand);
   if (schema?.type === "float") return Math.fround(value);
   return schema?.type !== "double" && Number.isSafeInteger(value) ? BigInt(value) : value;

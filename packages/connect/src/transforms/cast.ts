@@ -2,11 +2,11 @@
 import type { Data, Schema, SchemaType } from "../connector/index.ts";
 import { castValue } from "./cast-values.ts";
 import {
-  fieldDataOf,
+  getStructFieldData,
   type NamedFieldData,
   replaceNullSetting,
   requireStructValue,
-  SchemaUpdateCache,
+  TransformedSchemaCache,
   withFields,
 } from "./structs.ts";
 import { defineTransformPlugin, kafkaTransformsPackage, parseColonPair, type TransformPlugin } from "./transform.ts";
@@ -30,7 +30,7 @@ function typeNamed(name: string): SchemaType {
 
 /** Returns the function that casts a value with its schema. */
 function caster(type: SchemaType, isWhole: boolean): (data: Data) => Data {
-  const schemas = new SchemaUpdateCache();
+  const schemas = new TransformedSchemaCache();
   const optional: Schema = { type, optional: true };
   const changed = (schema: Schema): Schema => {
     const defaultValue = castValue(type, { schema, value: schema.default });
@@ -60,12 +60,12 @@ export const castTransform: TransformPlugin = defineTransformPlugin({
     const pairs = spec.map((each) => parseColonPair(each, "spec"));
     const named = pairs.map(([name]) => name);
     const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false)] as const);
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     return (record) => {
       if (record[side].value === null) return record;
       const data = { ...record[side], value: requireStructValue(record[side], "Cast", replacesNull, named) };
       const changed = casters.flatMap(([name, castField]): NamedFieldData[] => {
-        const field = fieldDataOf(data, name);
+        const field = getStructFieldData(data, name);
         return data.schema !== undefined && field.schema === undefined ? [] : [{ name, ...castField(field) }];
       });
       return { ...record, [side]: withFields(data, changed, schemas) };

@@ -1,12 +1,18 @@
 /** Debezium's ByLogicalTableRouter, which joins the topics of several tables, and its outbox. */
 import { isPlainObject, parseIsoTimestamp, parseLosslessJson, printUnquotedJson } from "@samsa/values";
 import type { Data, Header, Schema } from "../connector/index.ts";
-import { typeOfData } from "../connector/types.ts";
+import { valueTypeOfConnectData } from "../connector/types.ts";
 import { toJsonValue } from "../converters/json-values.ts";
 import { dayMs } from "./date-patterns/hybrid-calendar.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
 import { compileRegex, regexSyntaxError } from "./patterns.ts";
-import { fieldDataAtPath, type NamedFieldData, requireStructValue, SchemaUpdateCache, withFields } from "./structs.ts";
+import {
+  fieldDataAtPath,
+  type NamedFieldData,
+  requireStructValue,
+  TransformedSchemaCache,
+  withFields,
+} from "./structs.ts";
 import { defineTransformPlugin } from "./transform.ts";
 
 const sameKeys = "so rows of different tables with the same key replace each other";
@@ -48,7 +54,7 @@ export const logicalTableRouter = defineTransformPlugin({
   create(config) {
     const topics = compileRegex(config["topic.regex"]);
     const keys = config["key.field.regex"] ? compileRegex(config["key.field.regex"]) : undefined;
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     return (record, report) => {
       const topic = topics.replaced(record.topic, config["topic.replacement"]);
       if (topic === undefined || topic === "") return record;
@@ -158,7 +164,7 @@ export const outboxEventRouter = defineTransformPlugin({
     const topics = compileRegex(config["route.topic.regex"]);
     const additional = config["table.fields.additional.placement"].map(additionalOf);
     const isEnveloped = additional.some(({ placement }) => placement === "envelope");
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     return (record) => {
       if (record.value.value === null) return undefined;
       if (!isChangeEvent(record.value)) return record;
@@ -241,7 +247,7 @@ function payloadOf(payload: Data, isExpanded: boolean): Data {
 function timeMsOf(data: Data, column: string): number | undefined {
   const { value } = data;
   if (value === null) return undefined;
-  const type = typeOfData(data);
+  const type = valueTypeOfConnectData(data);
   if (type?.kind === "date" && typeof value === "number") return value * dayMs;
   const digits = typeof value === "string" ? 9 : type !== undefined && "digits" in type ? type.digits : 3;
   const units = typeof value === "string" ? parseIsoTimestamp(value, digits) : value;

@@ -6,11 +6,11 @@ import type { Data, Header } from "../connector/index.ts";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
 import {
   fieldDataAtPath,
-  fieldDataOf,
+  getStructFieldData,
   type NamedFieldData,
   replaceNullSetting,
   requireStructValue,
-  SchemaUpdateCache,
+  TransformedSchemaCache,
   withFields,
 } from "./structs.ts";
 import {
@@ -99,7 +99,7 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
     const headers = config["add.headers"].map((text) => addedOf(text, config["add.headers.prefix"]));
     const route = config["route.by.field"];
     const isRewriting = mode === "rewrite";
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     const topicOf = (row: Data): string | undefined =>
       route === "" ? undefined : String(fieldDataAtPath(row, [route])?.value ?? "") || undefined;
     const unwrapped = (record: ConnectRecord, given: Data, isDeleted: boolean): ConnectRecord => {
@@ -182,7 +182,7 @@ function mayBeFiller({ key, value: event, offset }: ConnectRecord, before: Data,
   if (fieldDataAtPath(key, [route]) !== undefined) return false;
   // Sinks do not get the defaults from plain JSON or from the registry's formats.
   if (offset !== undefined && !before.schema?.fields?.some((field) => field.default !== undefined)) return true;
-  const { schema, value } = fieldDataOf(before, route);
+  const { schema, value } = getStructFieldData(before, route);
   return [schema?.default, ...emptyValues].some((filler) => isDeepStrictEqual(filler, value));
 }
 

@@ -3,16 +3,16 @@ import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { timestampSchema } from "../connector/logical-names.ts";
-import { jsonFormOf } from "../converters/value-mappers.ts";
+import { applyToJsonMethod } from "../converters/value-mappers.ts";
 import {
-  fieldDataOf,
+  getStructFieldData,
   type NamedFieldData,
   replaceNullSetting,
   requireStructValue,
-  SchemaUpdateCache,
   schemaOfField,
   structFieldsOf,
   structWithFields,
+  TransformedSchemaCache,
   withFields,
   withRenamedFields,
 } from "./structs.ts";
@@ -59,7 +59,7 @@ const extractField = defineTransformPlugin({
           data.value === null
             ? null
             : requireStructValue(data, "ExtractField", config["replace.null.with.default"], [name]);
-        const found = fieldDataOf({ ...data, value }, name);
+        const found = getStructFieldData({ ...data, value }, name);
         if (found.schema === undefined && data.schema !== undefined)
           throw new Error(`The record has no field ${config.field}.`);
         if (data.schema === undefined && value !== null && !Object.hasOwn(value, name)) report?.(missing);
@@ -76,7 +76,7 @@ const hoistField = defineTransformPlugin({
   hasSides: true,
   config: { field: { type: "string", importance: "high", doc: "The only field of the new record." } },
   create({ field }, side) {
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     const change = {
       schema: (schema: Schema): Schema => ({ type: "struct", fields: [{ ...schema, field }], optional: false }),
       logical: (type: Type): Type => ({ kind: "struct", fields: [{ name: field, type }] }),
@@ -117,7 +117,7 @@ const insertField = defineTransformPlugin({
       return [{ name: written.replace(/[!?]$/, ""), schema: { ...schema, optional: !written.endsWith("!") }, read }];
     });
     if (fields.length === 0) throw new Error("InsertField needs a field to insert.");
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     return (record) => {
       const data = record[side];
       if (data.value === null) return record;
@@ -152,7 +152,7 @@ const replaceField = defineTransformPlugin({
     const named = [...include, ...names.keys()];
     const isKept = (name: string) => !exclude.includes(name) && (include.length === 0 || include.includes(name));
     const rename = (name: string) => (isKept(name) ? (names.get(name) ?? name) : undefined);
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     return (record, report) => {
       const data = record[side];
       if (data.value === null) return record;
@@ -173,7 +173,7 @@ const valueToKey = defineTransformPlugin({
     ...replaceNullSetting,
   },
   create({ fields, "replace.null.with.default": replacesNull }) {
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     const change = {
       schema: (schema: Schema): Schema => ({
         type: "struct",
@@ -194,7 +194,7 @@ const valueToKey = defineTransformPlugin({
       // Rows with a key replace those of an earlier snapshot, and a compacted topic would refuse this record.
       if (record.value.value === null) return isTruncateMarker(record) ? undefined : record;
       const value = requireStructValue(record.value, "ValueToKey", replacesNull, fields);
-      const key = Object.fromEntries(fields.map((field) => [field, fieldDataOf({ value }, field).value]));
+      const key = Object.fromEntries(fields.map((field) => [field, getStructFieldData({ value }, field).value]));
       const changed = schemas.apply(record.value, key, change);
       if (!fields.some((field) => Object.hasOwn(value, field))) report?.(missing);
       return { ...record, key: changed };
@@ -213,7 +213,7 @@ const flatten = defineTransformPlugin({
     delimiter: { type: "string", default: ".", importance: "medium", doc: "The delimiter between the names." },
   },
   create({ delimiter }, side) {
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     const flatFields = (schema: Schema, prefix: string, isOptional: boolean): SchemaField[] =>
       (schema.fields ?? []).flatMap((field) => {
         const name = prefix + field.field;
@@ -233,11 +233,11 @@ const flatten = defineTransformPlugin({
     const flat = (data: Data, prefix: string, add: (name: string, value: unknown) => void, depth: number): void => {
       if (depth > flattenedDepthMax) throw new Error(`The value is nested more than ${flattenedDepthMax} levels deep.`);
       for (const [name, value] of Object.entries(requireStructValue(data, "Flatten"))) {
-        const { schema, logical } = fieldDataOf(data, name);
+        const { schema, logical } = getStructFieldData(data, name);
         const inner = prefix + name + delimiter;
         if (schema === undefined && value === null && logical?.kind === "struct")
           for (const field of flatTypes(logical, inner)) add(field.name, null);
-        else if (schema === undefined ? !isPlainObject(jsonFormOf(value)) : schema.type !== "struct")
+        else if (schema === undefined ? !isPlainObject(applyToJsonMethod(value)) : schema.type !== "struct")
           add(prefix + name, value);
         else if (value !== null) flat({ schema, logical, value }, inner, add, depth + 1);
         else if (schema !== undefined) for (const { field } of flatFields(schema, inner, true)) add(field, null);

@@ -1,16 +1,16 @@
 /** Kafka's `MaskField`. */
-import { isExactNumber, type Type } from "@samsa/values";
+import { isRawJsonNumber, type Type } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
-import { typeOfData } from "../connector/types.ts";
+import { valueTypeOfConnectData } from "../connector/types.ts";
 import { castValue } from "./cast-values.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
 import {
-  fieldDataOf,
+  getStructFieldData,
   type NamedFieldData,
   replaceNullSetting,
   requireStructValue,
-  SchemaUpdateCache,
+  TransformedSchemaCache,
   withFields,
 } from "./structs.ts";
 import { defineTransformPlugin, kafkaTransformsPackage, type TransformPlugin } from "./transform.ts";
@@ -30,7 +30,7 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
     ...replaceNullSetting,
   },
   create: ({ fields, replacement, "replace.null.with.default": replacesNull }, side) => {
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     const unmasked = `The transform MaskField has not masked ${fields.join(", ")}, because the values are Debezium's envelopes. Put unwrap before it.`;
     return (record, report) => {
       if (record[side].value === null) return record;
@@ -38,7 +38,7 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
       if (isChangeEvent(record[side]) && !fields.some((name) => Object.hasOwn(value, name))) report?.(unmasked);
       const data = { ...record[side], value };
       const masked = fields.flatMap((name): NamedFieldData[] => {
-        const field = fieldDataOf(data, name);
+        const field = getStructFieldData(data, name);
         if (data.schema !== undefined && field.schema === undefined) return [];
         return [{ name, ...maskedType(field), value: maskOf(field, replacement) }];
       });
@@ -52,7 +52,7 @@ function maskedType(field: Data): Omit<Data, "value"> {
   const { schema, logical } = field;
   // The type is kept for later records, so it must not depend on this value.
   if (schema === undefined) return { logical: logical && isText(logical) ? { kind: "string" } : logical };
-  if (schema.type !== "string" || typeOfData(field)?.kind === "string") return { schema };
+  if (schema.type !== "string" || valueTypeOfConnectData(field)?.kind === "string") return { schema };
   return { schema: { ...schema, logical: { kind: "string" } } };
 }
 
@@ -65,7 +65,7 @@ function maskOf({ schema, value }: Data, replacement: string | undefined): unkno
   if (value === null) return null;
   if (schema?.name === logicalTypeNames.decimal) return replacement ?? "0";
   if (typeof value === "string") return replacement ?? "";
-  if (typeof value === "number" || typeof value === "bigint" || isExactNumber(value)) {
+  if (typeof value === "number" || typeof value === "bigint" || isRawJsonNumber(value)) {
     if (replacement === undefined) return 0;
     const number = castValue(/^[+-]?\d+$/.test(replacement) ? "int64" : "double", { value: replacement });
     return schema === undefined ? number : castValue(schema.type, { value: number });

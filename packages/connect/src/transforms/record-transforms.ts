@@ -4,10 +4,10 @@ import { parseDatePattern } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
 import { compileRegex, regexSyntaxError } from "./patterns.ts";
 import {
-  fieldDataOf,
+  getStructFieldData,
   replaceNullSetting,
   requireStructValue,
-  SchemaUpdateCache,
+  TransformedSchemaCache,
   withRenamedFields,
 } from "./structs.ts";
 import { defineTransformPlugin, kafkaTransformsPackage } from "./transform.ts";
@@ -87,14 +87,17 @@ const headerFrom = defineTransformPlugin({
   create({ fields, headers, operation, "replace.null.with.default": replacesNull }, side) {
     if (fields.length !== headers.length)
       throw new Error("The settings headers and fields must have the same number of entries.");
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     const isMoved = operation.toLowerCase() === "move";
     const unlessMoved = (name: string) => (fields.includes(name) ? undefined : name);
     return (record) => {
       const data = record[side];
       if (data.value === null) return record;
       const given = { ...data, value: requireStructValue(data, "HeaderFrom", replacesNull, fields) };
-      const added = fields.map((field, index) => ({ key: headers[index] ?? field, ...fieldDataOf(given, field) }));
+      const added = fields.map((field, index) => ({
+        key: headers[index] ?? field,
+        ...getStructFieldData(given, field),
+      }));
       const all = { ...record, headers: [...record.headers, ...added] };
       return isMoved ? { ...all, [side]: withRenamedFields(given, unlessMoved, schemas) } : all;
     };
@@ -118,7 +121,7 @@ const setSchemaMetadata = defineTransformPlugin({
     ...replaceNullSetting,
   },
   create(config, side) {
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     const { "schema.name": name, "schema.version": version } = config;
     return (record) => {
       const data = record[side];

@@ -7,7 +7,7 @@ import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, type PlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
-import { typeOfData } from "../connector/types.ts";
+import { valueTypeOfConnectData } from "../connector/types.ts";
 import { structFormOf } from "../converters/value-mappers.ts";
 
 export interface NamedFieldData extends Data {
@@ -76,7 +76,7 @@ function withoutField(field: SchemaField): Schema {
 }
 
 /** The value is null if the field is missing. */
-export function fieldDataOf({ schema, logical, value }: Data, name: string): Data {
+export function getStructFieldData({ schema, logical, value }: Data, name: string): Data {
   const found = isPlainObject(value) && Object.hasOwn(value, name) ? (value[name] ?? null) : null;
   const type = logical?.kind === "struct" ? logical.fields.find((field) => field.name === name)?.type : undefined;
   return { schema: schemaOfField(schema, name), value: found, ...(type && { logical: type }) };
@@ -87,19 +87,19 @@ export function fieldDataAtPath(data: Data, path: readonly string[]): Data | und
   let found: Data = data;
   for (const name of path) {
     if (!isPlainObject(found.value) || !Object.hasOwn(found.value, name)) return undefined;
-    found = fieldDataOf(found, name);
+    found = getStructFieldData(found, name);
   }
   return found;
 }
 
-export interface SchemaUpdate {
+export interface SchemaTransformation {
   schema(schema: Schema): Schema;
   /** For values without a schema. */
   logical?(type: Type): Type;
 }
 
 /** Returns the same schema for the same one, for transforms whose change depends on the schema alone. */
-export class SchemaUpdateCache {
+export class TransformedSchemaCache {
   readonly #changed = new WeakMap<object, object>();
 
   of<Described extends Schema | Type>(given: Described, change: () => Described): Described {
@@ -107,7 +107,7 @@ export class SchemaUpdateCache {
   }
 
   /** Returns `value` with the changed schema or type of `data`. */
-  apply({ schema, logical }: Data, value: unknown, change: SchemaUpdate): Data {
+  apply({ schema, logical }: Data, value: unknown, change: SchemaTransformation): Data {
     if (schema !== undefined) return { schema: this.of(schema, () => change.schema(schema)), value };
     if (logical === undefined || change.logical === undefined) return { schema, value };
     return { schema, value, logical: this.of(logical, () => change.logical?.(logical) ?? logical) };
@@ -129,7 +129,7 @@ export const structFieldsOf = (type: Type): readonly TypeField[] => (type.kind =
 const unknownField: Schema = { type: "string", optional: true };
 
 /** Adds fields, or replaces those with the same names, and so also their `logical`. */
-export function withFields(data: Data, added: readonly NamedFieldData[], schemas: SchemaUpdateCache): Data {
+export function withFields(data: Data, added: readonly NamedFieldData[], schemas: TransformedSchemaCache): Data {
   const value = { ...(data.value as PlainObject) };
   for (const field of added) setOwnField(value, field.name, field.value);
   return schemas.apply(data, value, {
@@ -142,7 +142,7 @@ export function withFields(data: Data, added: readonly NamedFieldData[], schemas
     logical(struct) {
       const fields = new Map(structFieldsOf(struct).map((field) => [field.name, field]));
       for (const field of added) {
-        const type = typeOfData(field);
+        const type = valueTypeOfConnectData(field);
         if (type === undefined) fields.delete(field.name);
         else fields.set(field.name, { name: field.name, type });
       }
@@ -155,7 +155,7 @@ export function withFields(data: Data, added: readonly NamedFieldData[], schemas
 export function withRenamedFields(
   data: Data,
   rename: (name: string) => string | undefined,
-  schemas: SchemaUpdateCache,
+  schemas: TransformedSchemaCache,
 ): Data {
   const value: Record<string, unknown> = {};
   for (const [name, each] of Object.entries(data.value as PlainObject)) {

@@ -2,13 +2,19 @@
 import { normalizeInteger, parseIsoTime, parseIsoTimestamp, printJson, type Type } from "@samsa/values";
 import type { Data, Schema } from "../connector/index.ts";
 import { dateSchema, timeSchema, timestampSchema } from "../connector/logical-names.ts";
-import { typeOfData } from "../connector/types.ts";
+import { valueTypeOfConnectData } from "../connector/types.ts";
 import { isBlankText } from "./cast-values.ts";
 import { type DatePattern, parseDatePattern } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
 import { dayMs, modulo } from "./date-patterns/hybrid-calendar.ts";
 import { parseTime } from "./date-patterns/parse-time.ts";
-import { fieldDataOf, replaceNullSetting, requireStructValue, SchemaUpdateCache, withFields } from "./structs.ts";
+import {
+  getStructFieldData,
+  replaceNullSetting,
+  requireStructValue,
+  TransformedSchemaCache,
+  withFields,
+} from "./structs.ts";
 import { defineTransformPlugin, kafkaTransformsPackage, type TransformPlugin } from "./transform.ts";
 
 const nanosecondsPerMs = 1_000_000n;
@@ -44,7 +50,7 @@ function int64Of(value: bigint): number | bigint {
 /** Throws if the value is not a time. A declared type has precedence over `unix.precision`. */
 function timeMsOf(data: Data, forms: TimeForms): number {
   const { value } = data;
-  const type = typeOfData(data);
+  const type = valueTypeOfConnectData(data);
   if (typeof value === "string") return timeMsOfText(value, type, forms);
   const notTime = (): Error => new Error(`${printJson(value).slice(0, 100)} is not a time.`);
   if (typeof value !== "bigint" && !(typeof value === "number" && Number.isFinite(value))) throw notTime();
@@ -116,7 +122,7 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
     const schema: Schema = { ...targetSchema, optional: true };
     const converted = (data: Data): unknown =>
       data.value === null || isBlankText(data.value) ? null : write(timeMsOf(data, forms), forms);
-    const schemas = new SchemaUpdateCache();
+    const schemas = new TransformedSchemaCache();
     return (record) => {
       const given = record[side];
       if (given.value === null) return record;
@@ -125,7 +131,7 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
         ...given,
         value: requireStructValue(given, "TimestampConverter", config["replace.null.with.default"], [field]),
       };
-      const found = fieldDataOf(data, field);
+      const found = getStructFieldData(data, field);
       if (data.schema !== undefined && found.schema === undefined) return record;
       return { ...record, [side]: withFields(data, [{ name: field, schema, value: converted(found) }], schemas) };
     };

@@ -5,7 +5,7 @@ import { parseType } from "@samsa/values";
 import { createTransformChain } from "../configuration/transform-chain.ts";
 import type { Schema, SinkRecord } from "../connector/index.ts";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
-import { rowChangeOf } from "../connectors/row-changes/row-change.ts";
+import { sinkRecordToRowChange } from "../connectors/row-changes/row-change.ts";
 import { plainConverter } from "../converters/plain-converter.ts";
 import { customTransformPlugin, transform } from "./custom-transform.ts";
 import { parseDatePattern } from "./date-patterns/date-pattern.ts";
@@ -92,7 +92,7 @@ test("the unwrap transform passes on the truncate record of a restarted snapshot
   const truncate = (snapshot: string) => recordOf({ op: "t", before: null, after: null, source: { snapshot } });
   const unwrapped = chainOf({ type: "unwrap" })(truncate("true"));
   assert(unwrapped !== undefined);
-  assert.equal(rowChangeOf(unwrapped as SinkRecord, false)?.isTruncate, true);
+  assert.equal(sinkRecordToRowChange(unwrapped as SinkRecord, false)?.isTruncate, true);
   assert.equal(chainOf({ type: "ValueToKey", fields: "id" })(unwrapped), undefined);
   assert.equal(chainOf({ type: "unwrap" })(truncate("false")), undefined);
   const statement = recordOf({ op: "t", before: null, after: null, source: { snapshot: "false", columns: "integer" } });

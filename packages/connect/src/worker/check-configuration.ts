@@ -50,6 +50,6 @@ export function checkConnectorName(name: string): void {
 }
 
 /** The message for users. */
-export function invalidConfigurationMessage(errors: readonly SettingError[]): string {
+export function formatConfigurationErrors(errors: readonly SettingError[]): string {
   return `Connector configuration is invalid and contains the following ${errors.length} error(s):\n${errors.map(formatSettingError).join("\n")}\nYou can also find the above list of errors at the endpoint \`/connector-plugins/{connectorType}/config/validate\``;
 }

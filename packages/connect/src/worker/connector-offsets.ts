@@ -6,7 +6,7 @@ import type { ConfiguredConnector } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
 import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
-import { invalidConfigurationMessage } from "./check-configuration.ts";
+import { formatConfigurationErrors } from "./check-configuration.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 import { fetchSinkLag, type SinkLag } from "./sink-lag.ts";
 import { clearStoredProblems } from "./stored-problems.ts";
@@ -93,7 +93,7 @@ export class ConnectorOffsets {
     const configuration = await readConnectorConfiguration(config, this.#setup);
     const { connector, errors, hide } = configuration;
     if (connector.type !== "sink" || connector.resetOffsets === undefined) return;
-    if (errors.length > 0) throw new ConnectError(400, invalidConfigurationMessage(errors));
+    if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
     const timeout = new AbortController();
     const timer = this.#kafka.cluster.world.clock.setTimer(resetMsMax, () => timeout.abort());
     const context = createConnectorContext({

@@ -20,7 +20,13 @@ import { canonicalJson } from "../storage/json-objects.ts";
 import { activeTopicRecord, type ConnectorState, statusRecord } from "../storage/statuses.ts";
 import { RunningTask } from "../tasks/running-task.ts";
 import { fenceTransactionalId } from "../tasks/source-task.ts";
-import { createConnectorContext, raceWithAbort, sleepOrThrow, waitAtMost, whenAborted } from "../tasks/task-context.ts";
+import {
+  createConnectorContext,
+  raceWithAbort,
+  sleepOrThrow,
+  waitForWorkOrTimeout,
+  whenAborted,
+} from "../tasks/task-context.ts";
 import { reportStatus, storedTaskConfig, transactionalIdOf, type WorkerContext } from "./connector-setup.ts";
 import { clearStoredProblems } from "./stored-problems.ts";
 
@@ -90,7 +96,7 @@ export class ConnectorRunner {
     this.#closing.abort(new Error("The worker is no longer the leader."));
     this.#replace(async () => {});
     // A deleted connector may still clean up, or wait for brokers that are away.
-    await waitAtMost(this.#clock, removalMsMax, this.#last);
+    await waitForWorkOrTimeout(this.#clock, removalMsMax, this.#last);
   }
 
   #replace(next: () => void | Promise<void>): void {

@@ -1,14 +1,14 @@
 /** What a worker gives to each of its connectors. */
 import type { Kafka } from "@samsa/client";
 import type { Logger } from "@samsa/env";
-import type { ConfigurationContext } from "../configuration/connector-configuration.ts";
+import type { ConnectorConfigContext } from "../configuration/connector-configuration.ts";
 import type { MachineAccess } from "../connector/index.ts";
 import type { WorkerGroup } from "../group/worker-group.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { type ConnectorOrTaskStatus, type ConnectorState, statusRecord } from "../storage/statuses.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
 
-export interface WorkerContext extends ConfigurationContext {
+export interface WorkerContext extends ConnectorConfigContext {
   readonly kafka: Kafka;
   readonly logger: Logger;
   readonly storage: WorkerStorage;

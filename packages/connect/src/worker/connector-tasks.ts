@@ -18,17 +18,17 @@ import {
   statusRecord,
 } from "../storage/statuses.ts";
 import { keyFormatsConnectorName } from "../tasks/row-keys/key-formats.ts";
-import type { SinkKeyStorage } from "../tasks/row-keys/sink-keys.ts";
+import type { SinkKeyFormatStorage } from "../tasks/row-keys/sink-keys.ts";
 import { RunningTask } from "../tasks/running-task.ts";
 import { runSinkTask } from "../tasks/sink-task.ts";
 import { runSourceTask } from "../tasks/source-task.ts";
-import { createEmptyTaskCounts, type TaskContext, type TaskCounts, whenAborted } from "../tasks/task-context.ts";
+import { createEmptyTaskMetrics, type TaskContext, type TaskMetrics, whenAborted } from "../tasks/task-context.ts";
 import { readStoredTask, reportStatus, transactionalIdOf, type WorkerContext } from "./connector-setup.ts";
-import { clearStoredProblems, withStoredLosses, withStoredProblems } from "./stored-problems.ts";
+import { clearStoredProblems, withStoredDataLossProblems, withStoredProblems } from "./stored-problems.ts";
 
 interface Started {
   readonly task: RunningTask;
-  readonly counts: TaskCounts;
+  readonly counts: TaskMetrics;
 }
 
 export class ConnectorTasks {
@@ -56,7 +56,7 @@ export class ConnectorTasks {
     return [...this.#tasks.keys()];
   }
 
-  get counts(): ReadonlyMap<number, TaskCounts> {
+  get counts(): ReadonlyMap<number, TaskMetrics> {
     return new Map(Array.from(this.#tasks, ([task, { counts }]) => [task, counts]));
   }
 
@@ -146,7 +146,7 @@ export class ConnectorTasks {
     const { kafka, storage, group, access } = this.#setup;
     const { connector, hide } = configuration;
     const { clock } = kafka.cluster.world;
-    const counts = createEmptyTaskCounts();
+    const counts = createEmptyTaskMetrics();
     const startedFor = this.#current;
     const running = new RunningTask({
       clock,
@@ -183,7 +183,7 @@ export class ConnectorTasks {
           // The change that has replaced this task stops it.
           if (!isSame(requested, startedFor)) await whenAborted(signal);
         };
-        const { reportLoss, progress: ofSource } = withStoredLosses(this.#setup, own, progress);
+        const { reportLoss, progress: ofSource } = withStoredDataLossProblems(this.#setup, own, progress);
         const hasConnector = (name: string): boolean => storage.configurations.get(name) !== undefined;
         const options = { connector, storage: storage.ofSources, transactionalId, stillCurrent, reportLoss };
         return runSourceTask({ ...context, progress: ofSource }, { ...options, hasConnector });
@@ -219,7 +219,7 @@ export class ConnectorTasks {
 }
 
 /** A sink does not wait for its writes, since the open transaction of any source would delay it. */
-function sinkKeyStorage({ storage, logger }: WorkerContext): SinkKeyStorage {
+function sinkKeyStorage({ storage, logger }: WorkerContext): SinkKeyFormatStorage {
   return {
     offsetOf: (partition) => storage.offsets.get(keyFormatsConnectorName, partition),
     store(partition, offset) {

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { type RunningNode, startNode } from "samsa";
 import { ConfigurationRefused, type SourceLag, sink, source } from "../connector/index.ts";
 import { SourceLagTracker } from "../tasks/source-lag.ts";
-import { createEmptyTaskCounts } from "../tasks/task-context.ts";
+import { createEmptyTaskMetrics } from "../tasks/task-context.ts";
 import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 
 const failure = Promise.withResolvers<never>();
@@ -32,7 +32,7 @@ after(async () => {
 });
 
 test("a source's lag includes the records that are read and not committed", () => {
-  const counts = createEmptyTaskCounts();
+  const counts = createEmptyTaskMetrics();
   const lag = new SourceLagTracker(counts);
   lag.setUncommitted(3);
   assert.equal(counts.behindRecords, undefined);

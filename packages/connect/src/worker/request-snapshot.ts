@@ -2,10 +2,10 @@
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
-import { topicRoutingOf } from "../tasks/row-keys/source-keys.ts";
+import { createTopicRouting } from "../tasks/row-keys/source-keys.ts";
 import { snapshotRequestRecord } from "../tasks/snapshot-requests.ts";
 import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
-import { invalidConfigurationMessage, validationTimeoutMs } from "./check-configuration.ts";
+import { formatConfigurationErrors, validationTimeoutMs } from "./check-configuration.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 
 /** Returns a warning if the snapshot will not do all that is requested. Rejects with ConnectError. */
@@ -21,12 +21,12 @@ export async function requestSnapshot(
       400,
       `${name} is a ${config["connector.class"]} connector, which has no snapshots on request.`,
     );
-  if (errors.length > 0) throw new ConnectError(400, invalidConfigurationMessage(errors));
+  if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
   const { clock, random } = setup.kafka.cluster.world;
   const timeout = new AbortController();
   const timer = clock.setTimer(validationTimeoutMs, () => timeout.abort());
   const context = createConnectorContext({ ...setup, configuration, connectorName: name, signal: timeout.signal });
-  const routing = topicRoutingOf(setup.storage.offsets, configuration);
+  const routing = createTopicRouting(setup.storage.offsets, configuration);
   const checked = connector.checkSnapshotRequest({ ...context, ...routing }, request);
   const { problem, warning } = await raceWithAbort(timeout.signal, checked, "The request has timed out.")
     .catch((error: unknown) => {

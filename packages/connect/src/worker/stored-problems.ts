@@ -3,7 +3,7 @@
  * rebalance or a restart of the worker.
  */
 import { messageWithCauses } from "../connect-error.ts";
-import type { TaskProgress } from "../tasks/task-context.ts";
+import type { TaskProgressListener } from "../tasks/task-context.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 
 /** Earlier problems are only in the log. */
@@ -15,8 +15,8 @@ const partitionOf = (task: number) => ({ samsa: "problems", task });
 export function withStoredProblems(
   { storage, logger }: WorkerContext,
   { connector, task, hide }: { readonly connector: string; readonly task: number; hide(text: string): string },
-  progress: TaskProgress,
-): TaskProgress {
+  progress: TaskProgressListener,
+): TaskProgressListener {
   const stored = storage.offsets.get(connector, partitionOf(task))?.problems;
   let problems = typeof stored === "string" ? (JSON.parse(stored) as readonly string[]) : [];
   const show = (): void =>
@@ -37,13 +37,13 @@ export function withStoredProblems(
 }
 
 /** A source replaces its own problem with each report. Those of `reportLoss` are stored, and shown beside it. */
-export function withStoredLosses(
+export function withStoredDataLossProblems(
   setup: WorkerContext,
   own: Parameters<typeof withStoredProblems>[1],
-  progress: TaskProgress,
-): { readonly progress: TaskProgress; readonly reportLoss: (reason: string) => void } {
+  progress: TaskProgressListener,
+): { readonly progress: TaskProgressListener; readonly reportLoss: (reason: string) => void } {
   const reasons: (string | undefined)[] = [];
-  const at = (index: number): TaskProgress => ({
+  const at = (index: number): TaskProgressListener => ({
     ...progress,
     problem(reason) {
       reasons[index] = reason;

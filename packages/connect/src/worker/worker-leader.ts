@@ -1,6 +1,6 @@
 /** The connectors at the leader of the workers. All other workers only run tasks. */
 import { fenceTransactionalId } from "../tasks/source-task.ts";
-import { waitAtMost } from "../tasks/task-context.ts";
+import { waitForWorkOrTimeout } from "../tasks/task-context.ts";
 import { ConnectorRunner } from "./connector-runner.ts";
 import { transactionalIdOf, type WorkerContext } from "./connector-setup.ts";
 
@@ -46,7 +46,7 @@ export class WorkerLeader {
 
   /** Resolves when the tasks of a changed connector are stored, if that does not take long. */
   async written(name: string): Promise<void> {
-    await waitAtMost(this.#setup.kafka.cluster.world.clock, writtenMsMax, this.#leads.get(name)?.written);
+    await waitForWorkOrTimeout(this.#setup.kafka.cluster.world.clock, writtenMsMax, this.#leads.get(name)?.written);
   }
 
   /** Resolves when no task of the stopped connector can write any more, wherever it runs. */

@@ -26,8 +26,8 @@ import {
 } from "../storage/configurations.ts";
 import { activeTopicRecord } from "../storage/statuses.ts";
 import { type StorageTopics, WorkerStorage } from "../storage/storage.ts";
-import type { TaskCounts } from "../tasks/task-context.ts";
-import { checkConnectorName, invalidConfigurationMessage, validateConfiguration } from "./check-configuration.ts";
+import type { TaskMetrics } from "../tasks/task-context.ts";
+import { checkConnectorName, formatConfigurationErrors, validateConfiguration } from "./check-configuration.ts";
 import { ConnectorOffsets } from "./connector-offsets.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 import { ConnectorTasks } from "./connector-tasks.ts";
@@ -132,7 +132,7 @@ export class Worker {
   }
 
   /** Those of the tasks that run here. */
-  counts(name: string): readonly TaskCounts[] {
+  counts(name: string): readonly TaskMetrics[] {
     return [...(this.#connectors.get(name)?.counts.values() ?? [])];
   }
 
@@ -152,7 +152,7 @@ export class Worker {
     const complete = withCreationDefaults({ ...config, name }, this.storage.configurations.get(name)?.config);
     const configuration = await readConnectorConfiguration(complete, this.#setup);
     const errors = await validateConfiguration(this.#setup, name, configuration);
-    if (errors.length > 0) throw new ConnectError(400, invalidConfigurationMessage(errors));
+    if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
     const isCreated = await this.storage.configure(async (write) => {
       const isNew = this.storage.configurations.get(name) === undefined;
       if (how.mustBeNew === true && !isNew) throw new ConnectError(409, `Connector ${name} already exists`);

@@ -12,7 +12,7 @@ export interface ChapterScenario<State> {
   readonly isBusy?: () => boolean;
 }
 
-export interface Chapter<State> {
+export interface TutorialChapter<State> {
   readonly cluster: SimulatedClusterOptions;
   /** Which messages are drawn; all by default. */
   readonly shows?: (message: MessageSnapshot) => boolean;

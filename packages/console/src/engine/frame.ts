@@ -59,7 +59,7 @@ export interface MessageSnapshot {
 }
 
 /** The function of Samsa that caused an event. */
-export interface SourceReference {
+export interface SourceCodeReference {
   /** Relative to the root of the repository. */
   readonly file: string;
   readonly name: string;
@@ -68,7 +68,7 @@ export interface SourceReference {
 /** An event in one or more sentences, with the code that caused it and the equivalent command for a real cluster. */
 export interface EventExplanation {
   readonly text: string;
-  readonly code?: SourceReference;
+  readonly code?: SourceCodeReference;
   readonly command?: string;
   /** Time stops after this frame until the user has read the text. */
   readonly isPause?: boolean;

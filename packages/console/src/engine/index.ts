@@ -1,5 +1,5 @@
 /** The engine of the introduction: a simulated cluster that runs in a browser and in Node. */
-export { chapters } from "./chapters/index.ts";
+export { tutorialChapters } from "./chapters/index.ts";
 export type {
   EventExplanation,
   MessageSnapshot,
@@ -7,7 +7,7 @@ export type {
   RecordSnapshot,
   ReplicaSnapshot,
   SimulationFrame,
-  SourceReference,
+  SourceCodeReference,
 } from "./frame.ts";
-export { decodeUserActions, type UserAction } from "./reader-action.ts";
+export { decodeUserActions, type SimulationUserAction } from "./reader-action.ts";
 export { type SimulationRequest, type SimulationResponse, SimulationSession } from "./session.ts";

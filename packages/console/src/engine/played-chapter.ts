@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Chapter } from "./chapter.ts";
+import type { TutorialChapter } from "./chapter.ts";
 import type { EventExplanation, SimulationFrame } from "./frame.ts";
 import { ChapterSimulation } from "./run.ts";
 
@@ -11,20 +11,20 @@ const charactersMax = 140;
 const pauseCharactersMax = 90;
 const root = join(import.meta.dirname, "../../../..");
 
-export interface PlayedChapter<State> {
+export interface ChapterTestRun<State> {
   readonly run: ChapterSimulation<State>;
   readonly frames: readonly SimulationFrame<State>[];
   readonly last: SimulationFrame<State>;
 }
 
-export type PlayedAction = readonly [name: string, argument?: string];
+export type ChapterTestAction = readonly [name: string, argument?: string];
 
 /** Fails if an action does not finish, or if a function that the chapter names is not in the given file. */
 export async function playChapter<State>(
-  chapter: Chapter<State>,
-  actions: readonly PlayedAction[],
+  chapter: TutorialChapter<State>,
+  actions: readonly ChapterTestAction[],
   { seed = 1, eachMsMax = 120_000 }: { readonly seed?: number; readonly eachMsMax?: number } = {},
-): Promise<PlayedChapter<State>> {
+): Promise<ChapterTestRun<State>> {
   const run = await ChapterSimulation.begin(chapter, seed);
   const frames = await run.advance(run.nowMs);
   for (const [name, argument = ""] of actions) {

@@ -1,5 +1,5 @@
 /** An action of the user with its time, and its form in the URL: `1200.append.hello~1340.flip.3`. */
-export interface UserAction {
+export interface SimulationUserAction {
   /** Integer milliseconds of virtual time. */
   readonly atMs: number;
   readonly name: string;
@@ -9,14 +9,14 @@ export interface UserAction {
 /** Keeps the URL short enough to share. */
 export const userActionsMax = 200;
 
-export function encodeUserActions(actions: readonly UserAction[]): string {
+export function encodeUserActions(actions: readonly SimulationUserAction[]): string {
   return actions
     .map(({ atMs, name, argument }) => [atMs, name, ...(argument === "" ? [] : [escapeText(argument)])].join("."))
     .join("~");
 }
 
 /** Ignores invalid actions, since anybody can edit a URL. */
-export function decodeUserActions(text: string): UserAction[] {
+export function decodeUserActions(text: string): SimulationUserAction[] {
   return text.split("~", userActionsMax).flatMap((part) => {
     const [, at, name, argument] = /^(\d{1,9})\.([a-zA-Z]+)(?:\.([^.]*))?$/.exec(part) ?? [];
     if (at === undefined || name === undefined) return [];

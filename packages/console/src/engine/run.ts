@@ -5,10 +5,10 @@
  * Invariant: only one call is in progress at a time.
  */
 import { messageOf } from "@samsa/env";
-import type { Chapter, ChapterScenario } from "./chapter.ts";
+import type { ChapterScenario, TutorialChapter } from "./chapter.ts";
 import type { SimulationFrame } from "./frame.ts";
 import { MessagesInFlight } from "./messages-in-flight.ts";
-import { type UserAction, userActionsMax } from "./reader-action.ts";
+import { type SimulationUserAction, userActionsMax } from "./reader-action.ts";
 import { ReplicaSnapshots } from "./replica-snapshots.ts";
 import { SimulationEnvironment } from "./stage.ts";
 
@@ -25,17 +25,17 @@ export interface SimulationAdvanceOptions {
 }
 
 export class ChapterSimulation<State = unknown> {
-  readonly #chapter: Chapter<State>;
+  readonly #chapter: TutorialChapter<State>;
   readonly #stage: SimulationEnvironment;
   readonly #messages: MessagesInFlight;
   readonly #replicas: ReplicaSnapshots;
-  readonly actions: UserAction[] = [];
+  readonly actions: SimulationUserAction[] = [];
   #play: ChapterScenario<State> | undefined;
   #actionsUnderWay = 0;
   #isEndExplained = false;
   #last = "";
 
-  private constructor(chapter: Chapter<State>, seed: number) {
+  private constructor(chapter: TutorialChapter<State>, seed: number) {
     this.#chapter = chapter;
     this.#stage = new SimulationEnvironment(seed, chapter.cluster);
     this.#messages = new MessagesInFlight(() => this.#stage.simulation.nowMs);
@@ -43,7 +43,7 @@ export class ChapterSimulation<State = unknown> {
   }
 
   /** Resolves when the chapter is set up. */
-  static async begin<State>(chapter: Chapter<State>, seed: number): Promise<ChapterSimulation<State>> {
+  static async begin<State>(chapter: TutorialChapter<State>, seed: number): Promise<ChapterSimulation<State>> {
     const run = new ChapterSimulation(chapter, seed);
     const { simulation, cluster } = run.#stage;
     simulation.network.observe(run.#messages);
@@ -130,7 +130,7 @@ export class ChapterSimulation<State = unknown> {
     await this.#stage.simulation.run({ untilMs: this.nowMs, eventsMax: eventsOfMomentMax });
   }
 
-  #begin(action: UserAction): void {
+  #begin(action: SimulationUserAction): void {
     const work = this.#play?.actions[action.name];
     if (work === undefined) return;
     if (this.actions.length >= userActionsMax) {

@@ -1,7 +1,7 @@
 /** The engine's side of a figure: one run at a time, which is restarted when the user goes back in time. */
-import { chapters } from "./chapters/index.ts";
+import { tutorialChapters } from "./chapters/index.ts";
 import type { SimulationFrame } from "./frame.ts";
-import type { UserAction } from "./reader-action.ts";
+import type { SimulationUserAction } from "./reader-action.ts";
 import { ChapterSimulation } from "./run.ts";
 
 export type SimulationRequest =
@@ -10,7 +10,7 @@ export type SimulationRequest =
       readonly call: "begin";
       readonly chapter: string;
       readonly seed: number;
-      readonly actions: readonly UserAction[];
+      readonly actions: readonly SimulationUserAction[];
       readonly untilMs: number;
     }
   /** Ends early at an explanation that the user has to read. */
@@ -21,7 +21,7 @@ export interface SimulationResponse {
   /** The new frames; after `begin` all of them. */
   readonly frames: readonly SimulationFrame[];
   readonly nowMs: number;
-  readonly actions: readonly UserAction[];
+  readonly actions: readonly SimulationUserAction[];
   readonly isQuiet: boolean;
   readonly isOver: boolean;
   readonly traceHash: string;
@@ -43,7 +43,7 @@ export class SimulationSession {
   }
 
   async #begin({ chapter, seed, actions, untilMs }: SimulationRequest & { call: "begin" }): Promise<SimulationFrame[]> {
-    const wanted = chapters[chapter];
+    const wanted = tutorialChapters[chapter];
     if (wanted === undefined) throw new Error(`There is no chapter ${chapter}.`);
     const run = await ChapterSimulation.begin(wanted, seed);
     this.#run = run;

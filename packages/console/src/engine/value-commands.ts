@@ -1,6 +1,6 @@
 /** The commands in a log, such as `+2`, `×3` and `−1`, and the value V that results from them. */
 /** Maximum length of the user's input; longer input is truncated. */
-export const inputCharactersMax = 24;
+export const tutorialInputLengthMax = 24;
 
 export interface ArithmeticCommand {
   readonly sign: "+" | "−" | "×";
@@ -22,6 +22,6 @@ export function applyArithmeticCommand(value: number, text: string): number {
   return sign === "−" ? value - number : value * number;
 }
 
-export function valueAfterCommands(texts: readonly string[]): number {
+export function evaluateArithmeticCommands(texts: readonly string[]): number {
   return texts.reduce(applyArithmeticCommand, 0);
 }

@@ -8,11 +8,11 @@ import type { UntypedApiOperation } from "./operation.ts";
 import { apiOperations } from "./operations/index.ts";
 import { registerRecordDownloadRoutes } from "./records/record-download.ts";
 import { registerExportRoutes } from "./selection/export-download.ts";
-import type { ContextResolver, SessionResolver } from "./sign-in/access.ts";
+import type { ConsoleContextResolver, SessionResolver } from "./sign-in/access.ts";
 import { insecurePasswordError } from "./sign-in/sign-in-error.ts";
 
 export function registerClusterRoutes(server: FastifyInstance, sessionOf: SessionResolver): void {
-  const contextOf: ContextResolver = (request) => sessionOf(request).context;
+  const contextOf: ConsoleContextResolver = (request) => sessionOf(request).context;
   for (const [name, operation] of Object.entries(apiOperations)) addOperation(server, name, operation, contextOf);
   server.get("/live", { websocket: true }, (socket, request) => {
     const { context, ended } = sessionOf(request);
@@ -29,7 +29,7 @@ function addOperation(
   server: FastifyInstance,
   name: string,
   operation: UntypedApiOperation,
-  contextOf: ContextResolver,
+  contextOf: ConsoleContextResolver,
 ): void {
   server.post(`/api/${name}`, async (request, reply) => {
     const context = contextOf(request);

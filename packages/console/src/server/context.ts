@@ -20,7 +20,7 @@ export interface RemoteStorageInfo {
 }
 
 /** Information that Kafka's protocol does not have. Only available if a Samsa node serves the page itself. */
-export interface NodeInternals {
+export interface BrokerStorageInspector {
   /** Returns the node's segments of the topic, by partition. */
   segments(topic: string): Promise<ReadonlyMap<number, readonly SegmentInfo[]>>;
   /** Returns what remote storage has of the topic, by partition on the node. */
@@ -194,7 +194,7 @@ export interface SharedConsoleContext {
   /** The bootstrap servers for the commands on the page. */
   readonly bootstrapServers: string;
   /** Undefined if the page is not served by a Samsa node. */
-  readonly inside: NodeInternals | undefined;
+  readonly inside: BrokerStorageInspector | undefined;
   readonly isReadOnly: boolean;
   /** Undefined if there is no schema registry. */
   readonly schemas?: SchemaReader | undefined;

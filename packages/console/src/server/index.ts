@@ -1,8 +1,8 @@
 /** The server side of the console. */
 export type {
+  BrokerStorageInspector,
   ConnectWorker,
   ConsoleContext,
-  NodeInternals,
   RemoteStorageInfo,
   SchemaReader,
   SegmentInfo,
@@ -11,7 +11,7 @@ export type {
   TablesCatalog,
 } from "./context.ts";
 export { liveFeeds } from "./live/index.ts";
-export { buildOfflineIntroduction } from "./offline-introduction.ts";
+export { buildOfflineTutorialHtml } from "./offline-introduction.ts";
 export type { SchemaRegistry } from "./schema-registry.ts";
 export { type ConsoleServerOptions, createConsoleServer } from "./server.ts";
 export type { PersistentQuerySummary, SqlOutput, SqlRunOptions, SqlServer } from "./sql-server.ts";

@@ -16,12 +16,12 @@ const contentPolicy = [
 ].join("; ");
 
 /** Returns the script of the introduction's broker, which is stored compressed. */
-export function readSimulationScript(pagesDirectory: string): string {
+export function readBrokerSimulatorBundle(pagesDirectory: string): string {
   return brotliDecompressSync(readFileSync(join(pagesDirectory, "introduction/engine.js.br"))).toString();
 }
 
 /** `pagesDirectory` has the built page. */
-export function buildOfflineIntroduction(pagesDirectory: string): string {
+export function buildOfflineTutorialHtml(pagesDirectory: string): string {
   const read = (name: string): string => readFileSync(join(pagesDirectory, name), "utf8");
   const parts: readonly (readonly [link: RegExp, inside: string])[] = [
     [
@@ -37,7 +37,7 @@ export function buildOfflineIntroduction(pagesDirectory: string): string {
     [/<a class="brand"[^>]*>(.*?)<\/a>/, '<span class="brand">Samsa</span>'],
     [
       /<\/body>/,
-      `<script type="text/plain" id="engine-script">${insideOfPage(readSimulationScript(pagesDirectory))}</script>` +
+      `<script type="text/plain" id="engine-script">${insideOfPage(readBrokerSimulatorBundle(pagesDirectory))}</script>` +
         `<script>${insideOfPage(read("introduction/page.js"))}</script></body>`,
     ],
   ];

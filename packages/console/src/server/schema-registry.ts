@@ -44,7 +44,7 @@ export function requireRegistry({ registry }: { readonly registry?: SchemaRegist
 }
 
 /** `orders-key` and `orders-value` have the permissions of the topic `orders`, and other subjects those of `_schemas`. */
-export function subjectPermissionsOf(operation: "Describe" | "Write", subject: string): RequiredPermissions {
+export function requiredSubjectPermissions(operation: "Describe" | "Write", subject: string): RequiredPermissions {
   const topic = /^(?::\.[^:]*:)?([\w.-]{1,249})-(?:key|value)$/.exec(subject)?.[1];
   return { topic: [operation, topic ?? "_schemas"] };
 }

@@ -12,7 +12,7 @@ import { registerClusterRoutes } from "./cluster-routes.ts";
 import { serveCompressedAssets } from "./compressed-assets.ts";
 import type { ConsoleContext, SharedConsoleContext } from "./context.ts";
 import { registerOriginCheck } from "./guard.ts";
-import { readSimulationScript } from "./offline-introduction.ts";
+import { readBrokerSimulatorBundle } from "./offline-introduction.ts";
 import { createSharedSessionResolver, requireSession } from "./sign-in/access.ts";
 import { type Authenticator, SessionStore } from "./sign-in/sessions.ts";
 import { registerSignInRoutes } from "./sign-in/sign-in-routes.ts";
@@ -94,7 +94,7 @@ export async function createConsoleServer(options: ConsoleServerOptions): Promis
   server.get("/introduction", (request, reply) => sendPage(request, reply, introduction));
   let engine: string | undefined;
   server.get("/introduction/engine.js", (_, reply) => {
-    engine ??= readSimulationScript(pagesDirectory);
+    engine ??= readBrokerSimulatorBundle(pagesDirectory);
     return reply.type("text/javascript; charset=utf-8").send(engine);
   });
   // Every other path is a view of the page, except for files of a page that is older than this server.

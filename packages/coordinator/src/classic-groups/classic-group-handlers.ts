@@ -2,7 +2,7 @@
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupStateHandlers } from "../groups/group-state-handlers.ts";
 import { ClassicGroup } from "./classic-group.ts";
-import { rebalanceWithoutRequest, renewMemberSession } from "./rebalance.ts";
+import { rebalanceInBackground, renewMemberSession } from "./rebalance.ts";
 
 export const classicGroupHandlers: GroupStateHandlers = {
   replay: {
@@ -28,5 +28,5 @@ export const classicGroupHandlers: GroupStateHandlers = {
  */
 function goOn(state: GroupCoordinatorState, group: ClassicGroup): void {
   for (const member of group.members.values()) renewMemberSession(state, group, member);
-  if (group.memberCount > state.settings().classicMembersMax) rebalanceWithoutRequest(state, group);
+  if (group.memberCount > state.settings().classicMembersMax) rebalanceInBackground(state, group);
 }

@@ -9,7 +9,7 @@
 import { errorCode } from "@samsa/protocol";
 import type { GroupMetadataValue } from "@samsa/protocol/messages/group-metadata-value";
 import type { JoinGroupRequestProtocol } from "@samsa/protocol/messages/join-group-request";
-import type { Group, MemberIdentity } from "../groups/group.ts";
+import type { CoordinatedGroup, MemberIdentity } from "../groups/group.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import { type ClassicMember, memberProtocolMetadata, newClassicMember } from "./classic-member.ts";
 import { parseSubscribedTopics } from "./subscribed-topics.ts";
@@ -18,7 +18,7 @@ export type ClassicGroupStateName = "Empty" | "PreparingRebalance" | "Completing
 
 const consumerProtocolType = "consumer";
 
-export class ClassicGroup implements Group {
+export class ClassicGroup implements CoordinatedGroup {
   readonly type = "classic";
   readonly id: string;
   stateName: ClassicGroupStateName = "Empty";

@@ -23,7 +23,10 @@ export function joinGroupErrorResult(error: number, memberId: string): JoinGroup
 }
 
 /** Updates the member from the request, and responds when all members have joined. */
-export function awaitJoinPhase({ state, group, request }: JoinGroupContext, member: ClassicMember): JoinGroupResult {
+export function addMemberToJoinPhase(
+  { state, group, request }: JoinGroupContext,
+  member: ClassicMember,
+): JoinGroupResult {
   const { promise, resolve } = Promise.withResolvers<JoinResponse>();
   // The member has sent JoinGroup again while the first request may still be waiting.
   member.joined?.(joinGroupErrorResponse(errorCode.REBALANCE_IN_PROGRESS, member.id));

@@ -23,7 +23,7 @@ export function startOrCompleteRebalance(state: GroupCoordinatorState, group: Cl
 }
 
 /** Like `rebalance`, but for when no request waits for the result. */
-export function rebalanceWithoutRequest(state: GroupCoordinatorState, group: ClassicGroup): void {
+export function rebalanceInBackground(state: GroupCoordinatorState, group: ClassicGroup): void {
   state.services.perform(() => ({ records: startOrCompleteRebalance(state, group), response: undefined }));
 }
 

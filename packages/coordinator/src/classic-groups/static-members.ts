@@ -4,9 +4,9 @@
  */
 import { errorCode } from "@samsa/protocol";
 import type { ClassicMember } from "./classic-member.ts";
-import { awaitJoinPhase, type JoinGroupContext, type JoinGroupResult, updateClassicMember } from "./joining.ts";
+import { addMemberToJoinPhase, type JoinGroupContext, type JoinGroupResult, updateClassicMember } from "./joining.ts";
 import { buildJoinGroupResponse, joinGroupErrorResponse } from "./member-responses.ts";
-import { rebalanceWithoutRequest, removeClassicMember, renewMemberSession } from "./rebalance.ts";
+import { rebalanceInBackground, removeClassicMember, renewMemberSession } from "./rebalance.ts";
 
 /**
  * From this version on, the leader can be told to skip the assignment (KIP-814). In older versions the response must
@@ -23,9 +23,9 @@ export function replaceStaticMember(
   const leaderBefore = group.leader ?? "";
   const member = replaceMember(joining, present, memberId);
   renewMemberSession(state, group, member);
-  if (group.stateName !== "Stable") return awaitJoinPhase(joining, member);
+  if (group.stateName !== "Stable") return addMemberToJoinPhase(joining, member);
   updateClassicMember(member, request);
-  if (group.selectProtocol() !== group.protocol) return awaitJoinPhase(joining, member);
+  if (group.selectProtocol() !== group.protocol) return addMemberToJoinPhase(joining, member);
   const joined = buildJoinGroupResponse(group, member);
   return {
     records: [group.recorded()],
@@ -33,7 +33,7 @@ export function replaceStaticMember(
       context.apiVersion >= skipAssignmentVersion
         ? { ...joined, skipAssignment: group.leader === memberId }
         : { ...joined, leader: leaderBefore, members: [] },
-    refused: () => rebalanceWithoutRequest(state, group),
+    refused: () => rebalanceInBackground(state, group),
   };
 }
 

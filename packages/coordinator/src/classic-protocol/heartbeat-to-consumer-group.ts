@@ -6,7 +6,7 @@ import { setDeadline, setFirstDeadline } from "../consumer-groups/members/member
 import { findClassicProtocolMember, mustMemberRejoin } from "../consumer-groups/migration/classic-member.ts";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 
-export function classicHeartbeatInConsumerGroup(
+export function handleClassicHeartbeatInConsumerGroup(
   state: GroupCoordinatorState,
   group: ConsumerGroup,
   request: HeartbeatRequest,

@@ -8,7 +8,7 @@ import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { classicHeartbeatInConsumerGroup } from "./heartbeat-to-consumer-group.ts";
+import { handleClassicHeartbeatInConsumerGroup } from "./heartbeat-to-consumer-group.ts";
 
 type Response = Encodable<HeartbeatResponse>;
 
@@ -28,7 +28,7 @@ export const classicGroupHeartbeat: CoordinatorOperation<
 function beat(state: GroupCoordinatorState, request: HeartbeatRequest): number {
   const { groupId, memberId, groupInstanceId, generationId } = request;
   const group = state.groups.get(groupId);
-  if (group instanceof ConsumerGroup) return classicHeartbeatInConsumerGroup(state, group, request);
+  if (group instanceof ConsumerGroup) return handleClassicHeartbeatInConsumerGroup(state, group, request);
   if (!(group instanceof ClassicGroup)) return errorCode.UNKNOWN_MEMBER_ID;
   const error = group.checkMember(memberId, groupInstanceId);
   const member = group.members.get(memberId);

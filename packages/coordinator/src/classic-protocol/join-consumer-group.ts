@@ -17,22 +17,22 @@ import {
   updateSubscription,
 } from "../consumer-groups/members/update-member.ts";
 import { allUseClassicProtocol, downgradeToClassicGroup } from "../consumer-groups/migration/downgrade-group.ts";
-import { membersIncludingUpdated } from "../consumer-groups/target-assignment.ts";
+import { listMembersWithUpdate } from "../consumer-groups/target-assignment.ts";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { isApiError } from "../groups/api-error.ts";
 import { PendingGroupChange } from "../groups/group-change.ts";
 import type { RequestContext } from "../runtime/coordinator-operation.ts";
 import {
+  applyJoinRequestToMember,
   consumerGroupJoinError,
-  memberAfterJoinRequest,
-  memberForJoinRequest,
+  findOrCreateJoiningMember,
   readOwnedPartitions,
 } from "./joining-classic-member.ts";
 
 /** From this version on, a new member first gets its id and then joins with it. */
 const knownMemberIdVersion = 4;
 
-export function classicJoinConsumerGroup(
+export function handleClassicJoinInConsumerGroup(
   state: GroupCoordinatorState,
   group: ConsumerGroup,
   request: JoinGroupRequest,
@@ -46,8 +46,8 @@ export function classicJoinConsumerGroup(
     return joinGroupErrorResult(errorCode.MEMBER_ID_REQUIRED, memberId);
   }
   const change = new PendingGroupChange();
-  const before = memberForJoinRequest(state, group, request, memberId, change);
-  const member = typeof before === "number" ? before : memberAfterJoinRequest(before, request, context);
+  const before = findOrCreateJoiningMember(state, group, request, memberId, change);
+  const member = typeof before === "number" ? before : applyJoinRequestToMember(before, request, context);
   if (typeof before === "number" || typeof member === "number")
     return joinGroupErrorResult(Number(member), request.memberId);
   const owned = readOwnedPartitions(state, request);
@@ -58,7 +58,7 @@ export function classicJoinConsumerGroup(
 /** Whether this member was the last one with the new protocol, and now rejoins with the classic one. */
 function isLastToChange(state: GroupCoordinatorState, group: ConsumerGroup, member: ConsumerMember): boolean {
   const present = member.instanceId === null ? undefined : group.memberOfInstance(member.instanceId);
-  return present?.classic === null && allUseClassicProtocol(state, membersIncludingUpdated(group, member));
+  return present?.classic === null && allUseClassicProtocol(state, listMembersWithUpdate(group, member));
 }
 
 /** Downgrades the consumer group to a classic group, so the records of the member's update are not needed. */
@@ -67,7 +67,7 @@ function downgrade(update: MemberUpdate): JoinGroupResult {
   const subscription = updateSubscription(update, new PendingGroupChange());
   const needsRebalance = isApiError(subscription) || group.target.epoch < subscription.groupEpoch;
   const change = new PendingGroupChange();
-  downgradeToClassicGroup(state, group, { members: membersIncludingUpdated(group, member), needsRebalance }, change);
+  downgradeToClassicGroup(state, group, { members: listMembersWithUpdate(group, member), needsRebalance }, change);
   return change.result(joined(member, needsRebalance ? member.epoch : group.epoch));
 }
 

@@ -6,7 +6,7 @@ import type { JoinGroupRequest } from "@samsa/protocol/messages/join-group-reque
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
 import { emptyBuffer, type JoinResponse } from "../classic-groups/classic-member.ts";
 import {
-  awaitJoinPhase,
+  addMemberToJoinPhase,
   type JoinGroupContext,
   type JoinGroupResult,
   joinGroupErrorResult,
@@ -19,7 +19,7 @@ import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { classicJoinConsumerGroup } from "./join-consumer-group.ts";
+import { handleClassicJoinInConsumerGroup } from "./join-consumer-group.ts";
 
 /**
  * From this version on, a new member first gets its id and then joins with it. So a client that disconnects early
@@ -37,7 +37,7 @@ export const joinGroup: CoordinatorOperation<GroupCoordinatorState, GroupRecord,
     const group = state.groups.get(groupId);
     if (group instanceof ClassicGroup) return join({ state, group, request, context });
     if (group instanceof ConsumerGroup && group.memberCount > 0) {
-      return classicJoinConsumerGroup(state, group, request, context);
+      return handleClassicJoinInConsumerGroup(state, group, request, context);
     }
     if (group !== undefined && (group.memberCount > 0 || group.type === "share")) {
       return joinGroupErrorResult(errorCode.INCONSISTENT_GROUP_PROTOCOL, unknownMemberId);
@@ -126,7 +126,7 @@ function addMember(joining: JoinGroupContext, id: string): JoinGroupResult {
   if (group.stateName === "PreparingRebalance" && group.isInitialRebalance) group.hasNewMember = true;
   group.add(member, protocolType);
   renewMemberSession(state, group, member, newMemberJoinTimeoutMs);
-  return awaitJoinPhase(joining, member);
+  return addMemberToJoinPhase(joining, member);
 }
 
 function joinAgain(joining: JoinGroupContext): JoinGroupResult {
@@ -140,7 +140,7 @@ function joinAgain(joining: JoinGroupContext): JoinGroupResult {
   const isMissed = group.stateName === "CompletingRebalance" && !hasChanged;
   const isFollower = group.stateName === "Stable" && !hasChanged && group.leader !== memberId;
   if (isMissed || isFollower) return { records: [], response: buildJoinGroupResponse(group, member) };
-  return awaitJoinPhase(joining, member);
+  return addMemberToJoinPhase(joining, member);
 }
 
 type Protocols = JoinGroupRequest["protocols"];

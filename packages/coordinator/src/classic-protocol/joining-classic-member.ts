@@ -35,7 +35,7 @@ function isCommon(group: ConsumerGroup, protocol: string): boolean {
 }
 
 /** Returns the existing or new member, updated with this request, or an error code. */
-export function memberForJoinRequest(
+export function findOrCreateJoiningMember(
   state: GroupCoordinatorState,
   group: ConsumerGroup,
   request: JoinGroupRequest,
@@ -52,7 +52,7 @@ export function memberForJoinRequest(
 }
 
 /** Returns the updated member or an error code. */
-export function memberAfterJoinRequest(
+export function applyJoinRequestToMember(
   member: ConsumerMember,
   { groupInstanceId, rebalanceTimeoutMs, sessionTimeoutMs, protocols }: JoinGroupRequest,
   { clientId, clientHost }: RequestContext,

@@ -8,7 +8,7 @@ import { findMemberByIdentity } from "../consumer-groups/migration/classic-membe
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { PendingGroupChange } from "../groups/group-change.ts";
 
-export function classicLeaveConsumerGroup(
+export function handleClassicLeaveInConsumerGroup(
   state: GroupCoordinatorState,
   group: ConsumerGroup,
   { members }: LeaveGroupRequest,

@@ -4,12 +4,12 @@ import type { LeaveGroupRequest, LeaveGroupRequestMemberIdentity } from "@samsa/
 import type { LeaveGroupResponse } from "@samsa/protocol/messages/leave-group-response";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
 import { unknownMemberId } from "../classic-groups/member-responses.ts";
-import { rebalanceWithoutRequest, removeClassicMember, startOrCompleteRebalance } from "../classic-groups/rebalance.ts";
+import { rebalanceInBackground, removeClassicMember, startOrCompleteRebalance } from "../classic-groups/rebalance.ts";
 import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { classicLeaveConsumerGroup } from "./leave-consumer-group.ts";
+import { handleClassicLeaveInConsumerGroup } from "./leave-consumer-group.ts";
 
 type Response = Encodable<LeaveGroupResponse>;
 
@@ -17,7 +17,7 @@ export const leaveGroup: CoordinatorOperation<GroupCoordinatorState, GroupRecord
   handle(state, request) {
     const { groupId, members } = request;
     const group = state.groups.get(groupId);
-    if (group instanceof ConsumerGroup) return classicLeaveConsumerGroup(state, group, request);
+    if (group instanceof ConsumerGroup) return handleClassicLeaveInConsumerGroup(state, group, request);
     const responded = members.map((member) => ({
       memberId: member.memberId,
       groupInstanceId: member.groupInstanceId,
@@ -30,7 +30,7 @@ export const leaveGroup: CoordinatorOperation<GroupCoordinatorState, GroupRecord
     return {
       records: startOrCompleteRebalance(state, group),
       response,
-      refused: () => rebalanceWithoutRequest(state, group),
+      refused: () => rebalanceInBackground(state, group),
     };
   },
   refuse: (_request, error) => ({ errorCode: error }),

@@ -7,19 +7,19 @@ import type { SyncGroupRequest } from "@samsa/protocol/messages/sync-group-reque
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
 import { type ClassicMember, emptyBuffer, type SyncResponse } from "../classic-groups/classic-member.ts";
 import { buildSyncGroupResponse } from "../classic-groups/member-responses.ts";
-import { markMemberSynced, rebalanceWithoutRequest, respondToPendingSyncs } from "../classic-groups/rebalance.ts";
+import { markMemberSynced, rebalanceInBackground, respondToPendingSyncs } from "../classic-groups/rebalance.ts";
 import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, CoordinatorResult } from "../runtime/coordinator-operation.ts";
-import { classicSyncConsumerGroup } from "./sync-with-consumer-group.ts";
+import { handleClassicSyncInConsumerGroup } from "./sync-with-consumer-group.ts";
 
 export const syncGroup: CoordinatorOperation<GroupCoordinatorState, GroupRecord, SyncGroupRequest, SyncResponse> = {
   handle(state, request) {
     const { groupId, memberId } = request;
     const group = state.groups.get(groupId);
     if (group instanceof ConsumerGroup) {
-      return { records: [], response: classicSyncConsumerGroup(state, group, request) };
+      return { records: [], response: handleClassicSyncInConsumerGroup(state, group, request) };
     }
     const member = group instanceof ClassicGroup ? group.members.get(memberId) : undefined;
     const error = errorOf(group, request);
@@ -67,7 +67,7 @@ function assign(
     appended: () => respondToPendingSyncs(state, group, errorCode.NONE),
     refused: (error) => {
       respondToPendingSyncs(state, group, error);
-      rebalanceWithoutRequest(state, group);
+      rebalanceInBackground(state, group);
     },
   };
 }

@@ -13,7 +13,7 @@ import { type ClassicProtocolMember, findClassicProtocolMember } from "../consum
 import { encodeConsumerAssignment } from "../consumer-groups/migration/consumer-protocol.ts";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 
-export function classicSyncConsumerGroup(
+export function handleClassicSyncInConsumerGroup(
   state: GroupCoordinatorState,
   group: ConsumerGroup,
   request: SyncGroupRequest,

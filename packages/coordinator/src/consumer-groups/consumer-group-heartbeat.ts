@@ -13,7 +13,11 @@ import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
 import { isSamePartitionEpochs, toTopicPartitionList } from "../groups/partition-epochs.ts";
 import type { CoordinatorOperation, CoordinatorResult, RequestContext } from "../runtime/coordinator-operation.ts";
 import { handleLeaveHeartbeat } from "./leave-consumer-group.ts";
-import { groupForHeartbeat, memberAfterHeartbeat, memberForHeartbeat } from "./members/heartbeating-member.ts";
+import {
+  applyHeartbeatToMember,
+  findOrCreateHeartbeatGroup,
+  findOrCreateHeartbeatMember,
+} from "./members/heartbeating-member.ts";
 import { setDeadline } from "./members/member-deadlines.ts";
 import { updateConsumerMember } from "./members/update-member.ts";
 import { unsupportedAssignorError, validateHeartbeat } from "./validate-heartbeat.ts";
@@ -47,11 +51,11 @@ function heartbeat(
   context: RequestContext,
 ): Result | ApiError {
   const change = new PendingGroupChange();
-  const group = groupForHeartbeat(state, request, change);
+  const group = findOrCreateHeartbeatGroup(state, request, change);
   if (isApiError(group)) return group;
-  const before = memberForHeartbeat(state, group, request, change);
+  const before = findOrCreateHeartbeatMember(state, group, request, change);
   if (isApiError(before)) return before;
-  const member = memberAfterHeartbeat(before, request, context);
+  const member = applyHeartbeatToMember(before, request, context);
   const owned = request.topicPartitions;
   const mayDescribe = context.mayDescribe ?? (() => true);
   const updated = updateConsumerMember({ state, group, before, member, owned, mayDescribe }, change);

@@ -5,10 +5,10 @@
 import type { Assignment } from "../groups/assignment.ts";
 import { type AssignmentChanges, computeAssignmentChanges } from "../groups/assignment-changes.ts";
 import {
+  type AssignmentEpochsByPartition,
   emptyPartitionEpochs,
   includesAnyPartition,
   mergePartitionEpochs,
-  type PartitionEpochs,
   type TopicPartitions,
 } from "../groups/partition-epochs.ts";
 import { type ConsumerMember, consumerMemberState } from "./members/consumer-member.ts";
@@ -45,7 +45,7 @@ export function reconcileMember(member: ConsumerMember, options: ReconciliationI
 }
 
 /** If the member does not report its partitions, it may still have them. */
-function holdsAny(partitions: PartitionEpochs, owned: readonly TopicPartitions[] | null): boolean {
+function holdsAny(partitions: AssignmentEpochsByPartition, owned: readonly TopicPartitions[] | null): boolean {
   return owned === null || includesAnyPartition(partitions, owned);
 }
 

@@ -25,7 +25,7 @@ const form: TargetAssignmentFormat<Assignment> = {
   ofGroup: targetAssignmentEpochRecord,
 };
 
-export interface MemberInGroup {
+export interface GroupMemberContext {
   readonly state: GroupCoordinatorState;
   readonly group: ConsumerGroup;
   /** The member after the update. */
@@ -33,8 +33,8 @@ export interface MemberInGroup {
 }
 
 /** Returns the member's target assignment, which is recomputed for a new group epoch. */
-export function targetAssignmentFor(
-  where: MemberInGroup,
+export function resolveTargetAssignment(
+  where: GroupMemberContext,
   groupEpoch: number,
   change: PendingGroupChange,
 ): TargetAssignment {
@@ -43,14 +43,14 @@ export function targetAssignmentFor(
   const { assignmentIntervalMs } = state.settings().consumerGroup(group.id);
   if (target.epoch >= groupEpoch || !isAssignmentDue(state, group, assignmentIntervalMs))
     return { epoch: target.epoch, assignment: targetOf(group, member) };
-  const members = membersIncludingUpdated(group, member);
+  const members = listMembersWithUpdate(group, member);
   const assignment = assign(where, members);
   recordTargetAssignment(state, group, { epoch: groupEpoch, members, assignment }, form, change);
   return { epoch: groupEpoch, assignment: assignment.get(member.id) ?? emptyAssignment };
 }
 
 /** Returns the group's members, including the updated one. */
-export function membersIncludingUpdated(group: ConsumerGroup, member: ConsumerMember): ConsumerMember[] {
+export function listMembersWithUpdate(group: ConsumerGroup, member: ConsumerMember): ConsumerMember[] {
   const others = [...group.members.values()].filter(({ id, instanceId }) => {
     return id !== member.id && (instanceId === null || instanceId !== member.instanceId);
   });
@@ -63,7 +63,10 @@ function targetOf(group: ConsumerGroup, { id, instanceId }: ConsumerMember): Ass
   return group.targets.get(memberId) ?? emptyAssignment;
 }
 
-function assign({ state, group, member }: MemberInGroup, members: readonly ConsumerMember[]): Map<string, Assignment> {
+function assign(
+  { state, group, member }: GroupMemberContext,
+  members: readonly ConsumerMember[],
+): Map<string, Assignment> {
   const { topics } = state.services.image();
   const toAssign = members.map(
     (member): MemberToAssign => ({

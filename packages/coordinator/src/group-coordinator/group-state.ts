@@ -7,7 +7,7 @@
 import { emptyMetadataImage } from "@samsa/metadata/image";
 import { classicGroupHandlers } from "../classic-groups/classic-group-handlers.ts";
 import { consumerGroupHandlers } from "../consumer-groups/consumer-group-handlers.ts";
-import type { Group } from "../groups/group.ts";
+import type { CoordinatedGroup } from "../groups/group.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
 import type { GroupStateHandlers } from "../groups/group-state-handlers.ts";
@@ -38,7 +38,7 @@ const replays = new Map(parts.flatMap(({ replay }) => Object.entries(replay) as 
 export class GroupCoordinatorState implements CoordinatorState<GroupRecord> {
   readonly services: CoordinatorServices<GroupRecord>;
   readonly settings: () => GroupSettings;
-  readonly groups = new Map<string, Group>();
+  readonly groups = new Map<string, CoordinatedGroup>();
   readonly offsets = new CommittedOffsets();
   #image = emptyMetadataImage;
 

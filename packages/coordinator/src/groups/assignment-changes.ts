@@ -1,20 +1,20 @@
 /** Compares a member's current partitions or tasks with its target assignment. */
-import type { PartitionEpochs } from "./partition-epochs.ts";
+import type { AssignmentEpochsByPartition } from "./partition-epochs.ts";
 
 /** Partitions by topic id, or tasks by the id of their sub-topology. */
 export type AssignedPartitionsOrTasks = ReadonlyMap<string, ReadonlySet<number>>;
 
 export interface AssignmentChanges {
-  readonly kept: PartitionEpochs;
-  readonly revoked: PartitionEpochs;
-  readonly gained: PartitionEpochs;
+  readonly kept: AssignmentEpochsByPartition;
+  readonly revoked: AssignmentEpochsByPartition;
+  readonly gained: AssignmentEpochsByPartition;
   /** Whether the member waits for something that others have not released yet. */
   readonly isWaiting: boolean;
 }
 
 /** `epoch`: the assignment epoch of what the member gains. `isFree`: whether no other member has it. */
 export function computeAssignmentChanges(
-  held: PartitionEpochs,
+  held: AssignmentEpochsByPartition,
   target: AssignedPartitionsOrTasks,
   { epoch, isFree }: { readonly epoch: number; readonly isFree: (id: string, partition: number) => boolean },
 ): AssignmentChanges {
@@ -35,7 +35,10 @@ export function computeAssignmentChanges(
   };
 }
 
-function filtered(held: PartitionEpochs, isMeant: (id: string, partition: number) => boolean): PartitionEpochs {
+function filtered(
+  held: AssignmentEpochsByPartition,
+  isMeant: (id: string, partition: number) => boolean,
+): AssignmentEpochsByPartition {
   const meant = new Map<string, ReadonlyMap<number, number>>();
   for (const [id, epochs] of held) {
     const own = [...epochs].filter(([partition]) => isMeant(id, partition));

@@ -3,7 +3,7 @@ import { errorCode } from "@samsa/protocol";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { type ApiError, isApiError } from "./api-error.ts";
-import type { Group } from "./group.ts";
+import type { CoordinatedGroup } from "./group.ts";
 import { findGroupOrError, type GroupConstructor } from "./group-lookup.ts";
 import type { GroupRecord } from "./group-record.ts";
 
@@ -17,7 +17,7 @@ export interface GroupDescription {
   authorizedOperations: number;
 }
 
-interface GroupWithEpochs extends Group {
+interface GroupWithEpochs extends CoordinatedGroup {
   readonly epoch: number;
   readonly target: { readonly epoch: number };
 }

@@ -2,12 +2,12 @@
 import { errorCode } from "@samsa/protocol";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { ApiError } from "./api-error.ts";
-import type { Group } from "./group.ts";
+import type { CoordinatedGroup } from "./group.ts";
 
-export type GroupConstructor<Kind extends Group> = abstract new (id: string) => Kind;
+export type GroupConstructor<Kind extends CoordinatedGroup> = abstract new (id: string) => Kind;
 
 /** Returns the group, or an error if it does not exist or has another type. */
-export function findGroupOrError<Kind extends Group>(
+export function findGroupOrError<Kind extends CoordinatedGroup>(
   { groups }: GroupCoordinatorState,
   groupId: string,
   kind: GroupConstructor<Kind>,
@@ -20,8 +20,8 @@ export function findGroupOrError<Kind extends Group>(
 /** `present`: an existing group of another type with that id. */
 export function groupNotFoundError(
   groupId: string,
-  present: Group | undefined,
-  type: Group["type"],
+  present: CoordinatedGroup | undefined,
+  type: CoordinatedGroup["type"],
   subject = "Group",
 ): ApiError {
   const message =
@@ -34,7 +34,7 @@ export function groupNotFoundError(
  * lowered limit.
  */
 export function groupFullError(
-  { type, members }: Group & { readonly members: ReadonlyMap<string, object> },
+  { type, members }: CoordinatedGroup & { readonly members: ReadonlyMap<string, object> },
   membersMax: number,
   memberId?: string,
 ): ApiError | undefined {

@@ -43,7 +43,7 @@ import { streamsGroupTargetAssignmentMetadataKey } from "@samsa/protocol/message
 import { streamsGroupTargetAssignmentMetadataValue } from "@samsa/protocol/messages/streams-group-target-assignment-metadata-value";
 import { streamsGroupTopologyKey } from "@samsa/protocol/messages/streams-group-topology-key";
 import { streamsGroupTopologyValue } from "@samsa/protocol/messages/streams-group-topology-value";
-import { type CoordinatorRecordOf, createRecordSerde } from "../runtime/record-serde.ts";
+import { type CoordinatorRecordUnion, createRecordSerde } from "../runtime/record-serde.ts";
 
 const kinds = {
   LegacyOffsetCommit: { key: legacyOffsetCommitKey, value: legacyOffsetCommitValue, valueVersion: 0 },
@@ -131,6 +131,6 @@ function offsetCommitVersion({ expireTimestamp }: OffsetCommitValue): number {
   return expireTimestamp === -1 ? 4 : 1;
 }
 
-export type GroupRecord = CoordinatorRecordOf<typeof kinds>;
+export type GroupRecord = CoordinatorRecordUnion<typeof kinds>;
 
 export const groupRecordSerde = createRecordSerde(kinds);

@@ -5,11 +5,11 @@
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { sortInJavaHashOrder } from "../runtime/hash-order.ts";
 import { javaStringHashCode } from "../runtime/java-hash.ts";
-import type { Group } from "./group.ts";
+import type { CoordinatedGroup } from "./group.ts";
 import type { PendingGroupChange } from "./group-change.ts";
 import type { GroupRecord } from "./group-record.ts";
 
-interface GroupWithTarget<Work> extends Group {
+interface GroupWithTarget<Work> extends CoordinatedGroup {
   readonly target: { readonly timestampMs: number };
   /** By member id. */
   readonly targets: ReadonlyMap<string, Work>;

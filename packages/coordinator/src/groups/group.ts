@@ -21,7 +21,7 @@ export interface CommittedTopic {
   readonly partitions: readonly { readonly partitionIndex: number }[];
 }
 
-export interface Group {
+export interface CoordinatedGroup {
   readonly id: string;
   readonly type: "classic" | "consumer" | "share" | "streams";
   /** The state as Kafka names it: Empty, Stable, PreparingRebalance … */

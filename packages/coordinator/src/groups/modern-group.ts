@@ -10,7 +10,7 @@
  * member gets it until the member confirms its release or is removed.
  */
 import { errorCode, type Int64 } from "@samsa/protocol";
-import type { CommittedTopic, Group, MemberIdentity } from "./group.ts";
+import type { CommittedTopic, CoordinatedGroup, MemberIdentity } from "./group.ts";
 import type { GroupRecord } from "./group-record.ts";
 import { specialMemberEpoch } from "./members/member-epoch.ts";
 
@@ -53,7 +53,7 @@ interface Owners<Member> {
   release(member: Member): void;
 }
 
-export abstract class ModernGroup<Member extends ModernGroupMember> implements Group {
+export abstract class ModernGroup<Member extends ModernGroupMember> implements CoordinatedGroup {
   abstract readonly type: "consumer" | "streams";
   readonly id: string;
   epoch: number = initialGroupEpoch;

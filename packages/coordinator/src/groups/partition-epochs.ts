@@ -7,12 +7,12 @@
 import type { ConsumerGroupCurrentMemberAssignmentValueTopicPartitions as Recorded } from "@samsa/protocol/messages/consumer-group-current-member-assignment-value";
 
 /** Topic id → partition → epoch; for tasks, sub-topology id → partition → epoch. */
-export type PartitionEpochs = ReadonlyMap<string, ReadonlyMap<number, number>>;
+export type AssignmentEpochsByPartition = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
 /** With epochs or without. */
 export type PartitionsByTopicId = ReadonlyMap<string, ReadonlySet<number> | ReadonlyMap<number, number>>;
 
-export const emptyPartitionEpochs: PartitionEpochs = new Map();
+export const emptyPartitionEpochs: AssignmentEpochsByPartition = new Map();
 
 export interface TopicPartitions {
   readonly topicId: string;
@@ -20,7 +20,10 @@ export interface TopicPartitions {
 }
 
 /** Older records have no assignment epochs, so the member epoch is used. */
-export function partitionEpochsFromRecord(recorded: readonly Recorded[], memberEpoch: number): PartitionEpochs {
+export function partitionEpochsFromRecord(
+  recorded: readonly Recorded[],
+  memberEpoch: number,
+): AssignmentEpochsByPartition {
   return new Map(
     recorded.map(({ topicId, partitions, assignmentEpochs: epochs }) => {
       const isWhole = epochs !== null && epochs.length === partitions.length;
@@ -30,7 +33,7 @@ export function partitionEpochsFromRecord(recorded: readonly Recorded[], memberE
   );
 }
 
-export function partitionEpochsToRecord(partitions: PartitionEpochs): Recorded[] {
+export function partitionEpochsToRecord(partitions: AssignmentEpochsByPartition): Recorded[] {
   return toTopicPartitionList(partitions).map(({ topicId, partitions: indexes }) => ({
     topicId,
     partitions: indexes,
@@ -46,7 +49,7 @@ export function toTopicPartitionList(partitions: PartitionsByTopicId): { topicId
   }));
 }
 
-export function withAssignmentEpoch(partitions: PartitionsByTopicId, epoch: number): PartitionEpochs {
+export function withAssignmentEpoch(partitions: PartitionsByTopicId, epoch: number): AssignmentEpochsByPartition {
   return new Map(
     Array.from(partitions, ([topicId, epochs]) => [
       topicId,
@@ -55,7 +58,7 @@ export function withAssignmentEpoch(partitions: PartitionsByTopicId, epoch: numb
   );
 }
 
-export function isSamePartitionEpochs(a: PartitionEpochs, b: PartitionEpochs): boolean {
+export function isSamePartitionEpochs(a: AssignmentEpochsByPartition, b: AssignmentEpochsByPartition): boolean {
   return a === b || (a.size === b.size && Array.from(a).every(([topicId, epochs]) => isSame(epochs, b.get(topicId))));
 }
 
@@ -66,7 +69,10 @@ function isSame(a: ReadonlyMap<number, number>, b: ReadonlyMap<number, number> |
 }
 
 /** Whether all partitions of the list are among these. */
-export function includesAllPartitions(partitions: PartitionEpochs, owned: readonly TopicPartitions[]): boolean {
+export function includesAllPartitions(
+  partitions: AssignmentEpochsByPartition,
+  owned: readonly TopicPartitions[],
+): boolean {
   return owned.every(({ topicId, partitions: indexes }) => {
     const epochs = partitions.get(topicId);
     return epochs !== undefined && indexes.every((index) => epochs.has(index));
@@ -74,14 +80,20 @@ export function includesAllPartitions(partitions: PartitionEpochs, owned: readon
 }
 
 /** Whether any partition of the list is among these. */
-export function includesAnyPartition(partitions: PartitionEpochs, owned: readonly TopicPartitions[]): boolean {
+export function includesAnyPartition(
+  partitions: AssignmentEpochsByPartition,
+  owned: readonly TopicPartitions[],
+): boolean {
   return owned.some(({ topicId, partitions: indexes }) => {
     const epochs = partitions.get(topicId);
     return epochs !== undefined && indexes.some((index) => epochs.has(index));
   });
 }
 
-export function mergePartitionEpochs(a: PartitionEpochs, b: PartitionEpochs): PartitionEpochs {
+export function mergePartitionEpochs(
+  a: AssignmentEpochsByPartition,
+  b: AssignmentEpochsByPartition,
+): AssignmentEpochsByPartition {
   const both = new Map(a);
   for (const [topicId, partitions] of b) both.set(topicId, new Map([...(a.get(topicId) ?? []), ...partitions]));
   return both;

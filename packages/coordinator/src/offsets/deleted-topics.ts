@@ -16,7 +16,7 @@ import { offsetTombstone } from "./offset-tombstones.ts";
 type Candidate = (topic: string) => boolean;
 
 /** Topics may have been deleted while no coordinator was running. */
-export function deleteOffsetsAfterLoading(state: GroupCoordinatorState): void {
+export function deleteOrphanedOffsetsAfterLoad(state: GroupCoordinatorState): void {
   deleteOffsets(state, state.services.image().topics, () => true);
 }
 

@@ -5,7 +5,7 @@
  * may change it.
  */
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
-import type { Group } from "../groups/group.ts";
+import type { CoordinatedGroup } from "../groups/group.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CommittedOffset } from "./offset-table.ts";
 import { offsetTombstone } from "./offset-tombstones.ts";
@@ -19,7 +19,7 @@ export function scheduleOffsetExpiry(state: GroupCoordinatorState): void {
   });
 }
 
-function expiredOf(state: GroupCoordinatorState, group: Group): GroupRecord[] {
+function expiredOf(state: GroupCoordinatorState, group: CoordinatedGroup): GroupRecord[] {
   const { offsets } = state;
   const records: GroupRecord[] = [];
   let hasOffsetsLeft = offsets.hasOpenTransaction(group.id);
@@ -36,7 +36,11 @@ function expiredOf(state: GroupCoordinatorState, group: Group): GroupRecord[] {
   return isLeftAlone ? [...records, ...group.deletionRecords()] : records;
 }
 
-function isOver({ services, settings }: GroupCoordinatorState, group: Group, committed: CommittedOffset): boolean {
+function isOver(
+  { services, settings }: GroupCoordinatorState,
+  group: CoordinatedGroup,
+  committed: CommittedOffset,
+): boolean {
   const startMs = group.retentionStartMs(committed.commitTimestampMs);
   if (startMs === undefined) return false;
   if (committed.expireTimestampMs !== noExpiryTimestamp) return services.nowMs() >= committed.expireTimestampMs;

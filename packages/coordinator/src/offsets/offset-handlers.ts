@@ -9,7 +9,7 @@ import { ClassicGroup } from "../classic-groups/classic-group.ts";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupStateHandlers } from "../groups/group-state-handlers.ts";
 import type { ReplayContext } from "../runtime/coordinator-state.ts";
-import { deleteOffsetsAfterLoading, deleteOffsetsOfDeletedTopics } from "./deleted-topics.ts";
+import { deleteOffsetsOfDeletedTopics, deleteOrphanedOffsetsAfterLoad } from "./deleted-topics.ts";
 import { scheduleOffsetExpiry } from "./expire-offsets.ts";
 
 export const offsetStateHandlers: GroupStateHandlers = {
@@ -24,7 +24,7 @@ export const offsetStateHandlers: GroupStateHandlers = {
       ),
   },
   loaded(state) {
-    deleteOffsetsAfterLoading(state);
+    deleteOrphanedOffsetsAfterLoad(state);
     scheduleOffsetExpiry(state);
   },
   metadataChanged: (state, previous) => deleteOffsetsOfDeletedTopics(state, previous.topics),

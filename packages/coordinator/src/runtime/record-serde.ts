@@ -11,7 +11,7 @@ export interface CoordinatorRecordSchema<Key, Value> {
   readonly valueVersion: number | ((value: Value) => number);
 }
 
-export type CoordinatorRecordOf<Kinds> = {
+export type CoordinatorRecordUnion<Kinds> = {
   [Type in keyof Kinds]: Kinds[Type] extends CoordinatorRecordSchema<infer Key, infer Value>
     ? { readonly type: Type; readonly key: Key; readonly value: Value | null }
     : never;
@@ -29,7 +29,7 @@ const keyVersion = 0;
 
 export function createRecordSerde<Kinds extends { readonly [type: string]: unknown }>(
   kinds: Kinds,
-): RecordSerde<CoordinatorRecordOf<Kinds>> {
+): RecordSerde<CoordinatorRecordUnion<Kinds>> {
   const byType = kinds as unknown as { readonly [type: string]: CoordinatorRecordSchema<object, object> };
   const byNumber = new Map(Object.entries(byType).map(([type, kind]) => [kind.key.apiKey, { type, kind }]));
   return {
@@ -54,7 +54,7 @@ export function createRecordSerde<Kinds extends { readonly [type: string]: unkno
           value === null
             ? null
             : decodeMessage(kind.value, numberOf(value, `${type}.value`), value.subarray(numberBytes)),
-      } as unknown as CoordinatorRecordOf<Kinds>;
+      } as unknown as CoordinatorRecordUnion<Kinds>;
     },
   };
 }

@@ -25,7 +25,7 @@ function invalid(message: string): ApiError {
 }
 
 /** A share group never replaces a group of another type, even if that is empty. */
-export function groupForHeartbeat(
+export function findOrCreateHeartbeatGroup(
   state: GroupCoordinatorState,
   request: ShareGroupHeartbeatRequest,
 ): ShareGroup | ApiError {
@@ -36,7 +36,7 @@ export function groupForHeartbeat(
   return groupFullError(present, state.settings().shareMembersMax, memberId) ?? present;
 }
 
-export function memberForHeartbeat(
+export function findOrCreateHeartbeatMember(
   group: ShareGroup,
   { memberId, memberEpoch: epoch }: ShareGroupHeartbeatRequest,
 ): ShareMember | ApiError {
@@ -57,7 +57,7 @@ function epochError({ epoch: known, previousEpoch }: ShareMember, epoch: number)
 }
 
 /** Returns the member updated with this heartbeat. Omitted fields do not change. */
-export function memberAfterHeartbeat(
+export function applyHeartbeatToMember(
   member: ShareMember,
   { rackId, subscribedTopicNames: names }: ShareGroupHeartbeatRequest,
   { clientId, clientHost }: RequestContext,

@@ -12,9 +12,9 @@ import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
 import { toTopicPartitionList } from "../groups/partition-epochs.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
 import {
-  groupForHeartbeat,
-  memberAfterHeartbeat,
-  memberForHeartbeat,
+  applyHeartbeatToMember,
+  findOrCreateHeartbeatGroup,
+  findOrCreateHeartbeatMember,
   validateHeartbeat,
 } from "./heartbeating-member.ts";
 import { removeShareMember, setSessionTimeout } from "./member-sessions.ts";
@@ -67,11 +67,11 @@ function heartbeat(
   context: RequestContext,
   change: PendingGroupChange,
 ): ShareHeartbeatResponse | ApiError {
-  const group = groupForHeartbeat(state, request);
+  const group = findOrCreateHeartbeatGroup(state, request);
   if (isApiError(group)) return group;
-  const before = memberForHeartbeat(group, request);
+  const before = findOrCreateHeartbeatMember(group, request);
   if (isApiError(before)) return before;
-  const member = memberAfterHeartbeat(before, request, context);
+  const member = applyHeartbeatToMember(before, request, context);
   const topicNames = group.topicNamesWith(member);
   const updated = updateShareMember({ state, group, before, member, topicNames }, change);
   const newStates = initializeMissingShareStates(state, group, { epoch: updated.groupEpoch, topicNames }, change);

@@ -10,7 +10,7 @@
 import type { TopicsImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import { type Assignment, emptyAssignment, isSameSet } from "../groups/assignment.ts";
-import type { Group } from "../groups/group.ts";
+import type { CoordinatedGroup } from "../groups/group.ts";
 import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
 import { emptyTargetAssignment, initialGroupEpoch } from "../groups/modern-group.ts";
 import { groupTombstones, memberTombstones, type ShareGroupRecord } from "./share-group-records.ts";
@@ -23,7 +23,7 @@ import {
 } from "./share-member.ts";
 import { type StatePartitionMetadata, statePartitionMetadataFromRecord } from "./states/state-topics.ts";
 
-export class ShareGroup implements Group {
+export class ShareGroup implements CoordinatedGroup {
   readonly type = "share";
   readonly protocolType = "share";
   readonly id: string;

@@ -17,7 +17,7 @@ const form: TargetAssignmentFormat<Assignment> = {
   ofGroup: targetAssignmentEpochRecord,
 };
 
-export interface MemberInGroup {
+export interface GroupMemberContext {
   readonly state: GroupCoordinatorState;
   readonly group: ShareGroup;
   /** The member after the update. */
@@ -30,8 +30,8 @@ export interface TargetAssignment {
 }
 
 /** Returns the member's target assignment, which is recomputed for a new group epoch. */
-export function targetAssignmentFor(
-  where: MemberInGroup,
+export function resolveTargetAssignment(
+  where: GroupMemberContext,
   groupEpoch: number,
   change: PendingGroupChange,
 ): TargetAssignment {
@@ -46,7 +46,10 @@ export function targetAssignmentFor(
   return { epoch: groupEpoch, assignment: assignment.get(member.id) ?? emptyAssignment };
 }
 
-function assign({ state, group }: MemberInGroup, members: readonly ShareMember[]): ReadonlyMap<string, Assignment> {
+function assign(
+  { state, group }: GroupMemberContext,
+  members: readonly ShareMember[],
+): ReadonlyMap<string, Assignment> {
   const { topics } = state.services.image();
   const [first] = members;
   return assignWithSimpleAssignor({

@@ -7,9 +7,9 @@ import type { PendingGroupChange } from "../groups/group-change.ts";
 import { updateGroupEpoch } from "../groups/group-epoch.ts";
 import { currentAssignmentRecord, shareGroupEpochRecord, shareMemberRecord } from "./share-group-records.ts";
 import { isSameMemberMetadata, type ShareMember } from "./share-member.ts";
-import { type MemberInGroup, targetAssignmentFor } from "./target-assignment.ts";
+import { type GroupMemberContext, resolveTargetAssignment } from "./target-assignment.ts";
 
-export interface MemberUpdate extends MemberInGroup {
+export interface MemberUpdate extends GroupMemberContext {
   readonly before: ShareMember;
   /** All topics that members subscribe to, after the update. */
   readonly topicNames: ReadonlySet<string>;
@@ -24,7 +24,7 @@ export function updateShareMember(update: MemberUpdate, change: PendingGroupChan
   const { group, before, member } = update;
   if (!isSameMemberMetadata(before, member)) change.records.push(shareMemberRecord(group.id, member));
   const groupEpoch = updateEpoch(update, change);
-  const target = targetAssignmentFor(update, groupEpoch, change);
+  const target = resolveTargetAssignment(update, groupEpoch, change);
   const isAtTarget = member.epoch === target.epoch;
   if (isAtTarget && groupEpoch === group.epoch) return { member, groupEpoch };
   const assigned = subscriptionOf(update, target.assignment);

@@ -4,8 +4,8 @@ import type { ShareUpdateValue } from "@samsa/protocol/messages/share-update-val
 import { mergeShareStateBatches } from "./combined-batches.ts";
 import {
   fromShareStateBatches,
+  int64ToOffset,
   type ShareStateRecord,
-  toSafeOffset,
   toShareStateBatches,
 } from "./share-state-record.ts";
 import type { SharePartitionKey, ShareStateBatch } from "./share-state-store.ts";
@@ -50,7 +50,7 @@ export function applyShareSnapshot(
     stateEpoch: value.stateEpoch,
     leaderEpoch: value.leaderEpoch,
     highestLeaderEpoch: Math.max(value.leaderEpoch, before?.highestLeaderEpoch ?? value.leaderEpoch),
-    startOffset: toSafeOffset(value.startOffset),
+    startOffset: int64ToOffset(value.startOffset),
     finishedCount: value.deliveryCompleteCount,
     batches: toShareStateBatches(value.stateBatches),
     createdMs: Number(value.createTimestamp),
@@ -61,7 +61,7 @@ export function applyShareSnapshot(
 }
 
 export function applyShareUpdate(before: SharePartitionState, value: ShareUpdateValue): SharePartitionState {
-  const startOffset = startOffsetAfterUpdate(before, toSafeOffset(value.startOffset));
+  const startOffset = startOffsetAfterUpdate(before, int64ToOffset(value.startOffset));
   const leaderEpoch = value.leaderEpoch === unchanged ? before.leaderEpoch : value.leaderEpoch;
   return {
     ...before,

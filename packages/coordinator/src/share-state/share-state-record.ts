@@ -4,7 +4,7 @@ import { shareSnapshotKey } from "@samsa/protocol/messages/share-snapshot-key";
 import { type ShareSnapshotValueStateBatch, shareSnapshotValue } from "@samsa/protocol/messages/share-snapshot-value";
 import { shareUpdateKey } from "@samsa/protocol/messages/share-update-key";
 import { shareUpdateValue } from "@samsa/protocol/messages/share-update-value";
-import { type CoordinatorRecordOf, createRecordSerde, type RecordSerde } from "../runtime/record-serde.ts";
+import { type CoordinatorRecordUnion, createRecordSerde, type RecordSerde } from "../runtime/record-serde.ts";
 import type { ShareStateBatch } from "./share-state-store.ts";
 
 const kinds = {
@@ -12,7 +12,7 @@ const kinds = {
   ShareUpdate: { key: shareUpdateKey, value: shareUpdateValue, valueVersion: 0 },
 } as const;
 
-export type ShareStateRecord = CoordinatorRecordOf<typeof kinds>;
+export type ShareStateRecord = CoordinatorRecordUnion<typeof kinds>;
 
 export const shareStateRecordSerde: RecordSerde<ShareStateRecord> = createRecordSerde(kinds);
 
@@ -21,8 +21,8 @@ type SentBatch = ShareSnapshotValueStateBatch;
 
 export function toShareStateBatches(sent: readonly SentBatch[]): readonly ShareStateBatch[] {
   return sent.map(({ firstOffset, lastOffset, deliveryState, deliveryCount }) => ({
-    first: toSafeOffset(firstOffset),
-    last: toSafeOffset(lastOffset),
+    first: int64ToOffset(firstOffset),
+    last: int64ToOffset(lastOffset),
     state: deliveryState,
     deliveries: deliveryCount,
   }));
@@ -38,6 +38,6 @@ export function fromShareStateBatches(batches: readonly ShareStateBatch[]): Sent
 }
 
 /** Offsets in a log are always safe integers, and no value below -1 has a meaning. */
-export function toSafeOffset(sent: Int64): number {
+export function int64ToOffset(sent: Int64): number {
   return Math.min(Math.max(-1, Number(sent)), Number.MAX_SAFE_INTEGER);
 }

@@ -11,7 +11,7 @@ import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
 import { StreamsGroup } from "./streams-group.ts";
 import { noTasks, tasksToLists } from "./tasks.ts";
-import { type Subtopology, sortedSubtopologies, type Topology } from "./topology/topology.ts";
+import { type StreamsGroupTopology, type Subtopology, sortedSubtopologies } from "./topology/topology.ts";
 
 /** Topology descriptions need a plug-in (KIP-1331), which is not supported. */
 const noDescription = { topologyDescription: null, topologyDescriptionStatus: 0 };
@@ -34,7 +34,7 @@ export const streamsGroupDescribe: CoordinatorOperation<GroupCoordinatorState, G
     },
   );
 
-function describedTopology(topology: Topology): StreamsGroupDescribeResponseTopology {
+function describedTopology(topology: StreamsGroupTopology): StreamsGroupDescribeResponseTopology {
   return {
     epoch: topology.epoch,
     subtopologies: sortedSubtopologies(topology).map((subtopology) => ({

@@ -14,13 +14,17 @@ import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
 import { listPartitionsByEndpoint } from "./endpoint-partitions.ts";
 import { leaveStreamsGroup } from "./leave-streams-group.ts";
-import { groupForHeartbeat, memberAfterHeartbeat, memberForHeartbeat } from "./members/heartbeating-member.ts";
+import {
+  applyHeartbeatToMember,
+  findOrCreateHeartbeatGroup,
+  findOrCreateHeartbeatMember,
+} from "./members/heartbeating-member.ts";
 import { setSessionTimeout } from "./members/member-deadlines.ts";
 import { isSameMemberMetadata, type StreamsMember } from "./members/streams-member.ts";
 import {
   type MemberUpdate,
   reconcileAndRecordMember,
-  targetAssignmentFor,
+  resolveTargetAssignment,
   updateStreamsGroupEpoch,
 } from "./members/update-member.ts";
 import { type StreamsGroupStatus, streamsStatusCode } from "./statuses.ts";
@@ -70,12 +74,12 @@ function heartbeat(
   context: RequestContext,
   change: PendingGroupChange,
 ): StreamsHeartbeatResponse | ApiError {
-  const group = groupForHeartbeat(state, request, change);
+  const group = findOrCreateHeartbeatGroup(state, request, change);
   if (isApiError(group)) return group;
   const owned = ownedOf(request);
-  const before = memberForHeartbeat(group, request, owned);
+  const before = findOrCreateHeartbeatMember(group, request, owned);
   if (isApiError(before)) return before;
-  const member = memberAfterHeartbeat(before, request, context);
+  const member = applyHeartbeatToMember(before, request, context);
   const hasChanged = !group.members.has(member.id) || !isSameMemberMetadata(before, member);
   if (hasChanged) change.records.push(streamsMemberRecord(group.id, member));
   const updated = updateTopology(state, group, request.topology, change);
@@ -84,7 +88,7 @@ function heartbeat(
   if (error !== undefined) return error;
   const update: MemberUpdate = { state, group, member, hasChanged: hasChanged, ...updated };
   const statuses = staleStatus(group, member);
-  const target = targetAssignmentFor(update, updateStreamsGroupEpoch(update, change), statuses, change);
+  const target = resolveTargetAssignment(update, updateStreamsGroupEpoch(update, change), statuses, change);
   const next = reconcileAndRecordMember(update, target, owned, change);
   if (isApiError(next)) return next;
   change.whenAppended(() => setSessionTimeout(state, group.id, member.id));

@@ -3,7 +3,7 @@ import type { Int64 } from "@samsa/protocol";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
 import { type OwnedTasks, type TasksByKind, tasksToLists, toTaskIdList } from "./tasks.ts";
-import type { Topology } from "./topology/topology.ts";
+import type { StreamsGroupTopology } from "./topology/topology.ts";
 
 export type StreamsGroupRecord = Extract<GroupRecord, { type: `StreamsGroup${string}` }>;
 
@@ -27,7 +27,7 @@ export function streamsMemberRecord(groupId: string, member: StreamsMember): Str
   };
 }
 
-export function topologyRecord(groupId: string, topology: Topology): StreamsGroupRecord {
+export function topologyRecord(groupId: string, topology: StreamsGroupTopology): StreamsGroupRecord {
   return { type: "StreamsGroupTopology", key: { groupId }, value: topology };
 }
 

@@ -17,14 +17,14 @@ import { groupTombstones, memberTombstones, type StreamsGroupRecord } from "./st
 import { TaskOwners } from "./task-owners.ts";
 import { noOwnedTasks, type TasksByKind, tasksFromLists } from "./tasks.ts";
 import type { ConfiguredTopology } from "./topology/configured-topology.ts";
-import { subtopologyIdsBySourceTopic, type Topology } from "./topology/topology.ts";
+import { type StreamsGroupTopology, subtopologyIdsBySourceTopic } from "./topology/topology.ts";
 
 export class StreamsGroup extends ModernGroup<StreamsMember> {
   readonly type = "streams";
   validatedTopologyEpoch = 0;
   /** The settings that the assignor last used, by name. */
   assignmentConfigs: ReadonlyMap<string, string> = new Map();
-  topology: Topology | undefined;
+  topology: StreamsGroupTopology | undefined;
   readonly targets = new Map<string, TasksByKind>();
   readonly owners = new TaskOwners();
   /** Not in the log: the topology configured for the existing topics. */

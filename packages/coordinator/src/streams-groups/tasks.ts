@@ -4,7 +4,11 @@
  *
  * Invariants: no sub-topology has an empty set; immutable.
  */
-import { isSamePartitionEpochs, type PartitionEpochs, type PartitionsByTopicId } from "../groups/partition-epochs.ts";
+import {
+  type AssignmentEpochsByPartition,
+  isSamePartitionEpochs,
+  type PartitionsByTopicId,
+} from "../groups/partition-epochs.ts";
 
 export const taskKinds = ["active", "standby", "warmup"] as const;
 export type TaskKind = (typeof taskKinds)[number];
@@ -19,7 +23,7 @@ export type TasksByKind = { readonly [Kind in TaskKind]: TaskSet };
  * A member's tasks by sub-topology id and partition, with the member epoch in which active tasks were assigned; 0 for
  * the others.
  */
-export type OwnedTasks = { readonly [Kind in TaskKind]: PartitionEpochs };
+export type OwnedTasks = { readonly [Kind in TaskKind]: AssignmentEpochsByPartition };
 
 export const noTasks: TasksByKind = { active: new Map(), standby: new Map(), warmup: new Map() };
 export const noOwnedTasks: OwnedTasks = { active: new Map(), standby: new Map(), warmup: new Map() };

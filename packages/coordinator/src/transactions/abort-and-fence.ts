@@ -6,7 +6,7 @@ import {
   epochBumpTransactionVersion,
   isProducerEpochExhausted,
   prepareAbortAndFence,
-  type Transaction,
+  type TransactionMetadata,
   unsetTransactionField,
 } from "./transaction.ts";
 import type { TransactionCoordinatorState } from "./transaction-state.ts";
@@ -14,8 +14,8 @@ import type { TransactionCoordinatorState } from "./transaction-state.ts";
 /** Returns undefined if a new producer id is needed and none is available yet. */
 export function abortAndFenceProducer(
   state: TransactionCoordinatorState,
-  transaction: Transaction,
-): Transaction | undefined {
+  transaction: TransactionMetadata,
+): TransactionMetadata | undefined {
   const isRaised = state.transactionVersion >= epochBumpTransactionVersion;
   const needsProducerId = isRaised && isProducerEpochExhausted(transaction.producerEpoch);
   const nextProducerId = needsProducerId ? state.outside.nextProducerId() : unsetTransactionField;

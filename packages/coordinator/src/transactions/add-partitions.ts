@@ -1,9 +1,9 @@
 /** AddPartitionsToTxn: adds partitions to a producer's transaction, which begins with the first of them. */
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { toClientErrorCode } from "./client-errors.ts";
+import { toTransactionClientErrorCode } from "./client-errors.ts";
 import { type PartitionSet, partitionSetDifference } from "./partition-set.ts";
-import { isWritingMarkers, type Transaction, withAddedPartitions } from "./transaction.ts";
+import { isWritingMarkers, type TransactionMetadata, withAddedPartitions } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionCoordinatorState } from "./transaction-state.ts";
 
@@ -33,10 +33,10 @@ export const addPartitionsToTransaction: CoordinatorOperation<
     const options = { version: request.version, nowMs: state.services.nowMs() };
     return state.change([withAddedPartitions(transaction, request.partitions, options)], errorCode.NONE);
   },
-  refuse: (_request, error) => toClientErrorCode(error),
+  refuse: (_request, error) => toTransactionClientErrorCode(error),
 };
 
-function problem(transaction: Transaction | undefined, request: TransactionPartitions): number {
+function problem(transaction: TransactionMetadata | undefined, request: TransactionPartitions): number {
   if (transaction === undefined) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   // Checked first: ending a transaction may increase the epoch, and the producer would then seem to be fenced.
   if (isWritingMarkers(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;

@@ -10,6 +10,6 @@ export function fencedErrorForVersion(error: number, { knowsFenced }: { readonly
  * Returns the error code for a refused request. Clients cannot fix records that are too large for the log, so they get
  * a general error.
  */
-export function toClientErrorCode(error: number): number {
+export function toTransactionClientErrorCode(error: number): number {
   return error === errorCode.MESSAGE_TOO_LARGE ? errorCode.UNKNOWN_SERVER_ERROR : error;
 }

@@ -10,14 +10,14 @@ import { type Encodable, errorCode } from "@samsa/protocol";
 import type { EndTxnRequest } from "@samsa/protocol/messages/end-txn-request";
 import type { EndTxnResponse } from "@samsa/protocol/messages/end-txn-response";
 import type { CoordinatorOperation, CoordinatorResult } from "../runtime/coordinator-operation.ts";
-import { fencedErrorForVersion, toClientErrorCode } from "./client-errors.ts";
+import { fencedErrorForVersion, toTransactionClientErrorCode } from "./client-errors.ts";
 import {
   completeTransaction,
   epochBumpTransactionVersion,
   isProducerEpochExhausted,
   isWritingMarkers,
   prepareCommitOrAbort,
-  type Transaction,
+  type TransactionMetadata,
   unsetTransactionField,
 } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
@@ -49,12 +49,12 @@ export const endTransaction: CoordinatorOperation<
       response: failed(fencedErrorForVersion(error, { knowsFenced: apiVersion >= knowsFencedVersion })),
     };
   },
-  refuse: (_request, error) => failed(toClientErrorCode(error)),
+  refuse: (_request, error) => failed(toTransactionClientErrorCode(error)),
 };
 
 function end(
   state: TransactionCoordinatorState,
-  transaction: Transaction,
+  transaction: TransactionMetadata,
   { committed: isCommit }: EndTxnRequest,
   isRaised: boolean,
 ): CoordinatorResult<TransactionRecord, Response> {
@@ -70,7 +70,7 @@ function end(
 }
 
 /** The response has the producer id and epoch for the next transaction. */
-function response(transaction: Transaction | undefined): Response {
+function response(transaction: TransactionMetadata | undefined): Response {
   const { producerId, producerEpoch } = transaction ?? {
     producerId: unsetTransactionField,
     producerEpoch: unsetTransactionField,
@@ -82,7 +82,7 @@ function failed(error: number): Response {
   return { errorCode: error, producerId: unsetTransactionField, producerEpoch: unsetTransactionField };
 }
 
-function judge(transaction: Transaction | undefined, request: EndTxnRequest): Decision {
+function judge(transaction: TransactionMetadata | undefined, request: EndTxnRequest): Decision {
   if (transaction?.producerId !== request.producerId) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   if (transaction.producerEpoch !== request.producerEpoch) return errorCode.PRODUCER_FENCED;
   if (isWritingMarkers(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
@@ -90,7 +90,7 @@ function judge(transaction: Transaction | undefined, request: EndTxnRequest): De
   return hasEndedAs(transaction, request) ? errorCode.NONE : errorCode.INVALID_TXN_STATE;
 }
 
-function judgeRaised(transaction: Transaction | undefined, request: EndTxnRequest): Decision {
+function judgeRaised(transaction: TransactionMetadata | undefined, request: EndTxnRequest): Decision {
   if (transaction === undefined) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   if (isWritingMarkers(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
   const isOfProducerBefore = isLastOfProducerBefore(transaction, request);
@@ -107,11 +107,14 @@ function judgeRaised(transaction: Transaction | undefined, request: EndTxnReques
  * Whether this is a repeated request whose first attempt used the last epoch of the producer id, so that the
  * transactional id now has another one.
  */
-function isLastOfProducerBefore(transaction: Transaction, { producerId, producerEpoch }: EndTxnRequest): boolean {
+function isLastOfProducerBefore(
+  transaction: TransactionMetadata,
+  { producerId, producerEpoch }: EndTxnRequest,
+): boolean {
   const isFirstEpoch = transaction.producerEpoch === 0 && transaction.producerId !== producerId;
   return isFirstEpoch && transaction.previousProducerId === producerId && isProducerEpochExhausted(producerEpoch);
 }
 
-function hasEndedAs({ status }: Transaction, { committed }: EndTxnRequest): boolean {
+function hasEndedAs({ status }: TransactionMetadata, { committed }: EndTxnRequest): boolean {
   return status === (committed ? "CompleteCommit" : "CompleteAbort");
 }

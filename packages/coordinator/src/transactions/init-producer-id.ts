@@ -10,14 +10,14 @@ import type { InitProducerIdRequest } from "@samsa/protocol/messages/init-produc
 import type { InitProducerIdResponse } from "@samsa/protocol/messages/init-producer-id-response";
 import type { CoordinatorOperation, CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import { abortAndFenceProducer } from "./abort-and-fence.ts";
-import { fencedErrorForVersion, toClientErrorCode } from "./client-errors.ts";
+import { fencedErrorForVersion, toTransactionClientErrorCode } from "./client-errors.ts";
 import {
   isProducerEpochExhausted,
   isWritingMarkers,
   newTransaction,
-  type Transaction,
+  type TransactionMetadata,
   unsetTransactionField,
-  withNewProducer,
+  withNewProducerEpoch,
 } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionCoordinatorState } from "./transaction-state.ts";
@@ -52,14 +52,14 @@ export const initTransactionalProducerId: CoordinatorOperation<
     const { producerId, producerEpoch } = next;
     return state.change([next], { errorCode: errorCode.NONE, producerId, producerEpoch });
   },
-  refuse: (_request, error) => failed(toClientErrorCode(error)),
+  refuse: (_request, error) => failed(toTransactionClientErrorCode(error)),
 };
 
 function failed(error: number): Response {
   return { errorCode: error, producerId: unsetTransactionField, producerEpoch: unsetTransactionField };
 }
 
-function knownOrNew(state: TransactionCoordinatorState, transactionalId: string): Transaction | undefined {
+function knownOrNew(state: TransactionCoordinatorState, transactionalId: string): TransactionMetadata | undefined {
   const known = state.get(transactionalId);
   if (known !== undefined) return known;
   const producerId = state.outside.nextProducerId();
@@ -67,7 +67,7 @@ function knownOrNew(state: TransactionCoordinatorState, transactionalId: string)
 }
 
 /** Whether the producer id and epoch in the request, if any, are those of the last producer. */
-function mayGoOn(transaction: Transaction, { producerId, producerEpoch }: InitProducerIdRequest): boolean {
+function mayGoOn(transaction: TransactionMetadata, { producerId, producerEpoch }: InitProducerIdRequest): boolean {
   if (
     producerId === unsetTransactionField ||
     transaction.producerEpoch === unsetTransactionField ||
@@ -80,9 +80,9 @@ function mayGoOn(transaction: Transaction, { producerId, producerEpoch }: InitPr
 /** Returns the next state or an error code. */
 function nextProducer(
   state: TransactionCoordinatorState,
-  transaction: Transaction,
+  transaction: TransactionMetadata,
   request: InitProducerIdRequest,
-): Transaction | number {
+): TransactionMetadata | number {
   const { producerId, producerEpoch, lastProducerEpoch } = transaction;
   const { transactionTimeoutMs: timeoutMs, producerEpoch: claimedEpoch } = request;
   const isNew = request.producerId === unsetTransactionField;
@@ -91,15 +91,15 @@ function nextProducer(
   if (!isNew && !isCurrent) {
     if (claimedEpoch !== lastProducerEpoch) return errorCode.PRODUCER_FENCED;
     // The request is a retry after a lost response.
-    return withNewProducer(transaction, { producerId, producerEpoch, lastProducerEpoch, timeoutMs }, nowMs);
+    return withNewProducerEpoch(transaction, { producerId, producerEpoch, lastProducerEpoch, timeoutMs }, nowMs);
   }
   const last = isNew ? unsetTransactionField : producerEpoch;
   if (!isProducerEpochExhausted(producerEpoch)) {
     const next = { producerId, producerEpoch: producerEpoch + 1, lastProducerEpoch: last, timeoutMs };
-    return withNewProducer(transaction, next, nowMs);
+    return withNewProducerEpoch(transaction, next, nowMs);
   }
   const nextProducerId = state.outside.nextProducerId();
   if (nextProducerId === undefined) return errorCode.COORDINATOR_LOAD_IN_PROGRESS;
   const next = { producerId: nextProducerId, producerEpoch: 0, lastProducerEpoch: last, timeoutMs };
-  return withNewProducer(transaction, next, nowMs);
+  return withNewProducerEpoch(transaction, next, nowMs);
 }

@@ -4,13 +4,13 @@ import type { ListTransactionsRequest } from "@samsa/protocol/messages/list-tran
 import type { ListTransactionsResponse } from "@samsa/protocol/messages/list-transactions-response";
 import type { RE2JS } from "re2js";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { type Transaction, transactionStatuses } from "./transaction.ts";
+import { type TransactionMetadata, transactionStatuses } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionCoordinatorState } from "./transaction-state.ts";
 
 /** Selects the transactions to list. */
 export interface TransactionFilter {
-  matches(transaction: Transaction, nowMs: number): boolean;
+  matches(transaction: TransactionMetadata, nowMs: number): boolean;
 }
 
 export const listTransactions: CoordinatorOperation<

@@ -7,7 +7,7 @@ import { errorByCode, errorCode } from "@samsa/protocol";
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices } from "../runtime/coordinator-state.ts";
 import { iteratePartitions, type TopicPartition } from "./partition-set.ts";
-import { completeTransaction, type Transaction } from "./transaction.ts";
+import { completeTransaction, type TransactionMetadata } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionMarker, TransactionServices } from "./transaction-services.ts";
 
@@ -16,7 +16,7 @@ const retryDelayMs = { min: 50, max: 500 };
 
 /** How far the markers of one transaction are written. */
 interface MarkerProgress {
-  readonly transaction: Transaction;
+  readonly transaction: TransactionMetadata;
   /** Partitions without a marker. */
   readonly missing: Set<TopicPartition>;
   /** Missing partitions to retry. */
@@ -24,7 +24,7 @@ interface MarkerProgress {
   retries: number;
 }
 
-type Change = (transaction: Transaction) => CoordinatorResult<TransactionRecord, void>;
+type Change = (transaction: TransactionMetadata) => CoordinatorResult<TransactionRecord, void>;
 
 export class TransactionMarkerWriter {
   readonly #services: CoordinatorServices<TransactionRecord>;
@@ -37,7 +37,7 @@ export class TransactionMarkerWriter {
     this.#change = change;
   }
 
-  write(transaction: Transaction): void {
+  write(transaction: TransactionMetadata): void {
     const partitions = [...iteratePartitions(transaction.partitions)];
     const progress = { transaction, missing: new Set(partitions), failed: [], retries: 0 };
     this.#try(progress, partitions);
@@ -64,7 +64,7 @@ export class TransactionMarkerWriter {
     return this.#services.image().topics.topic(topic)?.partitions.has(partition) === true;
   }
 
-  #isDone({ transactionalId }: Transaction, { topic, partition }: TopicPartition, error: number): boolean {
+  #isDone({ transactionalId }: TransactionMetadata, { topic, partition }: TopicPartition, error: number): boolean {
     if (error === errorCode.NONE) return true;
     const { logger } = this.#services;
     const what = `${topic}-${partition} refused the transaction marker of ${transactionalId}: ${errorByCode(error).name}`;
@@ -89,11 +89,11 @@ export class TransactionMarkerWriter {
     });
   }
 
-  #complete(transaction: Transaction): void {
+  #complete(transaction: TransactionMetadata): void {
     this.#services.perform(() => this.#change(completeTransaction(transaction, this.#services.nowMs())));
   }
 }
 
-function markerOf({ producerId, producerEpoch, status, version }: Transaction): TransactionMarker {
+function markerOf({ producerId, producerEpoch, status, version }: TransactionMetadata): TransactionMarker {
   return { producerId, producerEpoch, isCommit: status === "PrepareCommit", transactionVersion: version };
 }

@@ -1,7 +1,7 @@
 /** Periodic cleanup: aborts transactions that have timed out, and removes transactional ids that have expired. */
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import { abortAndFenceProducer } from "./abort-and-fence.ts";
-import { isWritingMarkers, type Transaction } from "./transaction.ts";
+import { isWritingMarkers, type TransactionMetadata } from "./transaction.ts";
 import { type TransactionRecord, transactionTombstone } from "./transaction-record.ts";
 import type { TransactionCoordinatorState } from "./transaction-state.ts";
 
@@ -9,7 +9,7 @@ export function abortTimedOutTransactions(
   state: TransactionCoordinatorState,
 ): CoordinatorResult<TransactionRecord, void> {
   const nowMs = state.services.nowMs();
-  const aborted: Transaction[] = [];
+  const aborted: TransactionMetadata[] = [];
   for (const transaction of state.all()) {
     const { status, startMs, timeoutMs, transactionalId } = transaction;
     if (status !== "Ongoing" || startMs + timeoutMs >= nowMs) continue;

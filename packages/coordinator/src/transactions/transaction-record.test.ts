@@ -2,11 +2,11 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { toPartitionSet } from "./partition-set.ts";
-import { newTransaction, prepareCommitOrAbort, withAddedPartitions, withNewProducer } from "./transaction.ts";
+import { newTransaction, prepareCommitOrAbort, withAddedPartitions, withNewProducerEpoch } from "./transaction.ts";
 import { transactionFromRecord, transactionRecordSerde, transactionToRecord } from "./transaction-record.ts";
 
 const producer = { producerId: 0, producerEpoch: 4, lastProducerEpoch: -1, timeoutMs: 60_000 };
-const empty = withNewProducer(newTransaction("a", 0), producer, 1_797_758_621_195);
+const empty = withNewProducerEpoch(newTransaction("a", 0), producer, 1_797_758_621_195);
 const partitions = toPartitionSet([{ name: "t", partitions: [0] }]);
 const open = withAddedPartitions(empty, partitions, { version: 2, nowMs: 1_797_758_625_052 });
 

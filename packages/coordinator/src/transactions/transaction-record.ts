@@ -2,15 +2,15 @@
 import { ProtocolError } from "@samsa/protocol";
 import { transactionLogKey } from "@samsa/protocol/messages/transaction-log-key";
 import { type TransactionLogValue, transactionLogValue } from "@samsa/protocol/messages/transaction-log-value";
-import { type CoordinatorRecordOf, createRecordSerde, type RecordSerde } from "../runtime/record-serde.ts";
+import { type CoordinatorRecordUnion, createRecordSerde, type RecordSerde } from "../runtime/record-serde.ts";
 import { toPartitionSet } from "./partition-set.ts";
-import { type Transaction, transactionStatuses, unsetTransactionField } from "./transaction.ts";
+import { type TransactionMetadata, transactionStatuses, unsetTransactionField } from "./transaction.ts";
 
 const kinds = {
   TransactionLog: { key: transactionLogKey, value: transactionLogValue, valueVersion: 1 },
 } as const;
 
-export type TransactionRecord = CoordinatorRecordOf<typeof kinds>;
+export type TransactionRecord = CoordinatorRecordUnion<typeof kinds>;
 
 const oldVersion = 0;
 /** Defaults for the fields that the old version of values lacks. */
@@ -37,7 +37,7 @@ export function transactionRecordSerde(transactionVersion: () => number): Record
   };
 }
 
-export function transactionToRecord(transaction: Transaction): TransactionRecord {
+export function transactionToRecord(transaction: TransactionMetadata): TransactionRecord {
   const { transactionalId, status, partitions } = transaction;
   return {
     type: "TransactionLog",
@@ -61,11 +61,11 @@ export function transactionToRecord(transaction: Transaction): TransactionRecord
   };
 }
 
-export function transactionTombstone({ transactionalId }: Transaction): TransactionRecord {
+export function transactionTombstone({ transactionalId }: TransactionMetadata): TransactionRecord {
   return { type: "TransactionLog", key: { transactionalId }, value: null };
 }
 
-export function transactionFromRecord(transactionalId: string, value: TransactionLogValue): Transaction {
+export function transactionFromRecord(transactionalId: string, value: TransactionLogValue): TransactionMetadata {
   const status = transactionStatuses[value.transactionStatus];
   if (status === undefined)
     throw new ProtocolError("transactionStatus", `unknown transaction status ${value.transactionStatus}`);

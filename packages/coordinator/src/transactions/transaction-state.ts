@@ -7,7 +7,7 @@
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState } from "../runtime/coordinator-state.ts";
 import { TransactionMarkerWriter } from "./marker-writer.ts";
-import { isWritingMarkers, type Transaction } from "./transaction.ts";
+import { isWritingMarkers, type TransactionMetadata } from "./transaction.ts";
 import { abortTimedOutTransactions, removeExpiredTransactionalIds } from "./transaction-expiry.ts";
 import { type TransactionRecord, transactionFromRecord, transactionToRecord } from "./transaction-record.ts";
 import type { TransactionServices } from "./transaction-services.ts";
@@ -17,7 +17,7 @@ const transactionVersionFeature = "transaction.version";
 export class TransactionCoordinatorState implements CoordinatorState<TransactionRecord> {
   readonly services: CoordinatorServices<TransactionRecord>;
   readonly outside: TransactionServices;
-  readonly #transactions = new Map<string, Transaction>();
+  readonly #transactions = new Map<string, TransactionMetadata>();
   readonly #markers: TransactionMarkerWriter;
 
   constructor(services: CoordinatorServices<TransactionRecord>, outside: TransactionServices) {
@@ -28,11 +28,11 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
     );
   }
 
-  get(transactionalId: string): Transaction | undefined {
+  get(transactionalId: string): TransactionMetadata | undefined {
     return this.#transactions.get(transactionalId);
   }
 
-  all(): IterableIterator<Transaction> {
+  all(): IterableIterator<TransactionMetadata> {
     return this.#transactions.values();
   }
 
@@ -42,7 +42,10 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
   }
 
   /** Applies the next states of transactions, and starts writing markers for those that end. */
-  change<Response>(next: readonly Transaction[], response: Response): CoordinatorResult<TransactionRecord, Response> {
+  change<Response>(
+    next: readonly TransactionMetadata[],
+    response: Response,
+  ): CoordinatorResult<TransactionRecord, Response> {
     return {
       records: next.map(transactionToRecord),
       response,

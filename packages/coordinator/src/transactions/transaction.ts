@@ -21,7 +21,7 @@ export const transactionStatuses = [
 
 export type TransactionStatus = (typeof transactionStatuses)[number];
 
-export interface Transaction {
+export interface TransactionMetadata {
   readonly transactionalId: string;
   readonly producerId: number;
   /** -1: there is no producer yet. */
@@ -54,15 +54,19 @@ export function isProducerEpochExhausted(epoch: number): boolean {
 }
 
 /** Whether markers are being written; the transaction cannot change until that is done. */
-export function isWritingMarkers({ status }: Transaction): boolean {
+export function isWritingMarkers({ status }: TransactionMetadata): boolean {
   return status === "PrepareCommit" || status === "PrepareAbort";
 }
 
-function changed(transaction: Transaction, nowMs: number, changes: Partial<Transaction>): Transaction {
+function changed(
+  transaction: TransactionMetadata,
+  nowMs: number,
+  changes: Partial<TransactionMetadata>,
+): TransactionMetadata {
   return { ...transaction, previousProducerId: transaction.producerId, lastUpdateMs: nowMs, ...changes };
 }
 
-export function newTransaction(transactionalId: string, producerId: number): Transaction {
+export function newTransaction(transactionalId: string, producerId: number): TransactionMetadata {
   return {
     ...{
       transactionalId,
@@ -80,10 +84,14 @@ export function newTransaction(transactionalId: string, producerId: number): Tra
   };
 }
 
-type ProducerOf = Pick<Transaction, "producerId" | "producerEpoch" | "lastProducerEpoch" | "timeoutMs">;
+type ProducerOf = Pick<TransactionMetadata, "producerId" | "producerEpoch" | "lastProducerEpoch" | "timeoutMs">;
 
 /** Returns the state with a new producer, which fences any with another epoch. */
-export function withNewProducer(transaction: Transaction, producer: ProducerOf, nowMs: number): Transaction {
+export function withNewProducerEpoch(
+  transaction: TransactionMetadata,
+  producer: ProducerOf,
+  nowMs: number,
+): TransactionMetadata {
   return changed(transaction, nowMs, {
     ...producer,
     status: "Empty",
@@ -93,10 +101,10 @@ export function withNewProducer(transaction: Transaction, producer: ProducerOf, 
 }
 
 export function withAddedPartitions(
-  transaction: Transaction,
+  transaction: TransactionMetadata,
   added: PartitionSet,
   { version, nowMs }: { readonly version: number; readonly nowMs: number },
-): Transaction {
+): TransactionMetadata {
   const startMs = transaction.status === "Ongoing" ? transaction.startMs : nowMs;
   const partitions = partitionSetUnion(transaction.partitions, added);
   return changed(transaction, nowMs, { status: "Ongoing", partitions, startMs, version });
@@ -112,9 +120,9 @@ export interface EndTransactionOptions {
 
 /** Returns the state after the decision to commit or abort; the markers are still to be written. */
 export function prepareCommitOrAbort(
-  transaction: Transaction,
+  transaction: TransactionMetadata,
   { isCommit, version, nextProducerId, nowMs }: EndTransactionOptions,
-): Transaction {
+): TransactionMetadata {
   const { producerEpoch, status } = transaction;
   const isRaised = version >= epochBumpTransactionVersion;
   return changed(transaction, nowMs, {
@@ -129,9 +137,9 @@ export function prepareCommitOrAbort(
 
 /** Returns the state in which the open transaction is aborted and its producer fenced. */
 export function prepareAbortAndFence(
-  transaction: Transaction,
+  transaction: TransactionMetadata,
   options: Omit<EndTransactionOptions, "isCommit">,
-): Transaction {
+): TransactionMetadata {
   const aborting = prepareCommitOrAbort(transaction, { ...options, isCommit: false });
   if (options.version >= epochBumpTransactionVersion) return aborting;
   return {
@@ -146,7 +154,7 @@ function epochAfter(epoch: number): number {
 }
 
 /** Returns the state when every partition has its marker. */
-export function completeTransaction(transaction: Transaction, nowMs: number): Transaction {
+export function completeTransaction(transaction: TransactionMetadata, nowMs: number): TransactionMetadata {
   const { nextProducerId, status } = transaction;
   return changed(transaction, nowMs, {
     status: status === "PrepareCommit" ? "CompleteCommit" : "CompleteAbort",

@@ -6,7 +6,7 @@ import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import type { TransactionPartitions } from "./add-partitions.ts";
 import { emptyPartitionSet, type PartitionSet, partitionSetDifference } from "./partition-set.ts";
-import { isWritingMarkers, type Transaction } from "./transaction.ts";
+import { isWritingMarkers, type TransactionMetadata } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionCoordinatorState } from "./transaction-state.ts";
 
@@ -35,7 +35,10 @@ export const verifyPartitionsInTransaction: CoordinatorOperation<
   refuse: (_request, error) => ({ errorCode: error, absent: emptyPartitionSet }),
 };
 
-function problem(transaction: Transaction | undefined, request: Omit<TransactionPartitions, "version">): number {
+function problem(
+  transaction: TransactionMetadata | undefined,
+  request: Omit<TransactionPartitions, "version">,
+): number {
   if (transaction?.producerId !== request.producerId) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   if (transaction.producerEpoch !== request.producerEpoch) return errorCode.PRODUCER_FENCED;
   return isWritingMarkers(transaction) ? errorCode.CONCURRENT_TRANSACTIONS : errorCode.NONE;

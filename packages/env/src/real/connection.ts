@@ -13,7 +13,12 @@ import net from "node:net";
 import type { BufferOrFileRange, Connection, ConnectionOwner, SocketFactory, TlsOptions } from "../network.ts";
 import { realClock } from "./clock.ts";
 import { FileRangeWriteQueue } from "./range-writes.ts";
-import { bytesAcceptedByKernel, detachSocketHandle, fileDescriptorOfHandle, socketHandleOf } from "./socket-handle.ts";
+import {
+  bytesAcceptedByKernel,
+  detachSocketHandle,
+  fileDescriptorOfHandle,
+  nativeSocketHandle,
+} from "./socket-handle.ts";
 import { loadZeroCopySystemCalls } from "./system-calls.ts";
 import { connectTls } from "./tls.ts";
 import type { TlsListener } from "./tls-listener.ts";
@@ -315,7 +320,7 @@ export class RealConnection implements Connection {
    * that.
    */
   #descriptorNow(): number {
-    const handle = socketHandleOf(this.#socket);
+    const handle = nativeSocketHandle(this.#socket);
     if (handle !== this.#knownHandle) {
       this.#knownHandle = handle;
       this.#descriptor = fileDescriptorOfHandle(handle);

@@ -3,10 +3,10 @@ import { FileSystemError } from "../file-system.ts";
 
 /** A call that failed without an error (for example because nothing was written) becomes an I/O error. */
 export function fileSystemError(operation: string, path: string, cause: unknown, written = 0): FileSystemError {
-  return new FileSystemError({ code: errorCodeOf(cause) ?? "EIO", operation, path, written, cause });
+  return new FileSystemError({ code: readSystemErrorCode(cause) ?? "EIO", operation, path, written, cause });
 }
 
-export function errorCodeOf(error: unknown): string | undefined {
+export function readSystemErrorCode(error: unknown): string | undefined {
   if (!Error.isError(error) || !("code" in error)) return undefined;
   return typeof error.code === "string" ? error.code : undefined;
 }

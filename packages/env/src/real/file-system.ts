@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { File, FileLock, FileStatus, FileSystem, ReplaceFileOptions } from "../file-system.ts";
 import { RealFile } from "./file.ts";
-import { errorCodeOf, fileSystemError } from "./file-system-error.ts";
+import { fileSystemError, readSystemErrorCode } from "./file-system-error.ts";
 import { lockFile } from "./lock.ts";
 
 type Mode = "read" | "write" | "create";
@@ -32,7 +32,7 @@ export const realFileSystem: FileSystem = {
     try {
       return statusOf(await fs.promises.stat(path, { bigint: true }));
     } catch (cause) {
-      if (errorCodeOf(cause) === "ENOENT") return undefined;
+      if (readSystemErrorCode(cause) === "ENOENT") return undefined;
       throw fileSystemError("status", path, cause);
     }
   },
@@ -172,7 +172,7 @@ async function makeOneDirectory(path: string): Promise<boolean> {
     // For an existing directory, the error depends on the platform: EEXIST, EISDIR, EPERM, EROFS.
     const status = await fs.promises.stat(path).catch(() => undefined);
     if (status?.isDirectory() === true) return true;
-    if (errorCodeOf(error) !== "ENOENT" || dirname(path) === path) throw error;
+    if (readSystemErrorCode(error) !== "ENOENT" || dirname(path) === path) throw error;
     return false;
   }
 }

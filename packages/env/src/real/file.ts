@@ -10,7 +10,7 @@ import fs from "node:fs";
 import type { File, FileRange, FileSystemError } from "../file-system.ts";
 import { RealFileRange } from "./file-range.ts";
 import { fileSystemError } from "./file-system-error.ts";
-import { SentBytesAttribute } from "./sent-bytes-attribute.ts";
+import { SentBytesFileAttribute } from "./sent-bytes-attribute.ts";
 import { loadZeroCopySystemCalls } from "./system-calls.ts";
 import { fileReadLimiter } from "./thread-pool.ts";
 
@@ -38,7 +38,7 @@ export class RealFile implements File {
   readonly #calls: Call[] = [];
   /** The ranges that are not sent yet. */
   #ranges: Set<RealFileRange> | undefined;
-  #sentMark: SentBytesAttribute | undefined;
+  #sentMark: SentBytesFileAttribute | undefined;
   #closed: Promise<void> | undefined;
   #idle: (() => void) | undefined;
 
@@ -175,8 +175,8 @@ export class RealFile implements File {
     return this.#now("status", () => this.#mark.read());
   }
 
-  get #mark(): SentBytesAttribute {
-    this.#sentMark ??= new SentBytesAttribute(this.#descriptor);
+  get #mark(): SentBytesFileAttribute {
+    this.#sentMark ??= new SentBytesFileAttribute(this.#descriptor);
     return this.#sentMark;
   }
 

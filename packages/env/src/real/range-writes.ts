@@ -9,7 +9,7 @@ import assert from "node:assert";
 import type net from "node:net";
 import type { BufferOrFileRange } from "../network.ts";
 import { type FileRangeSocket, RealFileRange } from "./file-range.ts";
-import { fileDescriptorOfHandle, socketHandleOf } from "./socket-handle.ts";
+import { fileDescriptorOfHandle, nativeSocketHandle } from "./socket-handle.ts";
 import { loadZeroCopySystemCalls } from "./system-calls.ts";
 
 interface Write {
@@ -108,7 +108,7 @@ export class FileRangeWriteQueue implements FileRangeSocket {
   }
 
   descriptor(): number {
-    const descriptor = this.#socket.destroyed ? -1 : fileDescriptorOfHandle(socketHandleOf(this.#socket));
+    const descriptor = this.#socket.destroyed ? -1 : fileDescriptorOfHandle(nativeSocketHandle(this.#socket));
     if (descriptor < 0) throw new Error("The connection was closed");
     return descriptor;
   }

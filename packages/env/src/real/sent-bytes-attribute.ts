@@ -12,7 +12,7 @@ import { loadZeroCopySystemCalls } from "./system-calls.ts";
 const stickyBit = 0o1000;
 const permissionBits = 0o7777;
 
-export class SentBytesAttribute {
+export class SentBytesFileAttribute {
   readonly #descriptor: number;
   #position: number | undefined;
   /** Whether this process has stored the attribute and the bit. */

@@ -4,7 +4,7 @@
 import type net from "node:net";
 
 /** Returns null if the socket is closed. A plain property access, which V8 can optimize. */
-export function socketHandleOf(socket: net.Socket): unknown {
+export function nativeSocketHandle(socket: net.Socket): unknown {
   return (socket as unknown as { readonly _handle: unknown })._handle;
 }
 
@@ -13,7 +13,7 @@ export function socketHandleOf(socket: net.Socket): unknown {
  * it. Returns undefined, and changes nothing, if this version of Node has other handles.
  */
 export function detachSocketHandle(socket: net.Socket): object | undefined {
-  const handle = socketHandleOf(socket);
+  const handle = nativeSocketHandle(socket);
   if (typeof handle !== "object" || handle === null) return undefined;
   if (!("useUserBuffer" in handle) || typeof handle.useUserBuffer !== "function") return undefined;
   Reflect.set(socket, "_handle", null);
@@ -22,7 +22,7 @@ export function detachSocketHandle(socket: net.Socket): object | undefined {
 }
 
 /** Returns the TCP socket below a TLS socket, which keeps its address after it is closed. */
-export function tcpSocketOf(socket: net.Socket): net.Socket {
+export function underlyingTcpSocket(socket: net.Socket): net.Socket {
   return (Reflect.get(socket, "_parent") as net.Socket | undefined | null) ?? socket;
 }
 
@@ -41,7 +41,7 @@ export function fileDescriptorOfHandle(handle: unknown): number {
  * that.
  */
 export function bytesAcceptedByKernel(socket: net.Socket): number {
-  const handle = socketHandleOf(socket);
+  const handle = nativeSocketHandle(socket);
   if (typeof handle === "object" && handle !== null && "writeQueueSize" in handle && "bytesWritten" in handle) {
     const { writeQueueSize, bytesWritten } = handle;
     if (typeof writeQueueSize === "number" && typeof bytesWritten === "number") return bytesWritten - writeQueueSize;
@@ -57,7 +57,7 @@ const brokenRecord = Buffer.from([0x17, 0x03, 0x03, 0x00, 0x20, ...Buffer.alloc(
  * function for it, but OpenSSL sends an alert when it reads an invalid record.
  */
 export function sendTlsAlert(socket: net.Socket): void {
-  const handle = socketHandleOf(socket);
+  const handle = nativeSocketHandle(socket);
   if (typeof handle === "object" && handle !== null && "receive" in handle && typeof handle.receive === "function") {
     handle.receive(brokenRecord);
   }

@@ -14,7 +14,7 @@ import type { Server, TLSSocket } from "node:tls";
 import type { Logger } from "../logger.ts";
 import type { TlsListenerOptions } from "../network.ts";
 import { realClock } from "./clock.ts";
-import { sendTlsAlert, tcpSocketOf } from "./socket-handle.ts";
+import { sendTlsAlert, underlyingTcpSocket } from "./socket-handle.ts";
 import { setImmediate } from "./timers.ts";
 import { describeCertificateFailure, describeCertificateWeakness, describeHandshakeFailure } from "./tls-failure.ts";
 import { allowPartialTrustChain, tlsTrustOptions } from "./trust-anchors.ts";
@@ -174,7 +174,7 @@ export class TlsListener {
   }
 
   #refuse(socket: net.Socket, reason: string): void {
-    const { remoteAddress, remotePort } = tcpSocketOf(socket);
+    const { remoteAddress, remotePort } = underlyingTcpSocket(socket);
     this.#logger.warn(`Closed connection from ${remoteAddress}:${remotePort} during the TLS handshake: ${reason}`);
   }
 

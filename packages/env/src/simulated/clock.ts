@@ -1,7 +1,7 @@
 /** Virtual time. It does not advance while code runs, and jumps to the next event. */
 import assert from "node:assert";
 import type { Clock, Timer } from "../clock.ts";
-import type { HostProcess, Timeline } from "./timeline.ts";
+import type { HostProcess, SimulationTimeline } from "./timeline.ts";
 
 /** Virtual time starts at 2026-01-01T00:00:00Z, for realistic timestamps. */
 const epochMs = 1_767_225_600_000;
@@ -14,11 +14,11 @@ export interface ClockSkew {
 }
 
 export class SimulatedClock implements Clock {
-  readonly #timeline: Timeline;
+  readonly #timeline: SimulationTimeline;
   readonly #process: HostProcess;
   readonly #error: ClockSkew;
 
-  constructor(timeline: Timeline, process: HostProcess, error: ClockSkew) {
+  constructor(timeline: SimulationTimeline, process: HostProcess, error: ClockSkew) {
     this.#timeline = timeline;
     this.#process = process;
     this.#error = error;

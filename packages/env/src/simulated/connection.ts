@@ -12,7 +12,7 @@ import { SimulatedFileRange } from "./file-range.ts";
 import type { SimulatedInternet } from "./internet.ts";
 import { networkError } from "./network-error.ts";
 import type { NetworkHost } from "./network-host.ts";
-import { Pipe, type PipeEvent } from "./pipe.ts";
+import { type PipeEvent, SimulatedPipe } from "./pipe.ts";
 import type { HostProcess } from "./timeline.ts";
 
 type Done = (error: Error | undefined) => void;
@@ -48,7 +48,7 @@ export class SimulatedConnection implements Connection {
   readonly #internet: SimulatedInternet;
   readonly #host: NetworkHost;
   readonly #process: HostProcess;
-  readonly #outgoing: Pipe;
+  readonly #outgoing: SimulatedPipe;
   #owner: ConnectionOwner | undefined;
   #state: "connecting" | "open" | "closed" = "connecting";
   #paused = false;
@@ -77,7 +77,7 @@ export class SimulatedConnection implements Connection {
     this.localPort = addresses.localPort;
     this.remoteAddress = addresses.remoteAddress;
     this.remotePort = addresses.remotePort;
-    this.#outgoing = new Pipe(internet, { from: host, to }, addresses, {
+    this.#outgoing = new SimulatedPipe(internet, { from: host, to }, addresses, {
       arrived: (item) => this.#reached(to, item),
       lost: (code) => this.fail(code),
     });

@@ -2,7 +2,7 @@
  * The head of a spinning disk. Moving it takes time, so that the order of accesses matters. A block's position on the
  * disk is its position in its file, as if all files started at the same place.
  */
-import type { FileNode } from "./disk-node.ts";
+import type { FileInode } from "./disk-node.ts";
 
 export interface DiskSeekTime {
   /** The rotational latency before any block but the next one. */
@@ -21,14 +21,14 @@ export interface DiskHeadMovement {
 
 const megabyte = 1_048_576;
 
-export class DiskHead {
+export class SimulatedDiskHead {
   way: DiskHeadMovement = { from: 0, to: 0, leavesUs: 0, arrivesUs: 0 };
-  #file: FileNode | undefined;
+  #file: FileInode | undefined;
   #position = 0;
 
   /** Moves the head across a part of a file, and returns the delay until it gets there. */
   move(
-    file: FileNode,
+    file: FileInode,
     part: { readonly from: number; readonly to: number },
     nowUs: number,
     seek: DiskSeekTime,

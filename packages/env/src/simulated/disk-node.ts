@@ -2,7 +2,7 @@
  * Files and directories as the kernel and the disk know them: what processes see (`current`), what survives a power
  * failure (`durable`), and for files the changes in between.
  */
-import type { Prng } from "./prng.ts";
+import type { SeededPrng } from "./prng.ts";
 import { SparseBytes } from "./sparse-bytes.ts";
 
 type ContentChange = { readonly bytes: Buffer; readonly position: number } | { readonly size: number };
@@ -19,7 +19,7 @@ export type UnsyncedWritePolicy = "random" | "lost" | "kept";
 /** Above this limit, the kernel writes the oldest changes back without a sync. */
 const unsyncedBytesMax = 16 * 1024 * 1024;
 
-export class FileNode {
+export class FileInode {
   current = new SparseBytes();
   modifiedMs = 0;
   /** See `File.sentUpTo`. */
@@ -36,8 +36,8 @@ export class FileNode {
   }
 
   /** Returns a durable copy, like one made by a backup tool. */
-  copy(): FileNode {
-    const copy = new FileNode();
+  copy(): FileInode {
+    const copy = new FileInode();
     copy.current = this.current.copy();
     copy.#durable = this.current.copy();
     copy.modifiedMs = this.modifiedMs;
@@ -91,7 +91,7 @@ export class FileNode {
   /**
    * After a failed sync, Linux marks the pages as clean, so the next sync does not report them; only some were written.
    */
-  failSync(prng: Prng): void {
+  failSync(prng: SeededPrng): void {
     for (const change of this.#unsynced) {
       if (prng.chance(0.5)) this.#settle(change);
       else this.#isAbandoned = true;
@@ -100,7 +100,7 @@ export class FileNode {
     this.#unsyncedBytes = 0;
   }
 
-  crash(outcome: UnsyncedWritePolicy, prng: Prng, losses: CrashLosses): void {
+  crash(outcome: UnsyncedWritePolicy, prng: SeededPrng, losses: CrashLosses): void {
     const changes = this.#unsynced;
     this.#unsynced = [];
     this.#unsyncedBytes = 0;
@@ -123,7 +123,7 @@ export class FileNode {
     if ("bytes" in change) losses.lostWrites++;
   }
 
-  #settleByChance(change: ContentChange, prng: Prng, losses: CrashLosses): void {
+  #settleByChance(change: ContentChange, prng: SeededPrng, losses: CrashLosses): void {
     const drawn = prng.integer(4);
     if (drawn === 0) this.#settle(change);
     else if (drawn === 1 || !("bytes" in change) || change.bytes.length === 1) this.#lose(change, losses);
@@ -135,13 +135,13 @@ export class FileNode {
   }
 }
 
-export class DirectoryNode {
-  current = new Map<string, DiskNode>();
-  readonly durable = new Map<string, DiskNode>();
+export class DirectoryInode {
+  current = new Map<string, SimulatedInode>();
+  readonly durable = new Map<string, SimulatedInode>();
   modifiedMs = 0;
 
-  copy(): DirectoryNode {
-    const copy = new DirectoryNode();
+  copy(): DirectoryInode {
+    const copy = new DirectoryInode();
     for (const [name, node] of this.current) copy.durable.set(name, node.copy());
     copy.current = new Map(copy.durable);
     copy.modifiedMs = this.modifiedMs;
@@ -149,4 +149,4 @@ export class DirectoryNode {
   }
 }
 
-export type DiskNode = FileNode | DirectoryNode;
+export type SimulatedInode = FileInode | DirectoryInode;

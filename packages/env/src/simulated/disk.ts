@@ -3,39 +3,45 @@
  *
  * File names and content become durable separately: syncing a file keeps its content, syncing its directory keeps its
  * name. In a crash, the unsynced name changes of each directory are undone from a random point on (a journal preserves
- * their order); unsynced content is kept, lost or torn (`FileNode`).
+ * their order); unsynced content is kept, lost or torn (`FileInode`).
  *
  * Invariants: synced data survives every crash; after a crash `current` and `durable` are equal; a killed process loses
  * nothing that it had written.
  */
 import assert from "node:assert";
 import { FileSystemError } from "../file-system.ts";
-import { type CrashLosses, DirectoryNode, type DiskNode, FileNode, type UnsyncedWritePolicy } from "./disk-node.ts";
-import type { Prng } from "./prng.ts";
+import {
+  type CrashLosses,
+  DirectoryInode,
+  FileInode,
+  type SimulatedInode,
+  type UnsyncedWritePolicy,
+} from "./disk-node.ts";
+import type { SeededPrng } from "./prng.ts";
 import { sparsePageSizeBytes } from "./sparse-bytes.ts";
 import type { HostProcess } from "./timeline.ts";
 
 interface NameChange {
-  readonly directory: DirectoryNode;
+  readonly directory: DirectoryInode;
   readonly name: string;
   /** Undefined if the name is removed. */
-  readonly node: DiskNode | undefined;
+  readonly node: SimulatedInode | undefined;
 }
 
 /** The changes of one operation (a rename has two, perhaps in two directories), which are kept or lost together. */
 type NameTransaction = readonly NameChange[];
 
 interface Location {
-  readonly directory: DirectoryNode;
+  readonly directory: DirectoryInode;
   readonly name: string;
 }
 
 export class SimulatedDisk {
   capacityBytes = 1024 ** 4;
-  root = new DirectoryNode();
-  readonly locks = new Map<FileNode, HostProcess>();
-  readonly #filesAtRisk = new Set<FileNode>();
-  readonly #fileNumbers = new Map<FileNode, number>();
+  root = new DirectoryInode();
+  readonly locks = new Map<FileInode, HostProcess>();
+  readonly #filesAtRisk = new Set<FileInode>();
+  readonly #fileNumbers = new Map<FileInode, number>();
   #unsyncedNames: NameTransaction[] = [];
   #usedPages = 0;
   #crashes = 0;
@@ -44,21 +50,21 @@ export class SimulatedDisk {
     return Math.max(0, Math.floor(this.capacityBytes / sparsePageSizeBytes) - this.#usedPages);
   }
 
-  find(path: string): DiskNode | undefined {
-    let node: DiskNode | undefined = this.root;
-    for (const name of namesOf(path)) node = node instanceof DirectoryNode ? node.current.get(name) : undefined;
+  find(path: string): SimulatedInode | undefined {
+    let node: SimulatedInode | undefined = this.root;
+    for (const name of namesOf(path)) node = node instanceof DirectoryInode ? node.current.get(name) : undefined;
     return node;
   }
 
-  file(operation: string, path: string): FileNode {
+  file(operation: string, path: string): FileInode {
     const node = this.find(path);
-    if (node instanceof FileNode) return node;
+    if (node instanceof FileInode) return node;
     throw new FileSystemError({ code: node === undefined ? "ENOENT" : "EISDIR", operation, path });
   }
 
-  directory(operation: string, path: string): DirectoryNode {
+  directory(operation: string, path: string): DirectoryInode {
     const node = this.find(path);
-    if (node instanceof DirectoryNode) return node;
+    if (node instanceof DirectoryInode) return node;
     throw new FileSystemError({ code: node === undefined ? "ENOENT" : "ENOTDIR", operation, path });
   }
 
@@ -69,11 +75,11 @@ export class SimulatedDisk {
     return { directory: this.directory(operation, `/${names.join("/")}`), name };
   }
 
-  openFile(path: string, mode: "read" | "write" | "create"): FileNode {
+  openFile(path: string, mode: "read" | "write" | "create"): FileInode {
     const node = this.find(path);
     if (node !== undefined && mode === "create") throw new FileSystemError({ code: "EEXIST", operation: "open", path });
     if (node !== undefined || mode === "read") return this.file("open", path);
-    const created = new FileNode();
+    const created = new FileInode();
     this.#change([{ ...this.#locate("open", path), node: created }]);
     return created;
   }
@@ -83,10 +89,10 @@ export class SimulatedDisk {
     for (const name of namesOf(path)) {
       let node = directory.current.get(name);
       if (node === undefined) {
-        node = new DirectoryNode();
+        node = new DirectoryInode();
         this.#change([{ directory, name, node }]);
       }
-      if (!(node instanceof DirectoryNode))
+      if (!(node instanceof DirectoryInode))
         throw new FileSystemError({ code: "ENOTDIR", operation: "makeDirectory", path });
       directory = node;
     }
@@ -116,13 +122,13 @@ export class SimulatedDisk {
   removeTree(path: string): void {
     const node = this.find(path);
     if (node === undefined) return;
-    if (node instanceof DirectoryNode) for (const name of [...node.current.keys()]) this.removeTree(`${path}/${name}`);
+    if (node instanceof DirectoryInode) for (const name of [...node.current.keys()]) this.removeTree(`${path}/${name}`);
     this.#change([{ ...this.#locate("removeTree", path), node: undefined }]);
     this.#free(node);
   }
 
-  #free(node: DiskNode | undefined): void {
-    if (node instanceof FileNode) this.#usedPages -= node.current.pageCount;
+  #free(node: SimulatedInode | undefined): void {
+    if (node instanceof FileInode) this.#usedPages -= node.current.pageCount;
   }
 
   #change(transaction: NameTransaction): void {
@@ -134,7 +140,7 @@ export class SimulatedDisk {
   }
 
   /** Returns how many bytes were written; fewer than given if the disk is full. */
-  write(node: FileNode, bytes: Buffer, position: number): number {
+  write(node: FileInode, bytes: Buffer, position: number): number {
     const length = node.current.writableBytes(bytes.length, position, this.freePages);
     const before = node.current.pageCount;
     node.write(bytes.subarray(0, length), position);
@@ -143,14 +149,14 @@ export class SimulatedDisk {
     return length;
   }
 
-  truncate(node: FileNode, size: number): void {
+  truncate(node: FileInode, size: number): void {
     const before = node.current.pageCount;
     node.truncate(size);
     this.#usedPages += node.current.pageCount - before;
     this.#filesAtRisk.add(node);
   }
 
-  syncFile(node: FileNode): void {
+  syncFile(node: FileInode): void {
     node.sync();
     if (!node.isAtRisk) this.#filesAtRisk.delete(node);
   }
@@ -159,7 +165,7 @@ export class SimulatedDisk {
    * Makes this directory's name changes durable. Earlier changes that share an operation or a directory with them
    * become durable, too, to preserve the order.
    */
-  syncDirectory(directory: DirectoryNode): void {
+  syncDirectory(directory: DirectoryInode): void {
     const directories = new Set([directory]);
     const kept: NameTransaction[] = [];
     const left: NameTransaction[] = [];
@@ -173,14 +179,14 @@ export class SimulatedDisk {
   }
 
   /** No process may have open files. */
-  replace(root: DirectoryNode): void {
+  replace(root: DirectoryInode): void {
     this.root = root;
     this.#unsyncedNames = [];
     this.#filesAtRisk.clear();
     this.#usedPages = restore(root);
   }
 
-  cacheIdentity(node: FileNode): string {
+  cacheIdentity(node: FileInode): string {
     const number = this.#fileNumbers.get(node) ?? this.#fileNumbers.size;
     this.#fileNumbers.set(node, number);
     return `${this.#crashes}:${number}`;
@@ -192,7 +198,7 @@ export class SimulatedDisk {
   }
 
   /** A power failure. */
-  crash(outcome: UnsyncedWritePolicy, prng: Prng): CrashLosses & { lostNames: number } {
+  crash(outcome: UnsyncedWritePolicy, prng: SeededPrng): CrashLosses & { lostNames: number } {
     this.#crashes++;
     this.locks.clear();
     const losses = { lostWrites: 0, tornWrites: 0, lostNames: this.#crashNames(outcome, prng) };
@@ -202,8 +208,8 @@ export class SimulatedDisk {
     return losses;
   }
 
-  #crashNames(outcome: UnsyncedWritePolicy, prng: Prng): number {
-    const undone = new Set<DirectoryNode>();
+  #crashNames(outcome: UnsyncedWritePolicy, prng: SeededPrng): number {
+    const undone = new Set<DirectoryInode>();
     let lost = 0;
     for (const transaction of this.#unsyncedNames) {
       const follows = transaction.some((change) => undone.has(change.directory));
@@ -218,10 +224,10 @@ export class SimulatedDisk {
   }
 }
 
-function renameRefusal(node: DiskNode, replaced: DiskNode | undefined): string | undefined {
+function renameRefusal(node: SimulatedInode, replaced: SimulatedInode | undefined): string | undefined {
   if (replaced === undefined || node === replaced) return undefined;
-  if (replaced instanceof FileNode) return node instanceof FileNode ? undefined : "ENOTDIR";
-  if (node instanceof FileNode) return "EISDIR";
+  if (replaced instanceof FileInode) return node instanceof FileInode ? undefined : "ENOTDIR";
+  if (node instanceof FileInode) return "EISDIR";
   return replaced.current.size > 0 ? "ENOTEMPTY" : undefined;
 }
 
@@ -233,11 +239,11 @@ function keep(transaction: NameTransaction): void {
 }
 
 /** Resets the current names to the durable ones. Returns the number of pages in use. */
-function restore(directory: DirectoryNode): number {
+function restore(directory: DirectoryInode): number {
   let pages = 0;
   directory.current = new Map(directory.durable);
   for (const node of directory.current.values()) {
-    if (node instanceof DirectoryNode) pages += restore(node);
+    if (node instanceof DirectoryInode) pages += restore(node);
     else pages += node.current.pageCount;
   }
   return pages;

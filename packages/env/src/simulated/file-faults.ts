@@ -1,7 +1,7 @@
 /** Decides which operations on a simulated disk fail or are slow, by a test's rules, which are tried in order. */
 import type { DiskSeekTime } from "./disk-head.ts";
 import type { FaultKind } from "./faults.ts";
-import type { IntegerRange, Prng } from "./prng.ts";
+import type { IntegerRange, SeededPrng } from "./prng.ts";
 
 /** The operations of the file system interface, including their synchronous forms. */
 export type FileOperation =
@@ -70,7 +70,7 @@ class Rule implements ActiveFileFault {
     this.#rules = rules;
   }
 
-  fits({ operation, path, isThere }: FileCall, prng: Prng): boolean {
+  fits({ operation, path, isThere }: FileCall, prng: SeededPrng): boolean {
     const { operations, under, probability, code } = this.fault;
     // Opening an existing file needs no space.
     if (code === "ENOSPC" && operation === "open" && isThere) return false;
@@ -100,13 +100,13 @@ export class FileFaults {
   }
 
   /** Returns the error code if this operation must fail. */
-  draw(call: FileCall, prng: Prng): string | undefined {
+  draw(call: FileCall, prng: SeededPrng): string | undefined {
     for (const rule of this.#rules) if (rule.fits(call, prng)) return rule.hit();
     return undefined;
   }
 }
 
-export function faultKindOf(operation: FileOperation, code: string): FaultKind {
+export function classifyFileFault(operation: FileOperation, code: string): FaultKind {
   if (code === "ENOSPC") return "file-no-space";
   if (operation === "write") return "file-write-failed";
   if (operation === "read") return "file-read-failed";

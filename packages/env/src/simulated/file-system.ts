@@ -9,38 +9,38 @@ import {
 } from "../file-system.ts";
 import type { SimulatedClock } from "./clock.ts";
 import type { SimulatedDisk } from "./disk.ts";
-import type { DiskHead } from "./disk-head.ts";
-import { DirectoryNode, type FileNode } from "./disk-node.ts";
+import type { SimulatedDiskHead } from "./disk-head.ts";
+import { DirectoryInode, type FileInode } from "./disk-node.ts";
 import { SimulatedFile } from "./file.ts";
-import { type DiskConditions, type FileFaults, type FileOperation, faultKindOf } from "./file-faults.ts";
+import { classifyFileFault, type DiskConditions, type FileFaults, type FileOperation } from "./file-faults.ts";
 import { sparsePageSizeBytes } from "./sparse-bytes.ts";
-import type { HostProcess, Timeline } from "./timeline.ts";
+import type { HostProcess, SimulationTimeline } from "./timeline.ts";
 
 type Mode = "read" | "write" | "create";
 
 /** A write in the thread pool that has not taken effect yet. */
 export interface PendingWrite {
-  readonly node: FileNode;
+  readonly node: FileInode;
   readonly bytes: Buffer;
   readonly position: number;
 }
 
 /** The files of a host, which survive its processes. */
-export interface HostFiles {
+export interface SimulatedHostStorage {
   readonly disk: SimulatedDisk;
-  readonly head: DiskHead;
+  readonly head: SimulatedDiskHead;
   readonly faults: FileFaults;
   readonly conditions: DiskConditions;
   readonly pendingWrites: Set<PendingWrite>;
 }
 
 export class SimulatedFileSystem implements FileSystem {
-  readonly timeline: Timeline;
+  readonly timeline: SimulationTimeline;
   readonly process: HostProcess;
-  readonly files: HostFiles;
+  readonly files: SimulatedHostStorage;
   readonly #clock: SimulatedClock;
 
-  constructor(timeline: Timeline, process: HostProcess, files: HostFiles, clock: SimulatedClock) {
+  constructor(timeline: SimulationTimeline, process: HostProcess, files: SimulatedHostStorage, clock: SimulatedClock) {
     this.timeline = timeline;
     this.process = process;
     this.files = files;
@@ -83,7 +83,7 @@ export class SimulatedFileSystem implements FileSystem {
   #status(path: string): FileStatus | undefined {
     const node = this.#disk.find(path);
     if (node === undefined) return undefined;
-    const isDirectory = node instanceof DirectoryNode;
+    const isDirectory = node instanceof DirectoryInode;
     return { size: isDirectory ? sparsePageSizeBytes : node.current.size, isDirectory, modifiedMs: node.modifiedMs };
   }
 
@@ -102,7 +102,7 @@ export class SimulatedFileSystem implements FileSystem {
 
   listDirectories(path: string): Promise<string[]> {
     return this.call("list", path, () =>
-      this.#list(path).filter((name) => this.#disk.find(`${path}/${name}`) instanceof DirectoryNode),
+      this.#list(path).filter((name) => this.#disk.find(`${path}/${name}`) instanceof DirectoryInode),
     );
   }
 
@@ -250,7 +250,7 @@ export class SimulatedFileSystem implements FileSystem {
     timeline.trace.text(path);
     const isThere = files.disk.find(path) !== undefined;
     const code = files.faults.draw({ operation, path, isThere }, timeline.prng);
-    if (code !== undefined) timeline.count(faultKindOf(operation, code));
+    if (code !== undefined) timeline.count(classifyFileFault(operation, code));
     return code;
   }
 

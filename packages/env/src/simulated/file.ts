@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 import { type File, type FileRange, FileSystemError } from "../file-system.ts";
-import type { FileNode } from "./disk-node.ts";
+import type { FileInode } from "./disk-node.ts";
 import { SimulatedFileRange } from "./file-range.ts";
 import type { SimulatedFileSystem } from "./file-system.ts";
 
@@ -26,14 +26,14 @@ function mustFollow(later: Kind, earlier: Call): boolean {
 export class SimulatedFile implements File {
   readonly path: string;
   readonly #system: SimulatedFileSystem;
-  readonly #node: FileNode;
+  readonly #node: FileInode;
   readonly #writable: boolean;
   readonly #calls = new Set<Call>();
   /** The end of the last range since it was opened: the bytes below it must not change. */
   #sentUpTo = 0;
   #closed: Promise<void> | undefined;
 
-  constructor(system: SimulatedFileSystem, node: FileNode, path: string, writable: boolean) {
+  constructor(system: SimulatedFileSystem, node: FileInode, path: string, writable: boolean) {
     this.#system = system;
     this.#node = node;
     this.path = path;

@@ -7,9 +7,9 @@
 import { SimulatedConnection } from "./connection.ts";
 import { isLoopback, NetworkHost } from "./network-host.ts";
 import type { NetworkObserver } from "./network-observer.ts";
-import { Pipe } from "./pipe.ts";
+import { SimulatedPipe } from "./pipe.ts";
 import type { IntegerRange } from "./prng.ts";
-import type { HostProcess, Timeline } from "./timeline.ts";
+import type { HostProcess, SimulationTimeline } from "./timeline.ts";
 
 /** May be changed at any time. Probabilities are per segment. */
 export interface NetworkConditions {
@@ -47,11 +47,11 @@ function faultlessConditions(): NetworkConditions {
 }
 
 export class SimulatedInternet {
-  readonly timeline: Timeline;
+  readonly timeline: SimulationTimeline;
   readonly conditions = faultlessConditions();
   /** Segments in flight do not belong to any host's process. */
   readonly wire: HostProcess = { host: "wire", alive: true };
-  readonly blockedPipes = new Set<Pipe>();
+  readonly blockedPipes = new Set<SimulatedPipe>();
   observer: NetworkObserver | undefined;
   readonly #hosts: NetworkHost[] = [];
   readonly #cutWays = new Set<string>();
@@ -59,7 +59,7 @@ export class SimulatedInternet {
   /** For each direction between two hosts: the highest sequence number of a segment that has arrived. */
   readonly #latestArrived = new Map<string, number>();
 
-  constructor(timeline: Timeline) {
+  constructor(timeline: SimulationTimeline) {
     this.timeline = timeline;
   }
 
@@ -99,7 +99,7 @@ export class SimulatedInternet {
     for (const pipe of [...this.blockedPipes]) if (!this.isBlocked(pipe.from, pipe.to)) pipe.unblocked();
   }
 
-  drawLatencyUs(pipe: Pipe): number {
+  drawLatencyUs(pipe: SimulatedPipe): number {
     const { prng } = this.timeline;
     const isLocal = pipe.from === pipe.to;
     const latencyUs = prng.within(isLocal ? this.conditions.loopbackLatencyUs : this.conditions.latencyUs);
@@ -113,7 +113,7 @@ export class SimulatedInternet {
   }
 
   /** Segments of one connection stay in order, so a late one was overtaken by another connection's. */
-  noteArrival(pipe: Pipe, sentAs: number): void {
+  noteArrival(pipe: SimulatedPipe, sentAs: number): void {
     const key = way(pipe.from.name, pipe.to.name);
     if (sentAs < (this.#latestArrived.get(key) ?? 0)) this.timeline.count("network-reorder");
     else this.#latestArrived.set(key, sentAs);
@@ -124,7 +124,7 @@ export class SimulatedInternet {
     const listener = to.listenerFor(client.remotePort, from === to);
     if (listener === undefined || this.#refuses(to)) {
       const ports = { localPort: client.remotePort, remotePort: client.localPort };
-      const response = new Pipe(this, { from: to, to: from }, ports, {
+      const response = new SimulatedPipe(this, { from: to, to: from }, ports, {
         arrived: (item) => client.receive(item),
         lost() {},
       });

@@ -2,12 +2,12 @@
 import type { Connection, ConnectionOwner } from "../network.ts";
 import type { HostProcess } from "./timeline.ts";
 
-export type AcceptConnection = (connection: Connection) => ConnectionOwner;
+export type ConnectionAcceptor = (connection: Connection) => ConnectionOwner;
 
 export interface BoundListener {
   readonly host: string;
   readonly port: number;
-  readonly accept: AcceptConnection;
+  readonly accept: ConnectionAcceptor;
 }
 
 const wildcards = new Set(["", "0.0.0.0", "::"]);

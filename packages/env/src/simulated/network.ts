@@ -10,7 +10,7 @@ import type {
 import { SimulatedConnection } from "./connection.ts";
 import type { SimulatedInternet } from "./internet.ts";
 import { networkError } from "./network-error.ts";
-import { type AcceptConnection, type BoundListener, isLoopback, type NetworkHost } from "./network-host.ts";
+import { type BoundListener, type ConnectionAcceptor, isLoopback, type NetworkHost } from "./network-host.ts";
 import type { HostProcess } from "./timeline.ts";
 
 export class SimulatedNetwork implements Network {
@@ -26,7 +26,7 @@ export class SimulatedNetwork implements Network {
 
   async listen(
     address: { host: string; port: number; tls?: TlsListenerOptions | undefined },
-    accept: AcceptConnection,
+    accept: ConnectionAcceptor,
   ): Promise<Listener> {
     if (address.tls !== undefined) throw noTls();
     const host = this.#host;

@@ -29,7 +29,7 @@ export interface PipeCallbacks {
   lost(code: string): void;
 }
 
-export class Pipe {
+export class SimulatedPipe {
   readonly from: NetworkHost;
   readonly to: NetworkHost;
   readonly #ports: Ports;

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 
-export class Prng {
+export class SeededPrng {
   #a: number;
   #b: number;
   #c: number;

@@ -1,11 +1,11 @@
 /** The randomness interface on top of the seed. All hosts share one generator, in the order of events. */
 import type { Random } from "../random.ts";
-import type { Prng } from "./prng.ts";
+import type { SeededPrng } from "./prng.ts";
 
 export class SimulatedRandom implements Random {
-  readonly #prng: Prng;
+  readonly #prng: SeededPrng;
 
-  constructor(prng: Prng) {
+  constructor(prng: SeededPrng) {
     this.#prng = prng;
   }
 

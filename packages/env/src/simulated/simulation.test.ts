@@ -4,8 +4,8 @@ import { test } from "node:test";
 import type { Connection, ConnectionOwner } from "../network.ts";
 import type { World } from "../world.ts";
 import { createSimulation, faultKinds, type Simulation } from "./index.ts";
-import { Prng } from "./prng.ts";
-import { Timeline } from "./timeline.ts";
+import { SeededPrng } from "./prng.ts";
+import { SimulationTimeline } from "./timeline.ts";
 
 const eventsMax = 100_000;
 
@@ -278,7 +278,7 @@ test("a simulated process that has ended gets no more events and has no more eff
 });
 
 test("the simulation does not retain many cancelled timers until they are due", () => {
-  const timeline = new Timeline(new Prng(1));
+  const timeline = new SimulationTimeline(new SeededPrng(1));
   const process = { host: "host", alive: true };
   const order: number[] = [];
   for (let count = 0; count < 50_000; count++) {

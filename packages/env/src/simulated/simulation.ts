@@ -11,8 +11,8 @@ import { type Logger, silentLogger } from "../logger.ts";
 import type { World } from "../world.ts";
 import { type ClockSkew, SimulatedClock } from "./clock.ts";
 import { SimulatedDisk } from "./disk.ts";
-import { DiskHead, type DiskHeadMovement } from "./disk-head.ts";
-import { DirectoryNode, FileNode, type UnsyncedWritePolicy } from "./disk-node.ts";
+import { type DiskHeadMovement, SimulatedDiskHead } from "./disk-head.ts";
+import { DirectoryInode, FileInode, type UnsyncedWritePolicy } from "./disk-node.ts";
 import { drainMicrotasks } from "./drain.ts";
 import type { FaultCounts } from "./faults.ts";
 import {
@@ -23,16 +23,16 @@ import {
   type FileOperation,
   faultlessDiskConditions,
 } from "./file-faults.ts";
-import { type HostFiles, SimulatedFileSystem } from "./file-system.ts";
+import { SimulatedFileSystem, type SimulatedHostStorage } from "./file-system.ts";
 import { createSimulatedHttpTransport } from "./http.ts";
 import { type NetworkConditions, SimulatedInternet } from "./internet.ts";
 import { SimulatedNetwork } from "./network.ts";
 import type { NetworkHost } from "./network-host.ts";
 import type { NetworkObserver } from "./network-observer.ts";
-import { Prng } from "./prng.ts";
+import { SeededPrng } from "./prng.ts";
 import { SimulatedRandom } from "./random.ts";
 import { SimulatedThreadPool } from "./thread-pool.ts";
-import { type HostProcess, Timeline } from "./timeline.ts";
+import { type HostProcess, SimulationTimeline } from "./timeline.ts";
 
 /** The start value of counters: numbers wrap around within a short run. */
 const countsFrom = 2 ** 31 - 20;
@@ -99,7 +99,7 @@ export interface SimulatedNetworkControl {
 interface Host {
   readonly name: string;
   readonly network: NetworkHost;
-  readonly files: HostFiles;
+  readonly files: SimulatedHostStorage;
   readonly control: SimulatedDiskControl;
   readonly clockError: ClockSkew;
   process: HostProcess;
@@ -108,13 +108,13 @@ interface Host {
 
 export class Simulation {
   readonly network: SimulatedNetworkControl;
-  readonly #timeline: Timeline;
+  readonly #timeline: SimulationTimeline;
   readonly #internet: SimulatedInternet;
   readonly #logger: (host: string) => Logger;
   readonly #hosts = new Map<string, Host>();
 
   constructor(options: SimulationOptions) {
-    this.#timeline = new Timeline(new Prng(options.seed));
+    this.#timeline = new SimulationTimeline(new SeededPrng(options.seed));
     this.#internet = new SimulatedInternet(this.#timeline);
     this.#logger = options.logger ?? (() => silentLogger);
     this.network = this.#networkControl();
@@ -238,9 +238,9 @@ export class Simulation {
     const known = this.#hosts.get(name);
     if (known !== undefined) return known;
     const process: HostProcess = { host: name, alive: true };
-    const files: HostFiles = {
+    const files: SimulatedHostStorage = {
       disk: new SimulatedDisk(),
-      head: new DiskHead(),
+      head: new SimulatedDiskHead(),
       faults: new FileFaults(),
       conditions: faultlessDiskConditions(),
       pendingWrites: new Set(),
@@ -257,7 +257,7 @@ export class Simulation {
     name: string,
     process: HostProcess,
     network: NetworkHost,
-    files: HostFiles,
+    files: SimulatedHostStorage,
     clockError: ClockSkew,
   ): World {
     const clock = new SimulatedClock(this.#timeline, process, clockError);
@@ -317,9 +317,9 @@ export class Simulation {
 }
 
 class DiskControl implements SimulatedDiskControl {
-  readonly #files: HostFiles;
+  readonly #files: SimulatedHostStorage;
 
-  constructor(files: HostFiles) {
+  constructor(files: SimulatedHostStorage) {
     this.#files = files;
   }
 
@@ -349,12 +349,12 @@ class DiskControl implements SimulatedDiskControl {
 
   list(path: string): string[] {
     const node = this.#files.disk.find(path);
-    return node instanceof DirectoryNode ? [...node.current.keys()].sort() : [];
+    return node instanceof DirectoryInode ? [...node.current.keys()].sort() : [];
   }
 
   content(path: string): Buffer | undefined {
     const node = this.#files.disk.find(path);
-    return node instanceof FileNode ? node.current.readWhole() : undefined;
+    return node instanceof FileInode ? node.current.readWhole() : undefined;
   }
 
   copy(): () => void {
@@ -364,7 +364,7 @@ class DiskControl implements SimulatedDiskControl {
   }
 
   empty(): void {
-    this.#files.disk.replace(new DirectoryNode());
+    this.#files.disk.replace(new DirectoryInode());
   }
 
   flipBit(path: string, position: number): void {

@@ -3,15 +3,15 @@
  * meanwhile is not called back.
  */
 import type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "../thread-pool.ts";
-import type { HostProcess, Timeline } from "./timeline.ts";
+import type { HostProcess, SimulationTimeline } from "./timeline.ts";
 
 const workUs = { min: 50, max: 3000 };
 
 export class SimulatedThreadPool implements ThreadPool {
-  readonly #timeline: Timeline;
+  readonly #timeline: SimulationTimeline;
   readonly #process: HostProcess;
 
-  constructor(timeline: Timeline, process: HostProcess) {
+  constructor(timeline: SimulationTimeline, process: HostProcess) {
     this.#timeline = timeline;
     this.#process = process;
   }

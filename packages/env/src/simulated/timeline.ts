@@ -8,7 +8,7 @@
  */
 import assert from "node:assert";
 import { type FaultCounts, type FaultKind, zeroFaultCounts } from "./faults.ts";
-import type { Prng } from "./prng.ts";
+import type { SeededPrng } from "./prng.ts";
 import { EventTraceHash } from "./trace.ts";
 
 /** One run of a host's process, from its start until it is killed or crashes. */
@@ -53,8 +53,8 @@ class Event implements ScheduledEvent {
 
 const compactionEventsMin = 1024;
 
-export class Timeline {
-  readonly prng: Prng;
+export class SimulationTimeline {
+  readonly prng: SeededPrng;
   readonly trace = new EventTraceHash();
   readonly faults: FaultCounts = zeroFaultCounts();
   nowUs = 0;
@@ -66,7 +66,7 @@ export class Timeline {
   /** Frozen processes with the events that have become due since. */
   readonly #frozen = new Map<HostProcess, Event[]>();
 
-  constructor(prng: Prng) {
+  constructor(prng: SeededPrng) {
     this.prng = prng;
   }
 

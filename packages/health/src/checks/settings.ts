@@ -1,5 +1,5 @@
 /** Defaults for topics that differ between brokers, so that a topic's behaviour depends on its leader. */
-import { topicConfigDefaultsOf, topicConfigSynonyms } from "@samsa/metadata/configuration";
+import { readTopicConfigDefaults, topicConfigSynonyms } from "@samsa/metadata/configuration";
 import type { ClusterState, ConfigEntry } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNodeList, quoteShellArgument } from "./formatting.ts";
@@ -62,7 +62,7 @@ function valuesOf(entries: readonly ConfigEntry[]): Map<string, string> {
 /** Older releases of Kafka accept values that are invalid today. Such a broker's defaults are not compared. */
 function knownDefaultsOf(settings: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   try {
-    return topicConfigDefaultsOf(settings);
+    return readTopicConfigDefaults(settings);
   } catch {
     return new Map();
   }

@@ -18,7 +18,7 @@ export function checkHangingTransactions({ hangingTransactions, nowMs }: Cluster
   );
 }
 
-export function checkServerWorkloads({
+export function checkConnectorsQueriesAndTables({
   failedConnectors = [],
   failedQueries = [],
   tables = [],

@@ -11,7 +11,7 @@ import { KafkaJSAggregateError, KafkaJSCreateTopicError, KafkaJSTimeout } from "
 import { checkArgument, checkListArgument, checkNameArgument, checkTopicEntries } from "../common/arguments.ts";
 import { runWithRetries } from "../common/retries.ts";
 import { protocolErrorFromResponse, throwFirstResponseError } from "../common/translated-errors.ts";
-import { partitionsInResponse, requestMetadata } from "../connection/metadata.ts";
+import { readPartitionMetadata, requestMetadata } from "../connection/metadata.ts";
 import type { ClientSession } from "../connection/session.ts";
 import { createReassignmentAdministration } from "./reassignments.ts";
 
@@ -103,7 +103,7 @@ export function createTopicAdministration(session: ClientSession): TopicAdminist
       for (const topic of topics) checkNameArgument(topic, "each of topics");
       const response = await requestMetadata(session, topics);
       return {
-        topics: response.topics.map((topic) => ({ name: topic.name ?? "", partitions: partitionsInResponse(topic) })),
+        topics: response.topics.map((topic) => ({ name: topic.name ?? "", partitions: readPartitionMetadata(topic) })),
       };
     },
 

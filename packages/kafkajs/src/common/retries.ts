@@ -54,7 +54,7 @@ export function retriesExceededError(policy: RetryPolicy, error: Error): KafkaJS
 }
 
 /** Returns the error with which the retries end, or undefined if there is another one. */
-export function errorIfNoRetryLeft(policy: RetryPolicy, retryCount: number, thrown: unknown): Error | undefined {
+export function errorIfRetriesExhausted(policy: RetryPolicy, retryCount: number, thrown: unknown): Error | undefined {
   const error = thrown as Error & { readonly retriable?: unknown };
   if (error?.retriable === false || bugNames.has(error?.name))
     return new KafkaJSNonRetriableError(error, { cause: error.cause ?? error });

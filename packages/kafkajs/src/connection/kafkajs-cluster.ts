@@ -2,7 +2,7 @@
 import type { Cluster } from "../api/cluster.ts";
 import { KafkaJSNotImplemented } from "../api/errors.ts";
 import { specialOffsets } from "../common/constants.ts";
-import { listPartitionOffsets, partitionMetadataOf, partitionsInResponse, requestMetadata } from "./metadata.ts";
+import { cachedPartitionMetadata, listPartitionOffsets, readPartitionMetadata, requestMetadata } from "./metadata.ts";
 import type { ClientSession } from "./session.ts";
 
 export type KafkaJSCluster = Cluster & {
@@ -13,7 +13,7 @@ export function createKafkaJSCluster(session: ClientSession): KafkaJSCluster {
   const metadata = () => session.client?.cluster.metadata;
   const findTopicPartitionMetadata = (name: string) => {
     const topic = metadata()?.topics.get(name);
-    return topic === undefined ? [] : [...partitionMetadataOf(topic)];
+    return topic === undefined ? [] : [...cachedPartitionMetadata(topic)];
   };
   const addMultipleTargetTopics = (topics: string[]) =>
     session.call(async (cluster, deadline) => {
@@ -46,7 +46,7 @@ export function createKafkaJSCluster(session: ClientSession): KafkaJSCluster {
         topicMetadata: response.topics.map((topic) => ({
           topic: topic.name ?? "",
           topicErrorCode: topic.errorCode,
-          partitionMetadata: partitionsInResponse(topic),
+          partitionMetadata: readPartitionMetadata(topic),
         })),
       };
     },

@@ -25,7 +25,7 @@ export async function requestMetadata(
   return response;
 }
 
-export function partitionsInResponse({ partitions }: MetadataResponse["topics"][number]): PartitionMetadata[] {
+export function readPartitionMetadata({ partitions }: MetadataResponse["topics"][number]): PartitionMetadata[] {
   return partitions.map((each) => ({
     partitionErrorCode: each.errorCode,
     partitionId: each.partitionIndex,
@@ -37,7 +37,7 @@ export function partitionsInResponse({ partitions }: MetadataResponse["topics"][
 }
 
 /** Returns the same list until the client has new metadata. */
-export function partitionMetadataOf(topic: TopicInfo): PartitionMetadata[] {
+export function cachedPartitionMetadata(topic: TopicInfo): PartitionMetadata[] {
   let partitions = converted.get(topic);
   if (partitions === undefined) {
     partitions = topic.partitions.map(({ partition, leader, replicas, inSyncReplicas, offlineReplicas }) => ({

@@ -6,9 +6,9 @@
  */
 import type { Kafka as Client } from "@samsa/client";
 import {
+  type ConsumedPartitionState,
   Fetcher,
   NewPartitionDetector,
-  type PartitionState,
   StartPositionResolver,
 } from "@samsa/client/consumer-parts";
 import { Deadline } from "@samsa/client/internals";
@@ -53,8 +53,8 @@ export class AssignmentFetcher {
   constructor(options: AssignmentFetcherOptions) {
     this.#options = options;
     const { context, events, topics, generation } = options;
-    const assigned = (state: PartitionState) => state as AssignedPartition;
-    const failed = (state: PartitionState, error: unknown): void => {
+    const assigned = (state: ConsumedPartitionState) => state as AssignedPartition;
+    const failed = (state: ConsumedPartitionState, error: unknown): void => {
       state.fail(error);
       options.arrived(assigned(state));
     };

@@ -10,7 +10,7 @@ import type { EventsOfConsumer } from "../api/events.ts";
 import { checkArgument } from "../common/arguments.ts";
 import type { InstrumentationEmitter } from "../common/events.ts";
 import type { ClientSession } from "../connection/session.ts";
-import { ConsumerRun, type ConsumerRunOptions } from "./consumer-run.ts";
+import { RunningConsumer, type RunningConsumerOptions } from "./consumer-run.ts";
 
 export interface ConsumerRunSupervisorOptions {
   readonly groupId: string;
@@ -20,13 +20,13 @@ export interface ConsumerRunSupervisorOptions {
   readonly restartOnFailure: ((error: Error) => Promise<boolean>) | undefined;
 }
 
-type RunOptions = Omit<ConsumerRunOptions, "crashed">;
+type RunOptions = Omit<RunningConsumerOptions, "crashed">;
 
 /** A chain of causes may be a cycle. */
 const causesMax = 100;
 
 export class ConsumerRunSupervisor {
-  current: ConsumerRun | undefined;
+  current: RunningConsumer | undefined;
   readonly #options: ConsumerRunSupervisorOptions;
   /** The options of the last `run`, until the program stops the consumer. */
   #requested: RunOptions | undefined;
@@ -37,7 +37,7 @@ export class ConsumerRunSupervisor {
     this.#options = options;
   }
 
-  required(): ConsumerRun {
+  required(): RunningConsumer {
     checkArgument(this.current !== undefined, "the consumer is not running; call run first");
     return this.current;
   }
@@ -62,7 +62,7 @@ export class ConsumerRunSupervisor {
   /** Never rejects. */
   async #start(options: RunOptions): Promise<void> {
     const crashed = (error: Error) => this.#crash(options, error);
-    const run = new ConsumerRun({ ...options, topics: new Map(options.topics), crashed });
+    const run = new RunningConsumer({ ...options, topics: new Map(options.topics), crashed });
     this.current = run;
     await run.start().catch(crashed);
   }

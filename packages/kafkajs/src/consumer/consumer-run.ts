@@ -27,7 +27,7 @@ import { type AssignedPartition, GroupGeneration } from "./generation.ts";
 import { HeartbeatWaiters } from "./heartbeats.ts";
 import { PausedTopics } from "./paused-topics.ts";
 
-export interface ConsumerRunOptions extends Pick<AssignmentFetcherOptions, "topics" | "firstPositions"> {
+export interface RunningConsumerOptions extends Pick<AssignmentFetcherOptions, "topics" | "firstPositions"> {
   readonly session: ClientSession;
   readonly events: InstrumentationEmitter<EventsOfConsumer>;
   readonly logger: Logger;
@@ -43,8 +43,8 @@ export interface ConsumerRunOptions extends Pick<AssignmentFetcherOptions, "topi
 const positionsMsMax = 5000;
 const leaveMsMax = 5000;
 
-export class ConsumerRun {
-  readonly #options: ConsumerRunOptions;
+export class RunningConsumer {
+  readonly #options: RunningConsumerOptions;
   readonly #paused = new PausedTopics();
   /** The offsets of seeks that are not applied yet, by the names of their partitions. */
   readonly #seeks = new Map<string, { readonly offset: number }>();
@@ -58,7 +58,7 @@ export class ConsumerRun {
   #generation: GroupGeneration | undefined;
   #joiningSinceMs = Date.now();
 
-  constructor(options: ConsumerRunOptions) {
+  constructor(options: RunningConsumerOptions) {
     this.#options = options;
     this.#heartbeats = new HeartbeatWaiters(options.group.heartbeatIntervalMs);
     this.#dispatcher = new BatchDispatcher({

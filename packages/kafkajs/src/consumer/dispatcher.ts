@@ -5,7 +5,7 @@
  *
  * Invariant: a partition never has two jobs at once, even if they belong to different generations.
  */
-import { errorIfNoRetryLeft, type RetryPolicy, retryBackoffMs } from "../common/retries.ts";
+import { errorIfRetriesExhausted, type RetryPolicy, retryBackoffMs } from "../common/retries.ts";
 import type { AssignedPartition } from "./generation.ts";
 
 export interface BatchDispatcherOptions {
@@ -103,7 +103,7 @@ export class BatchDispatcher {
     const errors = this.#errors.splice(0);
     const counted = errors.filter((error) => !groupErrorTypes.has((error as { readonly type: string })?.type));
     if (counted.length < errors.length) doubted();
-    const final = counted.length === 0 ? undefined : errorIfNoRetryLeft(retry, this.#retryCount, counted[0]);
+    const final = counted.length === 0 ? undefined : errorIfRetriesExhausted(retry, this.#retryCount, counted[0]);
     if (final !== undefined) {
       this.stop();
       crashed(final);

@@ -5,7 +5,7 @@
  * replaces a later commit. Each has the identity of this generation, so the group refuses it after the next rebalance.
  */
 import type { GroupIdentity, OffsetToCommit, TopicPartition } from "@samsa/client";
-import { PartitionState } from "@samsa/client/consumer-parts";
+import { ConsumedPartitionState } from "@samsa/client/consumer-parts";
 import { commitOffsets } from "@samsa/client/internals";
 import type { TopicOffsets } from "../api/basics.ts";
 import type { EventsOfConsumer } from "../api/events.ts";
@@ -15,7 +15,7 @@ import { parseOffsetsToCommit } from "../common/offsets.ts";
 import type { ClientSession } from "../connection/session.ts";
 import type { ConsumerRunSettings } from "./consumer-settings.ts";
 
-export class AssignedPartition extends PartitionState {
+export class AssignedPartition extends ConsumedPartitionState {
   /** The offset of the next record for the handler; undefined while it is unknown. */
   resolved: number | undefined;
   /** The group's offset, or else the start position. */

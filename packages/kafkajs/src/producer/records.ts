@@ -1,5 +1,5 @@
 /** Validates the arguments of a send, and converts its messages to the client's records. */
-import type { AtomicUnitRecord, BatchSettings } from "@samsa/client/internals";
+import type { AtomicWriteRecord, BatchSettings } from "@samsa/client/internals";
 import { BoundedMap } from "@samsa/env";
 import type { IHeaders, Message } from "../api/basics.ts";
 import type { ProducerBatch } from "../api/producer.ts";
@@ -42,7 +42,7 @@ export function groupMessagesByTopic({ topicMessages = [] }: ProducerBatch): Map
 }
 
 /** Throws a TypeError if a key, value or header is neither a string nor bytes. */
-export function messageToRecord({ key, value, headers, timestamp }: Message, nowMs: number): AtomicUnitRecord {
+export function messageToRecord({ key, value, headers, timestamp }: Message, nowMs: number): AtomicWriteRecord {
   const timestampMs = Math.trunc(Number(timestamp || nowMs));
   if (!Number.isSafeInteger(timestampMs))
     checkArgument(false, `the timestamp is ${timestamp}; expected milliseconds since 1970`);
@@ -54,7 +54,7 @@ export function messageToRecord({ key, value, headers, timestamp }: Message, now
   };
 }
 
-function headerListOf(headers: IHeaders): AtomicUnitRecord["headers"] {
+function headerListOf(headers: IHeaders): AtomicWriteRecord["headers"] {
   const list: { key: string; value: string | Uint8Array | null }[] = [];
   for (const [key, values] of Object.entries(headers))
     for (const value of Array.isArray(values) ? values : [values]) list.push({ key, value: bytesOf(value, "header") });

@@ -6,14 +6,14 @@
  * topic, sends nothing, and delays only later sends to its own topics.
  */
 import type { Producer as ClientProducer } from "@samsa/client";
-import type { AtomicUnitRecord, BatchSettings, Cluster, TopicInfo } from "@samsa/client/internals";
+import type { AtomicWriteRecord, BatchSettings, Cluster, TopicInfo } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import type { Message } from "../api/basics.ts";
 import { KafkaJSError, KafkaJSNonRetriableError } from "../api/errors.ts";
 import type { ICustomPartitioner, RecordMetadata } from "../api/producer.ts";
 import { runWithRetries } from "../common/retries.ts";
 import { toKafkaJSErrorAfterRetries } from "../common/translated-errors.ts";
-import { partitionMetadataOf, requestMetadata } from "../connection/metadata.ts";
+import { cachedPartitionMetadata, requestMetadata } from "../connection/metadata.ts";
 import type { ClientSession } from "../connection/session.ts";
 import { messageToRecord } from "./records.ts";
 
@@ -29,7 +29,7 @@ type MessagesByTopic = ReadonlyMap<string, readonly Message[]>;
 interface Unit {
   readonly topic: TopicInfo;
   readonly partition: number;
-  readonly records: readonly AtomicUnitRecord[];
+  readonly records: readonly AtomicWriteRecord[];
 }
 
 /** Further sends are refused while so many bytes are not acknowledged. */
@@ -142,8 +142,8 @@ export class SendQueue {
   #unitsOf(name: string, messages: readonly Message[]): Unit[] {
     const topic = this.#options.cluster.metadata.topics.get(name);
     if (topic === undefined) throw new KafkaJSError(`topic ${name} was deleted`);
-    const partitionMetadata = partitionMetadataOf(topic);
-    const byPartition = new Map<number, AtomicUnitRecord[]>();
+    const partitionMetadata = cachedPartitionMetadata(topic);
+    const byPartition = new Map<number, AtomicWriteRecord[]>();
     const nowMs = Date.now();
     for (const message of messages) {
       const partition = this.#partitionOf({ topic: name, partitionMetadata, message }, topic.partitions.length);

@@ -11,7 +11,7 @@ import { readCurrentManifests } from "../table/live-files.ts";
 import {
   hasReplacedColumns,
   outdatedBranchProblems,
-  outdatedFileProblem,
+  outdatedDataFileProblem,
   rolledBackColumns,
 } from "../table/replaced-columns.ts";
 import { withRollbackRecorded } from "../table/rollbacks.ts";
@@ -28,7 +28,7 @@ import type { Warehouse } from "../table/warehouse.ts";
 import type { CatalogPermissions } from "../topics/permissions.ts";
 import type { TableService } from "../topics/tables.ts";
 import { withoutMergeSnapshot } from "./merge-snapshots.ts";
-import { mayRemoveRows } from "./removes-rows.ts";
+import { mayChangeRemoveRows } from "./removes-rows.ts";
 
 export interface CatalogRequest {
   readonly method: string;
@@ -151,7 +151,7 @@ export class IcebergRestCatalog {
     const nowMs = this.#nowMs();
     const changed = checkUpdates(version.metadata, updates, nowMs);
     const besidesMerge = await withoutMergeSnapshot(versions.warehouse, version.metadata, changed);
-    if (mayRemoveRows(version.metadata, besidesMerge))
+    if (mayChangeRemoveRows(version.metadata, besidesMerge))
       await permissions.require("DELETE", topicOfTable(version.metadata)?.topic);
     if (currentSnapshot(changed) === undefined && changed.snapshots.length > 0)
       throw new LakeError("refused", "The table would have no current snapshot.");
@@ -222,7 +222,7 @@ async function checkAddedFiles(
     const added = manifests.flatMap(({ entries }) =>
       entries.filter((entry) => isSameSnapshotId(entry.snapshot_id ?? -1, id)),
     );
-    const problem = outdatedFileProblem(changed, added);
+    const problem = outdatedDataFileProblem(changed, added);
     if (problem !== undefined) throw new LakeError("refused", problem);
   }
 }

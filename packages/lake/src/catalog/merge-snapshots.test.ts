@@ -6,7 +6,7 @@ import { writeManifestList } from "../files/manifest.ts";
 import { createUniqueFileId } from "../table/file-names.ts";
 import { createTableMetadata, type Snapshot, type TableMetadata } from "../table/table-metadata.ts";
 import { withoutMergeSnapshot } from "./merge-snapshots.ts";
-import { mayRemoveRows } from "./removes-rows.ts";
+import { mayChangeRemoveRows } from "./removes-rows.ts";
 
 const location = "s3://lake/orders";
 const ownList = `${createUniqueFileId({ "table-uuid": "u" }, createSimulation({ seed: 1 }).world("writer").random, 1_800_000_000_000)}-snap.avro`;
@@ -50,7 +50,7 @@ test("the Iceberg catalog requires DELETE permission for snapshot changes, excep
   const before = withSnapshot(withSnapshot(empty, 1), 2);
   const merged = withSnapshot(before, 3);
   const needsDelete = async (after: TableMetadata) =>
-    mayRemoveRows(before, await withoutMergeSnapshot({ read }, before, after));
+    mayChangeRemoveRows(before, await withoutMergeSnapshot({ read }, before, after));
   assert.equal(await needsDelete(merged), false);
   const others = {
     "a deletion": withSnapshot(before, 3, { summary: { operation: "delete" } }),

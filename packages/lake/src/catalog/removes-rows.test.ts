@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createTableMetadata } from "../table/table-metadata.ts";
 import { applyMetadataUpdates, type MetadataUpdate } from "../table/updates.ts";
-import { mayRemoveRows } from "./removes-rows.ts";
+import { mayChangeRemoveRows } from "./removes-rows.ts";
 
 const owner = { uuid: "u", topic: "orders", topicId: "1", nowMs: 1, location: "s3://lake/orders" };
 const add = (id: number, sequenceNumber: number): MetadataUpdate => ({
@@ -26,7 +26,7 @@ test("committing an Iceberg snapshot with an old sequence number or id is a conf
 
 test("an Iceberg commit that adds a snapshot and removes it again needs DELETE permission", () => {
   const after = applyMetadataUpdates(metadata, [add(9, 99), { action: "remove-snapshots", "snapshot-ids": [9] }], 3);
-  assert.equal(mayRemoveRows(metadata, after), true);
+  assert.equal(mayChangeRemoveRows(metadata, after), true);
 });
 
 test("adding an Iceberg schema raises last-column-id to the schema's highest field id", () => {

@@ -6,7 +6,7 @@ import type { TableMetadata } from "../table/table-metadata.ts";
  * Whether rows or values may be missing after a change. Any other set of snapshots counts; `withoutMerge` finds the
  * exception.
  */
-export function mayRemoveRows(before: TableMetadata, after: TableMetadata): boolean {
+export function mayChangeRemoveRows(before: TableMetadata, after: TableMetadata): boolean {
   const snapshotsOf = (metadata: TableMetadata): string =>
     printJson([
       metadata["current-snapshot-id"] ?? null,

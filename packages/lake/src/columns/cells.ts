@@ -2,22 +2,22 @@
 import {
   createDecoder,
   getOwnField,
-  isExactNumber,
   isMap,
   isNestedType,
   isPlainObject,
+  isRawJsonNumber,
   type StructType,
   type Type,
   UnconvertibleValue,
 } from "@samsa/values";
 import { createLossyConversionCheck, createTimeTruncationCheck } from "./changed-values.ts";
 import type { Cell, ColumnType, PrimitiveType, StructColumnType } from "./column.ts";
-import { typeOfColumn } from "./column-types.ts";
-import { type DecodedValue, isUnchangedPlaceholder, JsonText, plainValueOf } from "./decoded-record.ts";
+import { valueTypeOfColumn } from "./column-types.ts";
+import { type DecodedValue, isUnchangedPlaceholder, plainValueOf, RawJsonText } from "./decoded-record.ts";
 import { createValueShapeCheck, isNumericValue } from "./value-forms.ts";
 
 /** A value that is not in its cell, or not all of it. */
-export class UnfitCellValue {
+export class UnconvertibleCellValue {
   /** For `kafka_unfit`. */
   readonly original: unknown;
   /** A struct keeps the fields that fit, and a time its microseconds. */
@@ -30,7 +30,7 @@ export class UnfitCellValue {
 }
 
 /** `value` is neither null nor undefined. */
-export type CellConverter = (value: unknown, record: DecodedValue) => Cell | UnfitCellValue;
+export type CellConverter = (value: unknown, record: DecodedValue) => Cell | UnconvertibleCellValue;
 
 const anyJson: Type = { kind: "json", encoding: "inline" };
 const asLong = createDecoder({ kind: "int64" });
@@ -41,7 +41,7 @@ export function columnTypeOfJson(value: unknown): PrimitiveType | undefined {
   if (!isNumericValue(value)) return "string";
   const long = asLong(value);
   if (typeof long === "number") return "long";
-  if (!isExactNumber(value) || !/^-?\d+$/.test(value.rawJSON)) return "double";
+  if (!isRawJsonNumber(value) || !/^-?\d+$/.test(value.rawJSON)) return "double";
   return long instanceof UnconvertibleValue ? undefined : "long";
 }
 
@@ -58,24 +58,24 @@ export function createCellConverter(source: Type | undefined, column: ColumnType
 }
 
 function wholeConverter(source: Type | undefined, column: ColumnType): CellConverter {
-  const target = typeOfColumn(column, source);
+  const target = valueTypeOfColumn(column, source);
   const decode = createDecoder(source ?? anyJson, target, { isStrict: true });
   const accepts = createValueShapeCheck(source, target);
   const isChanged = source && createLossyConversionCheck(source, target);
   const isCut = createTimeTruncationCheck(source ?? anyJson, target);
   const keepsText = column === "string";
   return (value) => {
-    if (keepsText && value instanceof JsonText) return value.text;
+    if (keepsText && value instanceof RawJsonText) return value.text;
     // JSON text is not parsed for a flat column that refuses it.
     const parsed = isNestedType(target) ? plainValueOf(value) : value;
-    if (accepts?.(parsed) === false) return new UnfitCellValue(value);
+    if (accepts?.(parsed) === false) return new UnconvertibleCellValue(value);
     const plain = plainValueOf(parsed);
     const cell = decode(plain);
     // The original of a decimal in bytes is its text.
     if (cell instanceof UnconvertibleValue)
-      return new UnfitCellValue(source === undefined || isNestedType(source) ? value : cell.original);
-    if (!isStorable(cell) || isChanged?.(plain) === true) return new UnfitCellValue(value);
-    return isCut?.(plain) === true ? new UnfitCellValue(value, cell) : cell;
+      return new UnconvertibleCellValue(source === undefined || isNestedType(source) ? value : cell.original);
+    if (!isStorable(cell) || isChanged?.(plain) === true) return new UnconvertibleCellValue(value);
+    return isCut?.(plain) === true ? new UnconvertibleCellValue(value, cell) : cell;
   };
 }
 
@@ -99,18 +99,18 @@ function structConverter(source: StructType, column: StructColumnType): CellConv
   const properties = new Set(members.map(({ property }) => property));
   return (value, record) => {
     const plain = plainValueOf(value);
-    if (!isPlainObject(plain)) return new UnfitCellValue(value);
+    if (!isPlainObject(plain)) return new UnconvertibleCellValue(value);
     const cells = new Array<Cell>(column.fields.length).fill(null);
     const rest = new Map<string, unknown>();
     for (const { name, position, property, cellOf } of members) {
       const member = getOwnField(plain, property) ?? null;
       if (member === null) continue;
-      const cell = isUnchangedPlaceholder(record, member) ? new UnfitCellValue(member) : cellOf(member, record);
-      if (cell instanceof UnfitCellValue) rest.set(name, cell.original);
-      cells[position] = cell instanceof UnfitCellValue ? cell.cell : cell;
+      const cell = isUnchangedPlaceholder(record, member) ? new UnconvertibleCellValue(member) : cellOf(member, record);
+      if (cell instanceof UnconvertibleCellValue) rest.set(name, cell.original);
+      cells[position] = cell instanceof UnconvertibleCellValue ? cell.cell : cell;
     }
     for (const name of Object.keys(plain))
       if (!properties.has(name) && (plain[name] ?? null) !== null) rest.set(name, plain[name]);
-    return rest.size === 0 ? cells : new UnfitCellValue(rest, cells);
+    return rest.size === 0 ? cells : new UnconvertibleCellValue(rest, cells);
   };
 }

@@ -27,7 +27,7 @@ const primitiveTypes: Readonly<Record<Exclude<Type, NestedType>["kind"], Primiti
 };
 
 /** Nested types and decimals with more than 38 digits are text. */
-export function primitiveTypeOf(type: Type): PrimitiveType {
+export function toIcebergPrimitiveType(type: Type): PrimitiveType {
   if (isNestedType(type)) return "string";
   if (type.kind !== "decimal") return primitiveTypes[type.kind];
   return decimalType(Math.max(0, type.precision - type.scale), Math.max(0, type.scale)) ?? "string";
@@ -56,19 +56,22 @@ const text: Type = { kind: "string" };
  * The type of a column's cells. Where `source` has values without a type, text is their JSON, so that "12" and 12 remain
  * different.
  */
-export function typeOfColumn(column: ColumnType, source?: Type): Type {
+export function valueTypeOfColumn(column: ColumnType, source?: Type): Type {
   if (typeof column === "string") {
     if (column === "string") return source?.kind === "json" ? source : text;
     return valueTypes[column] ?? { kind: "decimal", precision: 1, scale: 0, ...parseDecimalType(column) };
   }
   if (column.type === "list")
-    return { kind: "list", items: typeOfColumn(column.element, source?.kind === "list" ? source.items : undefined) };
+    return {
+      kind: "list",
+      items: valueTypeOfColumn(column.element, source?.kind === "list" ? source.items : undefined),
+    };
   if (column.type === "map") {
-    const values = typeOfColumn(column.value, source?.kind === "map" ? source.values : undefined);
-    return { kind: "map", keys: typeOfColumn(column.key), values };
+    const values = valueTypeOfColumn(column.value, source?.kind === "map" ? source.values : undefined);
+    return { kind: "map", keys: valueTypeOfColumn(column.key), values };
   }
   const sources = new Map(structOrUnionFieldsOf(source)?.map(({ name, type }) => [name, type]));
-  const fields = column.fields.map(({ name, type }) => ({ name, type: typeOfColumn(type, sources.get(name)) }));
+  const fields = column.fields.map(({ name, type }) => ({ name, type: valueTypeOfColumn(type, sources.get(name)) }));
   return { kind: "struct", fields };
 }
 
@@ -80,7 +83,7 @@ export function structOrUnionFieldsOf(
 }
 
 /** Returns the type that Iceberg lets the column take without new files, if that has more of the values of `needed`. */
-export function promotedType(column: PrimitiveType, needed: PrimitiveType): PrimitiveType | undefined {
+export function findIcebergTypePromotion(column: PrimitiveType, needed: PrimitiveType): PrimitiveType | undefined {
   if ((column === "int" && needed === "long") || (column === "float" && needed === "double")) return needed;
   const [from, to] = [parseDecimalType(column), parseDecimalType(needed)];
   return from && to && from.scale === to.scale && from.precision < to.precision ? needed : undefined;
@@ -89,7 +92,7 @@ export function promotedType(column: PrimitiveType, needed: PrimitiveType): Prim
 const integerDigits: Readonly<Record<string, number>> = { int: 10, long: 19 };
 
 /** Returns a type for the values of both, which the column can only take if its rows are written again. */
-export function widenedType(column: PrimitiveType, needed: PrimitiveType): PrimitiveType | undefined {
+export function findTypeForColumnRewrite(column: PrimitiveType, needed: PrimitiveType): PrimitiveType | undefined {
   const digits = integerDigits[column];
   if (digits !== undefined && (needed === "float" || needed === "double")) return "double";
   if (needed === "timestamp" || needed === "timestamptz")

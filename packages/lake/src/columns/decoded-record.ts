@@ -3,7 +3,7 @@ import { parseExactJson, type Type } from "@samsa/values";
 import type { PrimitiveType } from "./column.ts";
 
 /** An object or a list inside a JSON record, as it is written. */
-export class JsonText {
+export class RawJsonText {
   readonly text: string;
 
   constructor(text: string) {
@@ -17,19 +17,19 @@ export class JsonText {
 }
 
 /** The value of a field that belongs in `kafka_unfit`, whatever the field's column is. */
-export class UnfitValue {
+export class UnconvertibleFieldValue {
   readonly value: unknown;
   /** What an earlier row has in the column nevertheless, such as the other fields of a struct. */
-  readonly fitting: TypedValue | undefined;
+  readonly fitting: CarriedOverFieldValue | undefined;
 
-  constructor(value: unknown, fitting?: TypedValue) {
+  constructor(value: unknown, fitting?: CarriedOverFieldValue) {
     this.value = value;
     this.fitting = fitting;
   }
 }
 
 /** The value of a field that is taken from an earlier record or row, whose type may be another one. */
-export class TypedValue {
+export class CarriedOverFieldValue {
   readonly type: Type;
   readonly plain: unknown;
 
@@ -80,7 +80,7 @@ export interface DecodedRecord extends DecodedValue {
 }
 
 export function plainValueOf(value: unknown): unknown {
-  return value instanceof JsonText ? value.toJSON() : value;
+  return value instanceof RawJsonText ? value.toJSON() : value;
 }
 
 /** A list of the placeholder's bytes, with white space, is shorter. */
@@ -89,6 +89,6 @@ const placeholderLengthMax = 2000;
 /** Whether the value of one of the record's fields stands for the key's previous value. */
 export function isUnchangedPlaceholder({ isPlaceholder }: DecodedValue, value: unknown): boolean {
   if (isPlaceholder === undefined) return false;
-  if (!(value instanceof JsonText)) return isPlaceholder(value);
+  if (!(value instanceof RawJsonText)) return isPlaceholder(value);
   return value.text.length <= placeholderLengthMax && isPlaceholder(JSON.parse(value.text));
 }

@@ -1,7 +1,7 @@
 /** Creates the types of columns, and extends them by what Iceberg allows without new files: nested fields and promotions. */
 import { isNestedType, limitTypeSize, type Type } from "@samsa/values";
 import { type Column, type ColumnType, childColumnsOf, normalizeColumnName } from "./column.ts";
-import { primitiveTypeOf, promotedType, structOrUnionFieldsOf } from "./column-types.ts";
+import { findIcebergTypePromotion, structOrUnionFieldsOf, toIcebergPrimitiveType } from "./column-types.ts";
 
 /** The nested fields of all columns together. Both rows of PostgreSQL's widest table fit. */
 export const nestedFieldsMax = 4000;
@@ -39,7 +39,7 @@ export class NestedSchemaEvolution {
   }
 
   #created(type: Type, depth: number): ColumnType {
-    if (!isNestedType(type) || depth >= depthMax) return primitiveTypeOf(type);
+    if (!isNestedType(type) || depth >= depthMax) return toIcebergPrimitiveType(type);
     if (type.kind === "list" || type.kind === "map") {
       const members = type.kind === "list" ? [type.items] : [type.keys, type.values];
       if (!this.#take(members.length)) return "string";
@@ -66,7 +66,7 @@ export class NestedSchemaEvolution {
 
   /** Returns the column's type with what it needs for values of `type`. Keys of maps never change. */
   grown(column: ColumnType, type: Type, depth = 0): ColumnType {
-    if (typeof column === "string") return promotedType(column, primitiveTypeOf(type)) ?? column;
+    if (typeof column === "string") return findIcebergTypePromotion(column, toIcebergPrimitiveType(type)) ?? column;
     if (column.type === "list")
       return type.kind === "list" ? { ...column, element: this.grown(column.element, type.items, depth + 1) } : column;
     if (column.type === "map")

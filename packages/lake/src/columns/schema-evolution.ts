@@ -11,8 +11,18 @@ import {
   kafkaMetadataColumns,
   normalizeColumnName,
 } from "./column.ts";
-import { primitiveTypeOf, promotedType, typeOfColumn, widenedType } from "./column-types.ts";
-import { type DecodedRecord, type FieldTypes, TypedValue, UnfitValue } from "./decoded-record.ts";
+import {
+  findIcebergTypePromotion,
+  findTypeForColumnRewrite,
+  toIcebergPrimitiveType,
+  valueTypeOfColumn,
+} from "./column-types.ts";
+import {
+  CarriedOverFieldValue,
+  type DecodedRecord,
+  type FieldTypes,
+  UnconvertibleFieldValue,
+} from "./decoded-record.ts";
 import { isValidColumnName, NestedSchemaEvolution } from "./nested-evolution.ts";
 
 /** Records whose keys are data, such as user names, would otherwise create columns without end. */
@@ -104,9 +114,9 @@ function newFields(
     for (const name of fields?.keys() ?? []) {
       if (known.has(name)) continue;
       const value = fields?.get(name);
-      if (value === null || value instanceof UnfitValue || types?.has(name) === true) continue;
+      if (value === null || value instanceof UnconvertibleFieldValue || types?.has(name) === true) continue;
       const own = expected?.get(name) ?? columnTypeOfJson(value);
-      if (own !== undefined) add(name, value instanceof TypedValue ? value.type : typeOfColumn(own), 1);
+      if (own !== undefined) add(name, value instanceof CarriedOverFieldValue ? value.type : valueTypeOfColumn(own), 1);
     }
   }
   return [...found.values()];
@@ -114,7 +124,10 @@ function newFields(
 
 /** Text stays text, because other text may follow. */
 function widerType(one: Type, other: Type): Type {
-  const [column, needed] = [primitiveTypeOf(one), primitiveTypeOf(other)];
-  const wider = column === "string" ? undefined : (promotedType(column, needed) ?? widenedType(column, needed));
-  return wider === undefined ? one : typeOfColumn(wider);
+  const [column, needed] = [toIcebergPrimitiveType(one), toIcebergPrimitiveType(other)];
+  const wider =
+    column === "string"
+      ? undefined
+      : (findIcebergTypePromotion(column, needed) ?? findTypeForColumnRewrite(column, needed));
+  return wider === undefined ? one : valueTypeOfColumn(wider);
 }

@@ -4,9 +4,14 @@
  * Invariant: each record becomes one row. What does not fit into the columns is in the row's `kafka_unfit`.
  */
 import { multiplyAdd, printJson, type Type } from "@samsa/values";
-import { type CellConverter, createCellConverter, UnfitCellValue } from "./cells.ts";
+import { type CellConverter, createCellConverter, UnconvertibleCellValue } from "./cells.ts";
 import { type Cell, type Column, isKafkaMetadataColumn, isSupportedColumn, kafkaMetadataColumns } from "./column.ts";
-import { type DecodedRecord, isUnchangedPlaceholder, TypedValue, UnfitValue } from "./decoded-record.ts";
+import {
+  CarriedOverFieldValue,
+  type DecodedRecord,
+  isUnchangedPlaceholder,
+  UnconvertibleFieldValue,
+} from "./decoded-record.ts";
 
 /** The last millisecond whose microseconds fit into 64 bits, rounded down to a value that a number has exactly. */
 const timestampMsMax = 9_223_372_036_854_774;
@@ -96,8 +101,8 @@ class RowMaker {
       // The fields of a tombstone are those of its key, which is also in `kafka_key`.
       if (target === undefined && record.isTombstone === true) continue;
       const cell = cellIn(target, record, value, record.types?.get(name));
-      if (target !== undefined) cells[target.index] = cell instanceof UnfitCellValue ? cell.cell : cell;
-      if (!(cell instanceof UnfitCellValue)) continue;
+      if (target !== undefined) cells[target.index] = cell instanceof UnconvertibleCellValue ? cell.cell : cell;
+      if (!(cell instanceof UnconvertibleCellValue)) continue;
       rest ??= new Map();
       rest.set(name, cell.original);
     }
@@ -105,13 +110,18 @@ class RowMaker {
   }
 }
 
-function cellIn(target: Target | undefined, record: DecodedRecord, value: unknown, type?: Type): Cell | UnfitCellValue {
-  if (value instanceof TypedValue) return cellIn(target, record, value.plain, value.type);
-  if (value instanceof UnfitValue) {
+function cellIn(
+  target: Target | undefined,
+  record: DecodedRecord,
+  value: unknown,
+  type?: Type,
+): Cell | UnconvertibleCellValue {
+  if (value instanceof CarriedOverFieldValue) return cellIn(target, record, value.plain, value.type);
+  if (value instanceof UnconvertibleFieldValue) {
     const cell = value.fitting === undefined ? null : cellIn(target, record, value.fitting);
-    return new UnfitCellValue(value.value, cell instanceof UnfitCellValue ? cell.cell : cell);
+    return new UnconvertibleCellValue(value.value, cell instanceof UnconvertibleCellValue ? cell.cell : cell);
   }
-  if (target === undefined || isUnchangedPlaceholder(record, value)) return new UnfitCellValue(value);
+  if (target === undefined || isUnchangedPlaceholder(record, value)) return new UnconvertibleCellValue(value);
   let cellOf = target.converters.get(type);
   if (cellOf === undefined) {
     cellOf = createCellConverter(type, target.column.type);

@@ -1,17 +1,17 @@
 /** Decoders accept every exact form, but JSON's "12" is no number in a table, and a number without a unit is no time. */
 import {
   getOwnField,
-  isExactNumber,
   isIntegerKind,
   isMap,
   isNestedType,
   isPlainObject,
+  isRawJsonNumber,
   type NestedType,
   type Type,
 } from "@samsa/values";
 import type { ValuePredicate } from "./changed-values.ts";
 
-export const isNumericValue: ValuePredicate = (value) => typeof value === "number" || isExactNumber(value);
+export const isNumericValue: ValuePredicate = (value) => typeof value === "number" || isRawJsonNumber(value);
 const isText: ValuePredicate = (value) => typeof value === "string";
 
 /** `declared` is undefined for a value with one of JSON's own types. Returns undefined if each form is accepted. */

@@ -23,7 +23,7 @@ const physicalTypes: Readonly<Record<string, readonly SchemaElement["type"][]>> 
 };
 
 /** Whether each value of the columns is read exactly. */
-export function canReadLosslessly(footer: FileMetaData, columns: readonly Column[]): boolean {
+export function canReadParquetLosslessly(footer: FileMetaData, columns: readonly Column[]): boolean {
   const chunks = footer.row_groups.flatMap((group) => group.columns);
   return (
     chunks.every(({ meta_data: chunk }) => chunk !== undefined && isSupportedCodec(chunk.codec)) &&

@@ -1,7 +1,7 @@
 /** Reads the values and levels of one Parquet column through all row groups. One page is decoded at a time. */
 
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from "node:zlib";
-import { integerOfTwosComplement } from "@samsa/values";
+import { fromTwosComplement } from "@samsa/values";
 import type { ColumnMetaData, SchemaElement, SchemaTree } from "hyparquet";
 import { parquetHeader } from "hyparquet/src/column.js";
 import { DEFAULT_PARSERS } from "hyparquet/src/convert.js";
@@ -9,7 +9,7 @@ import { decompressPage, readDataPage, readDataPageV2 } from "hyparquet/src/data
 import { readPlain } from "hyparquet/src/plain.js";
 import { getMaxDefinitionLevel } from "hyparquet/src/schema.js";
 import type { Cell, ColumnType } from "../columns/column.ts";
-import { type ByteCount, cellOverheadBytes } from "./leaf-writer.ts";
+import { cellOverheadBytes, type RowGroupByteCounter } from "./leaf-writer.ts";
 
 type Stored = boolean | number | bigint | Uint8Array;
 
@@ -44,7 +44,7 @@ export interface StoredLeafColumn {
 export class LeafColumnReader {
   readonly #leaf: StoredLeafColumn;
   readonly #cellOf: (stored: Stored) => Cell;
-  readonly #part: ByteCount;
+  readonly #part: RowGroupByteCounter;
   readonly #definitionMax: number;
   readonly #reader: { readonly view: DataView; offset: number };
   #chunk = -1;
@@ -61,7 +61,7 @@ export class LeafColumnReader {
   #valueIndex = 0;
 
   /** `part` counts the size of the values that are taken. */
-  constructor(leaf: StoredLeafColumn, type: ColumnType, part: ByteCount) {
+  constructor(leaf: StoredLeafColumn, type: ColumnType, part: RowGroupByteCounter) {
     this.#leaf = leaf;
     this.#cellOf = cellDecoder(type, (leaf.path.at(-1) as SchemaTree).element);
     this.#part = part;
@@ -178,7 +178,7 @@ function timeDecoder(element: SchemaElement): (stored: Stored) => Cell {
 /** Decimals in bytes are big-endian, in two's complement. */
 function unscaledOf(stored: Stored): bigint {
   if (typeof stored !== "object") return BigInt(stored);
-  return integerOfTwosComplement(stored);
+  return fromTwosComplement(stored);
 }
 
 function hexOf(bytes: Uint8Array): string {

@@ -19,13 +19,13 @@ const pageValues = 64 * 1024;
 const shortBytes = 96;
 
 /** The size of a row group's cells so far. */
-export interface ByteCount {
+export interface RowGroupByteCounter {
   bytes: number;
 }
 
 export class LeafColumnWriter {
   readonly node: ParquetSchemaNode;
-  readonly #group: ByteCount;
+  readonly #group: RowGroupByteCounter;
   readonly #definition: number;
   #values = Buffer.allocUnsafeSlow(64);
   #view = new DataView(this.#values.buffer);
@@ -35,7 +35,7 @@ export class LeafColumnWriter {
   #count = 0;
   #chunk = newChunk();
 
-  constructor(node: ParquetSchemaNode, group: ByteCount) {
+  constructor(node: ParquetSchemaNode, group: RowGroupByteCounter) {
     this.node = node;
     this.#group = group;
     this.#definition = node.definition;

@@ -12,7 +12,7 @@ import { NestedSchemaEvolution } from "../columns/nested-evolution.ts";
 import { readManifest, writeManifest } from "./manifest.ts";
 import { ParquetFileWriter } from "./parquet-file.ts";
 import { toParquetSchema } from "./parquet-schema.ts";
-import { decodedPartBytesMax, readParquet, readParquetFooter, readParquetParts } from "./read-parquet.ts";
+import { decodedPartBytesMax, readParquet, readParquetFooter, readParquetInRowChunks } from "./read-parquet.ts";
 
 const types = ["boolean", "int", "long", "double", "string", "binary", "date", "timestamptz", "decimal(9, 2)"] as const;
 const columns = types.map((type, index): Column => ({ id: index + 1, name: `c ${type}`, required: false, type }));
@@ -84,7 +84,7 @@ test("a large Parquet file is read in batches with a limited number of rows", ()
   file.add([ids.slice(120_000)]);
   const { bytes } = file.finish();
   const rows: (number | undefined)[] = [];
-  for (const [values] of readParquetParts(bytes, [column])) rows.push(values?.length);
+  for (const [values] of readParquetInRowChunks(bytes, [column])) rows.push(values?.length);
   assert.deepEqual(rows, [100_000, 30_000]);
   assert.deepEqual(readParquet(bytes, [column]), [ids]);
 });
@@ -151,7 +151,7 @@ test("a row group of large, highly compressed rows is read in batches of limited
   const compressors = { ZSTD: (part: Uint8Array) => zstdCompressSync(part) };
   const schema = toParquetSchema([column]).elements;
   const bytes = parquetWriteBuffer({ schema, codec: "ZSTD", compressors, columnData: [{ name: "c", data }] });
-  const rows = Array.from(readParquetParts(Buffer.from(bytes), [column]), ([values]) => values?.length);
+  const rows = Array.from(readParquetInRowChunks(Buffer.from(bytes), [column]), ([values]) => values?.length);
   assert.deepEqual(rows, [decodedPartBytesMax / 2 ** 20, decodedPartBytesMax / 2 ** 20, 4]);
 });
 

@@ -4,7 +4,7 @@ import { ByteWriter } from "hyparquet-writer";
 import { writeMetadata } from "hyparquet-writer/src/metadata.js";
 import type { Cell, Column } from "../columns/column.ts";
 import { type ColumnMetrics, columnBoundBytesMax, columnMetricsOf } from "./column-metrics.ts";
-import { type ByteCount, LeafColumnWriter } from "./leaf-writer.ts";
+import { LeafColumnWriter, type RowGroupByteCounter } from "./leaf-writer.ts";
 import { type ParquetSchemaNode, toParquetSchema } from "./parquet-schema.ts";
 
 export const rowsPerRowGroup = 100_000;
@@ -36,7 +36,7 @@ export class ParquetFileWriter {
   readonly #nulls: Uint8Array;
   readonly #bytes = new ByteWriter();
   readonly #groups: RowGroup[] = [];
-  readonly #group: ByteCount = { bytes: 0 };
+  readonly #group: RowGroupByteCounter = { bytes: 0 };
   #groupRows = 0;
   #rows = 0;
 

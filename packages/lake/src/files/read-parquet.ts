@@ -6,7 +6,7 @@ import { type FileMetaData, parquetMetadata, parquetSchema, type SchemaTree } fr
 import { getMaxDefinitionLevel, getMaxRepetitionLevel } from "hyparquet/src/schema.js";
 import { type Cell, type Column, type ColumnType, childColumnsOf, isKafkaMetadataColumn } from "../columns/column.ts";
 import { LeafColumnReader } from "./leaf-reader.ts";
-import { type ByteCount, cellOverheadBytes } from "./leaf-writer.ts";
+import { cellOverheadBytes, type RowGroupByteCounter } from "./leaf-writer.ts";
 import { rowsPerRowGroup } from "./parquet-file.ts";
 
 /** The limit of the decoded cells of one part. A part has at least one row. */
@@ -25,13 +25,13 @@ export function readParquetFooter(bytes: Buffer): FileMetaData {
  * Yields the values of each column, for a part of the rows at a time: decoded rows take many times their size in the file.
  * Throws if the file is corrupt, or if its compression is not supported. `mappedIds`: for the names in imported files.
  */
-export function* readParquetParts(
+export function* readParquetInRowChunks(
   bytes: Buffer,
   columns: readonly Column[],
   mappedIds: ReadonlyMap<string, number> = new Map(),
 ): Generator<Cell[][]> {
   const footer = readParquetFooter(bytes);
-  const part: ByteCount = { bytes: 0 };
+  const part: RowGroupByteCounter = { bytes: 0 };
   const readers = new CellReaders(bytes, footer, part).of(columns, mappedIds);
   for (let remaining = Number(footer.num_rows); remaining > 0; part.bytes = 0) {
     const cells = columns.map((): Cell[] => []);
@@ -41,9 +41,9 @@ export function* readParquetParts(
   }
 }
 
-/** Like `readParquetParts`, with all rows at once. */
+/** Like `readParquetInRowChunks`, with all rows at once. */
 export function readParquet(bytes: Buffer, columns: readonly Column[]): Cell[][] {
-  const parts = [...readParquetParts(bytes, columns)];
+  const parts = [...readParquetInRowChunks(bytes, columns)];
   return columns.map((_, index) => parts.flatMap((part) => part[index] ?? []));
 }
 
@@ -53,11 +53,11 @@ type ReadCell = () => Cell;
 class CellReaders {
   readonly #file: Buffer;
   readonly #footer: FileMetaData;
-  readonly #part: ByteCount;
+  readonly #part: RowGroupByteCounter;
   readonly #chunkIndexes: ReadonlyMap<object, number>;
   readonly #leaves: LeafColumnReader[] = [];
 
-  constructor(file: Buffer, footer: FileMetaData, part: ByteCount) {
+  constructor(file: Buffer, footer: FileMetaData, part: RowGroupByteCounter) {
     this.#file = file;
     this.#footer = footer;
     this.#part = part;

@@ -15,12 +15,12 @@ function keyInHeader({ headers }: DecodedRecord, name: string): string | undefin
 }
 
 /** Returns undefined if the record does not give its row a new key. */
-export function oldKeyOf(record: DecodedRecord): string | undefined {
+export function previousKeyOfRecord(record: DecodedRecord): string | undefined {
   return keyInHeader(record, oldKeyHeader);
 }
 
 /** Returns the deletion of the old key for each record with a new key, if it is among the records. */
-export function oldKeyDeletions(records: readonly DecodedRecord[]): ReadonlyMap<DecodedRecord, DecodedRecord> {
+export function findPreviousKeyDeletions(records: readonly DecodedRecord[]): ReadonlyMap<DecodedRecord, DecodedRecord> {
   const byKeys = new Map<string, DecodedRecord[]>();
   const deletedKeys = new Set<string | null>();
   for (const record of records) {
@@ -34,7 +34,7 @@ export function oldKeyDeletions(records: readonly DecodedRecord[]): ReadonlyMap<
   }
   const deletions = new Map<DecodedRecord, DecodedRecord>();
   for (const record of byKeys.size === 0 ? [] : records) {
-    const deletion = byKeys.get(JSON.stringify([oldKeyOf(record), record.key]))?.shift();
+    const deletion = byKeys.get(JSON.stringify([previousKeyOfRecord(record), record.key]))?.shift();
     if (deletion !== undefined && (deletion.partition !== record.partition || deletion.offset < record.offset))
       deletions.set(record, deletion);
   }
@@ -42,7 +42,7 @@ export function oldKeyDeletions(records: readonly DecodedRecord[]): ReadonlyMap<
 }
 
 /** Merges the partitions by their timestamps. A record in `deletions` follows its deletion, whose timestamp can be equal. */
-export function inChangeOrder(
+export function sortRecordsInChangeOrder(
   records: readonly DecodedRecord[],
   deletions: ReadonlyMap<DecodedRecord, DecodedRecord>,
 ): readonly DecodedRecord[] {

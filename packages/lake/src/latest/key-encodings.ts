@@ -14,7 +14,7 @@ const encodingsProperty = "samsa.key.encodings";
 const encodingPrefix = /^samsa\.(?:text|base64):/;
 
 /** Returns the records with their values for `kafka_key`, and the properties that their commit sets. */
-export function withDistinctKeys(
+export function disambiguateBinaryKeys(
   metadata: TableMetadata,
   all: readonly DecodedRecord[],
 ): { readonly records: readonly DecodedRecord[]; readonly properties: Readonly<Record<string, string>> } {
@@ -42,7 +42,7 @@ function isBase64OfBinary(text: string): boolean {
   return typeof form !== "string" && form.base64 === text;
 }
 
-export function sharedKeysWarning(metadata: TableMetadata): string | undefined {
+export function binaryKeyCollisionWarning(metadata: TableMetadata): string | undefined {
   if (typeMappingVersionOf(metadata) !== 1 || !metadata.properties[encodingsProperty]?.includes(",")) return undefined;
   return "The topic has text keys and binary keys. In a table of an earlier release, a binary key and the text of its base64 share one row. --replace-table fills the table again with a row for each, from the records that the topic still has.";
 }

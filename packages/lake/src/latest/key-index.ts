@@ -6,13 +6,13 @@
  */
 import { kafkaMetadataColumns } from "../columns/column.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
-import { readParquetParts } from "../files/read-parquet.ts";
+import { readParquetInRowChunks } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
 import { isDeleteManifest, type ListedManifest, readCurrentManifests } from "../table/live-files.ts";
 import { readPositionDeletes } from "../table/row-deletes.ts";
 import {
   currentSnapshot,
-  nameMappingIdsOf,
+  fieldIdsFromNameMapping,
   snapshotAncestorsOf,
   type TableMetadata,
   topicOfTable,
@@ -150,10 +150,10 @@ export class KeyIndex {
       unfit: new Uint8Array(rows),
     };
     let [position, hasKeys] = [0, false];
-    for (const [partitions = [], timestamps = [], keys = [], unfit = []] of readParquetParts(
+    for (const [partitions = [], timestamps = [], keys = [], unfit = []] of readParquetInRowChunks(
       bytes,
       columns,
-      nameMappingIdsOf(metadata),
+      fieldIdsFromNameMapping(metadata),
     )) {
       for (let row = 0; row < keys.length; row++, position++) {
         const [key = null, time = null] = [keys[row], timestamps[row]];

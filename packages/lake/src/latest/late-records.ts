@@ -8,9 +8,9 @@ import { committedOffsetsOf, type TableMetadata } from "../table/table-metadata.
 import { partitionPositionsOf, type TableProgress } from "../topics/positions.ts";
 import type { TopicReader, TopicReadOptions } from "../topics/topic-reader.ts";
 import { keyToText } from "../values/json-values.ts";
-import { withDistinctKeys, withoutEncodingPrefix } from "./key-encodings.ts";
-import { isNewer } from "./latest-records.ts";
-import { type LatestRowsTable, unchangedFields } from "./unchanged-values.ts";
+import { disambiguateBinaryKeys, withoutEncodingPrefix } from "./key-encodings.ts";
+import { isRecordNewerThan } from "./latest-records.ts";
+import { type LatestRowsTable, placeholderFieldNames } from "./unchanged-values.ts";
 
 /** The latest timestamps of the applied deletions, and of the applied records with unchanged values. */
 const deletionProperty = "samsa.deletion.ms";
@@ -41,10 +41,10 @@ export async function withoutLateRecordsOfDeletedKeys(
     const { key, timestampMs, isTombstone } = record;
     if (key === null) continue;
     if (isTombstone === true) lastDeletionMs = Math.max(lastDeletionMs, timestampMs);
-    else if (unchangedFields(record).length > 0) lastUnchangedMs = Math.max(lastUnchangedMs, timestampMs);
+    else if (placeholderFieldNames(record).length > 0) lastUnchangedMs = Math.max(lastUnchangedMs, timestampMs);
     if (isTombstone === true || timestampMs >= Math.max(deletionMs, unchangedMs)) continue;
     const row = index.find(key);
-    if (row !== undefined) isMisordered ||= timestampMs < unchangedMs && !isNewer(record, row);
+    if (row !== undefined) isMisordered ||= timestampMs < unchangedMs && !isRecordNewerThan(record, row);
     else if (timestampMs < deletionMs) late.push(record);
   }
   const { deleted, isComplete } = await findDeleted(metadata, late, topic);
@@ -82,10 +82,10 @@ async function findDeleted(
     scan: (partition, { offset, key }) => offset >= endOf(partition) || !keys.has(keyToText(key)),
     rows: from.size * Math.max(...Array.from(from, ([partition, { offset }]) => endOf(partition) - offset)),
   });
-  const byKey = Map.groupBy(withDistinctKeys(metadata, records).records, ({ key }) => key);
+  const byKey = Map.groupBy(disambiguateBinaryKeys(metadata, records).records, ({ key }) => key);
   const deleted = late.filter((record) => {
     const lastOfPartitions = new Map(byKey.get(record.key)?.map((each) => [each.partition, each]));
-    return [...lastOfPartitions.values()].some((each) => !isNewer(record, each));
+    return [...lastOfPartitions.values()].some((each) => !isRecordNewerThan(record, each));
   });
   const isComplete = gapEnds.size === 0 && [...offsets].every(([partition, offset]) => offset >= endOf(partition));
   return { deleted: new Set(deleted), isComplete };

@@ -24,7 +24,7 @@ export function selectLatestRecordsPerKey(
   for (const record of records) {
     if (record.key === null) continue;
     const before = newest.get(record.key);
-    if (before === undefined || isNewer(record, before)) newest.set(record.key, record);
+    if (before === undefined || isRecordNewerThan(record, before)) newest.set(record.key, record);
   }
   const deleted = new Map<string, Set<number>>();
   let [unfitDeleted, newKeys] = [0, 0];
@@ -35,7 +35,7 @@ export function selectLatestRecordsPerKey(
       else newKeys++;
       continue;
     }
-    if (!isNewer(record, row)) {
+    if (!isRecordNewerThan(record, row)) {
       newest.delete(key);
       continue;
     }
@@ -56,6 +56,6 @@ export interface RecordPosition {
 }
 
 /** A key moves to another partition when partitions are added. Across partitions, only timestamps give an order. */
-export function isNewer(record: RecordPosition, before: RecordPosition): boolean {
+export function isRecordNewerThan(record: RecordPosition, before: RecordPosition): boolean {
   return record.partition === before.partition || record.timestampMs >= before.timestampMs;
 }

@@ -6,7 +6,7 @@
  * Invariant: such a record is applied only when each other partition has been read up to its timestamp, or to the end.
  */
 import type { DecodedRecord } from "../columns/decoded-record.ts";
-import { unchangedFields } from "./unchanged-values.ts";
+import { placeholderFieldNames } from "./unchanged-values.ts";
 
 interface Read {
   readonly records: readonly DecodedRecord[];
@@ -16,7 +16,7 @@ interface Read {
 
 type WaitingRecord = Pick<DecodedRecord, "offset" | "timestampMs">;
 
-export class PartitionOrder {
+export class CrossPartitionRecordOrderer {
   /** The partitions that are far ahead of the others, each with its next record. It only saves reads. */
   #paused = new Map<number, WaitingRecord>();
 
@@ -73,5 +73,5 @@ function earliestReachedMs({ records, offsets }: Read, ends: ReadonlyMap<number,
 
 function dependsOnEarlierRecords(record: DecodedRecord): boolean {
   const { isTruncation, isTombstone, key } = record;
-  return isTruncation === true || (isTombstone === true && key !== null) || unchangedFields(record).length > 0;
+  return isTruncation === true || (isTombstone === true && key !== null) || placeholderFieldNames(record).length > 0;
 }

@@ -6,7 +6,7 @@ import {
   parseExactJson,
   printJson,
 } from "@samsa/values";
-import { type DecodedValue, JsonText } from "../columns/decoded-record.ts";
+import { type DecodedValue, RawJsonText } from "../columns/decoded-record.ts";
 
 /** The row is in `after`, or in `payload.after` if the JSON has its schema. */
 const depthMax = 2;
@@ -21,7 +21,7 @@ const searched: readonly string[] = [
 export function hasNestedPlaceholder(record: DecodedValue, name: string): boolean {
   const [value, type] = [record.fields?.get(name), record.types?.get(name)];
   if (type !== undefined && (type.kind !== "json" || type.encoding !== "inline")) return false;
-  if (value instanceof JsonText ? !searched.some((each) => value.text.includes(each)) : !isPlainObject(value))
+  if (value instanceof RawJsonText ? !searched.some((each) => value.text.includes(each)) : !isPlainObject(value))
     return false;
   const has = (row: unknown, depth: number): boolean =>
     depth < depthMax &&
@@ -31,7 +31,7 @@ export function hasNestedPlaceholder(record: DecodedValue, name: string): boolea
 }
 
 /** Placeholders whose previous values are unknown remain. */
-export function fillNestedPlaceholders(record: DecodedValue, value: unknown, previous: unknown): JsonText {
+export function fillNestedPlaceholders(record: DecodedValue, value: unknown, previous: unknown): RawJsonText {
   const completed = (member: unknown, before: unknown, depth: number): unknown => {
     if (depth > 0 && record.isPlaceholder?.(member) === true) return before ?? member;
     if (depth === depthMax || !isPlainObject(member)) return member;
@@ -39,12 +39,12 @@ export function fillNestedPlaceholders(record: DecodedValue, value: unknown, pre
     const row = isPlainObject(before) ? before : {};
     return new Map(entries.map(([name, each]) => [name, completed(each, row[name], depth + 1)]));
   };
-  return new JsonText(printJson(completed(rowIn(value), rowIn(previous), 0)));
+  return new RawJsonText(printJson(completed(rowIn(value), rowIn(previous), 0)));
 }
 
 function rowIn(value: unknown): PlainObject | undefined {
   try {
-    const text = value instanceof JsonText ? value.text : value;
+    const text = value instanceof RawJsonText ? value.text : value;
     const row = typeof text === "string" ? parseExactJson(text) : text;
     return isPlainObject(row) ? row : undefined;
   } catch {

@@ -4,9 +4,9 @@
  */
 import { kafkaMetadataColumns } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
-import { readParquetParts } from "../files/read-parquet.ts";
+import { readParquetInRowChunks } from "../files/read-parquet.ts";
 import { isDeleteManifest, readCurrentManifests, readDeletedRows } from "../table/live-files.ts";
-import { nameMappingIdsOf, type TableMetadata } from "../table/table-metadata.ts";
+import { fieldIdsFromNameMapping, type TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 import { partitionedTableError } from "./key-index.ts";
 import type { LatestRecordsPerKey } from "./latest-records.ts";
@@ -43,10 +43,10 @@ export async function withTruncatedRowsDeleted(
     .flatMap(({ entries }) => entries)) {
     const [gone, positions] = [before?.get(file.file_path), new Set(deleted.get(file.file_path))];
     let position = 0;
-    for (const [partitions = [], times = [], unfit = []] of readParquetParts(
+    for (const [partitions = [], times = [], unfit = []] of readParquetInRowChunks(
       await warehouse.read(file.file_path),
       columns,
-      nameMappingIdsOf(metadata),
+      fieldIdsFromNameMapping(metadata),
     )) {
       for (let row = 0; row < partitions.length; row++, position++) {
         const origin = { partition: Number(partitions[row]), offset: -1, timestampMs: Number(times[row]) / 1000 };

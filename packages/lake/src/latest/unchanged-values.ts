@@ -4,22 +4,22 @@
  */
 import { createEncoder, printJson } from "@samsa/values";
 import { isKafkaMetadataColumn, isSupportedColumn, kafkaMetadataColumns } from "../columns/column.ts";
-import { typeOfColumn } from "../columns/column-types.ts";
+import { valueTypeOfColumn } from "../columns/column-types.ts";
 import {
+  CarriedOverFieldValue,
   type DecodedRecord,
   type DecodedValue,
   isUnchangedPlaceholder,
-  JsonText,
-  TypedValue,
-  UnfitValue,
+  RawJsonText,
+  UnconvertibleFieldValue,
 } from "../columns/decoded-record.ts";
-import { readParquetParts } from "../files/read-parquet.ts";
+import { readParquetInRowChunks } from "../files/read-parquet.ts";
 import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 import { parseJsonFields } from "../values/json-values.ts";
-import { inChangeOrder, oldKeyDeletions, oldKeyOf } from "./key-changes.ts";
+import { findPreviousKeyDeletions, previousKeyOfRecord, sortRecordsInChangeOrder } from "./key-changes.ts";
 import type { KeyIndex } from "./key-index.ts";
-import { isNewer, type RecordPosition } from "./latest-records.ts";
+import { isRecordNewerThan, type RecordPosition } from "./latest-records.ts";
 import { fillNestedPlaceholders, hasNestedPlaceholder } from "./rows-as-text.ts";
 import { isRecordTruncated } from "./truncations.ts";
 
@@ -49,10 +49,10 @@ export async function fillUnchangedValues(
   const incomplete = incompleteRecords(records);
   if (incomplete.size === 0) return records;
   const bytesMax = isLimited ? unchangedBytesMax : Number.POSITIVE_INFINITY;
-  const keys = new Set(Array.from(incomplete.keys(), (record) => oldKeyOf(record) ?? record.key ?? ""));
+  const keys = new Set(Array.from(incomplete.keys(), (record) => previousKeyOfRecord(record) ?? record.key ?? ""));
   const previous = await storedRows(table, { keys, names: new Set([...incomplete.values()].flat()), bytesMax });
   if (previous === undefined) return undefined;
-  const deletions = oldKeyDeletions(records);
+  const deletions = findPreviousKeyDeletions(records);
   /** The rows at the deletions of their old keys, which later records can use again. */
   const deletedRows = new Map<DecodedRecord, Previous | undefined>(
     Array.from(deletions.values(), (each) => [each, undefined]),
@@ -60,7 +60,7 @@ export async function fillUnchangedValues(
   /** These stay in `previous`, because the old key of a row is deleted before the record with its new key comes. */
   const removed = new Set<Previous | undefined>();
   const previousOf = (record: DecodedRecord): Previous | undefined => {
-    const [oldKey, deletion] = [oldKeyOf(record), deletions.get(record)];
+    const [oldKey, deletion] = [previousKeyOfRecord(record), deletions.get(record)];
     if (deletion !== undefined) return deletedRows.get(deletion);
     const found = previous.get(oldKey ?? record.key ?? "");
     if (oldKey === undefined) return removed.has(found) ? undefined : found;
@@ -69,7 +69,7 @@ export async function fillUnchangedValues(
   };
   const completed: DecodedRecord[] = [];
   let bytes = 0;
-  for (const record of inChangeOrder(records, deletions)) {
+  for (const record of sortRecordsInChangeOrder(records, deletions)) {
     const values = (incomplete.get(record) ?? []).map((name) => {
       const value = withPrevious(record, name, previousOf(record));
       bytes += sizeOf(value);
@@ -83,7 +83,7 @@ export async function fillUnchangedValues(
     if (whole.key === null) continue;
     const before = previous.get(whole.key);
     if (deletedRows.has(record)) deletedRows.set(record, before);
-    if (before !== undefined && !isNewer(whole, before)) continue;
+    if (before !== undefined && !isRecordNewerThan(whole, before)) continue;
     if (whole.isTombstone === true || isDeletionEnvelope(whole)) removed.add(before);
     else if (whole.fields !== undefined) previous.set(whole.key, whole);
   }
@@ -102,17 +102,21 @@ function withPrevious(record: DecodedRecord, name: string, previous: Previous | 
   if (!isUnchangedPlaceholder(record, value)) return fillNestedPlaceholders(record, value, innerValue(before));
   if (before === null) return value;
   const type = previous?.types?.get(name);
-  return type === undefined || before instanceof TypedValue || before instanceof UnfitValue
+  return type === undefined || before instanceof CarriedOverFieldValue || before instanceof UnconvertibleFieldValue
     ? before
-    : new TypedValue(type, before);
+    : new CarriedOverFieldValue(type, before);
 }
 
 function innerValue(value: unknown): unknown {
-  return value instanceof UnfitValue ? value.value : value instanceof TypedValue ? value.plain : value;
+  return value instanceof UnconvertibleFieldValue
+    ? value.value
+    : value instanceof CarriedOverFieldValue
+      ? value.plain
+      : value;
 }
 
 /** Returns the names of the fields with placeholders, if the record has a key. */
-export function unchangedFields(record: DecodedRecord): readonly string[] {
+export function placeholderFieldNames(record: DecodedRecord): readonly string[] {
   const names: string[] = [];
   for (const [name, value] of (record.key !== null && record.fields) || [])
     if (isUnchangedPlaceholder(record, value) || hasNestedPlaceholder(record, name)) names.push(name);
@@ -122,16 +126,17 @@ export function unchangedFields(record: DecodedRecord): readonly string[] {
 function incompleteRecords(records: readonly DecodedRecord[]): ReadonlyMap<DecodedRecord, readonly string[]> {
   const incomplete = new Map<DecodedRecord, readonly string[]>();
   for (const record of records) {
-    const names = unchangedFields(record);
+    const names = placeholderFieldNames(record);
     if (names.length > 0) incomplete.set(record, names);
   }
   return incomplete;
 }
 
 function sizeOf(value: unknown): number {
-  if (value instanceof UnfitValue && value.fitting !== undefined) return sizeOf(value.value) + sizeOf(value.fitting);
+  if (value instanceof UnconvertibleFieldValue && value.fitting !== undefined)
+    return sizeOf(value.value) + sizeOf(value.fitting);
   const plain = innerValue(value);
-  if (plain instanceof JsonText) return plain.text.length;
+  if (plain instanceof RawJsonText) return plain.text.length;
   if (typeof plain === "string" || ArrayBuffer.isView(plain)) return (plain as string).length;
   try {
     return printJson(plain).length;
@@ -155,7 +160,7 @@ async function storedRows(
   const own = currentSchema(metadata).fields.filter(
     (column) => names.has(column.name) && isSupportedColumn(column) && !isKafkaMetadataColumn(column),
   );
-  const types = new Map(own.map(({ name, type }) => [name, typeOfColumn(type)]));
+  const types = new Map(own.map(({ name, type }) => [name, valueTypeOfColumn(type)]));
   const encoders = Array.from(types, ([name, type]) => ({ name, encode: createEncoder(type) }));
   const found = [...keys].flatMap((key) => {
     const row = index.find(key);
@@ -165,7 +170,7 @@ async function storedRows(
   let bytes = 0;
   for (const [path, ofFile] of Map.groupBy(found, (row) => row.path)) {
     let first = 0;
-    for (const [unfit = [], ...cells] of readParquetParts(await warehouse.read(path), [unfitColumn, ...own])) {
+    for (const [unfit = [], ...cells] of readParquetInRowChunks(await warehouse.read(path), [unfitColumn, ...own])) {
       for (const { key, position, partition, timestampMs } of ofFile) {
         const row = position - first;
         if (row < 0 || row >= unfit.length) continue;
@@ -174,8 +179,8 @@ async function storedRows(
         );
         for (const [name, value] of parseJsonFields(Buffer.from(String(unfit[row]))) ?? []) {
           const [type, plain] = [types.get(name), fields.get(name) ?? null];
-          const fitting = type === undefined || plain === null ? undefined : new TypedValue(type, plain);
-          if (names.has(name)) fields.set(name, new UnfitValue(value, fitting));
+          const fitting = type === undefined || plain === null ? undefined : new CarriedOverFieldValue(type, plain);
+          if (names.has(name)) fields.set(name, new UnconvertibleFieldValue(value, fitting));
         }
         for (const value of fields.values()) bytes += sizeOf(value);
         if (bytes > bytesMax) return undefined;

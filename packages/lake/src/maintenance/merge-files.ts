@@ -19,7 +19,7 @@ import {
   readLiveRows,
   rewritableFileFilter,
 } from "../table/live-files.ts";
-import { outdatedFileProblem } from "../table/replaced-columns.ts";
+import { outdatedDataFileProblem } from "../table/replaced-columns.ts";
 import { type DeletedRows, storePositionDeletes } from "../table/row-deletes.ts";
 import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
 import { checkTableFeatures } from "../table/supported-features.ts";
@@ -58,7 +58,7 @@ export async function mergeDataFiles(options: MergeFilesOptions): Promise<number
   const deleted = await readDeletedRows(warehouse, manifests);
   if (deleted === undefined) return 0;
   const files = manifests.filter((each) => !isDeleteManifest(each)).flatMap(({ entries }) => entries);
-  const problem = outdatedFileProblem(version.metadata, files);
+  const problem = outdatedDataFileProblem(version.metadata, files);
   if (problem !== undefined) throw new LakeError("refused", problem);
   const chosen = await chooseFiles(options, version.metadata, files, deleted);
   const filesOfDeletes = manifests.filter(isDeleteManifest).reduce((sum, { entries }) => sum + entries.length, 0);

@@ -5,7 +5,7 @@
  * A new column takes the name, and the rows are written again. Old snapshots keep the old column. Large tables stay as
  * they are: there the values that do not fit are in `kafka_unfit`.
  */
-import { createConverter, isExactNumber, parseFloatExactly, UnconvertibleValue } from "@samsa/values";
+import { createConverter, isRawJsonNumber, parseFloatExactly, UnconvertibleValue } from "@samsa/values";
 import {
   type Cell,
   type Column,
@@ -13,7 +13,7 @@ import {
   isSupportedColumn,
   type PrimitiveType,
 } from "../columns/column.ts";
-import { primitiveTypeOf, typeOfColumn, widenedType } from "../columns/column-types.ts";
+import { findTypeForColumnRewrite, toIcebergPrimitiveType, valueTypeOfColumn } from "../columns/column-types.ts";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
 import { manifestEntryStatus } from "../files/manifest.ts";
@@ -28,7 +28,7 @@ import {
   readLiveRows,
   rewritableFileFilter,
 } from "../table/live-files.ts";
-import { outdatedFileProblem, replacedColumnProperties } from "../table/replaced-columns.ts";
+import { outdatedDataFileProblem, replacedColumnProperties } from "../table/replaced-columns.ts";
 import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
 import { replaceableColumnFilter } from "../table/supported-features.ts";
 import { currentSchema, currentSnapshot, nextSchemaId, type TypeMappingVersion } from "../table/table-metadata.ts";
@@ -56,7 +56,7 @@ export function findWiderColumnTypes(
   for (const types of mapping === 1 ? [] : countRecordsByFieldTypes(records).keys()) {
     for (const [name, type] of types) {
       const column = found.get(name) ?? present.get(name);
-      const wider = column && widenedType(column, primitiveTypeOf(type));
+      const wider = column && findTypeForColumnRewrite(column, toIcebergPrimitiveType(type));
       if (wider !== undefined) found.set(name, wider);
     }
   }
@@ -69,7 +69,7 @@ export function findWiderColumnTypes(
 }
 
 function isFraction(value: unknown): boolean {
-  const number = isExactNumber(value) ? parseFloatExactly(value.rawJSON, "float64") : value;
+  const number = isRawJsonNumber(value) ? parseFloatExactly(value.rawJSON, "float64") : value;
   return typeof number === "number" && !Number.isInteger(number);
 }
 
@@ -93,7 +93,7 @@ export async function widenColumns(
   const bytes = old.reduce((sum, { data_file }) => sum + data_file.file_size_in_bytes, 0);
   const isLarge = Number(snapshot?.summary["total-records"] ?? 0) > rowsMax || bytes > bytesMax;
   if (deleted === undefined || isLarge || !old.every(rewritableFileFilter(metadata))) return new Set(types.keys());
-  if (outdatedFileProblem(metadata, old) !== undefined) return new Set(types.keys());
+  if (outdatedDataFileProblem(metadata, old) !== undefined) return new Set(types.keys());
   if ((await findFilesWithLossyReads(warehouse, metadata, old)).length > 0) return new Set(types.keys());
   let lastId = metadata["last-column-id"];
   const columns = currentSchema(metadata).fields.map((column): Column => {
@@ -103,7 +103,7 @@ export async function widenColumns(
   const fields = currentSchema(metadata).fields.filter(isSupportedColumn);
   const conversions = fields.map(({ name, type }) => {
     const wider = types.get(name);
-    return wider && createConverter(typeOfColumn(type), typeOfColumn(wider));
+    return wider && createConverter(valueTypeOfColumn(type), valueTypeOfColumn(wider));
   });
   const file = new ParquetFileWriter(columns.filter(isSupportedColumn));
   const unfit = new Set<string>();

@@ -9,14 +9,14 @@ import type { TableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import { ParquetFileWriter } from "../files/parquet-file.ts";
 import { addedManifestEntry, storeDataFile } from "./data-files.ts";
-import { schemaValidForFiles } from "./required-values.ts";
-import { rollbackProperties } from "./rollbacks.ts";
+import { relaxSchemaForFiles } from "./required-values.ts";
+import { rollbackTrackingProperties } from "./rollbacks.ts";
 import { type DeletedRows, storePositionDeletes } from "./row-deletes.ts";
 import { prepareSnapshotCommit } from "./snapshot-changes.ts";
 import {
+  committedOffsetProperties,
   currentSchema,
   nextSchemaId,
-  offsetProperties,
   type TableSchema,
   unfitRowsProperty,
 } from "./table-metadata.ts";
@@ -57,7 +57,7 @@ export async function appendRows(
   const { metadata } = version;
   const current = currentSchema(metadata);
   const { files, unfitCount } = dataFiles(rows, { hasNewSchema: !hasFields(current, rows.columns) });
-  const valid = schemaValidForFiles(metadata, { ...current, fields: rows.columns }, files);
+  const valid = relaxSchemaForFiles(metadata, { ...current, fields: rows.columns }, files);
   // Catalogs do not add a schema that they have, so a snapshot with a new id for it would have no schema.
   const known = [current, ...metadata.schemas].find((each) => isSameSchema(each, valid.schema));
   const schema = known ?? { ...valid.schema, "schema-id": nextSchemaId(metadata) };
@@ -84,8 +84,8 @@ export async function appendRows(
   const properties = {
     ...rows.properties,
     ...valid.properties,
-    ...(hasSnapshot && rollbackProperties(metadata)),
-    ...offsetProperties(rows.offsets),
+    ...(hasSnapshot && rollbackTrackingProperties(metadata)),
+    ...committedOffsetProperties(rows.offsets),
     [unfitRowsProperty]: String(unfitBefore + unfitCount - (rows.unfitDeleted ?? 0)),
   };
   updates.push({ action: "set-properties", updates: properties });

@@ -1,6 +1,6 @@
 /** The files of a snapshot. */
 import { type Cell, type Column, flattenColumns, isSupportedColumn } from "../columns/column.ts";
-import { canReadLosslessly } from "../files/foreign-files.ts";
+import { canReadParquetLosslessly } from "../files/foreign-files.ts";
 import {
   type ManifestEntry,
   type ManifestFile,
@@ -9,7 +9,7 @@ import {
   readManifest,
   readManifestList,
 } from "../files/manifest.ts";
-import { readParquetFooter, readParquetParts } from "../files/read-parquet.ts";
+import { readParquetFooter, readParquetInRowChunks } from "../files/read-parquet.ts";
 import { fileCreationMs } from "./file-names.ts";
 import { type DeletedRows, readPositionDeletes } from "./row-deletes.ts";
 import {
@@ -118,7 +118,7 @@ export async function findFilesWithLossyReads(
   for (const entry of entries) {
     const { file_path: path } = entry.data_file;
     if (fileCreationMs(path) !== undefined) continue;
-    if (!canReadLosslessly(readParquetFooter(await warehouse.read(path)), currentSchema(metadata).fields))
+    if (!canReadParquetLosslessly(readParquetFooter(await warehouse.read(path)), currentSchema(metadata).fields))
       inexact.push(entry);
   }
   return inexact;
@@ -135,7 +135,7 @@ export function* readLiveRows(
   gone: ReadonlySet<number> | undefined,
 ): Generator<Cell[][]> {
   let first = 0;
-  for (const cells of readParquetParts(bytes, columns)) {
+  for (const cells of readParquetInRowChunks(bytes, columns)) {
     yield gone === undefined ? cells : cells.map((values) => values.filter((_, row) => !gone.has(first + row)));
     first += cells[0]?.length ?? 0;
   }

@@ -7,7 +7,7 @@ import type { ManifestEntry } from "../files/manifest.ts";
 import {
   currentSchema,
   findAncestorAtSequence,
-  otherBranchesOf,
+  nonMainBranches,
   type TableMetadata,
   type TableSchema,
 } from "./table-metadata.ts";
@@ -66,7 +66,7 @@ export function rollbackProblem(metadata: TableMetadata): string | undefined {
 
 /** Describes each other branch that has a column's values under an earlier id. Branches are read with the current schema. */
 export function outdatedBranchProblems(metadata: TableMetadata): readonly string[] {
-  return otherBranchesOf(metadata).flatMap(([branch, { "snapshot-id": id }]) =>
+  return nonMainBranches(metadata).flatMap(([branch, { "snapshot-id": id }]) =>
     rolledBackColumns({ ...metadata, "current-snapshot-id": id }).map(
       (name) =>
         `The column ${name} is NULL in the branch ${branch}, which begins before the column got a wider type. Use a tag or a later snapshot.`,
@@ -82,7 +82,10 @@ export function hasReplacedColumns(metadata: TableMetadata): boolean {
  * Describes a file that has a column's values under an earlier id; undefined if there is none. An engine adds such a file
  * if it has loaded the schema before the replacement, or if it cherry-picks an earlier snapshot.
  */
-export function outdatedFileProblem(metadata: TableMetadata, entries: readonly ManifestEntry[]): string | undefined {
+export function outdatedDataFileProblem(
+  metadata: TableMetadata,
+  entries: readonly ManifestEntry[],
+): string | undefined {
   for (const column of currentSchema(metadata).fields) {
     const [, ...earlierIds] = replacementOf(metadata, column);
     if (earlierIds.length === 0) continue;

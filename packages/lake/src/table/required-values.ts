@@ -14,7 +14,7 @@ function optionalIdsOf({ properties }: TableMetadata): readonly number[] {
 }
 
 /** Returns a schema that is valid for the rows of the files, and the properties that their commit sets. */
-export function schemaValidForFiles(
+export function relaxSchemaForFiles(
   metadata: TableMetadata,
   schema: TableSchema,
   files: readonly ParquetFileWriter[],
@@ -32,7 +32,7 @@ export function schemaValidForFiles(
 }
 
 /** Returns undefined if each such column is required again, or dropped. */
-export function requiredValuesWarning(metadata: TableMetadata): string | undefined {
+export function relaxedRequiredColumnsWarning(metadata: TableMetadata): string | undefined {
   const ids = optionalIdsOf(metadata);
   const names = currentSchema(metadata).fields.flatMap(({ id, name, required }) =>
     ids.includes(id) && !required ? [name] : [],

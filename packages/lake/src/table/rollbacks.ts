@@ -16,7 +16,7 @@ function isRolledBack(metadata: TableMetadata): boolean {
 }
 
 /** The properties for the table's next snapshot, which applies records. */
-export function rollbackProperties(metadata: TableMetadata): Record<string, string> {
+export function rollbackTrackingProperties(metadata: TableMetadata): Record<string, string> {
   return {
     [appendedProperty]: String(metadata["last-sequence-number"] + 1),
     ...(isRolledBack(metadata) && { [rolledBackProperty]: "true" }),

@@ -14,13 +14,13 @@ import {
   kafkaMetadataColumns,
   parseDecimalType,
 } from "../columns/column.ts";
-import { promotedType } from "../columns/column-types.ts";
+import { findIcebergTypePromotion } from "../columns/column-types.ts";
 import { LakeError } from "../lake-error.ts";
 import {
   currentSchema,
   currentSnapshot,
   keepsOnlyLatestRows,
-  otherBranchesOf,
+  nonMainBranches,
   snapshotAncestorsOf,
   type TableMetadata,
 } from "./table-metadata.ts";
@@ -76,7 +76,9 @@ function isPromotion(from: ColumnType, to: ColumnType): boolean {
   // Engines differ in the spaces of a decimal's type.
   if (parseDecimalType(from) !== undefined && from.replace(" ", "") === to.replace(" ", "")) return true;
   // pyiceberg has these two besides Iceberg's promotions. They keep the bytes.
-  return promotedType(from, to) !== undefined || ["string binary", "fixed[16] uuid"].includes(`${from} ${to}`);
+  return (
+    findIcebergTypePromotion(from, to) !== undefined || ["string binary", "fixed[16] uuid"].includes(`${from} ${to}`)
+  );
 }
 
 /** The members that other engines have set, besides those that each column has. */
@@ -87,7 +89,7 @@ function otherMembersOf(column: Column): readonly string[] {
 /** Returns a test for the columns that can get a new id, because nothing else in the table depends on them. */
 export function replaceableColumnFilter(metadata: TableMetadata): (column: Column) => boolean {
   // Branches are read with the current schema, and so are staged snapshots when they are published.
-  if (otherBranchesOf(metadata).length > 0 || metadata.snapshots.some(({ summary }) => summary?.["wap.id"]))
+  if (nonMainBranches(metadata).length > 0 || metadata.snapshots.some(({ summary }) => summary?.["wap.id"]))
     return () => false;
   const transforms = [...(metadata["partition-specs"] ?? []), ...(metadata["sort-orders"] ?? [])];
   const referenced = new Set([

@@ -54,7 +54,7 @@ export interface TableMetadata {
 }
 
 /** The topic whose records the table has. */
-export interface TableTopic {
+export interface TableSourceTopic {
   readonly topic: string;
   readonly topicId: string;
 }
@@ -78,7 +78,7 @@ export const nameMappingProperty = "schema.name-mapping.default";
 /** How the types of records become those of columns. A table keeps the mapping with which it was created. */
 export type TypeMappingVersion = 1 | 2;
 
-export interface NewTable extends TableTopic {
+export interface NewTable extends TableSourceTopic {
   readonly uuid: string;
   readonly location: string;
   readonly columns: readonly Column[];
@@ -127,7 +127,7 @@ export function currentSchema(metadata: TableMetadata): TableSchema {
 }
 
 /** The ids of the columns in imported files, by their names. */
-export function nameMappingIdsOf({ properties }: TableMetadata): ReadonlyMap<string, number> {
+export function fieldIdsFromNameMapping({ properties }: TableMetadata): ReadonlyMap<string, number> {
   const fields: readonly { readonly "field-id"?: number; readonly names?: readonly string[] }[] = JSON.parse(
     properties[nameMappingProperty] ?? "[]",
   );
@@ -167,12 +167,12 @@ export function findAncestorAtSequence(metadata: TableMetadata, sequenceNumber: 
 }
 
 /** The branches besides `main`, with their names. */
-export function otherBranchesOf({ refs }: TableMetadata): readonly (readonly [string, SnapshotReference])[] {
+export function nonMainBranches({ refs }: TableMetadata): readonly (readonly [string, SnapshotReference])[] {
   return Object.entries(refs).filter(([name, { type }]) => name !== "main" && type === "branch");
 }
 
 /** Undefined for a table that somebody else has created. */
-export function topicOfTable({ properties }: TableMetadata): TableTopic | undefined {
+export function topicOfTable({ properties }: TableMetadata): TableSourceTopic | undefined {
   const [topic, topicId] = [properties[topicProperty], properties[topicIdProperty]];
   return topic === undefined || topicId === undefined ? undefined : { topic, topicId };
 }
@@ -195,7 +195,7 @@ export function committedOffsetsOf({ properties }: TableMetadata): ReadonlyMap<n
   );
 }
 
-export function offsetProperties(offsets: ReadonlyMap<number, number>): Record<string, string> {
+export function committedOffsetProperties(offsets: ReadonlyMap<number, number>): Record<string, string> {
   return Object.fromEntries(
     Array.from(offsets, ([partition, offset]) => [`${offsetPrefix}${partition}`, String(offset)]),
   );

@@ -1,5 +1,5 @@
 /** Records with the extreme values of each type, in each format that has the type, and the cells that they must become. */
-import { typeOfSchema } from "@samsa/registry/types";
+import { schemaToAnnotatedType } from "@samsa/registry/types";
 import { createSchemaWriter, SlabAllocator, type StoredSchema } from "@samsa/registry/values";
 import {
   createConverter,
@@ -14,7 +14,7 @@ import {
   withReadableEncodings,
 } from "@samsa/values";
 import { boundaryValueSets } from "@samsa/values/testing";
-import { typeOfColumn } from "../columns/column-types.ts";
+import { valueTypeOfColumn } from "../columns/column-types.ts";
 import { NestedSchemaEvolution } from "../columns/nested-evolution.ts";
 
 type Source = StoredSchema["source"];
@@ -99,7 +99,7 @@ export async function createBoundaryValueRecords(
     const source =
       format === "header" ? undefined : { schemaType: format, schema, references: [], dependencies: new Map() };
     const write = source ? writerOf(struct, source, await register(source)) : jsonWriterOf(struct);
-    const column = typeOfColumn(new NestedSchemaEvolution([], 0).column(name, type).type);
+    const column = valueTypeOfColumn(new NestedSchemaEvolution([], 0).column(name, type).type);
     for (const value of values)
       records.push({ name, headers, value: write([value]), type: column, cell: createConverter(type, column)(value) });
   }
@@ -111,7 +111,7 @@ function jsonWriterOf(type: Type): (value: Value) => Buffer {
 }
 
 function writerOf(type: Type, source: Source, id: number): (value: Value) => Buffer {
-  const own = typeOfSchema(source);
+  const own = schemaToAnnotatedType(source);
   const { encoder: codec, prefix } = createSchemaWriter({ id, guid: undefined, source });
   return (value) =>
     Buffer.from(

@@ -15,9 +15,9 @@ import {
   type TableMetadata,
   type TypeMappingVersion,
 } from "../table/table-metadata.ts";
-import { partitionPositionsOf, tableProgressOf } from "../topics/positions.ts";
+import { computeTableProgress, partitionPositionsOf } from "../topics/positions.ts";
 import { RecordAppender } from "../topics/record-appender.ts";
-import { columnStatesOf } from "../topics/table-state.ts";
+import { summarizeColumns } from "../topics/table-state.ts";
 import type { TopicReadOptions, TopicReadResult } from "../topics/topic-reader.ts";
 import { createRegistryValueReader } from "../values/registry-values.ts";
 import { MemoryObjectStore } from "./memory-store.ts";
@@ -99,7 +99,7 @@ export class MemoryTable {
     );
     for (;;) {
       const version = (await this.#versions.load()) ?? (await this.#versions.create(this.#empty()));
-      const progress = tableProgressOf(partitionPositionsOf(version.metadata), ranges, new Map());
+      const progress = computeTableProgress(partitionPositionsOf(version.metadata), ranges, new Map());
       if (progress.behind.size === 0) return;
       if ((await this.#appender.append(version, progress)) === undefined) throw new Error("a commit made no progress");
     }
@@ -149,7 +149,7 @@ export class MemoryTable {
 
   /** The types of the records' fields, by name. */
   async columns(): Promise<Record<string, string>> {
-    const own = columnStatesOf(await this.metadata()).filter(({ name }) => !name.startsWith("kafka_"));
+    const own = summarizeColumns(await this.metadata()).filter(({ name }) => !name.startsWith("kafka_"));
     return Object.fromEntries(own.map(({ name, type }) => [name, type]));
   }
 

@@ -2,16 +2,16 @@
 import { isNestedType, mapTypeMembers, type Type } from "@samsa/values";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
-import { sharedKeysWarning } from "../latest/key-encodings.ts";
+import { binaryKeyCollisionWarning } from "../latest/key-encodings.ts";
 import { misorderedRecordsWarning } from "../latest/late-records.ts";
 import { findMissingOrderColumn } from "../latest/required-columns.ts";
 import { isRecordTruncated, lastTruncateRecords } from "../latest/truncations.ts";
 import { outdatedBranchProblems, rollbackProblem } from "../table/replaced-columns.ts";
-import { requiredValuesWarning } from "../table/required-values.ts";
+import { relaxedRequiredColumnsWarning } from "../table/required-values.ts";
 import { rollbackWarning } from "../table/rollbacks.ts";
 import { ignoredFeatureWarnings } from "../table/supported-features.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
-import { compactionWarning } from "./compacted-records.ts";
+import { compactionLossWarning } from "./compacted-records.ts";
 
 /** A JSON list of the columns with times whose source has nanoseconds. */
 const cutProperty = "samsa.cut.columns";
@@ -24,7 +24,7 @@ const keyFormsProperty = "samsa.key.forms";
 const keyFormLengthMax = 2000;
 
 /** The properties that a commit of these records sets. */
-export function warningProperties(
+export function commitWarningProperties(
   { properties }: TableMetadata,
   records: readonly DecodedRecord[],
   { names, partitions }: { readonly names: ReadonlySet<string>; readonly partitions: number },
@@ -74,11 +74,11 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
   return [
     rollbackProblem(metadata),
     rollbackWarning(metadata),
-    compactionWarning(metadata),
-    sharedKeysWarning(metadata),
+    compactionLossWarning(metadata),
+    binaryKeyCollisionWarning(metadata),
     misorderedRecordsWarning(metadata),
     ...outdatedBranchProblems(metadata),
-    requiredValuesWarning(metadata),
+    relaxedRequiredColumnsWarning(metadata),
     ...ignoredFeatureWarnings(metadata),
     properties[ignoredTruncationProperty] &&
       "The source table was truncated. A table of an earlier release keeps the earlier rows: delete them in an engine, or replace the table with --replace-table.",

@@ -14,7 +14,7 @@ interface FirstRead {
 const firstReadProperty = "samsa.first.read";
 const compactedProperty = "samsa.missed.compacted";
 
-export interface CompactionCheck {
+export interface CompactionLossCheckInput {
   /** The end offsets in the topic. */
   readonly ends: ReadonlyMap<number, number>;
   /** See `TopicReadResult`. */
@@ -26,9 +26,9 @@ export interface CompactionCheck {
 }
 
 /** The properties that a commit sets. Rejects like `deleteRetentionMs`. */
-export async function compactionProperties(
+export async function compactionLossProperties(
   metadata: TableMetadata,
-  check: CompactionCheck,
+  check: CompactionLossCheckInput,
 ): Promise<Record<string, string>> {
   const { [firstReadProperty]: stored, [compactedProperty]: compacted } = metadata.properties;
   if (compacted !== undefined) return {};
@@ -43,14 +43,14 @@ export async function compactionProperties(
   };
 }
 
-async function hasMissedRecords({ startMs, ends }: FirstRead, check: CompactionCheck): Promise<boolean> {
+async function hasMissedRecords({ startMs, ends }: FirstRead, check: CompactionLossCheckInput): Promise<boolean> {
   const { gapEnds, writerStartMs, nowMs } = check;
   if (Array.from(gapEnds).some(([partition, end]) => end > (ends[partition] ?? 0))) return true;
   // If the first read was interrupted and has outlasted the tombstones, one of its gaps may have been a tombstone.
   return gapEnds.size > 0 && writerStartMs > startMs && nowMs - startMs >= (await check.deleteRetentionMs());
 }
 
-export function compactionWarning({ properties }: TableMetadata): string | undefined {
+export function compactionLossWarning({ properties }: TableMetadata): string | undefined {
   if (properties[compactedProperty] === undefined) return undefined;
   return "Compaction has removed records before the table read them, for example after --no-table. The table may lack records and keep deleted keys. samsa tables rebuild fills it again, with only the records that the topic still has.";
 }

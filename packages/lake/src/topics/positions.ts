@@ -27,7 +27,7 @@ export interface PartitionOffsetRange {
 export type OffsetRangesByPartition = ReadonlyMap<number, PartitionOffsetRange>;
 
 /** Numbers of offsets. Not every offset has a record. */
-export interface LostOffsets {
+export interface LostOffsetCounts {
   /** Deleted from the topic before they were in the table. */
   readonly missed: number;
   /** In the table, but truncated from the topic. */
@@ -35,7 +35,7 @@ export interface LostOffsets {
 }
 
 /** A table compared with its topic. The losses are those that the table does not count yet. */
-export interface TableProgress extends LostOffsets {
+export interface TableProgress extends LostOffsetCounts {
   /** The next offset of each partition. */
   readonly offsets: ReadonlyMap<number, number>;
   /** The end of each partition's committed records. */
@@ -61,17 +61,17 @@ export function partitionPositionsOf(metadata: TableMetadata): PartitionPosition
   );
 }
 
-export function lostOffsetsOf({ properties }: TableMetadata): LostOffsets {
+export function readLostOffsetCounts({ properties }: TableMetadata): LostOffsetCounts {
   return { missed: Number(properties[missedProperty] ?? 0), truncated: Number(properties[truncatedProperty] ?? 0) };
 }
 
 /** The properties that a commit sets besides the offsets of these positions. */
-export function positionProperties(
+export function partitionPositionProperties(
   metadata: TableMetadata,
   positions: PartitionPositions,
-  added: LostOffsets,
+  added: LostOffsetCounts,
 ): Record<string, string> {
-  const { missed, truncated } = lostOffsetsOf(metadata);
+  const { missed, truncated } = readLostOffsetCounts(metadata);
   const properties: Record<string, string> = {};
   for (const [partition, { offset, leaderEpoch }] of positions)
     properties[`${epochPrefix}${partition}`] = `${leaderEpoch}@${offset}`;
@@ -81,7 +81,7 @@ export function positionProperties(
 }
 
 /** `epochEnds`: where the epochs of those positions end in the log that are from earlier leaders. */
-export function tableProgressOf(
+export function computeTableProgress(
   positions: PartitionPositions,
   ranges: OffsetRangesByPartition,
   epochEnds: ReadonlyMap<number, number>,

@@ -5,11 +5,11 @@ import { evolveColumns } from "../columns/schema-evolution.ts";
 import { toTableRows } from "../columns/table-rows.ts";
 import type { ParquetFileWriter } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
-import { withDistinctKeys } from "../latest/key-encodings.ts";
+import { disambiguateBinaryKeys } from "../latest/key-encodings.ts";
 import { KeyIndex } from "../latest/key-index.ts";
 import { addedPartitionsProperties, withoutLateRecordsOfDeletedKeys } from "../latest/late-records.ts";
 import { type LatestRecordsPerKey, selectLatestRecordsPerKey } from "../latest/latest-records.ts";
-import { PartitionOrder } from "../latest/partition-order.ts";
+import { CrossPartitionRecordOrderer } from "../latest/partition-order.ts";
 import { findMissingOrderColumn, lacksKeyColumn } from "../latest/required-columns.ts";
 import { isRecordTruncated, lastTruncateRecords, withTruncatedRowsDeleted } from "../latest/truncations.ts";
 import { fillUnchangedValues } from "../latest/unchanged-values.ts";
@@ -28,10 +28,10 @@ import { RecordDecoder } from "../values/record-decoder.ts";
 import { registryUseProperties, valueReaderForTable } from "../values/registry-use.ts";
 import { JsonToParquetScanner } from "../values/row-scanner.ts";
 import type { ValueReader } from "../values/value-reader.ts";
-import { warningProperties } from "./commit-warnings.ts";
-import { compactionProperties } from "./compacted-records.ts";
+import { commitWarningProperties } from "./commit-warnings.ts";
+import { compactionLossProperties } from "./compacted-records.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
-import { positionProperties, type TableProgress } from "./positions.ts";
+import { partitionPositionProperties, type TableProgress } from "./positions.ts";
 import type { TopicReader, TopicReadResult } from "./topic-reader.ts";
 
 export interface RecordAppenderOptions {
@@ -61,7 +61,7 @@ export class RecordAppender {
   readonly #startMs: number;
   /** Empty if each record is a row. */
   readonly #keys: KeyIndex;
-  readonly #order = new PartitionOrder();
+  readonly #order = new CrossPartitionRecordOrderer();
   /** The names of columns, each with a wider type that it cannot get. */
   readonly #refusedTypes = new Set<string>();
   /** Lowered while the unchanged values of the records are too large for one commit. */
@@ -108,7 +108,7 @@ export class RecordAppender {
     const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
     const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
     const names = new Set(columns.map((column) => column.name));
-    const compaction = await compactionProperties(metadata, {
+    const compaction = await compactionLossProperties(metadata, {
       ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, nowMs: clock.nowMs() },
       deleteRetentionMs: () => reader.deleteRetentionMs(),
     });
@@ -117,12 +117,12 @@ export class RecordAppender {
       lastColumnId: lastId,
       offsets: new Map(Array.from(positions, ([partition, { offset }]) => [partition, offset])),
       properties: {
-        ...positionProperties(metadata, positions, progress),
+        ...partitionPositionProperties(metadata, positions, progress),
         ...compaction,
         ...properties,
         ...registryUseProperties(metadata, values, all, scanned?.rows),
         ...addedPartitionsProperties(metadata, progress),
-        ...warningProperties(metadata, all, { names, partitions: progress.ends.size }),
+        ...commitWarningProperties(metadata, all, { names, partitions: progress.ends.size }),
       },
     };
     const access = { warehouse: versions.warehouse, random, versions };
@@ -155,7 +155,7 @@ export class RecordAppender {
       const read = this.#order.cut(all, ends);
       if (read === undefined) continue;
       const table = { warehouse: versions.warehouse, metadata, index: this.#keys };
-      const keyed = withDistinctKeys(metadata, read.records);
+      const keyed = disambiguateBinaryKeys(metadata, read.records);
       const current = await withoutLateRecordsOfDeletedKeys(table, keyed.records, { reader, decoder, progress });
       const records = await fillUnchangedValues(table, current.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {

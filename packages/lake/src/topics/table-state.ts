@@ -9,23 +9,23 @@ import {
   currentSnapshot,
   keepsOnlyLatestRows,
   type TableMetadata,
-  type TableTopic,
+  type TableSourceTopic,
   topicOfTable,
   typeMappingVersionOf,
   unfitRowsProperty,
 } from "../table/table-metadata.ts";
 import { tableWarningsOf } from "./commit-warnings.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
-import { lostOffsetsOf } from "./positions.ts";
+import { readLostOffsetCounts } from "./positions.ts";
 import type { TableWriter } from "./table-writer.ts";
 
-export interface ColumnState {
+export interface ColumnSummary {
   readonly name: string;
   /** As Iceberg names it, such as `long` or `list<string>`. */
   readonly type: string;
 }
 
-export interface TableState extends TableTopic {
+export interface TableState extends TableSourceTopic {
   readonly name: string;
   readonly location: string;
   /** Null before the topic has its table. */
@@ -36,7 +36,7 @@ export interface TableState extends TableTopic {
   readonly listedColumns: string;
   /** Whether a new table would have other column types, because of its release or of `--columns`. */
   readonly hasOutdatedColumns: boolean;
-  readonly columns: readonly ColumnState[];
+  readonly columns: readonly ColumnSummary[];
   readonly rows: number;
   readonly files: number;
   readonly bytes: number;
@@ -60,7 +60,7 @@ export interface TableProblem {
   readonly isRefused: boolean;
 }
 
-export function tableProblemOf(error: unknown): TableProblem {
+export function errorToTableProblem(error: unknown): TableProblem {
   const isKnown = error instanceof LakeError || error instanceof ObjectStoreError;
   return {
     message: messageOf(error),
@@ -69,18 +69,18 @@ export function tableProblemOf(error: unknown): TableProblem {
 }
 
 /** Uses the last known state if the store does not respond. `problem`: that of the last commit on this node. */
-export async function tableStateOf({
+export async function buildTableState({
   table: { name, topic, topicId, listedColumns = "" },
   writer,
   problem: ofCommit,
 }: {
-  readonly table: TableTopic & { readonly name: string; readonly listedColumns?: string };
+  readonly table: TableSourceTopic & { readonly name: string; readonly listedColumns?: string };
   readonly writer: TableWriter;
   readonly problem: TableProblem | undefined;
 }): Promise<TableState> {
   let found: TableProblem | undefined;
   const stored = await writer.versions.load().catch((error: unknown) => {
-    found = tableProblemOf(error);
+    found = errorToTableProblem(error);
     return writer.versions.last;
   });
   let lag: number | null = null;
@@ -88,7 +88,7 @@ export async function tableStateOf({
     if (stored !== undefined || found === undefined) ({ lag } = await writer.progress(stored));
   } catch (error) {
     // The writer may not have seen this version yet, or run on another node.
-    if (error instanceof LakeError) found = tableProblemOf(error);
+    if (error instanceof LakeError) found = errorToTableProblem(error);
   }
   const problem = found?.isRefused === true ? found : (ofCommit ?? found);
   // Whoever may read this topic sees its state, so that has nothing of another topic's table.
@@ -103,13 +103,13 @@ export async function tableStateOf({
     location: writer.versions.location,
     uuid: version?.metadata["table-uuid"] ?? null,
     isLatest: version !== undefined && keepsOnlyLatestRows(version.metadata),
-    columns: version ? columnStatesOf(version.metadata) : [],
+    columns: version ? summarizeColumns(version.metadata) : [],
     // Deleted rows are in their files until these are merged.
     rows: count("total-records") - count("total-position-deletes"),
     files: count("total-data-files"),
     bytes: count("total-files-size"),
     unfitRows: Number(version?.metadata.properties[unfitRowsProperty] ?? 0),
-    missedRecords: version === undefined ? 0 : lostOffsetsOf(version.metadata).missed,
+    missedRecords: version === undefined ? 0 : readLostOffsetCounts(version.metadata).missed,
     warnings: version ? [...warningsOf(version.metadata), ...(unlisted.length > 0 ? [listedWarning] : [])] : [],
     problem: problem?.message ?? null,
     isRefused: problem?.isRefused === true,
@@ -117,7 +117,7 @@ export async function tableStateOf({
 }
 
 function warningsOf(metadata: TableMetadata): readonly string[] {
-  const { missed, truncated } = lostOffsetsOf(metadata);
+  const { missed, truncated } = readLostOffsetCounts(metadata);
   const warnings: string[] = [];
   if (missed > 0)
     warnings.push(
@@ -165,6 +165,6 @@ function typeText(type: ColumnType): string {
   return `${type.type}<${members.join(", ")}>`;
 }
 
-export function columnStatesOf(metadata: TableMetadata): readonly ColumnState[] {
+export function summarizeColumns(metadata: TableMetadata): readonly ColumnSummary[] {
   return currentSchema(metadata).fields.map(({ name, type }) => ({ name, type: typeText(type) }));
 }

@@ -10,7 +10,7 @@ import { TableMaintenance } from "../maintenance/maintenance.ts";
 import {
   committedOffsetsOf,
   createTableMetadata,
-  type TableTopic,
+  type TableSourceTopic,
   type TypeMappingVersion,
   topicOfTable,
   typeMappingVersionOf,
@@ -20,18 +20,18 @@ import type { ValueReader } from "../values/value-reader.ts";
 import {
   areOffsetRangesStale,
   checkNotAheadOfLog,
+  computeTableProgress,
   type OffsetRangesByPartition,
   type PartitionPositions,
   partitionPositionsOf,
   type TableProgress,
-  tableProgressOf,
 } from "./positions.ts";
 import { randomUuid } from "./random-uuid.ts";
 import { RecordAppender } from "./record-appender.ts";
 import type { TaskLimiter } from "./task-limiter.ts";
 import { TopicReader } from "./topic-reader.ts";
 
-export interface TableWriterOptions extends TableTopic {
+export interface TableWriterOptions extends TableSourceTopic {
   /** The name of the table. */
   readonly name: string;
   readonly kafka: Kafka;
@@ -144,7 +144,7 @@ export class TableWriter {
   }
 
   /** Returns the topic to which the table belongs, or else that of its name; undefined if there is no table. */
-  async owner(): Promise<TableTopic | undefined> {
+  async owner(): Promise<TableSourceTopic | undefined> {
     const version = await this.versions.load();
     return version && (topicOfTable(version.metadata) ?? { topic: this.#options.name, topicId: "" });
   }
@@ -207,7 +207,7 @@ export class TableWriter {
     // After a rebuild, the ranges of this run are older than the table.
     if (run.ranges === undefined || positions.size === 0 || areOffsetRangesStale(positions, run.ranges))
       run.ranges = await this.#ranges(positions);
-    const progress = tableProgressOf(positions, run.ranges, await this.#reader.epochEnds(positions, run.ranges));
+    const progress = computeTableProgress(positions, run.ranges, await this.#reader.epochEnds(positions, run.ranges));
     committed(progress.offsets);
     if (progress.behind.size + progress.moved.size === 0) return true;
     const appended = await commitSlots.run(this, async () =>
@@ -252,7 +252,7 @@ export class TableWriter {
     if (version !== undefined) this.#checkWritable(version);
     const positions: PartitionPositions = version === undefined ? new Map() : partitionPositionsOf(version.metadata);
     const ranges = await this.#ranges(positions);
-    return tableProgressOf(positions, ranges, await this.#reader.epochEnds(positions, ranges));
+    return computeTableProgress(positions, ranges, await this.#reader.epochEnds(positions, ranges));
   }
 
   /** Changes by this writer follow one another, so that they have no conflicts among themselves. */

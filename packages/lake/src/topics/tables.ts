@@ -6,16 +6,16 @@ import type { Kafka } from "@samsa/client";
 import { DiskFullForecast, type Logger, type Timer, type World } from "@samsa/env";
 import { LakeError } from "../lake-error.ts";
 import { keysInMemoryMax } from "../latest/key-index.ts";
-import { type TableTopic, topicOfTable } from "../table/table-metadata.ts";
+import { type TableSourceTopic, topicOfTable } from "../table/table-metadata.ts";
 import type { TableMetadataStore, TableVersion } from "../table/table-versions.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import type { CatalogPermissions } from "./permissions.ts";
-import { type TableProblem, type TableState, tableProblemOf, tableStateOf } from "./table-state.ts";
+import { buildTableState, errorToTableProblem, type TableProblem, type TableState } from "./table-state.ts";
 import { TableWriter } from "./table-writer.ts";
 import { TaskLimiter } from "./task-limiter.ts";
 
 /** A topic that is a table. */
-export interface TopicTable extends TableTopic {
+export interface TopicTableDefinition extends TableSourceTopic {
   /** The table's name. */
   readonly name: string;
   /** Whether this node leads the first partition, and so keeps the table up to date. */
@@ -36,7 +36,7 @@ export interface TableServiceOptions {
   /** The node's log directories, which fill while retention waits for a table. */
   readonly logDirectories?: readonly string[];
   /** Called with the offsets below which the table has all records of the topic, by partition. */
-  readonly committed: (topic: TableTopic, offsets: ReadonlyMap<number, number>) => void;
+  readonly committed: (topic: TableSourceTopic, offsets: ReadonlyMap<number, number>) => void;
 }
 
 interface RebuildOptions {
@@ -47,7 +47,7 @@ interface RebuildOptions {
 }
 
 interface Kept {
-  readonly table: TopicTable;
+  readonly table: TopicTableDefinition;
   readonly writer: TableWriter;
   /** With the number of times that it has occurred in a row. */
   problem: (TableProblem & { readonly times: number }) | undefined;
@@ -112,7 +112,7 @@ export class TableService {
   }
 
   /** Must be called at the start and after each change. */
-  setTopics(tables: readonly TopicTable[]): void {
+  setTopics(tables: readonly TopicTableDefinition[]): void {
     const before = this.#kept;
     this.#kept = new Map(
       tables.map((table) => {
@@ -130,7 +130,7 @@ export class TableService {
     for (const kept of current) if (!old.has(kept) && kept.table.isLed) void this.#catchUp(kept);
   }
 
-  #keep(table: TopicTable): Kept {
+  #keep(table: TopicTableDefinition): Kept {
     const { world, kafka, versionsOf, values, committed } = this.#options;
     const { name, topic, topicId, isLatest = false, listedColumns = "" } = table;
     const writer: TableWriter = new TableWriter({
@@ -237,7 +237,7 @@ export class TableService {
   }
 
   async #stateOf(kept: Kept): Promise<TableState> {
-    const state = await tableStateOf(kept);
+    const state = await buildTableState(kept);
     const { forecast } = this.#disks;
     if (state.problem === null || !state.lag || forecast === undefined) return state;
     return { ...state, problem: `${state.problem.replace(/\.$/, "")}. Retention waits for the table: ${forecast}.` };
@@ -251,7 +251,7 @@ export class TableService {
       if ((kept.problem?.times ?? 0) > 1) this.#logger.info(`The table ${name} is up to date again`);
       kept.problem = undefined;
     } catch (error) {
-      const { message, isRefused } = tableProblemOf(error);
+      const { message, isRefused } = errorToTableProblem(error);
       const times = kept.problem?.message === message ? kept.problem.times + 1 : 1;
       kept.problem = { message, isRefused, times };
       // Some problems end at once, for example when this broker has not heard of a new topic yet.
@@ -264,7 +264,7 @@ export class TableService {
   async #tidyUp({ table: { name }, writer }: Kept): Promise<void> {
     await writer.maintenance.runIfDue().catch((error: unknown) => {
       if (!this.#isClosed)
-        this.#logger.warn(`Maintenance of the table ${name} failed: ${tableProblemOf(error).message}`);
+        this.#logger.warn(`Maintenance of the table ${name} failed: ${errorToTableProblem(error).message}`);
     });
   }
 

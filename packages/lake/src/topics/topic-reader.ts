@@ -1,9 +1,15 @@
 /** Reads the committed records of a topic from given offsets on, a limited part at a time. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, endOfLastGap, fetchEpochEndOffsets, fetchOnce, type RawRecord } from "@samsa/client/internals";
+import {
+  Deadline,
+  fetchEpochEndOffsets,
+  fetchOnce,
+  findEndOfLastOffsetGap,
+  type RawRecord,
+} from "@samsa/client/internals";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { LakeError } from "../lake-error.ts";
-import type { TableTopic } from "../table/table-metadata.ts";
+import type { TableSourceTopic } from "../table/table-metadata.ts";
 import type { RecordDecoder } from "../values/record-decoder.ts";
 import type { OffsetRangesByPartition, PartitionPosition, PartitionPositions } from "./positions.ts";
 
@@ -40,9 +46,9 @@ const responseMsMax = 30_000;
 
 export class TopicReader {
   readonly #kafka: Kafka;
-  readonly #topic: TableTopic;
+  readonly #topic: TableSourceTopic;
 
-  constructor(kafka: Kafka, topic: TableTopic) {
+  constructor(kafka: Kafka, topic: TableSourceTopic) {
     this.#kafka = kafka;
     this.#topic = topic;
   }
@@ -141,7 +147,7 @@ export class TopicReader {
       const deadline = new Deadline(cluster.world.clock, responseMsMax);
       const response = await fetchOnce(cluster, { topic, partition, offset }, { ...request, deadline });
       const fetched = response.records;
-      gapEnd = endOfLastGap(response.bytes, offset) ?? gapEnd;
+      gapEnd = findEndOfLastOffsetGap(response.bytes, offset) ?? gapEnd;
       for (let taken = fetched.take(); taken.length > 0; taken = fetched.take()) {
         for (const record of taken) {
           if (scan?.(partition, record) !== true) {

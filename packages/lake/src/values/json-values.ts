@@ -1,7 +1,7 @@
 /** Records whose values are JSON, or whatever else a topic without schemas contains. */
 import type { RawRecord } from "@samsa/client/internals";
-import { isExactNumber, JsonScanner, parseExactJson, parseFloatExactly, typesHeaderName } from "@samsa/values";
-import { type DecodedValue, JsonText } from "../columns/decoded-record.ts";
+import { isRawJsonNumber, JsonScanner, parseExactJson, parseFloatExactly, typesHeaderName } from "@samsa/values";
+import { type DecodedValue, RawJsonText } from "../columns/decoded-record.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
 
 const replacement = "\ufffd";
@@ -34,7 +34,7 @@ export function parseJsonFields(value: Buffer, mapping: TypeMappingVersion = 2):
       const name = readName(position);
       const kind = scanner.nextKind();
       if (kind !== "object" && kind !== "array") fields.set(name, scanner.readValue("exact"));
-      else fields.set(name, new JsonText(mapping === 1 ? printedAgain(scanner.readText()) : scanner.readText()));
+      else fields.set(name, new RawJsonText(mapping === 1 ? printedAgain(scanner.readText()) : scanner.readText()));
     }
     scanner.finish();
     return fields;
@@ -56,7 +56,7 @@ function readName(position: number): string {
 /** The text that tables of earlier releases have: as JavaScript prints it, except for numbers that it would round. */
 function printedAgain(text: string): string {
   return JSON.stringify(parseExactJson(text), (_, value: unknown) =>
-    isExactNumber(value) && !/^-?\d{2,}$/.test(value.rawJSON)
+    isRawJsonNumber(value) && !/^-?\d{2,}$/.test(value.rawJSON)
       ? (parseFloatExactly(value.rawJSON, "float64") ?? value)
       : value,
   );

@@ -7,7 +7,7 @@ import {
   type Type,
   withDeclaredTypes,
 } from "@samsa/values";
-import { JsonText } from "../columns/decoded-record.ts";
+import { RawJsonText } from "../columns/decoded-record.ts";
 import { parseJsonFields, toTextOrBase64 } from "./json-values.ts";
 import { structFieldsOf } from "./typed-fields.ts";
 import type { SchemaDecodedValue } from "./value-reader.ts";
@@ -72,7 +72,7 @@ export function describeKeyFormat(key: Buffer | null, header: RecordTypes | unde
   const mayHaveSchema = key.includes('"payload"');
   const fields = declared === undefined || mayHaveSchema ? parseJsonFields(key) : undefined;
   const schema = mayHaveSchema && fields?.size === 2 ? fields.get("schema") : undefined;
-  if (schema instanceof JsonText) return schema.text;
+  if (schema instanceof RawJsonText) return schema.text;
   const members =
     declared?.map(({ name, type }) => `${name}${typeForm(type)}`) ??
     Array.from(fields ?? [], ([name, value]) => `${name}${typeof value === "string" ? " string" : ""}`);

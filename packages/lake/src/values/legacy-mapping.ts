@@ -2,7 +2,7 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import { isNestedType, mapTypeMembers, printJson, type StructType, type Type } from "@samsa/values";
 import type { PrimitiveType } from "../columns/column.ts";
-import { primitiveTypeOf } from "../columns/column-types.ts";
+import { toIcebergPrimitiveType } from "../columns/column-types.ts";
 import type { DecodedValue, FieldTypes } from "../columns/decoded-record.ts";
 import { decodeJsonValue } from "./json-values.ts";
 import { structFieldsOf } from "./typed-fields.ts";
@@ -35,7 +35,9 @@ function flatSchemaOf(type: AnnotatedType, isJson: boolean): FlatSchema | undefi
     return undefined;
   const fields = type.fields.map((field) => ({ ...field, type: flatType(field.type.base ?? field.type) }));
   const expected = fields.flatMap(({ name, type: of }) =>
-    of.kind !== "json" && jsonTypes.includes(primitiveTypeOf(of)) ? [[name, primitiveTypeOf(of)] as const] : [],
+    of.kind !== "json" && jsonTypes.includes(toIcebergPrimitiveType(of))
+      ? [[name, toIcebergPrimitiveType(of)] as const]
+      : [],
   );
   const types = new Map(fields.map((field) => [field.name, field.type]));
   return { struct: { kind: "struct", fields }, types, expected: new Map(expected) };

@@ -23,9 +23,9 @@ import {
   type DecodedValue,
   type FieldTypes,
   type FieldValues,
-  JsonText,
   plainValueOf,
-  UnfitValue,
+  RawJsonText,
+  UnconvertibleFieldValue,
 } from "../columns/decoded-record.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
 import { decodeJsonValue, headersToJson, lastHeaderValue, toTextOrBase64 } from "./json-values.ts";
@@ -37,7 +37,7 @@ import {
   resolveFieldTypes,
   structFieldsOf,
   typeOfConnectSchema,
-  withKnownEncodings,
+  withInferredTimeEncodings,
 } from "./typed-fields.ts";
 import { type SchemaDecodedValue, type SchemaPrefix, schemaPrefixOf, type ValueReader } from "./value-reader.ts";
 
@@ -143,7 +143,7 @@ export class RecordDecoder {
   /** Connect's JsonConverter can write a schema into each record. */
   #payloadOf(value: ReadValue): ReadValue {
     const [schema, payload] = [value.fields?.get("schema"), value.fields?.get("payload")];
-    if (value.fields?.size !== 2 || !(schema instanceof JsonText) || !(payload instanceof JsonText)) return value;
+    if (value.fields?.size !== 2 || !(schema instanceof RawJsonText) || !(payload instanceof RawJsonText)) return value;
     const type = this.#connectTypes.get([schema.text], () => typeOfConnectSchema(schema.toJSON()));
     return type.kind === "struct" ? { ...value, schema: type, fields: structFieldsOf(payload, type) } : value;
   }
@@ -198,7 +198,7 @@ export class RecordDecoder {
     const forms = Object.entries(after).map(([name, value]) => `${typeof (value ?? "") === "string"} ${name}`);
     return this.#sourceTypes.get([source.columns, forms.join()], () => {
       const row = rowTypeOfSourceColumns({ source, after });
-      return row && { envelope: "debezium", value: withKnownEncodings(row, after, this.#options.isLatest) };
+      return row && { envelope: "debezium", value: withInferredTimeEncodings(row, after, this.#options.isLatest) };
     });
   }
 }
@@ -208,15 +208,18 @@ function withOriginalBytes(decoded: DecodedValue, { value }: RawRecord): Decoded
   const original = { base64: value?.toString("base64") };
   if (decoded.fields === undefined) return { ...decoded, text: () => original };
   const fields = withUnfitText(decoded.fields);
-  if ([...fields.values()].some((each) => each instanceof UnfitValue))
-    fields.set("kafka_value", new UnfitValue(original));
+  if ([...fields.values()].some((each) => each instanceof UnconvertibleFieldValue))
+    fields.set("kafka_value", new UnconvertibleFieldValue(original));
   return { ...decoded, fields };
 }
 
 /** The decoders do not say which strings were invalid, so each field with U+FFFD is a misfit. */
 function withUnfitText(fields: FieldValues): Map<string, unknown> {
-  const isReplaced = (value: unknown) => !(value instanceof UnfitValue) && printJson(value).includes("\ufffd");
-  return new Map(Array.from(fields, ([name, value]) => [name, isReplaced(value) ? new UnfitValue(value) : value]));
+  const isReplaced = (value: unknown) =>
+    !(value instanceof UnconvertibleFieldValue) && printJson(value).includes("\ufffd");
+  return new Map(
+    Array.from(fields, ([name, value]) => [name, isReplaced(value) ? new UnconvertibleFieldValue(value) : value]),
+  );
 }
 
 function keyReferenceOf(record: RawRecord, header: RecordTypes | undefined): SchemaPrefix | undefined {
@@ -263,7 +266,7 @@ function operationOf(fields: FieldValues, { key }: RawRecord): ChangeOperation |
 }
 
 function isObject(value: unknown): boolean {
-  return value instanceof JsonText ? value.text.startsWith("{") : isPlainObject(value);
+  return value instanceof RawJsonText ? value.text.startsWith("{") : isPlainObject(value);
 }
 
 function withoutNulls(fields: FieldValues | undefined): Iterable<readonly [string, unknown]> {

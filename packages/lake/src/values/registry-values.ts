@@ -1,6 +1,6 @@
 /** Keys and values with a schema in a registry: Avro, JSON Schema and Protobuf. */
 import { BoundedMap } from "@samsa/env";
-import { typeOfSchema } from "@samsa/registry/types";
+import { schemaToAnnotatedType } from "@samsa/registry/types";
 import {
   avroDecoder,
   decodeMessageIndexes,
@@ -25,7 +25,7 @@ export function createRegistryValueReader(schemas: Pick<SchemaStore, "get" | "lo
     const known = readers.get(name);
     if (known !== undefined) return known;
     const { source } = schemas.get(key);
-    const type = typeOfSchema(source, indexes);
+    const type = schemaToAnnotatedType(source, indexes);
     const codec =
       source.schemaType === "JSON"
         ? undefined

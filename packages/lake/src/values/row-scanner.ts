@@ -7,9 +7,9 @@
  */
 import type { RawRecord } from "@samsa/client/internals";
 import { JsonScanner } from "@samsa/values";
-import { type CellConverter, createCellConverter, UnfitCellValue } from "../columns/cells.ts";
+import { type CellConverter, createCellConverter, UnconvertibleCellValue } from "../columns/cells.ts";
 import { type Cell, type Column, isKafkaMetadataColumn, isSupportedColumn } from "../columns/column.ts";
-import { type DecodedValue, type FieldTypes, JsonText } from "../columns/decoded-record.ts";
+import { type DecodedValue, type FieldTypes, RawJsonText } from "../columns/decoded-record.ts";
 import { kafkaMetadataColumnIndexes, timestampCell } from "../columns/table-rows.ts";
 import { ParquetFileWriter } from "../files/parquet-file.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
@@ -140,9 +140,9 @@ export class JsonToParquetScanner {
       }
       scanner.at = start;
     }
-    const value = isNested ? new JsonText(scanner.readText()) : scanner.readValue("exact");
+    const value = isNested ? new RawJsonText(scanner.readText()) : scanner.readValue("exact");
     const cell = value === null ? null : (slot.cellOf as CellConverter)(value, plainRecord);
-    if (cell instanceof UnfitCellValue) return false;
+    if (cell instanceof UnconvertibleCellValue) return false;
     slot.bytes = undefined;
     slot.cell = cell;
     return true;

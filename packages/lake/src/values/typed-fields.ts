@@ -8,15 +8,15 @@ import {
   type RecordTypes,
   type StructType,
   type Type,
-  typeOfConnectName,
+  typeOfConnectLogicalName,
   withDeclaredTypes,
 } from "@samsa/values";
-import { type FieldTypes, JsonText } from "../columns/decoded-record.ts";
+import { type FieldTypes, RawJsonText } from "../columns/decoded-record.ts";
 import { parseJsonFields } from "./json-values.ts";
 
 /** Returns undefined if the value is no object. `struct` is needed for the plain value of a codec. */
 export function structFieldsOf(value: unknown, struct: StructType | undefined): Map<string, unknown> | undefined {
-  if (value instanceof JsonText) return parseJsonFields(Buffer.from(value.text));
+  if (value instanceof RawJsonText) return parseJsonFields(Buffer.from(value.text));
   if (!isPlainObject(value)) return undefined;
   if (struct === undefined) return new Map(Object.entries(value));
   const fields = new Map<string, unknown>();
@@ -85,7 +85,7 @@ const connectKinds = new Map<unknown, Type>([
 /** The type of the schema that Connect's JsonConverter writes with each payload. */
 export function typeOfConnectSchema(schema: unknown): Type {
   if (!isPlainObject(schema)) return anyJson;
-  const named = typeOfConnectName(String(schema.name), schema.parameters as Record<string, string> | undefined);
+  const named = typeOfConnectLogicalName(String(schema.name), schema.parameters as Record<string, string> | undefined);
   if (named !== undefined) return named;
   if (schema.type === "array") return { kind: "list", items: typeOfConnectSchema(schema.items) };
   if (schema.type === "map")
@@ -102,7 +102,7 @@ export function typeOfConnectSchema(schema: unknown): Type {
  * `source.columns` has no encodings, so a time that is not text has no known unit. In a struct, values without a type are
  * text. Returns the row type for the columns of `after`, or for a struct.
  */
-export function withKnownEncodings(row: StructType, values: PlainObject, isRow: boolean): StructType {
+export function withInferredTimeEncodings(row: StructType, values: PlainObject, isRow: boolean): StructType {
   const fields = row.fields.map(({ name, type }) => {
     const isText = typeof (values[name] ?? "") === "string";
     const isUnknown = !isNestedType(type) && (type.encoding === "inline" || (type.encoding === "text" && !isText));

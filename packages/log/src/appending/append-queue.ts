@@ -15,9 +15,9 @@ import { asFileSystemError, formatErrorWithStack, isDiskFull } from "../files/st
 import type { LogConfig } from "../log-config.ts";
 import { type AppendResult, refusedAppendResult } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import type { ProducerChange } from "../producers/producer-entry.ts";
+import type { ProducerStateUpdate } from "../producers/producer-entry.ts";
 import type { LogFlusher } from "../segments/flusher.ts";
-import type { Segment } from "../segments/segment.ts";
+import type { LogSegment } from "../segments/segment.ts";
 import type { AppendCoalescer, CoalescedAppendWriter } from "./append-coalescer.ts";
 
 /** With more bytes than this waiting for a slow disk, further appends are refused. */
@@ -33,7 +33,7 @@ export interface QueuedBatch {
   readonly leaderEpoch: number;
   /** The time of the append, so that the clock is read only once per append. */
   readonly appendedMs: number;
-  readonly change: ProducerChange | undefined;
+  readonly change: ProducerStateUpdate | undefined;
 }
 
 export interface QueuedAppend {
@@ -251,7 +251,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
 
   #writeAsync(
     group: readonly QueuedAppend[],
-    { segment, config }: { readonly segment: Segment; readonly config: LogConfig },
+    { segment, config }: { readonly segment: LogSegment; readonly config: LogConfig },
     parts: Buffer[],
   ): void {
     const file = segment.log.pin();
@@ -266,7 +266,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     });
   }
 
-  #commit(group: readonly QueuedAppend[], segment: Segment, config: LogConfig): void {
+  #commit(group: readonly QueuedAppend[], segment: LogSegment, config: LogConfig): void {
     this.#isOutOfRoom = false;
     for (const { batch } of group) if (batch !== undefined) this.#commitBatch(batch, segment, config);
     const state = this.#state;
@@ -294,7 +294,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     });
   }
 
-  #commitBatch(batch: QueuedBatch, segment: Segment, config: LogConfig): void {
+  #commitBatch(batch: QueuedBatch, segment: LogSegment, config: LogConfig): void {
     const state = this.#state;
     this.#queuedBytes -= batch.sizeInBytes;
     // `modifiedMs` only matters for records without timestamps, so the clock is not read for others.
@@ -380,7 +380,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     this.#truncateLeftovers(this.#state.segments.active);
   }
 
-  #truncateLeftovers(segment: Segment): void {
+  #truncateLeftovers(segment: LogSegment): void {
     if (!this.#cutNeeded) return;
     segment.log.now().truncateNow(segment.sizeInBytes);
     this.#cutNeeded = false;

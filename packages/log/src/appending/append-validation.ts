@@ -5,7 +5,7 @@
  * and CRC. A batch that would block the event loop is left to large-batch-validation.ts.
  *
  * Invariants: a rejected batch is unchanged; an append is exactly one batch, as Kafka requires since message format v2;
- * at most `inlineBatchBytesMax` are decompressed here.
+ * at most `syncBatchBytesMax` are decompressed here.
  */
 import { errorCode, type Int64, ProtocolError } from "@samsa/protocol";
 import {
@@ -23,10 +23,10 @@ import {
   validateRecords,
 } from "@samsa/protocol/records";
 import {
-  inlineBatchBytesMax,
-  inlineBatchRecordsMax,
   isCompressedBatch,
-  wouldBlockEventLoop,
+  syncBatchBytesMax,
+  syncBatchRecordsMax,
+  wouldBatchBlockEventLoop,
 } from "../batches/batch-decompression.ts";
 import type { LogConfig } from "../log-config.ts";
 import type { AppendOrigin, RecordError } from "../partition-log-api.ts";
@@ -89,16 +89,16 @@ export function validateAppend(
   if (isLong(framed, context.config)) return { valid: undefined, framed };
   const isInflated = isCompressedBatch(framed);
   const walk = validateRecords(framed, 0, {
-    decompressedBytesMax: inlineBatchBytesMax,
+    decompressedBytesMax: syncBatchBytesMax,
     requireKeys: requiresRecordKeys(context),
   });
-  if (isInflated) spend(context, walk.error === undefined ? walk.recordsBytes : inlineBatchBytesMax);
+  if (isInflated) spend(context, walk.error === undefined ? walk.recordsBytes : syncBatchBytesMax);
   if (walk.error === "too-large") return { valid: undefined, framed };
   if (!walk.ok && walk.error !== "null-key") return invalidBatchResult(errorCode.INVALID_RECORD);
   if (mayHaveInvalidRecords(framed, walk, context)) {
     const errors = new RecordErrorCollector(framed, context);
     if (isInflated) spend(context, walk.recordsBytes);
-    forEachRecord(framed, 0, { decompressedBytesMax: inlineBatchBytesMax }, (record) => errors.visit(record));
+    forEachRecord(framed, 0, { decompressedBytesMax: syncBatchBytesMax }, (record) => errors.visit(record));
     const rejection = errors.rejection();
     if (rejection !== undefined) return rejection;
   }
@@ -117,9 +117,9 @@ function spend({ turns }: AppendValidationContext, inflatedBytes: number): void 
 }
 
 function isLong(b: Buffer, config: LogConfig): boolean {
-  if (isCompressedBatch(b)) return wouldBlockEventLoop(b);
-  if (recordBatch.recordCount(b, 0) > inlineBatchRecordsMax) return true;
-  return b.length > inlineBatchBytesMax && targetCompression(b, config) !== undefined;
+  if (isCompressedBatch(b)) return wouldBatchBlockEventLoop(b);
+  if (recordBatch.recordCount(b, 0) > syncBatchRecordsMax) return true;
+  return b.length > syncBatchBytesMax && targetCompression(b, config) !== undefined;
 }
 
 export function requiresRecordKeys({ origin, config }: AppendValidationContext): boolean {
@@ -340,9 +340,9 @@ export function targetCompression(b: Buffer, config: LogConfig): Compression | u
 
 function converted(b: Buffer, target: Compression, config: LogConfig): Buffer {
   const plain = decompress(recordBatch.compression(b, 0), b.subarray(recordBatchHeaderBytes), {
-    bytesMax: inlineBatchBytesMax,
+    bytesMax: syncBatchBytesMax,
   });
-  return rebuildBatchWithCodec(b, target, compress(target, compressionLevelOf(target, config), [plain]));
+  return rebuildBatchWithCodec(b, target, compress(target, configuredCompressionLevel(target, config), [plain]));
 }
 
 /** Returns the batch with `records` and that codec. The CRC is not set yet. */
@@ -355,7 +355,7 @@ export function rebuildBatchWithCodec(b: Buffer, target: Compression, records: B
   return bytes;
 }
 
-export function compressionLevelOf(target: Compression, config: LogConfig): number | undefined {
+export function configuredCompressionLevel(target: Compression, config: LogConfig): number | undefined {
   if (target === compression.GZIP) return config.compressionLevels.gzip;
   if (target === compression.ZSTD) return config.compressionLevels.zstd;
   return undefined;

@@ -11,7 +11,7 @@ import {
   batchMaxTimestamp,
   legacyMessageBytesMin,
 } from "../batches/batch-header.ts";
-import { producerChangeOfBatch } from "../producers/producer-state.ts";
+import { readProducerStateUpdate } from "../producers/producer-state.ts";
 import type { QueuedBatch } from "./append-queue.ts";
 
 type BatchAtOffset = Omit<QueuedBatch, "owner" | "appendedMs">;
@@ -38,7 +38,7 @@ export function validateBatchesWithOffsets(records: Buffer, endOffset: number): 
         leaderEpoch: batchLeaderEpoch(records, at),
         change:
           !isOld && recordBatch.producerId(records, at) >= 0
-            ? producerChangeOfBatch(records, at, baseOffset)
+            ? readProducerStateUpdate(records, at, baseOffset)
             : undefined,
       });
       nextOffset = lastOffset + 1;

@@ -8,7 +8,7 @@ import { createBufferPool } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import fc from "fast-check";
-import { WaitForMemory, WaitForThreadPool } from "../batches/large-batch.ts";
+import { MemoryBudgetPause, ThreadPoolPause } from "../batches/large-batch.ts";
 import { defaultLogConfig, type LogConfig } from "../log-config.ts";
 import { buildTestBatch } from "../test-log.ts";
 import {
@@ -60,11 +60,11 @@ function runSteps(framed: Buffer, validation: AppendValidationContext, end?: End
       step = run.return(refused);
       break;
     }
-    if (pause instanceof WaitForMemory) {
+    if (pause instanceof MemoryBudgetPause) {
       pause.isGranted = true;
       reservedBytes += pause.bytes;
       reservedBytesMax = Math.max(reservedBytesMax, reservedBytes);
-    } else if (pause instanceof WaitForThreadPool) {
+    } else if (pause instanceof ThreadPoolPause) {
       try {
         pause.result = pause.work.now();
       } catch (error) {

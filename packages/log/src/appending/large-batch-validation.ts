@@ -10,16 +10,16 @@ import { type Compression, compression, IncrementalRecordValidator } from "@sams
 import { appendDecompressedBytesMax, isCompressedBatch } from "../batches/batch-decompression.ts";
 import {
   compressIncrementally,
+  eventLoopPause,
   type IncrementalWork,
   LargeBatchMemory,
   largeBatchRecordsPerStep,
   type MemoryAllocator,
   visitRecordsIncrementally,
-  yieldToEventLoop,
 } from "../batches/large-batch.ts";
 import {
   type AppendValidationContext,
-  compressionLevelOf,
+  configuredCompressionLevel,
   finishBatchValidation,
   type InvalidBatch,
   invalidBatchResult,
@@ -31,18 +31,18 @@ import {
   type ValidBatch,
 } from "./append-validation.ts";
 
-export interface LargeBatchContext extends MemoryAllocator {
+export interface LargeBatchValidationContext extends MemoryAllocator {
   /** Returns the current validation context. */
   context(): AppendValidationContext;
 }
 
 export class LargeBatchValidation {
   readonly #framed: Buffer;
-  readonly #tools: LargeBatchContext;
+  readonly #tools: LargeBatchValidationContext;
   readonly #memory: LargeBatchMemory;
 
   /** `framed` must have a valid frame and header (`validateAppend`). */
-  constructor(framed: Buffer, tools: LargeBatchContext) {
+  constructor(framed: Buffer, tools: LargeBatchValidationContext) {
     this.#framed = framed;
     this.#tools = tools;
     this.#memory = new LargeBatchMemory(tools, appendDecompressedBytesMax);
@@ -62,12 +62,12 @@ export class LargeBatchValidation {
 
   *#validate(): IncrementalWork<ValidBatch | InvalidBatch> {
     const framed = this.#framed;
-    yield yieldToEventLoop;
+    yield eventLoopPause;
     const target = targetCompression(framed, this.#tools.context().config);
     const records = yield* this.#records(target !== undefined);
     const walker = new IncrementalRecordValidator();
     walker.begin(framed, 0, records, 0, records.length, requiresRecordKeys(this.#tools.context()));
-    while (!walker.step(largeBatchRecordsPerStep)) yield yieldToEventLoop;
+    while (!walker.step(largeBatchRecordsPerStep)) yield eventLoopPause;
     const walk = walker.result;
     if (!walk.ok && walk.error !== "null-key") return invalidBatchResult(errorCode.INVALID_RECORD);
     const context = this.#tools.context();
@@ -98,7 +98,7 @@ export class LargeBatchValidation {
     return rebuildBatchWithCodec(
       this.#framed,
       target,
-      yield* compressIncrementally(target, compressionLevelOf(target, config), records),
+      yield* compressIncrementally(target, configuredCompressionLevel(target, config), records),
     );
   }
 }

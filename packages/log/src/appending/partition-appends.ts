@@ -13,7 +13,7 @@ import {
   refusedAppendResult,
 } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import type { ProducerBatch, ProducerChange } from "../producers/producer-entry.ts";
+import type { ProducerBatch, ProducerStateUpdate } from "../producers/producer-entry.ts";
 import type { AppendQueue } from "./append-queue.ts";
 import {
   type AppendValidationContext,
@@ -131,7 +131,7 @@ export class PartitionLogAppender {
       return;
     }
     const baseOffset = this.#queue.endOffset;
-    let change: ProducerChange | undefined;
+    let change: ProducerStateUpdate | undefined;
     if (recordBatch.producerId(valid.bytes, 0) >= 0) {
       const decision = state.producers.check(valid.bytes, 0, baseOffset, request);
       if (decision.kind !== "accepted") {

@@ -49,7 +49,7 @@ export function offsetValidationError(
 }
 
 /** Returns the base offset that the batch contains; -1 if it is invalid. */
-export function declaredBaseOffset(b: Buffer, at: number): number {
+export function readBatchBaseOffset(b: Buffer, at: number): number {
   try {
     return recordBatch.baseOffset(b, at);
   } catch (error) {

@@ -20,12 +20,12 @@ export const decompressedBatchBytesMax = 256 * 1024 * 1024;
  * no limit.
  */
 export const appendDecompressedBytesMax = 64 * 1024 * 1024;
-/** The most bytes that a batch may decompress to at once if `wouldBlockEventLoop` is false: one zstd block. */
-export const inlineDecompressedBytesMax = 128 * 1024;
+/** The most bytes that a batch may decompress to at once if `wouldBatchBlockEventLoop` is false: one zstd block. */
+export const syncDecompressedBytesMax = 128 * 1024;
 /** The most bytes that are decompressed or converted at once. That takes 0.1 to 0.2 ms. */
-export const inlineBatchBytesMax = 64 * 1024;
+export const syncBatchBytesMax = 64 * 1024;
 /** The most records that are parsed at once. */
-export const inlineBatchRecordsMax = 32 * 1024;
+export const syncBatchRecordsMax = 32 * 1024;
 /** A zstd frame may omit its decompressed size. Up to this compressed size, simply trying is worthwhile. */
 const shortZstdBytesMax = 16 * 1024;
 
@@ -42,24 +42,24 @@ export function batchCompression(b: Buffer): Compression {
 /**
  * Returns whether processing the records of the v2 batch would block the event loop, judged without decompressing them.
  */
-export function wouldBlockEventLoop(b: Buffer): boolean {
-  if (recordBatch.recordCount(b, 0) > inlineBatchRecordsMax) return true;
+export function wouldBatchBlockEventLoop(b: Buffer): boolean {
+  if (recordBatch.recordCount(b, 0) > syncBatchRecordsMax) return true;
   const codec = batchCompression(b);
   // Uncompressed, or an unknown codec.
   if (codec === compression.NONE) return false;
   const stored = b.subarray(recordBatchHeaderBytes);
   if (canDecompressIncrementally(codec)) return isOver(codec, stored);
   // Reading this many compressed bytes takes time even if they decompress to almost nothing.
-  if (stored.length > inlineBatchBytesMax) return true;
+  if (stored.length > syncBatchBytesMax) return true;
   const claimed = declaredDecompressedBytes(codec, stored) ?? 0;
-  if (codec === compression.ZSTD && stored.length <= shortZstdBytesMax) return claimed > inlineDecompressedBytesMax;
-  return claimed > inlineBatchBytesMax;
+  if (codec === compression.ZSTD && stored.length <= shortZstdBytesMax) return claimed > syncDecompressedBytesMax;
+  return claimed > syncBatchBytesMax;
 }
 
 /** Returns false for malformed content, which is rejected when it is decompressed. */
 function isOver(codec: Parameters<typeof decompressedSizeExceeds>[0], stored: Buffer): boolean {
   try {
-    return decompressedSizeExceeds(codec, stored, inlineBatchBytesMax);
+    return decompressedSizeExceeds(codec, stored, syncBatchBytesMax);
   } catch (error) {
     if (error instanceof ProtocolError) return false;
     throw error;

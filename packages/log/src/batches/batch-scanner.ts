@@ -8,8 +8,8 @@
 import type { BufferPool, File, SharedBuffer } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { recordBatchHeaderBytes, recordBatchOverheadBytes } from "@samsa/protocol/records";
-import type { DiskLatencyGuard } from "../files/disk-latency-guard.ts";
-import type { CachedFile } from "../files/file-cache.ts";
+import type { SlowDiskDetector } from "../files/disk-latency-guard.ts";
+import type { CachedFileHandle } from "../files/file-cache.ts";
 import { legacyMessageBytesMin } from "./batch-header.ts";
 
 const pieceBytes = 1024 * 1024;
@@ -41,10 +41,10 @@ export const stopScanSignal = "stop";
  */
 export async function scanBatches(
   pool: BufferPool,
-  cached: CachedFile,
+  cached: CachedFileHandle,
   range: { readonly from: number; readonly to: number },
   visit: BatchVisitor,
-  pace?: DiskLatencyGuard,
+  pace?: SlowDiskDetector,
 ): Promise<BatchScanResult> {
   const file = cached.pin();
   try {
@@ -60,7 +60,7 @@ export async function scanBatchesInFile(
   file: File,
   range: { readonly from: number; readonly to: number },
   visit: BatchVisitor,
-  pace?: DiskLatencyGuard,
+  pace?: SlowDiskDetector,
 ): Promise<BatchScanResult> {
   let position = range.from;
   let readBytes = pieceBytes;

@@ -15,8 +15,8 @@ import {
   LargeBatchMemory,
   largeBatchBytesPerStep,
   type MemoryAllocator,
-  WaitForMemory,
-  WaitForThreadPool,
+  MemoryBudgetPause,
+  ThreadPoolPause,
 } from "./large-batch.ts";
 
 export interface IncrementalWorkContext {
@@ -63,11 +63,11 @@ export class IncrementalWorkRunner<T> {
       }
       const pause = this.#next();
       if (pause === undefined) return;
-      if (pause instanceof WaitForThreadPool) {
+      if (pause instanceof ThreadPoolPause) {
         this.#wait(pause);
         return;
       }
-      if (pause instanceof WaitForMemory) {
+      if (pause instanceof MemoryBudgetPause) {
         if (this.#waitsForMemory(pause)) return;
         continue;
       }
@@ -78,7 +78,7 @@ export class IncrementalWorkRunner<T> {
   }
 
   /** Memory may be returned in the middle of other work, so in that case this continues in a later turn. */
-  #waitsForMemory(pause: WaitForMemory): boolean {
+  #waitsForMemory(pause: MemoryBudgetPause): boolean {
     const { turns } = this.#tools;
     let isNow = true;
     turns.memory.take(pause.bytes, () => {
@@ -89,7 +89,7 @@ export class IncrementalWorkRunner<T> {
     return !pause.isGranted;
   }
 
-  #wait(pause: WaitForThreadPool): void {
+  #wait(pause: ThreadPoolPause): void {
     this.#tools.threads.run(pause.work, (error, result) => {
       pause.error = error;
       pause.result = result;

@@ -14,10 +14,10 @@ import {
   canDecompressIncrementally,
   compression,
   createCompressionTask,
+  createDecompressionTask,
   createIncrementalDecompressor,
   DecompressedSizeError,
   declaredDecompressedBytes,
-  decompressTask,
   forEachRecord,
   type RecordView,
   recordBatch,
@@ -27,9 +27,9 @@ import {
 } from "@samsa/protocol/records";
 import {
   batchCompression,
-  inlineDecompressedBytesMax,
   isCompressedBatch,
-  wouldBlockEventLoop,
+  syncDecompressedBytesMax,
+  wouldBatchBlockEventLoop,
 } from "./batch-decompression.ts";
 
 /** The bytes that are decompressed, checksummed or compressed per step. */
@@ -47,9 +47,9 @@ export function sliceBatch(b: Buffer, at: number): Buffer {
  * use `LargeBatchMemory.records` with `sliceBatch` then. Throws ProtocolError.
  */
 export function tryVisitRecordsSync(b: Buffer, at: number, visit: (record: RecordView) => void): boolean {
-  if (wouldBlockEventLoop(sliceBatch(b, at))) return false;
+  if (wouldBatchBlockEventLoop(sliceBatch(b, at))) return false;
   try {
-    forEachRecord(b, at, { decompressedBytesMax: inlineDecompressedBytesMax }, visit);
+    forEachRecord(b, at, { decompressedBytesMax: syncDecompressedBytesMax }, visit);
     return true;
   } catch (error) {
     // The stream consists of several gzip members, and only the size of the last one was known.
@@ -59,11 +59,11 @@ export function tryVisitRecordsSync(b: Buffer, at: number, visit: (record: Recor
 }
 
 /** Yields to other work, then continues. */
-export class YieldToEventLoop {}
-export const yieldToEventLoop = new YieldToEventLoop();
+export class EventLoopPause {}
+export const eventLoopPause = new EventLoopPause();
 
 /** Continues when the thread pool has finished the work. */
-export class WaitForThreadPool {
+export class ThreadPoolPause {
   readonly work: ThreadPoolTask<Buffer>;
   error: Error | undefined;
   result: Buffer | undefined;
@@ -74,7 +74,7 @@ export class WaitForThreadPool {
 }
 
 /** Continues when the node's memory budget has room for this many bytes. */
-export class WaitForMemory {
+export class MemoryBudgetPause {
   readonly bytes: number;
   /** The bytes are reserved from then on, even if the work is cancelled before it continues. */
   isGranted = false;
@@ -84,7 +84,7 @@ export class WaitForMemory {
   }
 }
 
-export type IncrementalWorkPause = YieldToEventLoop | WaitForThreadPool | WaitForMemory;
+export type IncrementalWorkPause = EventLoopPause | ThreadPoolPause | MemoryBudgetPause;
 export type IncrementalWork<T> = Generator<IncrementalWorkPause, T, undefined>;
 
 export interface MemoryAllocator {
@@ -107,7 +107,7 @@ export class LargeBatchMemory {
   }
 
   *reserve(bytes: number): IncrementalWork<void> {
-    const granted = new WaitForMemory(bytes);
+    const granted = new MemoryBudgetPause(bytes);
     try {
       yield granted;
     } finally {
@@ -131,7 +131,7 @@ export class LargeBatchMemory {
       inflation.begin(this.#memory.bytes);
       for (;;) {
         const inflated = inflation.step(largeBatchBytesPerStep);
-        yield yieldToEventLoop;
+        yield eventLoopPause;
         if (inflated !== undefined) return inflated;
       }
     }
@@ -139,13 +139,13 @@ export class LargeBatchMemory {
     const claimed = Math.min(most, declaredDecompressedBytes(codec, stored) ?? most);
     yield* this.reserve(claimed * times);
     try {
-      this.#inflated = yield* elsewhere(decompressTask(codec, stored, claimed));
+      this.#inflated = yield* elsewhere(createDecompressionTask(codec, stored, claimed));
     } catch (error) {
       if (!(error instanceof DecompressedSizeError) || claimed === most) throw error;
       // The stream has several gzip members, or contains a wrong size.
       this.release();
       yield* this.reserve(most * times);
-      this.#inflated = yield* elsewhere(decompressTask(codec, stored, most));
+      this.#inflated = yield* elsewhere(createDecompressionTask(codec, stored, most));
     }
     return this.#inflated;
   }
@@ -172,7 +172,7 @@ export function* visitRecordsIncrementally(
 ): IncrementalWork<void> {
   const cursor = { at: 0, index: 0 };
   while (!visitRecords(framed, 0, records, records.length, cursor, largeBatchRecordsPerStep, visit) && !areEnough())
-    yield yieldToEventLoop;
+    yield eventLoopPause;
 }
 
 /** `level` as for `compress`. */
@@ -185,13 +185,13 @@ export function* compressIncrementally(
   if ("start" in work) return yield* elsewhere(work);
   for (;;) {
     const compressed = work.step(largeBatchBytesPerStep);
-    yield yieldToEventLoop;
+    yield eventLoopPause;
     if (compressed !== undefined) return compressed;
   }
 }
 
 function* elsewhere(work: CompressionTask<Buffer>): IncrementalWork<Buffer> {
-  const inPool = new WaitForThreadPool(work);
+  const inPool = new ThreadPoolPause(work);
   yield inPool;
   if (inPool.error !== undefined) throw inPool.error;
   return inPool.result as Buffer;

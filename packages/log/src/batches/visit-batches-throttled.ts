@@ -8,17 +8,17 @@
 import type { BufferPool, File, SharedBuffer } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { findBatchEndPosition, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import type { CachedFile } from "../files/file-cache.ts";
-import type { Throttle } from "../long-work/throttle.ts";
-import type { TimeSlice } from "../long-work/time-slice.ts";
+import type { CachedFileHandle } from "../files/file-cache.ts";
+import type { ByteRateThrottle } from "../long-work/throttle.ts";
+import type { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import { readFileChunk } from "./batch-scanner.ts";
 
 const pieceBytes = 256 * 1024;
 
 export interface VisitBatchesOptions {
   readonly pool: BufferPool;
-  readonly slice: TimeSlice;
-  readonly throttle: Throttle;
+  readonly slice: EventLoopTimeSlice;
+  readonly throttle: ByteRateThrottle;
   /** Called after each time slice; throws to end the feed. */
   readonly checkAborted: () => void;
 }
@@ -28,7 +28,7 @@ export type AsyncBatchVisitor = (b: Buffer, at: number) => boolean | Promise<boo
 
 /** Rejects with `FileSystemError`, `ProtocolError`, or whatever the visitor or `checkAborted` throws. */
 export async function visitBatchesThrottled(
-  cached: CachedFile,
+  cached: CachedFileHandle,
   range: { readonly from: number; readonly to: number },
   options: VisitBatchesOptions,
   visit: AsyncBatchVisitor,

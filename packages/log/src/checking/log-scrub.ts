@@ -6,7 +6,7 @@
  * once per round; a stop waits for at most one read.
  */
 import type { Timer, World } from "@samsa/env";
-import { Throttle } from "../long-work/throttle.ts";
+import { ByteRateThrottle } from "../long-work/throttle.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { LogDirectory } from "../store/log-directory.ts";
 import type { DamagedBatch } from "./scrub-partition.ts";
@@ -43,7 +43,7 @@ export class LogScrubber {
   readonly #world: World;
   readonly #directories: readonly LogDirectory[];
   readonly #config: ScrubConfig;
-  readonly #throttle: Throttle;
+  readonly #throttle: ByteRateThrottle;
   readonly #damageFound: (damage: DamagedBatch) => void;
   readonly #stopped: Promise<void>;
   #stop: () => void = () => {};
@@ -63,7 +63,7 @@ export class LogScrubber {
     this.#directories = directories;
     this.#config = config;
     this.#damageFound = damageFound;
-    this.#throttle = new Throttle(world.clock, { bytesPerSecond: config.bytesPerSecondMax });
+    this.#throttle = new ByteRateThrottle(world.clock, { bytesPerSecond: config.bytesPerSecondMax });
     this.#stopped = new Promise((resolve) => {
       this.#stop = resolve;
     });

@@ -7,12 +7,12 @@
  */
 import { FileSystemError } from "@samsa/env";
 import { recordBatch } from "@samsa/protocol/records";
-import { batchValidationError, declaredBaseOffset } from "../batches/batch-check.ts";
+import { batchValidationError, readBatchBaseOffset } from "../batches/batch-check.ts";
 import { batchLastOffset } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
 import { isClosedFileError } from "../files/storage-error.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import type { Segment } from "../segments/segment.ts";
+import type { LogSegment } from "../segments/segment.ts";
 
 const pieceBytes = 256 * 1024;
 /** A size field with a larger value is considered corrupt. */
@@ -48,9 +48,9 @@ export interface ScrubContext {
 
 /** Does not reject on disk errors; they take the log directory offline, as for any other read. */
 export async function scrubPartition(state: PartitionLogState, tools: ScrubContext): Promise<void> {
-  let segment: Segment | undefined = state.segments.first;
+  let segment: LogSegment | undefined = state.segments.first;
   for (let attempt = 1; segment !== undefined; ) {
-    const { baseOffset }: Segment = segment;
+    const { baseOffset }: LogSegment = segment;
     const isThrough: boolean = await new SegmentScrub(state, segment, tools).run();
     if (isOver(state, tools)) return;
     const index = state.segments.floorIndex(baseOffset);
@@ -70,7 +70,7 @@ function isOver(state: PartitionLogState, tools: ScrubContext): boolean {
 
 class SegmentScrub {
   readonly #state: PartitionLogState;
-  readonly #segment: Segment;
+  readonly #segment: LogSegment;
   readonly #tools: ScrubContext;
   readonly #truncations: number;
   /** The size of the segment when the check started. */
@@ -83,7 +83,7 @@ class SegmentScrub {
    */
   #damaged: DamagedBatch[] = [];
 
-  constructor(state: PartitionLogState, segment: Segment, tools: ScrubContext) {
+  constructor(state: PartitionLogState, segment: LogSegment, tools: ScrubContext) {
     this.#state = state;
     this.#segment = segment;
     this.#tools = tools;
@@ -150,7 +150,7 @@ class SegmentScrub {
     }
     this.#position = position;
     // A message of an old format only contains its last offset.
-    const offset = recordBatch.magic(b, at) === 2 ? declaredBaseOffset(b, at) : -1;
+    const offset = recordBatch.magic(b, at) === 2 ? readBatchBaseOffset(b, at) : -1;
     this.#note(recordBatch.sizeInBytes(b, at), problem, offset);
   }
 

@@ -4,7 +4,7 @@
  */
 import type { BufferPool, World } from "@samsa/env";
 
-export interface VerificationFinding {
+export interface LogVerificationFinding {
   readonly file: string;
   /** The byte position in the file; -1 for the file as a whole. */
   readonly position: number;
@@ -13,7 +13,7 @@ export interface VerificationFinding {
   readonly what: string;
 }
 
-export interface VerificationContext {
+export interface LogVerificationContext {
   readonly world: World;
   readonly pool: BufferPool;
 }
@@ -21,9 +21,9 @@ export interface VerificationContext {
 /** The most findings that are listed per partition or directory; further ones are only counted. */
 const findingsMax = 1000;
 
-export class VerificationReport {
-  readonly problems: VerificationFinding[] = [];
-  readonly notes: VerificationFinding[] = [];
+export class LogVerificationReport {
+  readonly problems: LogVerificationFinding[] = [];
+  readonly notes: LogVerificationFinding[] = [];
   /** The number of problems that are not listed. */
   untold = 0;
   partitions = 0;
@@ -36,12 +36,12 @@ export class VerificationReport {
   /** The number of producer snapshots, checkpoints and other small files. */
   smallFiles = 0;
 
-  problem(finding: VerificationFinding): void {
+  problem(finding: LogVerificationFinding): void {
     if (this.problems.length < findingsMax) this.problems.push(finding);
     else this.untold++;
   }
 
-  note(finding: VerificationFinding): void {
+  note(finding: LogVerificationFinding): void {
     if (this.notes.length < findingsMax) this.notes.push(finding);
   }
 
@@ -50,7 +50,7 @@ export class VerificationReport {
     this.problem({ file, position: -1, offset: -1, what });
   }
 
-  add(other: VerificationReport): void {
+  add(other: LogVerificationReport): void {
     for (const problem of other.problems) this.problem(problem);
     for (const note of other.notes) this.note(note);
     this.untold += other.untold;

@@ -12,7 +12,7 @@ import type { PartitionLog } from "../partition-log.ts";
 import type { AppendOrigin, AppendResult } from "../partition-log-api.ts";
 import { LogStore } from "../store/log-store.ts";
 import { buildTestBatch, createCollectingLogger, smallTestLogConfig } from "../test-log.ts";
-import type { VerificationFinding } from "./verification.ts";
+import type { LogVerificationFinding } from "./verification.ts";
 import { type PathVerificationResult, verifyLogFilesAtPath } from "./verify-directory.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
@@ -87,7 +87,7 @@ class Directory {
     return result;
   }
 
-  async problems(path?: string): Promise<readonly VerificationFinding[]> {
+  async problems(path?: string): Promise<readonly LogVerificationFinding[]> {
     return (await this.verify(path)).found.problems;
   }
 

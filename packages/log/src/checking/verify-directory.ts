@@ -16,15 +16,15 @@ import {
   metadataLogDirectoryName,
   metaPropertiesFileName,
   offsetIndexSuffix,
-  offsetOfFileName,
   parentDirectoryOf,
+  parseOffsetFileName,
   parsePartitionDirectory,
   recoveryPointCheckpointFileName,
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
 import { LogDirectoryError, readMetaProperties } from "../files/meta-properties.ts";
-import { type VerificationContext, VerificationReport } from "./verification.ts";
+import { type LogVerificationContext, LogVerificationReport } from "./verification.ts";
 import { type PartitionToVerify, verifyMetadataFile, verifyPartition } from "./verify-partition.ts";
 
 const offsetCheckpoints = [
@@ -35,7 +35,7 @@ const offsetCheckpoints = [
 ];
 
 export interface PathVerificationResult {
-  readonly found: VerificationReport;
+  readonly found: LogVerificationReport;
   /** Whether the broker was shut down cleanly. */
   readonly isStopped: boolean;
 }
@@ -45,7 +45,7 @@ export interface PathVerificationResult {
  * `FileSystemError`.
  */
 export async function verifyLogFilesAtPath(
-  tools: VerificationContext,
+  tools: LogVerificationContext,
   path: string,
 ): Promise<PathVerificationResult | undefined> {
   const { files } = tools.world;
@@ -53,7 +53,7 @@ export async function verifyLogFilesAtPath(
   if (status === undefined) return undefined;
   if (!status.isDirectory) return verifyFile(tools, path);
   const names = await files.list(path);
-  if (names.some((name) => offsetOfFileName(name, logSuffix) !== undefined)) return verifyOnePartition(tools, path);
+  if (names.some((name) => parseOffsetFileName(name, logSuffix) !== undefined)) return verifyOnePartition(tools, path);
   const isLogDirectory =
     names.includes(metaPropertiesFileName) || names.some((name) => parsePartitionDirectory(name).kind === "partition");
   return isLogDirectory ? verifyLogDirectory(tools, path, names) : undefined;
@@ -71,7 +71,11 @@ class DirectoryFacts {
     this.isStopped = isStopped;
   }
 
-  static async read(tools: VerificationContext, path: string, found: VerificationReport): Promise<DirectoryFacts> {
+  static async read(
+    tools: LogVerificationContext,
+    path: string,
+    found: LogVerificationReport,
+  ): Promise<DirectoryFacts> {
     const { files } = tools.world;
     const facts = new DirectoryFacts(path, (await files.status(`${path}/${cleanShutdownFileName}`)) !== undefined);
     for (const name of offsetCheckpoints) {
@@ -109,11 +113,11 @@ class DirectoryFacts {
 }
 
 async function verifyLogDirectory(
-  tools: VerificationContext,
+  tools: LogVerificationContext,
   path: string,
   names: readonly string[],
 ): Promise<PathVerificationResult> {
-  const found = new VerificationReport();
+  const found = new LogVerificationReport();
   const facts = await DirectoryFacts.read(tools, path, found);
   if (names.includes(metaPropertiesFileName)) {
     found.smallFiles++;
@@ -134,26 +138,26 @@ async function verifyLogDirectory(
   return { found, isStopped: facts.isStopped };
 }
 
-async function verifyOnePartition(tools: VerificationContext, path: string): Promise<PathVerificationResult> {
+async function verifyOnePartition(tools: LogVerificationContext, path: string): Promise<PathVerificationResult> {
   const { parent, name } = split(path);
   // Problems in the log directory's checkpoints are not reported for a single partition.
-  const facts = await DirectoryFacts.read(tools, parent, new VerificationReport());
+  const facts = await DirectoryFacts.read(tools, parent, new LogVerificationReport());
   return { found: await verifyPartition(tools, facts.partition(name)), isStopped: facts.isStopped };
 }
 
 /** Checks the segment of the file together with its indexes, whichever of them `path` is. */
-async function verifyFile(tools: VerificationContext, path: string): Promise<PathVerificationResult | undefined> {
+async function verifyFile(tools: LogVerificationContext, path: string): Promise<PathVerificationResult | undefined> {
   const { parent, name } = split(path);
   const suffixes = [logSuffix, offsetIndexSuffix, timeIndexSuffix, transactionIndexSuffix];
-  const baseOffset = suffixes.map((suffix) => offsetOfFileName(name, suffix)).find((offset) => offset !== undefined);
+  const baseOffset = suffixes.map((suffix) => parseOffsetFileName(name, suffix)).find((offset) => offset !== undefined);
   const directory = split(parent);
-  const facts = await DirectoryFacts.read(tools, directory.parent, new VerificationReport());
+  const facts = await DirectoryFacts.read(tools, directory.parent, new LogVerificationReport());
   const { isStopped } = facts;
   if (baseOffset !== undefined) {
     const partition = { ...facts.partition(directory.name), directory: parent };
     return { found: await verifyPartition(tools, { ...partition, onlyBaseOffsets: new Set([baseOffset]) }), isStopped };
   }
-  const found = new VerificationReport();
+  const found = new LogVerificationReport();
   return (await verifyMetadataFile(tools, path, found)) ? { found, isStopped } : undefined;
 }
 

@@ -6,13 +6,13 @@ import { decodeControlRecord, forEachRecord, recordBatch } from "@samsa/protocol
 import { batchValidationError } from "../batches/batch-check.ts";
 import { decompressedBatchBytesMax } from "../batches/batch-decompression.ts";
 import { scanBatchesInFile } from "../batches/batch-scanner.ts";
-import type { VerificationContext, VerificationReport } from "./verification.ts";
+import type { LogVerificationContext, LogVerificationReport } from "./verification.ts";
 
 /** Rejects with `FileSystemError`. */
 export async function verifyMetadataSnapshot(
-  tools: VerificationContext,
+  tools: LogVerificationContext,
   path: string,
-  found: VerificationReport,
+  found: LogVerificationReport,
 ): Promise<void> {
   const file = await tools.world.files.open(path, "read");
   let nextOffset = 0;
@@ -37,7 +37,7 @@ export async function verifyMetadataSnapshot(
 }
 
 /** Returns whether the batch contains the footer. Throws ProtocolError, which the scan reports. */
-function walk(b: Buffer, at: number, found: VerificationReport): boolean {
+function walk(b: Buffer, at: number, found: LogVerificationReport): boolean {
   if (recordBatch.magic(b, at) !== 2)
     throw new ProtocolError("magic", "a metadata snapshot may only contain batches with magic 2");
   const isControl = recordBatch.isControl(b, at);

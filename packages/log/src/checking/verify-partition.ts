@@ -12,7 +12,7 @@ import {
   leaderEpochCheckpointFileName,
   logSuffix,
   offsetIndexSuffix,
-  offsetOfFileName,
+  parseOffsetFileName,
   partitionMetadataFileName,
   quorumStateFileName,
   snapshotSuffix,
@@ -21,7 +21,7 @@ import {
 } from "../files/file-names.ts";
 import { parsePartitionMetadata } from "../files/partition-metadata.ts";
 import { decodeProducerSnapshot } from "../producers/producer-snapshot.ts";
-import { type VerificationContext, type VerificationFinding, VerificationReport } from "./verification.ts";
+import { type LogVerificationContext, type LogVerificationFinding, LogVerificationReport } from "./verification.ts";
 import { verifyMetadataSnapshot } from "./verify-metadata-snapshot.ts";
 import { type SegmentVerificationResult, verifySegment } from "./verify-segment.ts";
 
@@ -41,9 +41,9 @@ export interface PartitionToVerify {
 
 /** Rejects with `FileSystemError` if the directory cannot be read. */
 export async function verifyPartition(
-  tools: VerificationContext,
+  tools: LogVerificationContext,
   partition: PartitionToVerify,
-): Promise<VerificationReport> {
+): Promise<LogVerificationReport> {
   const first = await new PartitionCheck(tools, partition).run();
   if (partition.isStopped || first.problems.length === 0) return first;
   const second = await new PartitionCheck(tools, partition).run();
@@ -53,21 +53,21 @@ export async function verifyPartition(
   return second;
 }
 
-function textOf({ file, position, offset, what }: VerificationFinding): string {
+function textOf({ file, position, offset, what }: LogVerificationFinding): string {
   return `${file} ${position} ${offset} ${what}`;
 }
 
 class PartitionCheck {
-  readonly #tools: VerificationContext;
+  readonly #tools: LogVerificationContext;
   readonly #partition: PartitionToVerify;
-  readonly #found = new VerificationReport();
+  readonly #found = new LogVerificationReport();
 
-  constructor(tools: VerificationContext, partition: PartitionToVerify) {
+  constructor(tools: LogVerificationContext, partition: PartitionToVerify) {
     this.#tools = tools;
     this.#partition = partition;
   }
 
-  async run(): Promise<VerificationReport> {
+  async run(): Promise<LogVerificationReport> {
     const { directory, onlyBaseOffsets } = this.#partition;
     const names = await this.#tools.world.files.list(directory);
     const bases = offsetsOf(names, logSuffix);
@@ -133,7 +133,7 @@ class PartitionCheck {
     for (const suffix of [offsetIndexSuffix, timeIndexSuffix, transactionIndexSuffix]) {
       for (const offset of offsetsOf(names, suffix)) {
         if (known.has(offset)) continue;
-        const name = names.find((each) => offsetOfFileName(each, suffix) === offset) ?? "";
+        const name = names.find((each) => parseOffsetFileName(each, suffix) === offset) ?? "";
         this.#found.note({
           file: `${this.#partition.directory}/${name}`,
           position: -1,
@@ -152,7 +152,7 @@ class PartitionCheck {
 
 function offsetsOf(names: readonly string[], suffix: string): number[] {
   return names
-    .map((name) => offsetOfFileName(name, suffix))
+    .map((name) => parseOffsetFileName(name, suffix))
     .filter((offset) => offset !== undefined)
     .sort((left, right) => left - right);
 }
@@ -162,9 +162,9 @@ function offsetsOf(names: readonly string[], suffix: string): number[] {
  * for any other file. Rejects with `FileSystemError`.
  */
 export async function verifyMetadataFile(
-  tools: VerificationContext,
+  tools: LogVerificationContext,
   path: string,
-  found: VerificationReport,
+  found: LogVerificationReport,
 ): Promise<boolean> {
   const { files } = tools.world;
   const name = path.slice(path.lastIndexOf("/") + 1);
@@ -182,7 +182,7 @@ export async function verifyMetadataFile(
 }
 
 function contentCheckOf(name: string): ((content: Buffer) => string | undefined) | undefined {
-  if (offsetOfFileName(name, snapshotSuffix) !== undefined)
+  if (parseOffsetFileName(name, snapshotSuffix) !== undefined)
     return (content) =>
       decodeProducerSnapshot(content) === undefined ? "the producer snapshot is corrupt" : undefined;
   if (name === leaderEpochCheckpointFileName) return epochsProblem;

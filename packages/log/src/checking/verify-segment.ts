@@ -11,9 +11,9 @@ import { ProtocolError } from "@samsa/protocol";
 import { decodeControlRecord, forEachRecord, recordBatch } from "@samsa/protocol/records";
 import {
   crcValidationError,
-  declaredBaseOffset,
   hasOffsetGaps,
   offsetValidationError,
+  readBatchBaseOffset,
 } from "../batches/batch-check.ts";
 import { decompressedBatchBytesMax } from "../batches/batch-decompression.ts";
 import { batchLastOffset, batchMaxTimestamp } from "../batches/batch-header.ts";
@@ -25,7 +25,7 @@ import {
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
-import type { VerificationContext, VerificationReport } from "./verification.ts";
+import type { LogVerificationContext, LogVerificationReport } from "./verification.ts";
 import {
   type IndexProblemReporter,
   OffsetIndexCheck,
@@ -63,17 +63,17 @@ export interface SegmentVerificationResult {
 }
 
 export function verifySegment(
-  tools: VerificationContext,
+  tools: LogVerificationContext,
   segment: SegmentToVerify,
-  found: VerificationReport,
+  found: LogVerificationReport,
 ): Promise<SegmentVerificationResult> {
   return new SegmentCheck(tools, segment, found).run();
 }
 
 class SegmentCheck {
-  readonly #tools: VerificationContext;
+  readonly #tools: LogVerificationContext;
   readonly #segment: SegmentToVerify;
-  readonly #found: VerificationReport;
+  readonly #found: LogVerificationReport;
   readonly #logPath: string;
   #offsetIndex: OffsetIndexCheck | undefined;
   #timeIndex: TimeIndexCheck | undefined;
@@ -81,7 +81,7 @@ class SegmentCheck {
   #nextOffset: number;
   #isCleaned = false;
 
-  constructor(tools: VerificationContext, segment: SegmentToVerify, found: VerificationReport) {
+  constructor(tools: LogVerificationContext, segment: SegmentToVerify, found: LogVerificationReport) {
     this.#tools = tools;
     this.#segment = segment;
     this.#found = found;
@@ -182,7 +182,7 @@ class SegmentCheck {
   #visit(b: Buffer, at: number, position: number): void {
     this.#found.batches++;
     const wrong = (what: string): void => {
-      this.#found.problem({ file: this.#logPath, position, offset: declaredBaseOffset(b, at), what });
+      this.#found.problem({ file: this.#logPath, position, offset: readBatchBaseOffset(b, at), what });
     };
     try {
       const problem = crcValidationError(b, at);

@@ -11,9 +11,9 @@
  */
 import {
   batchWithoutRecords,
+  CompactedBatchBuilder,
   compression,
   type RecordView,
-  RetainedRecordsBuilder,
   recordBatch,
 } from "@samsa/protocol/records";
 import {
@@ -52,7 +52,7 @@ const anew = Symbol("written anew");
 
 export class BatchCleaner {
   readonly #options: BatchCleanerOptions;
-  readonly #retained = new RetainedRecordsBuilder();
+  readonly #retained = new CompactedBatchBuilder();
   #discardsRecords = false;
   /** The delete horizon of the current batch; undefined if it has none. */
   #horizonMs: number | undefined;

@@ -5,7 +5,7 @@
  * newer than `min.compaction.lag.ms`; it ends at the start of a segment.
  */
 import type { PartitionLogState } from "../partition-state.ts";
-import type { Segment } from "../segments/segment.ts";
+import type { LogSegment } from "../segments/segment.ts";
 
 export interface CleanableRange {
   /** Everything below this offset has been cleaned before. */
@@ -47,7 +47,7 @@ export function dirtyRatio({ cleanBytes, cleanableBytes }: CleanableRange): numb
 }
 
 /** The segments that overlap [from, to). */
-export function segmentsInOffsetRange({ segments }: PartitionLogState, from: number, to: number): Segment[] {
+export function segmentsInOffsetRange({ segments }: PartitionLogState, from: number, to: number): LogSegment[] {
   if (from >= to) return [];
   const first = Math.max(0, segments.floorIndex(from));
   return segments.all.slice(first).filter((segment) => segment.baseOffset < to);
@@ -59,11 +59,11 @@ function firstDirty({ cleanedUpTo, logStartOffset, logEndOffset }: PartitionLogS
   return known < logStartOffset || known > logEndOffset ? logStartOffset : known;
 }
 
-function inactiveFrom(state: PartitionLogState, from: number): Segment[] {
+function inactiveFrom(state: PartitionLogState, from: number): LogSegment[] {
   return segmentsInOffsetRange(state, from, state.segments.active.baseOffset);
 }
 
-function uncleanableFrom(state: PartitionLogState, dirty: readonly Segment[], nowMs: number): number {
+function uncleanableFrom(state: PartitionLogState, dirty: readonly LogSegment[], nowMs: number): number {
   const { config, segments, lastStableOffset } = state;
   const young =
     config.minCompactionLagMs <= 0

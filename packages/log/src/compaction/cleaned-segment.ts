@@ -7,14 +7,14 @@
  */
 import assert from "node:assert";
 import { recordBatch } from "@samsa/protocol/records";
-import type { CachedFile } from "../files/file-cache.ts";
+import type { CachedFileHandle } from "../files/file-cache.ts";
 import { cleanedSuffix, swapSuffix } from "../files/file-names.ts";
 import { asFileSystemError } from "../files/storage-error.ts";
-import type { Throttle } from "../long-work/throttle.ts";
+import type { ByteRateThrottle } from "../long-work/throttle.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { SegmentRemover } from "../retention/segment-removal.ts";
 import { syncCachedFile } from "../segments/flusher.ts";
-import { Segment } from "../segments/segment.ts";
+import { LogSegment } from "../segments/segment.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 
 /** The size of the buffer that collects kept batches; each cleaning has one. */
@@ -22,8 +22,8 @@ export const cleanerWriteBufferBytes = 512 * 1024;
 
 export class CleanedSegmentWriter {
   readonly #state: PartitionLogState;
-  readonly #old: readonly Segment[];
-  readonly #segment: Segment;
+  readonly #old: readonly LogSegment[];
+  readonly #segment: LogSegment;
   readonly #buffer: Buffer;
   #usedBytes = 0;
   /** A copy of the batch that did not fit into the buffer. It is written after the buffer's content. */
@@ -33,7 +33,7 @@ export class CleanedSegmentWriter {
   /**
    * `buffer` must have `cleanerWriteBufferBytes` and must not be used elsewhere until the segment is finished or discarded.
    */
-  constructor(state: PartitionLogState, old: readonly Segment[], buffer: Buffer) {
+  constructor(state: PartitionLogState, old: readonly LogSegment[], buffer: Buffer) {
     const [first] = old;
     const last = old.at(-1);
     if (first === undefined || last === undefined)
@@ -41,7 +41,7 @@ export class CleanedSegmentWriter {
     this.#state = state;
     this.#old = old;
     this.#buffer = buffer;
-    this.#segment = new Segment(state.context.fileCache, {
+    this.#segment = new LogSegment(state.context.fileCache, {
       directory: state.directory,
       baseOffset: first.baseOffset,
       sizeInBytes: 0,
@@ -81,7 +81,7 @@ export class CleanedSegmentWriter {
   }
 
   /** Rejects with `FileSystemError`. */
-  async write(throttle: Throttle): Promise<void> {
+  async write(throttle: ByteRateThrottle): Promise<void> {
     const parts = [
       this.#buffer.subarray(0, this.#usedBytes),
       ...(this.#overflow === undefined ? [] : [this.#overflow]),
@@ -104,13 +104,13 @@ export class CleanedSegmentWriter {
   }
 
   /** Writes and syncs all files. Rejects with `FileSystemError`. */
-  async finish(throttle: Throttle): Promise<void> {
+  async finish(throttle: ByteRateThrottle): Promise<void> {
     await this.write(throttle);
     this.#segment.finishNow();
     for (const file of this.#files) await syncCachedFile(file);
   }
 
-  get #files(): CachedFile[] {
+  get #files(): CachedFileHandle[] {
     const { log, offsetIndex, timeIndex, transactionIndex } = this.#segment;
     return [log, offsetIndex.file, timeIndex.file, ...(transactionIndex.count > 0 ? [transactionIndex.file] : [])];
   }

@@ -10,7 +10,7 @@ import { sleep } from "@samsa/env";
 import { buildControlBatch, buildRecordBatch, compression, readRecords, recordBatch } from "@samsa/protocol/records";
 import fc from "fast-check";
 import type { LogConfig } from "../log-config.ts";
-import { Throttle } from "../long-work/throttle.ts";
+import { ByteRateThrottle } from "../long-work/throttle.ts";
 import { buildTestBatch, smallTestLogConfig, TestLog } from "../test-log.ts";
 
 const compacted: LogConfig = {
@@ -35,7 +35,7 @@ async function compact(t: TestLog, { keysMax = 100_000 }: { keysMax?: number } =
   const range = t.log.cleanableRange(t.world.clock.nowMs());
   if (range === undefined || range.cleanableBytes === 0) return false;
   await t.flush();
-  const throttle = new Throttle(t.world.clock, { bytesPerSecond: Number.MAX_VALUE });
+  const throttle = new ByteRateThrottle(t.world.clock, { bytesPerSecond: Number.MAX_VALUE });
   // A full map contains `keysMax` keys.
   const tools = { throttle, offsetMapBytesMax: 24 * (keysMax + 1), offsetMapLoadFactor: 1 };
   return t.settle(t.log.compact(range, tools));
@@ -247,7 +247,7 @@ test("truncating or closing the log aborts a compaction in progress", async () =
     const range = t.log.cleanableRange(0);
     assert(range !== undefined);
     await t.flush();
-    const throttle = new Throttle(t.world.clock, { bytesPerSecond: Number.MAX_VALUE });
+    const throttle = new ByteRateThrottle(t.world.clock, { bytesPerSecond: Number.MAX_VALUE });
     const cleaning = t.log.compact(range, { throttle, offsetMapBytesMax: 1 << 16, offsetMapLoadFactor: 0.9 });
     if (end === "truncate") await t.settle(t.log.truncateTo(20));
     if (end === "raise") await t.settle(t.log.incrementLogStartOffset(30));
@@ -281,7 +281,7 @@ test("after a kill or power failure at any point of a compaction, the latest rec
       assert(range !== undefined);
       await t.flush();
       const { recoveryPoint } = t.log;
-      const throttle = new Throttle(t.world.clock, { bytesPerSecond: Number.MAX_VALUE });
+      const throttle = new ByteRateThrottle(t.world.clock, { bytesPerSecond: Number.MAX_VALUE });
       const tools = { throttle, offsetMapBytesMax: 1 << 16, offsetMapLoadFactor: 0.9 };
       t.log.compact(range, tools).then(
         () => {

@@ -22,13 +22,13 @@ import {
   visitRecordsIncrementally,
 } from "../batches/large-batch.ts";
 import { type VisitBatchesOptions, visitBatchesThrottled } from "../batches/visit-batches-throttled.ts";
-import type { Throttle } from "../long-work/throttle.ts";
-import { TimeSlice } from "../long-work/time-slice.ts";
+import type { ByteRateThrottle } from "../long-work/throttle.ts";
+import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import { abortedTransactionsInRange } from "../reading/aborted-transactions.ts";
 import type { SegmentRemover } from "../retention/segment-removal.ts";
 import { offsetIndexEntryBytes } from "../segments/offset-index.ts";
-import type { Segment } from "../segments/segment.ts";
+import type { LogSegment } from "../segments/segment.ts";
 import { timeIndexEntryBytes } from "../segments/time-index.ts";
 import { BatchCleaner, batchTooLargeToCleanInline, type LastProducerBatch } from "./batch-cleaner.ts";
 import { type CleanableRange, segmentsInOffsetRange } from "./cleanable-range.ts";
@@ -37,7 +37,7 @@ import { CleanerTransactionTracker } from "./cleaned-transactions.ts";
 import { OffsetMap } from "./offset-map.ts";
 
 export interface CompactionContext {
-  readonly throttle: Throttle;
+  readonly throttle: ByteRateThrottle;
   /** `log.cleaner.dedupe.buffer.size` */
   readonly offsetMapBytesMax: number;
   /** `log.cleaner.io.buffer.load.factor` */
@@ -68,7 +68,7 @@ export class CompactionRun {
     const { pool, world } = parts.state.context;
     this.#feed = {
       pool,
-      slice: new TimeSlice(world.clock),
+      slice: new EventLoopTimeSlice(world.clock),
       throttle: parts.tools.throttle,
       checkAborted: () => this.#checkAborted(),
     };
@@ -151,7 +151,7 @@ export class CompactionRun {
 
   async #cleanInto(
     cleaned: CleanedSegmentWriter,
-    segment: Segment,
+    segment: LogSegment,
     cleaner: BatchCleaner,
     transactions: CleanerTransactionTracker,
   ): Promise<void> {
@@ -234,9 +234,13 @@ function lastOfProducers({ producers }: PartitionLogState): Map<number, LastProd
 }
 
 /** Groups adjacent segments that fit into one, judged by their sizes before the cleaning. */
-function groups(state: PartitionLogState, segments: readonly Segment[], firstUncleanableOffset: number): Segment[][] {
+function groups(
+  state: PartitionLogState,
+  segments: readonly LogSegment[],
+  firstUncleanableOffset: number,
+): LogSegment[][] {
   const { segmentBytes, segmentIndexBytes } = state.config;
-  const grouped: Segment[][] = [];
+  const grouped: LogSegment[][] = [];
   let total = noSizes;
   for (const [index, segment] of segments.entries()) {
     const group = grouped.at(-1);
@@ -263,7 +267,7 @@ interface Sizes {
 
 const noSizes: Sizes = { log: 0, offsetIndex: 0, timeIndex: 0 };
 
-function sizesOf(segment: Segment): Sizes {
+function sizesOf(segment: LogSegment): Sizes {
   return {
     log: segment.sizeInBytes,
     offsetIndex: segment.offsetIndex.count * offsetIndexEntryBytes,

@@ -14,7 +14,7 @@ import {
   deletedSuffix,
   logSuffix,
   offsetIndexSuffix,
-  offsetOfFileName,
+  parseOffsetFileName,
   swapSuffix,
   timeIndexSuffix,
   transactionIndexSuffix,
@@ -93,7 +93,7 @@ async function removeReplaced(
   await cleaned.close();
   for (const other of names) {
     const offset = segmentSuffixes
-      .map((suffix) => offsetOfFileName(other, suffix))
+      .map((suffix) => parseOffsetFileName(other, suffix))
       .find((found) => found !== undefined);
     if (offset !== undefined && (offset === baseOffset || (offset > baseOffset && offset < endOffset)))
       await remove(other);
@@ -108,5 +108,5 @@ function offsetsOf(names: ReadonlySet<string>, suffix: string): number[] {
 function offsetBefore(name: string, suffix: string): number {
   if (!name.endsWith(suffix)) return -1;
   const plain = name.slice(0, -suffix.length);
-  return segmentSuffixes.map((each) => offsetOfFileName(plain, each)).find((found) => found !== undefined) ?? -1;
+  return segmentSuffixes.map((each) => parseOffsetFileName(plain, each)).find((found) => found !== undefined) ?? -1;
 }

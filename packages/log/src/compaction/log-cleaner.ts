@@ -8,8 +8,8 @@
  * partitions is enforced here, so that it never runs during a cleaning.
  */
 import { FileSystemError, messageOf, type Timer, type World } from "@samsa/env";
-import { Throttle } from "../long-work/throttle.ts";
-import { TimeSlice } from "../long-work/time-slice.ts";
+import { ByteRateThrottle } from "../long-work/throttle.ts";
+import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { LogDirectory } from "../store/log-directory.ts";
 import { type CleanableRange, dirtyRatio } from "./cleanable-range.ts";
@@ -48,7 +48,7 @@ interface Candidate extends Located {
 export class LogCleaner {
   readonly #world: World;
   readonly #directories: readonly LogDirectory[];
-  readonly #throttle: Throttle;
+  readonly #throttle: ByteRateThrottle;
   readonly #uncleanable = new WeakSet<PartitionLog>();
   #config: CleanerConfig;
   /** The timer of the pause between two rounds. */
@@ -60,7 +60,7 @@ export class LogCleaner {
     this.#world = world;
     this.#directories = directories;
     this.#config = config;
-    this.#throttle = new Throttle(world.clock, { bytesPerSecond: config.ioBytesPerSecondMax });
+    this.#throttle = new ByteRateThrottle(world.clock, { bytesPerSecond: config.ioBytesPerSecondMax });
     if (config.isEnabled) this.#schedule();
   }
 
@@ -108,7 +108,7 @@ export class LogCleaner {
   /** Usually few of thousands of partitions are compacted, so the others are filtered out once, in time slices. */
   async #compacted(): Promise<Located[]> {
     const found: Located[] = [];
-    const slice = new TimeSlice(this.#world.clock);
+    const slice = new EventLoopTimeSlice(this.#world.clock);
     for (const directory of this.#directories) {
       if (directory.state === "offline") continue;
       for (const log of [...directory.partitions.values()]) {
@@ -121,7 +121,7 @@ export class LogCleaner {
 
   async #dirtiest(compacted: readonly Located[]): Promise<Candidate | undefined> {
     const nowMs = this.#world.clock.nowMs();
-    const slice = new TimeSlice(this.#world.clock);
+    const slice = new EventLoopTimeSlice(this.#world.clock);
     let dirtiest: Candidate | undefined;
     for (const { log, directory } of compacted) {
       if (slice.isOver) await slice.pause();
@@ -201,7 +201,7 @@ export class LogCleaner {
   }
 
   async #enforceRetention(compacted: readonly Located[]): Promise<void> {
-    const slice = new TimeSlice(this.#world.clock);
+    const slice = new EventLoopTimeSlice(this.#world.clock);
     for (const { log, directory } of compacted) {
       if (this.#isStopped) return;
       // The partition may have changed during the cleaning.

@@ -6,12 +6,12 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { Clock } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { DiskLatencyGuard, type DiskLatencyLimits, startupDiskLatencyLimits } from "./disk-latency-guard.ts";
+import { type DiskLatencyLimits, SlowDiskDetector, startupDiskLatencyLimits } from "./disk-latency-guard.ts";
 
 function paced(limits?: DiskLatencyLimits) {
   let nowMs = 0;
   const clock: Clock = { ...createSimulation({ seed: 1 }).world("disk").clock, monotonicMs: () => nowMs };
-  const pace = new DiskLatencyGuard(clock, limits);
+  const pace = new SlowDiskDetector(clock, limits);
   return {
     pace,
     call: (tookMs: number) =>

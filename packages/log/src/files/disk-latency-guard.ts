@@ -32,7 +32,7 @@ const servingLimits: DiskLatencyLimits = { quickCallMs: 2, debtMsMax: 25, slowFo
 /** A start makes so many calls that several threads are faster even on a disk with a latency of 0.1 ms. */
 export const startupDiskLatencyLimits: DiskLatencyLimits = { quickCallMs: 0.1, debtMsMax: 5, slowForMs: 100 };
 
-export class DiskLatencyGuard {
+export class SlowDiskDetector {
   readonly #clock: Clock;
   readonly #limits: DiskLatencyLimits;
   #slowUntilMs = Number.NEGATIVE_INFINITY;

@@ -14,7 +14,7 @@ export class OpenFileCache {
   readonly #files: FileSystem;
   readonly #openFilesMax: number;
   /** Ordered by the time of opening or of the last second chance; the first file is the next candidate for closing. */
-  readonly #open = new Set<CachedFile>();
+  readonly #open = new Set<CachedFileHandle>();
   /** Directories that are being renamed. */
   readonly #renaming = new Set<{ readonly from: string; readonly to: string }>();
 
@@ -29,12 +29,12 @@ export class OpenFileCache {
   }
 
   /** `name` is stored separately from `directory`, because both strings are shared by many files. */
-  file(directory: string, name: string): CachedFile {
-    return new CachedFile(this, directory, name);
+  file(directory: string, name: string): CachedFileHandle {
+    return new CachedFileHandle(this, directory, name);
   }
 
-  /** For `CachedFile`. Opens the file, and closes the least recently used ones beyond the limit. */
-  open(entry: CachedFile): File {
+  /** For `CachedFileHandle`. Opens the file, and closes the least recently used ones beyond the limit. */
+  open(entry: CachedFileHandle): File {
     while (this.#open.size >= this.#openFilesMax && this.#closeOne()) {}
     const file = this.#openNow(entry.path);
     this.#open.add(entry);
@@ -54,7 +54,7 @@ export class OpenFileCache {
 
   /**
    * Renames a directory whose files are in use. `moved` is called after the rename and must update the path of each
-   * file (`CachedFile.moved`). Rejects with `FileSystemError`.
+   * file (`CachedFileHandle.moved`). Rejects with `FileSystemError`.
    */
   async renameDirectory(from: string, to: string, moved: () => void): Promise<void> {
     const renaming = { from, to };
@@ -67,12 +67,12 @@ export class OpenFileCache {
     }
   }
 
-  /** For `CachedFile`. */
+  /** For `CachedFileHandle`. */
   renameFile(from: string, to: string): Promise<void> {
     return this.#files.rename(from, to);
   }
 
-  forget(entry: CachedFile): void {
+  forget(entry: CachedFileHandle): void {
     this.#open.delete(entry);
   }
 
@@ -93,7 +93,7 @@ export class OpenFileCache {
   }
 }
 
-export class CachedFile {
+export class CachedFileHandle {
   #file: File | undefined;
   #usedLately = false;
   #isClosed = false;

@@ -6,20 +6,20 @@ import {
   futureDirectoryName,
   logSuffix,
   offsetFileName,
-  offsetOfFileName,
+  parseOffsetFileName,
   parsePartitionDirectory,
 } from "./file-names.ts";
 
 test("offsets in segment file names have exactly twenty digits", () => {
   assert.strictEqual(offsetFileName(42, logSuffix), "00000000000000000042.log");
-  assert.strictEqual(offsetOfFileName("00000000000000000042.log", logSuffix), 42);
+  assert.strictEqual(parseOffsetFileName("00000000000000000042.log", logSuffix), 42);
   for (const name of [
     "42.log",
     "00000000000000000042.log.deleted",
     "00000000000000000042.index",
     "0000000000000000004x.log",
   ]) {
-    assert.strictEqual(offsetOfFileName(name, logSuffix), undefined, name);
+    assert.strictEqual(parseOffsetFileName(name, logSuffix), undefined, name);
   }
 });
 

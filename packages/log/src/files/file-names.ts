@@ -58,7 +58,7 @@ const firstNames = new Map<string, string>();
 const firstDigits = "0".repeat(20);
 
 /** Returns the offset in a name of twenty digits and this suffix; undefined for any other name. */
-export function offsetOfFileName(name: string, suffix: string): number | undefined {
+export function parseOffsetFileName(name: string, suffix: string): number | undefined {
   if (name.length !== 20 + suffix.length || !name.endsWith(suffix)) return undefined;
   const digits = name.slice(0, 20);
   if (!/^\d{20}$/.test(digits)) return undefined;
@@ -85,7 +85,7 @@ export function futureDirectoryName(topic: string, partition: number, unique: st
 }
 
 /** Returns whether the partition's replicas can be moved. */
-export function hasFutureDirectoryName(topic: string, partition: number): boolean {
+export function fitsFutureDirectoryName(topic: string, partition: number): boolean {
   return futureDirectoryName(topic, partition, "0".repeat(uniqueLength)) !== undefined;
 }
 

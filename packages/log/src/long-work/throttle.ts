@@ -7,7 +7,7 @@ import type { Clock } from "@samsa/env";
 
 const burstMs = 100;
 
-export class Throttle {
+export class ByteRateThrottle {
   readonly #clock: Clock;
   bytesPerSecond: number;
   /** The time at which the bytes taken so far are within the limit. */

@@ -8,7 +8,7 @@ import type { Clock } from "@samsa/env";
 
 const sliceMs = 1;
 
-export class TimeSlice {
+export class EventLoopTimeSlice {
   readonly #clock: Clock;
   #startedMs: number;
 

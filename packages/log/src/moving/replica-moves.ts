@@ -10,7 +10,7 @@ import { FileSystemError, type World } from "@samsa/env";
 import { futureDirectoryName } from "../files/file-names.ts";
 import { formatErrorWithStack } from "../files/storage-error.ts";
 import { ConcurrencyLimit } from "../long-work/concurrency-limit.ts";
-import { Throttle } from "../long-work/throttle.ts";
+import { ByteRateThrottle } from "../long-work/throttle.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionLogState } from "../partition-state.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
@@ -44,7 +44,7 @@ export class ReplicaMover {
   readonly #world: World;
   readonly #options: ReplicaMoverOptions;
   readonly #copyLimit: ConcurrencyLimit;
-  #throttle: Throttle;
+  #throttle: ByteRateThrottle;
   /** The moves by partition. `over` resolves when the cleanup is done, too. */
   readonly #moves = new Map<string, { readonly move: ReplicaMove; readonly over: Promise<void> }>();
   /** The corrections that the controller must still receive after failed or cancelled moves, by partition. */
@@ -55,14 +55,14 @@ export class ReplicaMover {
     this.#world = world;
     this.#options = options;
     this.#copyLimit = new ConcurrencyLimit(Math.max(1, options.directories.length));
-    this.#throttle = new Throttle(world.clock, { bytesPerSecond: Number.MAX_VALUE });
+    this.#throttle = new ByteRateThrottle(world.clock, { bytesPerSecond: Number.MAX_VALUE });
   }
 
   /** `replica.alter.log.dirs.io.max.bytes.per.second` */
   set bytesPerSecondMax(bytes: number) {
     const bytesPerSecond = Math.max(1, bytes);
     if (bytesPerSecond === this.#throttle.bytesPerSecond) return;
-    this.#throttle = new Throttle(this.#world.clock, { bytesPerSecond });
+    this.#throttle = new ByteRateThrottle(this.#world.clock, { bytesPerSecond });
     for (const { move } of this.#moves.values()) move.hasten();
   }
 

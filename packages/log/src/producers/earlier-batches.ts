@@ -9,8 +9,8 @@ import { batchLastOffset, hasProducerId } from "../batches/batch-header.ts";
 import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
 import type { LogSegments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
-import type { ProducerChange, ProducerEntry } from "./producer-entry.ts";
-import { producerChangeOfBatch } from "./producer-state.ts";
+import type { ProducerEntry, ProducerStateUpdate } from "./producer-entry.ts";
+import { readProducerStateUpdate } from "./producer-state.ts";
 
 /** Longer than the default `delivery.timeout.ms` of Kafka's producers. */
 const recentMs = 300_000;
@@ -39,11 +39,11 @@ export async function restoreProducerBatchHistory(
     from = segment.offsetIndex.lookup(Math.max(segment.baseOffset, endOffset - back));
     if (to - from <= bytesMax) break;
   }
-  const earlier = new Map<number, ProducerChange[]>();
+  const earlier = new Map<number, ProducerStateUpdate[]>();
   const visit = (b: Buffer, at: number): string | undefined => {
     if (batchLastOffset(b, at) >= endOffset) return stopScanSignal;
     const entry = hasProducerId(b, at) ? recent.get(recordBatch.producerId(b, at)) : undefined;
-    const change = entry === undefined ? undefined : producerChangeOfBatch(b, at, recordBatch.baseOffset(b, at));
+    const change = entry === undefined ? undefined : readProducerStateUpdate(b, at, recordBatch.baseOffset(b, at));
     if (change?.kind !== "data" || change.epoch !== entry?.epoch) return undefined;
     earlier.set(change.producerId, [...(earlier.get(change.producerId) ?? []), change]);
     return undefined;

@@ -16,7 +16,7 @@ import type { LogSegments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { restoreProducerBatchHistory } from "./earlier-batches.ts";
 import { decodeProducerSnapshot } from "./producer-snapshot.ts";
-import { isProducerExpired, type ProducerState, producerChangeOfBatch } from "./producer-state.ts";
+import { isProducerExpired, type ProducerState, readProducerStateUpdate } from "./producer-state.ts";
 
 export interface ProducerStateLoadInput {
   readonly context: StorageContext;
@@ -92,7 +92,7 @@ async function replay(
       if (batchLastOffset(b, at) < from) return undefined;
       const baseOffset = recordBatch.baseOffset(b, at);
       if (baseOffset >= endOffset) return stopScanSignal;
-      const change = hasProducerId(b, at) ? producerChangeOfBatch(b, at, baseOffset) : undefined;
+      const change = hasProducerId(b, at) ? readProducerStateUpdate(b, at, baseOffset) : undefined;
       if (change !== undefined) producers.commit(change);
       return undefined;
     };

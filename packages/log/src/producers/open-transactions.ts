@@ -8,7 +8,7 @@ export function openTransactionsInSnapshot(snapshot: Buffer): ProducerEntry[] {
 }
 
 /** Returns a snapshot without epochs and sequence numbers, which would apply to other producers with the same ids. */
-export function snapshotOfOpenTransactions(snapshot: Buffer): Buffer {
+export function encodeOpenTransactionsSnapshot(snapshot: Buffer): Buffer {
   return encodeProducerSnapshot(
     openTransactionsInSnapshot(snapshot).map(({ producerId, transactionFirstOffset, lastTimestamp }) =>
       Object.assign(new ProducerEntry(producerId), { epoch: 0, transactionFirstOffset, lastTimestamp }),

@@ -27,7 +27,7 @@ export interface ProducerBatch {
 }
 
 /** The change that a batch makes to its producer's entry. */
-export type ProducerChange =
+export type ProducerStateUpdate =
   | {
       readonly kind: "data";
       readonly producerId: number;
@@ -95,7 +95,7 @@ export class ProducerEntry {
     for (let at = 0; at < kept.length; at += numbersPerBatch) {
       if (kept[at] !== lastSequence) continue;
       const batch = this.#batchAt(at);
-      if (firstSequenceOf(lastSequence, batch.offsetDelta) === firstSequence) return batch;
+      if (computeBaseSequence(lastSequence, batch.offsetDelta) === firstSequence) return batch;
     }
     return undefined;
   }
@@ -116,7 +116,7 @@ export class ProducerEntry {
   }
 
   /** Replaces the only known batch by the last ones from the log, which must be passed oldest first. */
-  recall(changes: readonly ProducerChange[]): void {
+  recall(changes: readonly ProducerStateUpdate[]): void {
     const known = this.lastBatch;
     if (known === undefined || changes.at(-1)?.kind !== "data") return;
     this.#kept = [];
@@ -129,7 +129,7 @@ export class ProducerEntry {
     if (this.#kept.length === 0) this.keep(known);
   }
 
-  apply(change: ProducerChange): void {
+  apply(change: ProducerStateUpdate): void {
     if (change.epoch !== this.epoch) {
       this.epoch = change.epoch;
       this.#kept = [];
@@ -146,7 +146,7 @@ export class ProducerEntry {
   }
 }
 
-export function firstSequenceOf(lastSequence: number, offsetDelta: number): number {
+export function computeBaseSequence(lastSequence: number, offsetDelta: number): number {
   const first = lastSequence - offsetDelta;
   return first >= 0 ? first : first + sequencesInTheRound;
 }

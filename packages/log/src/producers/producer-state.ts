@@ -17,12 +17,12 @@ import { readEndTransactionMarker } from "../batches/control-batch.ts";
 import type { AppendRequest } from "../partition-log-api.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 import {
-  firstSequenceOf,
+  computeBaseSequence,
   isEarlierSequence,
   isNextSequence,
   type ProducerBatch,
-  type ProducerChange,
   ProducerEntry,
+  type ProducerStateUpdate,
 } from "./producer-entry.ts";
 
 /** The most new producers whose refused first batches are remembered; beyond it, the oldest is dropped. */
@@ -46,7 +46,7 @@ export interface ProducerRejection {
 }
 
 export type ProducerCheckResult =
-  | { readonly kind: "accepted"; readonly change: ProducerChange | undefined }
+  | { readonly kind: "accepted"; readonly change: ProducerStateUpdate | undefined }
   | { readonly kind: "duplicate"; readonly batch: ProducerBatch }
   | { readonly kind: "rejected"; readonly rejection: ProducerRejection };
 
@@ -63,7 +63,7 @@ export class ProducerState {
    * The queued change if there is only one, which is the common case. It is applied to a copy of the producer's entry
    * only when that is needed.
    */
-  #lone: ProducerChange | undefined;
+  #lone: ProducerStateUpdate | undefined;
   #queued: Map<number, { readonly entry: ProducerEntry; pending: number }> = nothing;
   /**
    * The first sequence number of the earliest refused batch, by producer id. Only for producers without any written
@@ -121,7 +121,7 @@ export class ProducerState {
       const duplicate = entry.findDuplicate(epoch, recordBatch.baseSequence(b, at), recordBatch.lastSequence(b, at));
       if (duplicate !== undefined) return { kind: "duplicate", batch: duplicate };
     }
-    const change = producerChangeOfBatch(b, at, offset);
+    const change = readProducerStateUpdate(b, at, offset);
     if (change === undefined) return { kind: "accepted", change };
     const firstSequence = recordBatch.baseSequence(b, at);
     const rejection =
@@ -144,7 +144,7 @@ export class ProducerState {
 
   /** Returns why the first batch of an unknown producer is rejected, or undefined. */
   #outOfOrder(
-    change: ProducerChange,
+    change: ProducerStateUpdate,
     firstSequence: number,
     { origin, transactionVersion = 0 }: AppendSource,
   ): ProducerRejection | undefined {
@@ -177,25 +177,25 @@ export class ProducerState {
   }
 
   /** Like `refuse`, for a queued batch that was discarded. */
-  refuseQueued(change: ProducerChange): void {
+  refuseQueued(change: ProducerStateUpdate): void {
     if (change.kind !== "data") return;
-    const firstSequence = firstSequenceOf(change.lastSequence, change.lastOffset - change.firstOffset);
+    const firstSequence = computeBaseSequence(change.lastSequence, change.lastOffset - change.firstOffset);
     this.refuse(change.producerId, change.epoch, firstSequence);
   }
 
   /** Adds a change to the queued state. */
-  queue(change: ProducerChange): void {
+  queue(change: ProducerStateUpdate): void {
     if (this.#lone !== undefined) this.#queueLone(this.#lone);
     if (this.#queued.size > 0) this.#queue(change);
     else this.#lone = change;
   }
 
-  #queueLone(change: ProducerChange): void {
+  #queueLone(change: ProducerStateUpdate): void {
     this.#lone = undefined;
     this.#queue(change);
   }
 
-  #queue(change: ProducerChange): void {
+  #queue(change: ProducerStateUpdate): void {
     let queued = this.#queued.get(change.producerId);
     if (queued === undefined) {
       const committed = this.#committed.get(change.producerId);
@@ -211,7 +211,7 @@ export class ProducerState {
    * Commits a queued change after its batch was written. Returns the transaction that it aborted, for the transaction
    * index.
    */
-  commitQueued(change: ProducerChange): AbortedTransactionEntry | undefined {
+  commitQueued(change: ProducerStateUpdate): AbortedTransactionEntry | undefined {
     if (change === this.#lone) {
       this.#lone = undefined;
       return this.commit(change);
@@ -235,7 +235,7 @@ export class ProducerState {
    * Applies a change of a batch that was written or loaded. Returns the transaction that it aborted, for the
    * transaction index.
    */
-  commit(change: ProducerChange): AbortedTransactionEntry | undefined {
+  commit(change: ProducerStateUpdate): AbortedTransactionEntry | undefined {
     let entry = this.#committed.get(change.producerId);
     if (entry === undefined) {
       entry = new ProducerEntry(change.producerId);
@@ -254,7 +254,10 @@ export class ProducerState {
     return undefined;
   }
 
-  #complete(firstOffset: number, marker: ProducerChange & { kind: "marker" }): AbortedTransactionEntry | undefined {
+  #complete(
+    firstOffset: number,
+    marker: ProducerStateUpdate & { kind: "marker" },
+  ): AbortedTransactionEntry | undefined {
     const transaction = this.#ongoing.get(firstOffset);
     assert(transaction !== undefined, "cannot end a transaction that has not begun");
     this.#ongoing.delete(firstOffset);
@@ -304,7 +307,7 @@ export function isProducerExpired(entry: ProducerEntry, nowMs: number, expiratio
 /**
  * Returns the change made by a batch with a producer id; undefined for a control batch that is empty after compaction.
  */
-export function producerChangeOfBatch(b: Buffer, at: number, baseOffset: number): ProducerChange | undefined {
+export function readProducerStateUpdate(b: Buffer, at: number, baseOffset: number): ProducerStateUpdate | undefined {
   const producerId = recordBatch.producerId(b, at);
   const epoch = recordBatch.producerEpoch(b, at);
   if (recordBatch.isControl(b, at)) {
@@ -326,7 +329,7 @@ export function producerChangeOfBatch(b: Buffer, at: number, baseOffset: number)
 
 function rejectionOf(
   entry: ProducerEntry,
-  change: ProducerChange,
+  change: ProducerStateUpdate,
   firstSequence: number,
   { origin, transactionVersion = 0 }: AppendSource,
 ): ProducerRejection | undefined {
@@ -362,7 +365,7 @@ function rejectionOf(
  * With raised epochs, each transaction has its own epoch and its marker the next one. So a marker with the epoch of the
  * open transaction belongs to an earlier one. If no transaction is open, it is a harmless repetition.
  */
-function isLateMarker(entry: ProducerEntry, change: ProducerChange): boolean {
+function isLateMarker(entry: ProducerEntry, change: ProducerStateUpdate): boolean {
   return change.epoch === entry.epoch && entry.transactionFirstOffset >= 0;
 }
 

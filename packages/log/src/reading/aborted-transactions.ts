@@ -7,7 +7,7 @@ import type { PartitionLogState } from "../partition-state.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 
 /** Returns those that overlap the batches read at `fromOffset`. Throws `FileSystemError`. */
-export function abortedTransactionsOfRead(
+export function findAbortedTransactionsForRead(
   state: PartitionLogState,
   fromOffset: number,
   { parts, nextOffset }: ReadResult,

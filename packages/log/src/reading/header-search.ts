@@ -5,7 +5,7 @@
 import { ProtocolError } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 import { batchLastOffset } from "../batches/batch-header.ts";
-import type { Segment } from "../segments/segment.ts";
+import type { LogSegment } from "../segments/segment.ts";
 
 /** The fewest bytes that contain an entry's size, magic and last offset in every format. */
 export const batchHeaderBytesMin = 27;
@@ -21,7 +21,7 @@ export type BatchHeaderPredicate = (position: number, sizeInBytes: number, lastO
 
 /** Returns the first batch in the block that passes the test; else the position to continue at, or an error. */
 export function findBatchInBlock(
-  segment: Segment,
+  segment: LogSegment,
   block: Buffer,
   position: number,
   test: BatchHeaderPredicate,
@@ -44,7 +44,7 @@ export function findBatchInBlock(
 }
 
 /** Throws ProtocolError if no valid entry starts here. */
-function plausibleSize(b: Buffer, at: number, position: number, segment: Segment): number {
+function plausibleSize(b: Buffer, at: number, position: number, segment: LogSegment): number {
   const magic = recordBatch.magic(b, at);
   const sizeInBytes = recordBatch.sizeInBytes(b, at);
   if (magic < 0 || magic > 2)

@@ -6,7 +6,7 @@ import { errorCode } from "@samsa/protocol";
 import { asFileSystemError } from "../files/storage-error.ts";
 import { emptyReadResult, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import { abortedTransactionsOfRead } from "./aborted-transactions.ts";
+import { findAbortedTransactionsForRead } from "./aborted-transactions.ts";
 import { SegmentReader } from "./segment-reader.ts";
 
 export class PartitionLogReader {
@@ -70,7 +70,7 @@ export class PartitionLogReader {
     try {
       // The fields are copied one by one because the spread operator is slower.
       const { error, parts, range, sizeInBytes, cutShort, release } = result;
-      const abortedTransactions = abortedTransactionsOfRead(this.#state, request.offset, result);
+      const abortedTransactions = findAbortedTransactionsForRead(this.#state, request.offset, result);
       return { error, parts, range, sizeInBytes, cutShort, abortedTransactions, release };
     } catch (error) {
       this.#state.fail(asFileSystemError(error));

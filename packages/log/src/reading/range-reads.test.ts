@@ -6,7 +6,7 @@ import { errorCode } from "@samsa/protocol";
 import { buildControlBatch } from "@samsa/protocol/records";
 import fc from "fast-check";
 import type { LogConfig } from "../log-config.ts";
-import { Throttle } from "../long-work/throttle.ts";
+import { ByteRateThrottle } from "../long-work/throttle.ts";
 import type { ReadResult } from "../partition-log-api.ts";
 import { buildTestBatch, smallTestLogConfig, TestLog } from "../test-log.ts";
 
@@ -52,7 +52,7 @@ async function compact(t: TestLog): Promise<void> {
   const range = t.log.cleanableRange(t.world.clock.nowMs());
   if (range === undefined || range.cleanableBytes === 0) return;
   await t.flush();
-  const throttle = new Throttle(t.world.clock, { bytesPerSecond: Number.MAX_VALUE });
+  const throttle = new ByteRateThrottle(t.world.clock, { bytesPerSecond: Number.MAX_VALUE });
   await t.settle(t.log.compact(range, { throttle, offsetMapBytesMax: 24_000, offsetMapLoadFactor: 1 }));
 }
 

@@ -10,12 +10,12 @@ import { type FileRange, FileSystemError } from "@samsa/env";
 import { errorCode, ProtocolError } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { batchLastOffset } from "../batches/batch-header.ts";
-import type { CachedFile } from "../files/file-cache.ts";
+import type { CachedFileHandle } from "../files/file-cache.ts";
 import { asFileSystemError, isClosedFileError } from "../files/storage-error.ts";
 import { emptyReadResult, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
 import type { LastReadPosition, PartitionLogState } from "../partition-state.ts";
 import type { OffsetIndex } from "../segments/offset-index.ts";
-import type { Segment } from "../segments/segment.ts";
+import type { LogSegment } from "../segments/segment.ts";
 import {
   type BatchHeaderPredicate,
   BatchRangeEndFinder,
@@ -94,7 +94,7 @@ export class SegmentReader {
    * Whether a read must restart. A segment that was removed meanwhile took its aborted transactions with it, so their
    * records would count as committed.
    */
-  #isOutdated(segment: Segment, truncationsBefore: number, { includeAborted }: ReadRequest): boolean {
+  #isOutdated(segment: LogSegment, truncationsBefore: number, { includeAborted }: ReadRequest): boolean {
     const { segments, truncations } = this.#state;
     if (truncations !== truncationsBefore) return true;
     return includeAborted === true && segments.at(segments.floorIndex(segment.baseOffset)) !== segment;
@@ -127,7 +127,7 @@ export class SegmentReader {
   }
 
   /** Finds the first batch of the segment that ends at or above the requested offset. */
-  #find(segment: Segment, request: ReadRequest, done: Found): void {
+  #find(segment: LogSegment, request: ReadRequest, done: Found): void {
     const { offset } = request;
     const test: BatchHeaderPredicate = (_position, _sizeInBytes, lastOffset) => lastOffset >= offset;
     const hint = this.#hint;
@@ -137,7 +137,7 @@ export class SegmentReader {
   }
 
   #searchFromIndex(
-    segment: Segment,
+    segment: LogSegment,
     lookup: (index: OffsetIndex) => number,
     test: BatchHeaderPredicate,
     request: ReadRequest,
@@ -165,7 +165,7 @@ export class SegmentReader {
    * Reads one header after another. It loops where reads are synchronous, so that a sparse index cannot overflow the
    * stack.
    */
-  #search(segment: Segment, from: number, test: BatchHeaderPredicate, request: ReadRequest, done: Found): void {
+  #search(segment: LogSegment, from: number, test: BatchHeaderPredicate, request: ReadRequest, done: Found): void {
     let position = from;
     for (;;) {
       if (segment.sizeInBytes - position < batchHeaderBytesMin) {
@@ -193,7 +193,7 @@ export class SegmentReader {
     }
   }
 
-  #readFound(segment: Segment, first: FoundBatch, request: SegmentRead, done: Done): void {
+  #readFound(segment: LogSegment, first: FoundBatch, request: SegmentRead, done: Done): void {
     if (first.sizeInBytes > request.bytesMax && !request.minOneBatch) {
       done(emptyReadResult(errorCode.NONE, this.#cutShort(segment, first.position, request.offset, request.upTo)));
       return;
@@ -210,7 +210,7 @@ export class SegmentReader {
    * Returns the same batches as `#readBatches`, which also takes over if anything is irregular. A range ends below the
    * high watermark, so that only an unclean election truncates it.
    */
-  #readRange(segment: Segment, first: FoundBatch, bytesMax: number, request: SegmentRead, done: Done): void {
+  #readRange(segment: LogSegment, first: FoundBatch, bytesMax: number, request: SegmentRead, done: Done): void {
     const state = this.#state;
     const { truncations } = state;
     const { upTo, rangeBytesMin = 0 } = request;
@@ -232,7 +232,7 @@ export class SegmentReader {
   }
 
   /** Returns undefined if the file gives no range. The read that follows then reports any error. */
-  #rangeResult(segment: Segment, from: number, end: BatchRangeEndFinder, upTo: number): ReadResult | undefined {
+  #rangeResult(segment: LogSegment, from: number, end: BatchRangeEndFinder, upTo: number): ReadResult | undefined {
     const { position, nextOffset } = end;
     const sizeInBytes = position - from;
     let range: FileRange | undefined;
@@ -248,7 +248,7 @@ export class SegmentReader {
     return { error: 0, parts: [], range, nextOffset, sizeInBytes, cutShort, abortedTransactions: [], release };
   }
 
-  #readBatches(segment: Segment, first: FoundBatch, bytesMax: number, request: SegmentRead, done: Done): void {
+  #readBatches(segment: LogSegment, first: FoundBatch, bytesMax: number, request: SegmentRead, done: Done): void {
     const { truncations } = this.#state;
     const buffer = this.#state.context.pool.take(bytesMax);
     this.#readInto(segment.log, buffer.bytes, first.position, request, (error, bytesRead) => {
@@ -280,7 +280,7 @@ export class SegmentReader {
    * Returns why a read ended before `upTo`; undefined if it did not. `position` is where it ended in the segment, and
    * `nextOffset` is the offset after it.
    */
-  #cutShort(segment: Segment, position: number, nextOffset: number, upTo: number): ReadResult["cutShort"] {
+  #cutShort(segment: LogSegment, position: number, nextOffset: number, upTo: number): ReadResult["cutShort"] {
     if (nextOffset >= upTo) return undefined;
     const { segments } = this.#state;
     if (segments.at(segments.floorIndex(upTo - 1)) !== segment) return "segment";
@@ -288,7 +288,7 @@ export class SegmentReader {
   }
 
   #readInto(
-    file: CachedFile,
+    file: CachedFileHandle,
     target: Buffer,
     position: number,
     { rangeBytesMin }: ReadRequest,

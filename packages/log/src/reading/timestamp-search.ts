@@ -14,7 +14,7 @@ import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
 import { processLargeBatch } from "../batches/incremental-work-runner.ts";
 import { sliceBatch, tryVisitRecordsSync, visitRecordsIncrementally } from "../batches/large-batch.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import type { Segment } from "../segments/segment.ts";
+import type { LogSegment } from "../segments/segment.ts";
 import type { StorageContext } from "../storage-context.ts";
 
 export interface TimestampedOffset {
@@ -24,7 +24,7 @@ export interface TimestampedOffset {
 }
 
 /** Excludes segments below the log start offset, which remain if a full disk prevents their removal. */
-function servedSegments({ segments, logStartOffset }: PartitionLogState): readonly Segment[] {
+function servedSegments({ segments, logStartOffset }: PartitionLogState): readonly LogSegment[] {
   const first = segments.floorIndex(logStartOffset);
   return first > 0 ? segments.all.slice(first) : segments.all;
 }
@@ -82,7 +82,7 @@ export async function findOffsetOfMaxTimestamp(state: PartitionLogState): Promis
   });
 }
 
-function loadIndex(state: PartitionLogState, segment: Segment, which: "offsetIndex" | "timeIndex"): Promise<void> {
+function loadIndex(state: PartitionLogState, segment: LogSegment, which: "offsetIndex" | "timeIndex"): Promise<void> {
   return new Promise((resolve, reject) => {
     segment[which].load((error) => {
       if (error !== undefined) {
@@ -107,7 +107,7 @@ interface SearchTarget {
  */
 async function firstIn(
   state: PartitionLogState,
-  segment: Segment,
+  segment: LogSegment,
   position: number,
   target: SearchTarget,
 ): Promise<TimestampedOffset | undefined> {

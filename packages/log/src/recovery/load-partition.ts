@@ -23,7 +23,7 @@ import {
   logSuffix,
   offsetFileName,
   offsetIndexSuffix,
-  offsetOfFileName,
+  parseOffsetFileName,
   partitionMetadataFileName,
   snapshotSuffix,
   timeIndexSuffix,
@@ -38,7 +38,7 @@ import { type LoadedPartition, newSegment, rollJitterMs, writeProducerSnapshotSy
 import { loadProducerState } from "../producers/load-producer-state.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
 import { ProducerState } from "../producers/producer-state.ts";
-import { Segment, segmentFileNames } from "../segments/segment.ts";
+import { LogSegment, segmentFileNames } from "../segments/segment.ts";
 import { LogSegments } from "../segments/segments.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { StorageContext } from "../storage-context.ts";
@@ -193,7 +193,7 @@ async function readEpochs(context: StorageContext, directory: string, names: Set
 function snapshotsOf(names: Set<string>): Set<number> {
   const offsets = new Set<number>();
   for (const name of names) {
-    const offset = offsetOfFileName(name, snapshotSuffix);
+    const offset = parseOffsetFileName(name, snapshotSuffix);
     if (offset !== undefined) offsets.add(offset);
   }
   return offsets;
@@ -206,11 +206,11 @@ async function openSegments(
 ): Promise<LogSegments> {
   const segments = new LogSegments();
   for (const name of [...names].sort()) {
-    const baseOffset = offsetOfFileName(name, logSuffix);
+    const baseOffset = parseOffsetFileName(name, logSuffix);
     if (baseOffset === undefined) continue;
     const status = await statWithLatencyGuard(context, `${options.directory}/${name}`);
     segments.add(
-      new Segment(context.fileCache, {
+      new LogSegment(context.fileCache, {
         directory: options.directory,
         baseOffset,
         sizeInBytes: status?.size ?? 0,
@@ -235,7 +235,7 @@ async function removeOrphans(
   const bases = new Set(segments.all.map((segment) => segment.baseOffset));
   for (const name of names) {
     for (const suffix of [offsetIndexSuffix, timeIndexSuffix, transactionIndexSuffix]) {
-      const baseOffset = offsetOfFileName(name, suffix);
+      const baseOffset = parseOffsetFileName(name, suffix);
       if (baseOffset === undefined || bases.has(baseOffset)) continue;
       context.world.logger.warn("removed an index file that has no segment", { file: `${directory}/${name}` });
       await context.world.files.remove(`${directory}/${name}`);
@@ -275,7 +275,7 @@ async function recoverSegments(load: PartitionLoadContext): Promise<void> {
  * Rebuilds the indexes and the producer snapshot of the segment before the recovery point. It may have been flushed
  * while it was active and finished afterwards without a sync, so they are unreliable.
  */
-async function rebuildIndexesBefore(load: PartitionLoadContext, segment: Segment, endOffset: number): Promise<void> {
+async function rebuildIndexesBefore(load: PartitionLoadContext, segment: LogSegment, endOffset: number): Promise<void> {
   const { context, options, producers } = load;
   await loadProducerState(load, options.logStartOffset, segment.baseOffset);
   const { sizeInBytes } = segment;
@@ -320,7 +320,7 @@ function keepSnapshot({ context, options, producers, snapshots }: PartitionLoadC
 async function removeSegments(
   files: FileSystem,
   directory: string,
-  segments: readonly Segment[],
+  segments: readonly LogSegment[],
   snapshots: Set<number>,
 ): Promise<void> {
   for (const segment of segments) {
@@ -360,7 +360,7 @@ async function readLogEndOffset(load: PartitionLoadContext): Promise<number> {
   return logEndOffset;
 
   function scanTo(): ReturnType<typeof scanBatches> {
-    const active = segment as Segment;
+    const active = segment as LogSegment;
     const range = { from, to: active.sizeInBytes };
     const visit = (b: Buffer, at: number): undefined => {
       logEndOffset = batchLastOffset(b, at) + 1;
@@ -386,7 +386,7 @@ async function rebuildMissingIndexes(load: PartitionLoadContext, names: Set<stri
 }
 
 /** Rebuilds the segment's offset and time index from its batches. */
-async function rebuildIndexes(context: StorageContext, config: LogConfig, segment: Segment): Promise<void> {
+async function rebuildIndexes(context: StorageContext, config: LogConfig, segment: LogSegment): Promise<void> {
   const { sizeInBytes } = segment;
   segment.resetForScan({ keepTransactions: true });
   const scanned = await scanBatches(context.pool, segment.log, { from: 0, to: sizeInBytes }, (b, at) => {

@@ -3,8 +3,8 @@ import { recordBatch } from "@samsa/protocol/records";
 import { batchValidationError } from "../batches/batch-check.ts";
 import { batchLastOffset, batchLeaderEpoch, batchMaxTimestamp, hasProducerId } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
-import { producerChangeOfBatch } from "../producers/producer-state.ts";
-import type { Segment } from "../segments/segment.ts";
+import { readProducerStateUpdate } from "../producers/producer-state.ts";
+import type { LogSegment } from "../segments/segment.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { PartitionLoadContext } from "./load-partition.ts";
 
@@ -15,7 +15,7 @@ import type { PartitionLoadContext } from "./load-partition.ts";
  */
 export async function recoverSegment(
   load: PartitionLoadContext,
-  segment: Segment,
+  segment: LogSegment,
 ): Promise<{ readonly bytesLost: number; readonly isCutOff: boolean; readonly nextOffset: number }> {
   const { context, options } = load;
   const { sizeInBytes } = segment;
@@ -47,7 +47,7 @@ export async function recoverSegment(
 }
 
 /** Adds a valid batch to the segment's indexes, the epochs and the producers. Throws `FileSystemError`. */
-export function indexRecoveredBatch(load: PartitionLoadContext, segment: Segment, b: Buffer, at: number): void {
+export function indexRecoveredBatch(load: PartitionLoadContext, segment: LogSegment, b: Buffer, at: number): void {
   segment.appended(load.options.config, {
     sizeInBytes: recordBatch.sizeInBytes(b, at),
     lastOffset: batchLastOffset(b, at),
@@ -56,7 +56,7 @@ export function indexRecoveredBatch(load: PartitionLoadContext, segment: Segment
   const epoch = batchLeaderEpoch(b, at);
   if (epoch > load.epochs.latestEpoch) load.epochs.assign(epoch, recordBatch.baseOffset(b, at));
   if (!hasProducerId(b, at)) return;
-  const change = producerChangeOfBatch(b, at, recordBatch.baseOffset(b, at));
+  const change = readProducerStateUpdate(b, at, recordBatch.baseOffset(b, at));
   const aborted = change === undefined ? undefined : load.producers.commit(change);
   if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted);
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { File, FileSystem } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import type { LogConfig } from "../log-config.ts";
-import { Throttle } from "../long-work/throttle.ts";
+import { ByteRateThrottle } from "../long-work/throttle.ts";
 import { buildTestBatch, smallTestLogConfig, TestLog, type TestLogOptions } from "../test-log.ts";
 
 function watching(files: FileSystem, calls: Partial<FileSystem>): FileSystem {
@@ -78,7 +78,7 @@ async function startCompacting(
   const range = t.log.cleanableRange(t.world.clock.nowMs());
   assert(range !== undefined);
   await t.flush();
-  const throttle = new Throttle(t.world.clock, { bytesPerSecond });
+  const throttle = new ByteRateThrottle(t.world.clock, { bytesPerSecond });
   return { done: t.log.compact(range, { throttle, offsetMapBytesMax: 1 << 16, offsetMapLoadFactor: 0.9 }) };
 }
 

@@ -7,16 +7,16 @@
  * closing it afterwards would free its blocks on the event loop's thread.
  */
 import type { Timer } from "@samsa/env";
-import type { CachedFile } from "../files/file-cache.ts";
+import type { CachedFileHandle } from "../files/file-cache.ts";
 import { deletedSuffix, offsetFileName, snapshotSuffix } from "../files/file-names.ts";
 import { asFileSystemError } from "../files/storage-error.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import type { Segment } from "../segments/segment.ts";
+import type { LogSegment } from "../segments/segment.ts";
 
 export class SegmentRemover {
   readonly #state: PartitionLogState;
   /** The files that each timer will remove. */
-  readonly #waiting = new Map<Timer, readonly CachedFile[]>();
+  readonly #waiting = new Map<Timer, readonly CachedFileHandle[]>();
   #removing: Promise<void> = Promise.resolve();
 
   constructor(state: PartitionLogState) {
@@ -24,8 +24,11 @@ export class SegmentRemover {
   }
 
   /** The segments must already be removed from the partition's list. Rejects with `FileSystemError`. */
-  async markDeleted(segments: readonly Segment[], options: { readonly keepSnapshotAt?: number } = {}): Promise<void> {
-    const marked: CachedFile[] = [];
+  async markDeleted(
+    segments: readonly LogSegment[],
+    options: { readonly keepSnapshotAt?: number } = {},
+  ): Promise<void> {
+    const marked: CachedFileHandle[] = [];
     for (const segment of segments) {
       for (const index of segment.indexes) this.#state.context.indexCache.forget(index);
       for (const file of segment.files) if (await this.#mark(file)) marked.push(file);
@@ -41,7 +44,7 @@ export class SegmentRemover {
    * Returns false if the file does not exist. Returns true if an earlier attempt, aborted by a full disk, has already
    * marked it.
    */
-  async #mark(file: CachedFile): Promise<boolean> {
+  async #mark(file: CachedFileHandle): Promise<boolean> {
     if (file.path.endsWith(deletedSuffix)) return true;
     if ((await this.#state.context.world.files.status(file.path)) === undefined) return false;
     await file.rename(file.path + deletedSuffix);
@@ -49,7 +52,7 @@ export class SegmentRemover {
   }
 
   /** Also removes the snapshot from the list, because a flush would otherwise recreate it as an empty file. */
-  async #markSnapshot(endOffset: number, marked: CachedFile[]): Promise<void> {
+  async #markSnapshot(endOffset: number, marked: CachedFileHandle[]): Promise<void> {
     const { context, directory, snapshots } = this.#state;
     if (!snapshots.delete(endOffset)) return;
     const { files } = context.world;
@@ -65,7 +68,7 @@ export class SegmentRemover {
     marked.push(file);
   }
 
-  #removeLater(marked: readonly CachedFile[]): void {
+  #removeLater(marked: readonly CachedFileHandle[]): void {
     const { clock } = this.#state.context.world;
     const due = (): void => {
       this.#waiting.delete(timer);
@@ -75,7 +78,7 @@ export class SegmentRemover {
     this.#waiting.set(timer, marked);
   }
 
-  async #remove(marked: readonly CachedFile[]): Promise<void> {
+  async #remove(marked: readonly CachedFileHandle[]): Promise<void> {
     try {
       for (const file of marked) {
         await file.close();

@@ -8,15 +8,15 @@ import assert from "node:assert";
 import { recordBatch } from "@samsa/protocol/records";
 import { batchLastOffset, batchMaxTimestamp } from "../batches/batch-header.ts";
 import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
-import type { StateAfterRemoteLog } from "../partition-log-api.ts";
+import type { LocalLogStartState } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
-import type { Segment } from "../segments/segment.ts";
+import type { LogSegment } from "../segments/segment.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { SegmentRemover } from "./segment-removal.ts";
 
 /** Rejects with `FileSystemError`. */
-export async function truncateTo(state: PartitionLogState, removal: SegmentRemover, offset: number): Promise<void> {
+export async function truncateLogTo(state: PartitionLogState, removal: SegmentRemover, offset: number): Promise<void> {
   if (offset >= state.logEndOffset) {
     // A leader may have recorded the start of its epoch without having appended.
     if (state.epochs.truncateFromEnd(state.logEndOffset)) state.epochsChanged();
@@ -73,21 +73,21 @@ export function truncateFullyAndStartAt(
 export async function restartLogAfterRemoteSegments(
   state: PartitionLogState,
   removal: SegmentRemover,
-  beginning: StateAfterRemoteLog,
+  beginning: LocalLogStartState,
 ): Promise<void> {
   assert(state.isTiered, "only a tiered log can start in remote storage");
   await restartAt(state, removal, beginning);
 }
 
 /** Removes all records from the files; the next append starts at `offset`. */
-function restartAt(state: PartitionLogState, removal: SegmentRemover, beginning: StateAfterRemoteLog): Promise<void> {
+function restartAt(state: PartitionLogState, removal: SegmentRemover, beginning: LocalLogStartState): Promise<void> {
   return whileTruncating(state, () => removeAll(state, removal, beginning));
 }
 
 async function removeAll(
   state: PartitionLogState,
   removal: SegmentRemover,
-  beginning: StateAfterRemoteLog,
+  beginning: LocalLogStartState,
 ): Promise<void> {
   const { offset, logStartOffset, leaderEpochs, producerSnapshot } = beginning;
   state.context.world.logger.info("log truncated completely", { partition: state.name, at: offset });
@@ -153,7 +153,7 @@ function forgetReads(state: PartitionLogState): void {
 }
 
 /** Returns the new end of the log: `offset`, or the start of the batch that contains it. */
-async function truncateSegment(state: PartitionLogState, segment: Segment, offset: number): Promise<number> {
+async function truncateSegment(state: PartitionLogState, segment: LogSegment, offset: number): Promise<number> {
   let cutAt = segment.sizeInBytes;
   let endOffset = offset;
   const from = segment.offsetIndex.lookup(offset);

@@ -13,7 +13,7 @@ import { openTransactionsInSnapshot } from "../producers/open-transactions.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
 import { abortedTransactionsInRange } from "../reading/aborted-transactions.ts";
 import type { IndexFile } from "./index-file.ts";
-import type { Segment } from "./segment.ts";
+import type { LogSegment } from "./segment.ts";
 
 export interface ClosedSegment {
   readonly baseOffset: number;
@@ -104,7 +104,7 @@ function uncommittedAt(state: PartitionLogState, offset: number): ReadonlySet<nu
 /** Whether the segment is old enough, or has enough newer data behind it (`remote.copy.lag.*`). */
 function isDue(
   { config, context, segments }: PartitionLogState,
-  { largestTimestamp }: Segment,
+  { largestTimestamp }: LogSegment,
   index: number,
 ): boolean {
   const { remoteCopyLagMs, remoteCopyLagBytes } = config;
@@ -114,7 +114,7 @@ function isDue(
   return newerBytes >= remoteCopyLagBytes;
 }
 
-function truncatedFile({ log }: Segment): FileSystemError {
+function truncatedFile({ log }: LogSegment): FileSystemError {
   return new FileSystemError({ code: "EIO", operation: "read", path: log.path });
 }
 

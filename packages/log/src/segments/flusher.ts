@@ -8,11 +8,11 @@
  * disk only fails the flush.
  */
 import type { FileSystemError } from "@samsa/env";
-import type { CachedFile } from "../files/file-cache.ts";
+import type { CachedFileHandle } from "../files/file-cache.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
 import { asFileSystemError, formatErrorWithStack, isClosedFileError, isDiskFull } from "../files/storage-error.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import type { Segment } from "./segment.ts";
+import type { LogSegment } from "./segment.ts";
 
 type Done = (error: FileSystemError | undefined) => void;
 
@@ -123,7 +123,7 @@ export class LogFlusher {
   }
 
   /** A segment that is removed meanwhile need not be durable. */
-  async #syncSegment(segment: Segment, { isActive }: { readonly isActive: boolean }): Promise<void> {
+  async #syncSegment(segment: LogSegment, { isActive }: { readonly isActive: boolean }): Promise<void> {
     try {
       await syncCachedFile(segment.log);
       if (isActive) return;
@@ -147,7 +147,7 @@ export class LogFlusher {
 }
 
 /** Rejects with `FileSystemError`. */
-export function syncCachedFile(cached: CachedFile): Promise<void> {
+export function syncCachedFile(cached: CachedFileHandle): Promise<void> {
   return new Promise((resolve, reject) => {
     cached.pin().sync((error) => {
       cached.unpin();

@@ -10,14 +10,14 @@
  */
 import assert from "node:assert";
 import type { FileSystemError } from "@samsa/env";
-import type { CachedFile } from "../files/file-cache.ts";
+import type { CachedFileHandle } from "../files/file-cache.ts";
 import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
 
 /** The number of new entries that are collected before they are written. On a full disk there may be more. */
 const tailEntriesMax = 128;
 
 export class IndexFile {
-  readonly file: CachedFile;
+  readonly file: CachedFileHandle;
   readonly entryBytes: number;
   /** Undefined until the file's size was read. */
   #diskCount: number | undefined;
@@ -35,7 +35,7 @@ export class IndexFile {
   #isUnsynced = false;
 
   /** `count`: the number of entries on disk (0 for a new file). If undefined, the file's size is read when needed. */
-  constructor(file: CachedFile, entryBytes: number, count: number | undefined) {
+  constructor(file: CachedFileHandle, entryBytes: number, count: number | undefined) {
     this.file = file;
     this.entryBytes = entryBytes;
     this.#diskCount = count;

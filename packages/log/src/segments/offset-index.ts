@@ -6,7 +6,7 @@
  * one interval.
  */
 import assert from "node:assert";
-import type { CachedFile } from "../files/file-cache.ts";
+import type { CachedFileHandle } from "../files/file-cache.ts";
 import { IndexFile } from "./index-file.ts";
 
 export const offsetIndexEntryBytes = 8;
@@ -14,7 +14,7 @@ export const offsetIndexEntryBytes = 8;
 export class OffsetIndex extends IndexFile {
   readonly baseOffset: number;
 
-  constructor(file: CachedFile, baseOffset: number, count: number | undefined) {
+  constructor(file: CachedFileHandle, baseOffset: number, count: number | undefined) {
     super(file, offsetIndexEntryBytes, count);
     this.baseOffset = baseOffset;
   }

@@ -8,7 +8,7 @@
 import type { Int64 } from "@samsa/protocol";
 import { relativeOffsetMax } from "../batches/batch-check.ts";
 import { batchMaxTimestamp } from "../batches/batch-header.ts";
-import type { CachedFile, OpenFileCache } from "../files/file-cache.ts";
+import type { CachedFileHandle, OpenFileCache } from "../files/file-cache.ts";
 import {
   logSuffix,
   offsetFileName,
@@ -33,7 +33,7 @@ export interface AppendedBatch {
   readonly maxTimestamp: Int64;
 }
 
-export interface SegmentOptions {
+export interface LogSegmentOptions {
   readonly directory: string;
   readonly baseOffset: number;
   /** The size of the whole batches in the file. */
@@ -48,10 +48,10 @@ export interface SegmentOptions {
   readonly nameSuffix?: string;
 }
 
-export class Segment {
+export class LogSegment {
   readonly baseOffset: number;
   /** Replaced when batches that were sent as a range are truncated. */
-  log: CachedFile;
+  log: CachedFileHandle;
   readonly offsetIndex: OffsetIndex;
   readonly timeIndex: TimeIndex;
   readonly transactionIndex: TransactionIndex;
@@ -82,9 +82,10 @@ export class Segment {
   /** The largest timestamp of the first batch, at which rolling by time starts. */
   #firstTimestamp: Int64 | undefined;
 
-  constructor(cache: OpenFileCache, options: SegmentOptions) {
+  constructor(cache: OpenFileCache, options: LogSegmentOptions) {
     const { directory, baseOffset, indexEntries, nameSuffix = "" } = options;
-    const file = (suffix: string): CachedFile => cache.file(directory, offsetFileName(baseOffset, suffix + nameSuffix));
+    const file = (suffix: string): CachedFileHandle =>
+      cache.file(directory, offsetFileName(baseOffset, suffix + nameSuffix));
     this.baseOffset = baseOffset;
     this.sizeInBytes = options.sizeInBytes;
     this.createdMs = options.createdMs;
@@ -97,7 +98,7 @@ export class Segment {
     this.transactionIndex = new TransactionIndex(file(transactionIndexSuffix), transactionEntries);
   }
 
-  get files(): CachedFile[] {
+  get files(): CachedFileHandle[] {
     return [this.log, ...this.indexes.map(({ file }) => file)];
   }
 

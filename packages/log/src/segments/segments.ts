@@ -4,24 +4,24 @@
  * Invariants: never empty once loaded; base offsets strictly increase; the last one is the active segment.
  */
 import assert from "node:assert";
-import type { Segment } from "./segment.ts";
+import type { LogSegment } from "./segment.ts";
 
 export class LogSegments {
-  #all: Segment[] = [];
+  #all: LogSegment[] = [];
   /** The last segment, cached because each append needs it. */
-  #active: Segment | undefined;
+  #active: LogSegment | undefined;
 
-  get all(): readonly Segment[] {
+  get all(): readonly LogSegment[] {
     return this.#all;
   }
 
-  get first(): Segment {
+  get first(): LogSegment {
     const first = this.#all[0];
     assert(first !== undefined, "a partition must have at least one segment");
     return first;
   }
 
-  get active(): Segment {
+  get active(): LogSegment {
     assert(this.#active !== undefined, "a partition must have at least one segment");
     return this.#active;
   }
@@ -32,7 +32,7 @@ export class LogSegments {
     return bytes;
   }
 
-  add(segment: Segment): void {
+  add(segment: LogSegment): void {
     const last = this.#active;
     assert(last === undefined || last.baseOffset < segment.baseOffset, "segments must be added in offset order");
     this.#all.push(segment);
@@ -53,12 +53,12 @@ export class LogSegments {
     return low - 1;
   }
 
-  at(index: number): Segment | undefined {
+  at(index: number): LogSegment | undefined {
     return this.#all[index];
   }
 
   /** Replaces adjacent segments by one. */
-  replace(old: readonly Segment[], segment: Segment): void {
+  replace(old: readonly LogSegment[], segment: LogSegment): void {
     const [first] = old;
     assert(
       first !== undefined && first.baseOffset === segment.baseOffset,
@@ -71,23 +71,23 @@ export class LogSegments {
   }
 
   /** Removes and returns the first `count` segments. */
-  removeFirst(count: number): Segment[] {
+  removeFirst(count: number): LogSegment[] {
     return this.#without(0, count);
   }
 
   /** Puts back segments that `removeFirst` returned. */
-  putFirst(segments: readonly Segment[]): void {
+  putFirst(segments: readonly LogSegment[]): void {
     const last = segments.at(-1);
     assert(last === undefined || last.baseOffset < this.first.baseOffset, "restored segments must precede all others");
     this.#all = segments.concat(this.#all);
   }
 
   /** Removes and returns the segments from `index` on. */
-  removeFrom(index: number): Segment[] {
+  removeFrom(index: number): LogSegment[] {
     return this.#without(index, this.#all.length - index);
   }
 
-  #without(index: number, count: number): Segment[] {
+  #without(index: number, count: number): LogSegment[] {
     const removed = this.#all.splice(index, count);
     this.#active = this.#all[this.#all.length - 1];
     return removed;

@@ -7,7 +7,7 @@
  */
 import assert from "node:assert";
 import type { Int64 } from "@samsa/protocol";
-import type { CachedFile } from "../files/file-cache.ts";
+import type { CachedFileHandle } from "../files/file-cache.ts";
 import { IndexFile } from "./index-file.ts";
 import { readInt64, writeInt64 } from "./int64-bytes.ts";
 
@@ -19,7 +19,7 @@ export class TimeIndex extends IndexFile {
   #lastTimestamp: Int64 | undefined;
   #lastOffset = -1;
 
-  constructor(file: CachedFile, baseOffset: number, count: number | undefined) {
+  constructor(file: CachedFileHandle, baseOffset: number, count: number | undefined) {
     super(file, timeIndexEntryBytes, count);
     this.baseOffset = baseOffset;
   }

@@ -5,7 +5,7 @@
  *
  * Invariant: last offsets increase from entry to entry.
  */
-import type { CachedFile } from "../files/file-cache.ts";
+import type { CachedFileHandle } from "../files/file-cache.ts";
 import { IndexFile } from "./index-file.ts";
 import { readInt64, writeInt64 } from "./int64-bytes.ts";
 
@@ -20,7 +20,7 @@ export interface AbortedTransactionEntry {
 }
 
 export class TransactionIndex extends IndexFile {
-  constructor(file: CachedFile, count: number | undefined) {
+  constructor(file: CachedFileHandle, count: number | undefined) {
     super(file, transactionIndexEntryBytes, count);
   }
 

@@ -12,7 +12,7 @@ import { cleanedSuffix, logSuffix, offsetFileName } from "../files/file-names.ts
 import { asFileSystemError } from "../files/storage-error.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { syncCachedFile } from "./flusher.ts";
-import type { Segment } from "./segment.ts";
+import type { LogSegment } from "./segment.ts";
 
 const pieceBytes = 1024 * 1024;
 
@@ -23,7 +23,7 @@ const pieceBytes = 1024 * 1024;
  */
 export async function truncateLogFile(
   context: StorageContext,
-  segment: Segment,
+  segment: LogSegment,
   sizeInBytes: number,
   truncate: () => void = () => segment.log.now().truncateNow(sizeInBytes),
 ): Promise<void> {
@@ -37,7 +37,7 @@ export async function truncateLogFile(
 
 async function replaceByCopy(
   context: StorageContext,
-  segment: Segment,
+  segment: LogSegment,
   sizeInBytes: number,
   truncate: () => void,
 ): Promise<void> {

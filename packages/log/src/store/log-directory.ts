@@ -13,7 +13,7 @@ import {
   type PartitionOffset,
   parsePartitionOffsets,
 } from "../files/checkpoint-file.ts";
-import { DiskLatencyGuard, startupDiskLatencyLimits } from "../files/disk-latency-guard.ts";
+import { SlowDiskDetector, startupDiskLatencyLimits } from "../files/disk-latency-guard.ts";
 import { DiskSpaceReserve } from "../files/disk-reserve.ts";
 import {
   cleanerCheckpointFileName,
@@ -36,7 +36,7 @@ import { isDiskFull } from "../files/storage-error.ts";
 import type { LogConfig } from "../log-config.ts";
 import { CoalescedTask } from "../long-work/coalesced-task.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
-import { TimeSlice } from "../long-work/time-slice.ts";
+import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionLogState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
@@ -147,7 +147,7 @@ export class LogDirectory {
     this.#failed = options.failed;
     this.context = {
       ...shared,
-      pace: new DiskLatencyGuard(shared.world.clock),
+      pace: new SlowDiskDetector(shared.world.clock),
       reserve: new DiskSpaceReserve(),
       names: new CoalescedTask(() => shared.world.files.syncDirectory(options.path)),
       checkpointRecoveryPoints: () => this.writeRecoveryPoints(),
@@ -246,8 +246,8 @@ export class LogDirectory {
         cleanedUpTo: await this.#readOffsets(cleanerCheckpointFileName),
       };
       const { clock } = this.context.world;
-      const pace = new DiskLatencyGuard(clock, startupDiskLatencyLimits);
-      const slice = new TimeSlice(clock);
+      const pace = new SlowDiskDetector(clock, startupDiskLatencyLimits);
+      const slice = new EventLoopTimeSlice(clock);
       await forEachConcurrently(atOnceMax, names, async (name) => {
         if (isGivenUp()) return;
         await this.#loadOne(name, pace, { configFor, checkpoints, isTiered });
@@ -278,7 +278,7 @@ export class LogDirectory {
 
   async #loadOne(
     name: string,
-    pace: DiskLatencyGuard,
+    pace: SlowDiskDetector,
     {
       configFor,
       checkpoints,

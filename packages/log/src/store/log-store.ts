@@ -17,7 +17,7 @@ import { LogDirectoryError } from "../files/meta-properties.ts";
 import type { LogConfig } from "../log-config.ts";
 import { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
-import { TimeSlice } from "../long-work/time-slice.ts";
+import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import { recoverFutureLogs } from "../moving/future-logs.ts";
 import type { DirectoryAssigner } from "../moving/replica-move.ts";
 import { ReplicaMover } from "../moving/replica-moves.ts";
@@ -556,7 +556,7 @@ export class LogStore {
    */
   async #enforceRetention(directory: LogDirectory): Promise<void> {
     const { clock } = this.#world;
-    const slice = new TimeSlice(clock);
+    const slice = new EventLoopTimeSlice(clock);
     for (const log of [...directory.partitions.values()]) {
       if (this.#closed) return;
       if (log.config.cleanupCompact) continue;

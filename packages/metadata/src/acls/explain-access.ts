@@ -38,7 +38,11 @@ export interface AccessExplanation extends AccessDecision {
 }
 
 /** Returns the resources whose ACLs `explainAccess` needs. */
-export function resourcesForAccessQuery({ operation, resourceType, resourceName }: AccessQuery): readonly Resource[] {
+export function aclResourcesForAccessQuery({
+  operation,
+  resourceType,
+  resourceName,
+}: AccessQuery): readonly Resource[] {
   const resource = { resourceType, resourceName };
   // CREATE on the cluster also allows creating any topic.
   return operation === "CREATE" && resourceType === "TOPIC"
@@ -52,7 +56,7 @@ export function explainAccess(covering: readonly AclWithEnumNames[], question: A
   const byNumbers = new Map(covering.map((acl) => [aclFromNames(acl), acl]));
   const index = AclIndex.empty.withChanges({ added: byNumbers.keys() });
   const decide = (host: string): AccessDecision => {
-    const decisions = resourcesForAccessQuery(question).map(({ resourceType, resourceName }) =>
+    const decisions = aclResourcesForAccessQuery(question).map(({ resourceType, resourceName }) =>
       decideByAcls(index, { principal, host, operation, resourceType }, resourceName),
     );
     const decision = decisions.find(({ isAllowed }) => isAllowed === true) ?? decisions[0];

@@ -5,8 +5,8 @@ export {
   type AccessDecision,
   type AccessExplanation,
   type AccessQuery,
+  aclResourcesForAccessQuery,
   explainAccess,
-  resourcesForAccessQuery,
 } from "./explain-access.ts";
 export { hostAddressFromBytes, hostAddressToBytes, normalizeHostAddress } from "./host-address.ts";
 export { type AclWithEnumNames, aclFromNames } from "./named-acl.ts";

@@ -4,7 +4,7 @@
  * Invariant: each move reduces the sum of the squared loads, so the moves end.
  */
 import type { BrokerLoad } from "./cluster-load.ts";
-import type { PlannedCluster, PlannedPartition } from "./planned-cluster.ts";
+import type { BalancePlanClusterModel, PlannedPartition } from "./planned-cluster.ts";
 
 export interface LoadDimension {
   readonly partitions: readonly PlannedPartition[];
@@ -37,7 +37,7 @@ class Carrier {
   }
 }
 
-export function balanceLoadDimension(cluster: PlannedCluster, kind: LoadDimension): void {
+export function balanceLoadDimension(cluster: BalancePlanClusterModel, kind: LoadDimension): void {
   if (cluster.isFull) return;
   const byId = new Map(cluster.targets.map((broker) => [broker.id, new Carrier(broker)]));
   for (const partition of kind.partitions)

@@ -12,15 +12,15 @@ export interface ThrottleSetting {
   readonly value: string;
 }
 
-export interface BalancerBatch {
+export interface BalancerMoveBatch {
   readonly moves: readonly PartitionMove[];
   readonly throttles: readonly ThrottleSetting[];
 }
 
 /** Anybody who may alter the cluster's settings can write the text, so invalid parts are ignored. */
-export function parseBalancerBatch(text: string | null | undefined): BalancerBatch {
+export function parseBalancerMoveBatch(text: string | null | undefined): BalancerMoveBatch {
   try {
-    const { moves, throttles } = JSON.parse(text ?? "") as BalancerBatch;
+    const { moves, throttles } = JSON.parse(text ?? "") as BalancerMoveBatch;
     const isIds = (ids: unknown) => Array.isArray(ids) && ids.every(Number.isInteger);
     return {
       moves: moves.filter(

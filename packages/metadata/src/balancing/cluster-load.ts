@@ -50,7 +50,7 @@ export interface ClusterLoad {
  * Returns the offline brokers if they are on several machines, else an empty list. The balancer pauses then, because
  * the network is the more likely cause. Brokers from which nothing can be copied do not count.
  */
-export function brokersPausingBalancer({ brokers, partitions }: ClusterLoad): number[] {
+export function offlineBrokersThatPauseBalancer({ brokers, partitions }: ClusterLoad): number[] {
   const byId = new Map(brokers.map((broker) => [broker.id, broker]));
   const used = new Set(partitions.flatMap(({ replicas, hasLeader }) => (hasLeader ? replicas : [])));
   // An unregistered broker was given up by an operator.

@@ -8,10 +8,15 @@ export {
   readBalancerSettings,
 } from "../configuration/keys/balancer-keys.ts";
 export { machineNameOfEndpoints } from "../replicas/machine.ts";
-export { type BalancerBatch, isMoveInProgress, parseBalancerBatch, type ThrottleSetting } from "./balancer-batch.ts";
 export {
-  brokersPausingBalancer,
+  type BalancerMoveBatch,
+  isMoveInProgress,
+  parseBalancerMoveBatch,
+  type ThrottleSetting,
+} from "./balancer-batch.ts";
+export {
   type ClusterLoad,
+  offlineBrokersThatPauseBalancer,
   type PartitionLoad,
 } from "./cluster-load.ts";
 export {

@@ -2,8 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { parseBalancerBatch } from "./balancer-batch.ts";
-import { type BrokerLoad, brokersPausingBalancer, type ClusterLoad, type PartitionLoad } from "./cluster-load.ts";
+import { parseBalancerMoveBatch } from "./balancer-batch.ts";
+import {
+  type BrokerLoad,
+  type ClusterLoad,
+  offlineBrokersThatPauseBalancer,
+  type PartitionLoad,
+} from "./cluster-load.ts";
 import { planBalance } from "./plan-balance.ts";
 import type { PartitionMove } from "./planned-cluster.ts";
 
@@ -101,7 +106,7 @@ test("the balancer does not move new, excluded or under-replicated partitions", 
 test("offline brokers pause the balancer only if they are on several machines", () => {
   const pausing = (machine: string) => {
     const brokers = [broker(1), broker(2, { isOnline: false }), broker(3, { isOnline: false, machine })];
-    return brokersPausingBalancer({ brokers, partitions: partitions([[1, 2]], [[1, 3]]) });
+    return offlineBrokersThatPauseBalancer({ brokers, partitions: partitions([[1, 2]], [[1, 3]]) });
   };
   assert.deepEqual([pausing("host-2"), pausing("host-3")], [[], [2, 3]]);
 });
@@ -109,7 +114,7 @@ test("offline brokers pause the balancer only if they are on several machines", 
 test("the balancer ignores its stored moves if their JSON is invalid or names a setting that is not a throttle", () => {
   const other = '{"moves":[],"throttles":[{"type":"topic","name":"t","key":"retention.ms","value":"-1"}]}';
   for (const text of [undefined, "null", "{", '{"moves":[null]}', '{"moves":[{"topic":1}],"throttles":[]}', other])
-    assert.deepEqual(parseBalancerBatch(text), { moves: [], throttles: [] });
+    assert.deepEqual(parseBalancerMoveBatch(text), { moves: [], throttles: [] });
 });
 
 function afterMoves({ brokers, partitions: all }: ClusterLoad, moves: readonly PartitionMove[]): ClusterLoad {

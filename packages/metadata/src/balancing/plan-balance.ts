@@ -9,7 +9,7 @@
 
 import { balanceLoadDimension } from "./balance-load-dimension.ts";
 import type { BrokerLoad, ClusterLoad } from "./cluster-load.ts";
-import { type PartitionMove, PlannedCluster, type PlannedPartition } from "./planned-cluster.ts";
+import { BalancePlanClusterModel, type PartitionMove, type PlannedPartition } from "./planned-cluster.ts";
 
 export interface BalanceOptions {
   /** The brokers whose replicas are replaced. */
@@ -47,7 +47,7 @@ const busyBytesPerSecondMin = 1024;
 export function planBalance(load: ClusterLoad, options: BalanceOptions = {}): BalancePlan {
   const { lostBrokers = [], movesMax = Number.POSITIVE_INFINITY } = options;
   const brokers = load.brokers.map((each) => (lostBrokers.includes(each.id) ? { ...each, isOnline: false } : each));
-  const cluster = new PlannedCluster({ ...load, brokers }, movesMax);
+  const cluster = new BalancePlanClusterModel({ ...load, brokers }, movesMax);
   const chooser = new TargetChooser(cluster);
   const blocked = replaceLostReplicas(cluster, chooser, lostBrokers);
   if (options.isHealingOnly !== true) {
@@ -62,12 +62,12 @@ export function planBalance(load: ClusterLoad, options: BalanceOptions = {}): Ba
 
 /** Chooses the target for a replica that must leave its broker. */
 class TargetChooser {
-  readonly #cluster: PlannedCluster;
+  readonly #cluster: BalancePlanClusterModel;
   /** By broker: the bytes of its large replicas, and the number of its small ones. */
   readonly #bytes = new Map<number, number>();
   readonly #counts = new Map<number, number>();
 
-  constructor(cluster: PlannedCluster) {
+  constructor(cluster: BalancePlanClusterModel) {
     this.#cluster = cluster;
     for (const partition of cluster.partitions) for (const id of partition.planned) this.#count(partition, id, 1);
   }
@@ -102,7 +102,11 @@ class TargetChooser {
 }
 
 /** Begins with the partitions that have the fewest in-sync replicas, and the largest of those. */
-function replaceLostReplicas(cluster: PlannedCluster, chooser: TargetChooser, lost: readonly number[]): BlockedMove[] {
+function replaceLostReplicas(
+  cluster: BalancePlanClusterModel,
+  chooser: TargetChooser,
+  lost: readonly number[],
+): BlockedMove[] {
   const blocked: BlockedMove[] = [];
   const affected = cluster.partitions
     .filter(({ mobility, replicas }) => mobility !== "fixed" && replicas.some((id) => lost.includes(id)))
@@ -119,7 +123,7 @@ function replaceLostReplicas(cluster: PlannedCluster, chooser: TargetChooser, lo
   return blocked;
 }
 
-function spreadReplicas(cluster: PlannedCluster, chooser: TargetChooser): void {
+function spreadReplicas(cluster: BalancePlanClusterModel, chooser: TargetChooser): void {
   for (const partition of cluster.partitions) {
     if (cluster.isFull) return;
     if (!cluster.isMovable(partition)) continue;
@@ -134,7 +138,7 @@ function spreadReplicas(cluster: PlannedCluster, chooser: TargetChooser): void {
   }
 }
 
-function relieveDisk(cluster: PlannedCluster, chooser: TargetChooser, { id, space }: BrokerLoad): void {
+function relieveDisk(cluster: BalancePlanClusterModel, chooser: TargetChooser, { id, space }: BrokerLoad): void {
   let missingBytes = space === undefined ? 0 : space.totalBytes * lowSpaceShare - space.usableBytes;
   if (missingBytes <= 0) return;
   const large = cluster.partitions
@@ -147,7 +151,7 @@ function relieveDisk(cluster: PlannedCluster, chooser: TargetChooser, { id, spac
   }
 }
 
-function mayCopy(cluster: PlannedCluster, partition: PlannedPartition, from: number, to: BrokerLoad): boolean {
+function mayCopy(cluster: BalancePlanClusterModel, partition: PlannedPartition, from: number, to: BrokerLoad): boolean {
   return (
     cluster.canHost(to, partition) &&
     !cluster.lacksTables(to, partition) &&
@@ -157,7 +161,7 @@ function mayCopy(cluster: PlannedCluster, partition: PlannedPartition, from: num
 }
 
 /** Large and small partitions are separate loads. Otherwise one large partition would displace all empty ones. */
-function levelReplicas(cluster: PlannedCluster, countTolerance: number): void {
+function levelReplicas(cluster: BalancePlanClusterModel, countTolerance: number): void {
   for (const isLarge of [true, false])
     balanceLoadDimension(cluster, {
       partitions: cluster.partitions.filter((each) => cluster.isLarge(each) === isLarge),
@@ -169,7 +173,7 @@ function levelReplicas(cluster: PlannedCluster, countTolerance: number): void {
     });
 }
 
-function levelLeaders(cluster: PlannedCluster, countTolerance: number): void {
+function levelLeaders(cluster: BalancePlanClusterModel, countTolerance: number): void {
   for (const isBusy of [true, false])
     balanceLoadDimension(cluster, {
       partitions: cluster.partitions.filter(({ bytesPerSecond }) => bytesPerSecond >= busyBytesPerSecondMin === isBusy),

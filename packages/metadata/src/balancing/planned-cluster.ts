@@ -28,7 +28,7 @@ const comfortableShare = 0.2;
 /** Smaller partitions are balanced by their number: a thousandth of the smallest disk, up to the limit in bytes. */
 const large = { share: 0.001, bytesMax: 16 * 2 ** 20 };
 
-export class PlannedCluster {
+export class BalancePlanClusterModel {
   readonly partitions: readonly PlannedPartition[];
   /** The brokers that may get replicas. */
   readonly targets: readonly BrokerLoad[];

@@ -6,12 +6,12 @@ import type { BrokerRegistrationChangeRecord } from "@samsa/protocol/messages/br
 import { type BrokerRegistration, registrationChangeCode } from "../image/cluster-image.ts";
 import { directoryIdOfReplica } from "../image/partition-image.ts";
 import type { ControllerState } from "../operation/control-operation.ts";
-import { electionRecords, isInIsr, isLeaderless } from "../partitions/partition-elections.ts";
+import { isInIsr, isLeaderless, leaderElectionRecords } from "../partitions/partition-elections.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 export function brokerFencingRecords(state: ControllerState, broker: BrokerRegistration): MetadataRecord[] {
   return [
-    ...electionRecords(state, { remove: broker.id }, isInIsr(broker.id)),
+    ...leaderElectionRecords(state, { remove: broker.id }, isInIsr(broker.id)),
     registrationRecord(broker, 0, { fenced: registrationChangeCode.fence }),
   ];
 }
@@ -32,7 +32,7 @@ export function brokerUnfencingRecords(
 ): MetadataRecord[] {
   return [
     registrationRecord(broker, 0, { fenced: registrationChangeCode.unfence }),
-    ...electionRecords(state, { add: broker.id, offlineDirectories }, isLeaderless),
+    ...leaderElectionRecords(state, { add: broker.id, offlineDirectories }, isLeaderless),
   ];
 }
 
@@ -40,7 +40,7 @@ export function controlledShutdownRecords(state: ControllerState, broker: Broker
   const begin = registrationRecord(broker, 1, { inControlledShutdown: registrationChangeCode.inControlledShutdown });
   return [
     ...(broker.inControlledShutdown ? [] : [begin]),
-    ...electionRecords(state, { remove: broker.id }, isInIsr(broker.id)),
+    ...leaderElectionRecords(state, { remove: broker.id }, isInIsr(broker.id)),
   ];
 }
 
@@ -60,7 +60,7 @@ export function offlineDirectoryRecords(
   // An empty `logDirs` means "no change" in this record, so it would be written again with each heartbeat.
   const registration = online.length === 0 ? [] : [registrationRecord(broker, 2, { logDirs: online })];
   return [
-    ...electionRecords(
+    ...leaderElectionRecords(
       state,
       { remove: broker.id },
       (partition) => isThere(partition) && newlyOffline.includes(directoryIdOfReplica(partition, broker.id) ?? ""),

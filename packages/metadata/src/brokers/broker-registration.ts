@@ -20,7 +20,7 @@ import { type BrokerRegistration, registerBrokerRecord, registerControllerRecord
 import { metadataVersionFeature } from "../image/features-image.ts";
 import { lostDirectoryId, migratingDirectoryId, unassignedDirectoryId } from "../image/partition-image.ts";
 import type { ApiError, ControllerOperation, ControllerState } from "../operation/control-operation.ts";
-import { electionRecords, isInIsr, isInIsrOrElr } from "../partitions/partition-elections.ts";
+import { isInIsr, isInIsrOrElr, leaderElectionRecords } from "../partitions/partition-elections.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 /** The response with an error message. The protocol has no field for it, but a broker in this process can log it. */
@@ -85,8 +85,8 @@ export const registerController: ControllerOperation<ControllerRegistrationReque
  */
 function newIncarnationRecords(state: ControllerState, brokerId: number, clean: boolean): MetadataRecord[] {
   return clean
-    ? electionRecords(state, { remove: brokerId }, isInIsr(brokerId))
-    : electionRecords(state, { uncleanShutdown: brokerId }, isInIsrOrElr(brokerId));
+    ? leaderElectionRecords(state, { remove: brokerId }, isInIsr(brokerId))
+    : leaderElectionRecords(state, { uncleanShutdown: brokerId }, isInIsrOrElr(brokerId));
 }
 
 function disklessError({ config }: ControllerState, nodeId: number): ApiError | undefined {

@@ -6,7 +6,7 @@ import { errorCode } from "@samsa/protocol";
 import type { UnregisterBrokerRequest } from "@samsa/protocol/messages/unregister-broker-request";
 import type { UnregisterBrokerResponse } from "@samsa/protocol/messages/unregister-broker-response";
 import type { ApiError, ControllerOperation } from "../operation/control-operation.ts";
-import { electionRecords, isInIsrOrElr } from "../partitions/partition-elections.ts";
+import { isInIsrOrElr, leaderElectionRecords } from "../partitions/partition-elections.ts";
 
 export const unregisterBroker: ControllerOperation<UnregisterBrokerRequest, UnregisterBrokerResponse> = {
   handle(state, { brokerId }) {
@@ -18,7 +18,7 @@ export const unregisterBroker: ControllerOperation<UnregisterBrokerRequest, Unre
     const message = { brokerId, brokerEpoch: broker.epoch };
     return {
       records: [
-        ...electionRecords(state, { remove: brokerId }, isInIsrOrElr(brokerId)),
+        ...leaderElectionRecords(state, { remove: brokerId }, isInIsrOrElr(brokerId)),
         { type: "UnregisterBrokerRecord", version: 0, message },
       ],
       isDivisible: true,

@@ -8,7 +8,7 @@ import type {
   IncrementalAlterConfigsRequestAlterConfigsResource,
 } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import type { IncrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
-import { dynamicKeysError } from "../configuration/dynamic-broker-config.ts";
+import { firstDynamicConfigKeyError } from "../configuration/dynamic-broker-config.ts";
 import { topicConfigsError } from "../configuration/topic-config.ts";
 import { elrFeature } from "../features/feature-levels.ts";
 import { configRecord } from "../image/configurations-image.ts";
@@ -163,7 +163,7 @@ function valuesError(state: ControllerState, change: ResourceChange): ApiError |
     case configResourceType.broker:
       return withCode(
         errorCode.INVALID_REQUEST,
-        dynamicKeysError(altered, change.name === "" ? "cluster-wide" : "per-broker"),
+        firstDynamicConfigKeyError(altered, change.name === "" ? "cluster-wide" : "per-broker"),
       );
     case configResourceType["client-metrics"]:
       return clientMetricsConfigError(altered);

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 import { readAuthorizerSettings } from "./authorizer-settings.ts";
-import { type BrokerConfig, withNodeIdSynonym } from "./broker-config.ts";
+import { type BrokerConfig, withNodeIdAndBrokerId } from "./broker-config.ts";
 import { ConfigurationError } from "./configuration-error.ts";
 import { groupLimitsError } from "./group-limits.ts";
 import { configKeysOfScope } from "./keys/config-definition.ts";
@@ -41,7 +41,7 @@ function require(holds: boolean, sentence: string): void {
 }
 
 function requireSameNodeId(config: BrokerConfig): void {
-  const texts = withNodeIdSynonym(config.layers.fixed);
+  const texts = withNodeIdAndBrokerId(config.layers.fixed);
   if (Number(texts.get("node.id")) !== Number(texts.get("broker.id")))
     throw new ConfigurationError("You must set `node.id` to the same value as `broker.id`.");
 }

@@ -27,7 +27,7 @@ export const dynamicOnlyKeys: ReadonlySet<string> = new Set([
 ]);
 
 /** Sets both node.id and its older name broker.id if only one is given. */
-export function withNodeIdSynonym(fixed: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+export function withNodeIdAndBrokerId(fixed: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const nodeId = fixed.get("node.id");
   const brokerId = fixed.get("broker.id");
   if (nodeId !== undefined && brokerId === undefined) return new Map(fixed).set("broker.id", nodeId);
@@ -36,7 +36,7 @@ export function withNodeIdSynonym(fixed: ReadonlyMap<string, string>): ReadonlyM
 }
 
 function effectiveTexts(layers: BrokerConfigLayers): Map<string, string> {
-  const texts = new Map(withNodeIdSynonym(layers.fixed));
+  const texts = new Map(withNodeIdAndBrokerId(layers.fixed));
   for (const layer of [layers.clusterWide, layers.perBroker]) {
     for (const [name, text] of layer) {
       for (const synonym of timeUnitSynonyms(name)) texts.delete(synonym);

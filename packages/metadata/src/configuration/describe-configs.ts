@@ -5,7 +5,7 @@
  * Invariants: values of PASSWORD keys and of unknown keys are never returned; internal keys are listed only if they are
  * set.
  */
-import { BrokerConfig, dynamicOnlyKeys, withNodeIdSynonym } from "./broker-config.ts";
+import { BrokerConfig, dynamicOnlyKeys, withNodeIdAndBrokerId } from "./broker-config.ts";
 import { isDynamicBrokerKey } from "./dynamic-broker-config.ts";
 import { lastBackupKey } from "./keys/backup-keys.ts";
 import { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
@@ -202,7 +202,7 @@ function brokerSynonymChain(name: string, broker: BrokerConfig, sensitive: boole
   const levels = [
     [perBroker, configSource.dynamicBroker],
     [clusterWide, configSource.dynamicDefaultBroker],
-    [withNodeIdSynonym(fixed), configSource.staticBroker],
+    [withNodeIdAndBrokerId(fixed), configSource.staticBroker],
   ] as const;
   for (const [layer, source] of levels) {
     for (const synonym of names) {
@@ -269,7 +269,7 @@ function originOf(
  * The defaults for topics of a broker, or of one with these settings. They have the topics' keys, so that the same time
  * in hours and in milliseconds is no difference.
  */
-export function topicConfigDefaultsOf(broker: BrokerConfig | ReadonlyMap<string, string>): Map<string, string> {
+export function readTopicConfigDefaults(broker: BrokerConfig | ReadonlyMap<string, string>): Map<string, string> {
   const config = broker instanceof BrokerConfig ? broker : BrokerConfig.ofFile(broker);
   const described = describeTopicConfigs(new Map(), config).filter(({ name }) => topicConfigSynonyms.has(name));
   return new Map(described.map(({ name, value }) => [name, value ?? ""]));

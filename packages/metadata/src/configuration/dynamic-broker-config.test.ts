@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { BrokerConfigLayers } from "./broker-config.ts";
-import { dynamicBrokerConfigError, dynamicKeysError } from "./dynamic-broker-config.ts";
+import { dynamicBrokerConfigError, firstDynamicConfigKeyError } from "./dynamic-broker-config.ts";
 
 const current: BrokerConfigLayers = {
   fixed: new Map([
@@ -109,9 +109,9 @@ test("a dynamic config change that enables an unsupported feature is rejected wi
 });
 
 test("the controller validates names, levels and types of dynamic configs, but not their combination", () => {
-  assert.equal(dynamicKeysError(new Map([["log.roll.ms", "0"]]), "per-broker"), undefined);
+  assert.equal(firstDynamicConfigKeyError(new Map([["log.roll.ms", "0"]]), "per-broker"), undefined);
   assert.equal(
-    dynamicKeysError(new Map([["node.id", "2"]]), "per-broker"),
+    firstDynamicConfigKeyError(new Map([["node.id", "2"]]), "per-broker"),
     "Cannot update these configs dynamically: [node.id]",
   );
 });

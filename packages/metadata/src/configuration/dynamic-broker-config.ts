@@ -6,7 +6,7 @@ import { BrokerConfig, type BrokerConfigLayers, dynamicOnlyKeys } from "./broker
 import { brokerConfigError } from "./broker-config-check.ts";
 import { balancerValueError, isBalancerKey } from "./keys/balancer-keys.ts";
 import { configKeysOfScope } from "./keys/config-definition.ts";
-import { invalidConfigValueMessage } from "./keys/config-value.ts";
+import { formatInvalidConfigValueError } from "./keys/config-value.ts";
 import { stripListenerPrefix } from "./synonyms.ts";
 import { findUnsupportedFeatures } from "./unsupported-features.ts";
 
@@ -56,7 +56,7 @@ export function dynamicBrokerConfigError(
   level: DynamicConfigScope,
   current: BrokerConfigLayers,
 ): string | undefined {
-  const levelError = dynamicKeysError(changed, level);
+  const levelError = firstDynamicConfigKeyError(changed, level);
   if (levelError !== undefined) return levelError;
   const layers = level === "per-broker" ? { ...current, perBroker: changed } : { ...current, clusterWide: changed };
   const before = new BrokerConfig(current);
@@ -67,13 +67,13 @@ export function dynamicBrokerConfigError(
 export type DynamicConfigScope = "per-broker" | "cluster-wide";
 
 /** Validates each key of a layer that is already in the metadata, and returns the errors by key. */
-export function dynamicKeyErrors(
+export function dynamicConfigErrorsByKey(
   layer: ReadonlyMap<string, string>,
   level: DynamicConfigScope,
 ): ReadonlyMap<string, string> {
   const errors = new Map<string, string>();
   for (const [name, text] of layer) {
-    const error = dynamicKeysError(new Map([[name, text]]), level);
+    const error = firstDynamicConfigKeyError(new Map([[name, text]]), level);
     if (error !== undefined) errors.set(name, error);
   }
   return errors;
@@ -89,7 +89,10 @@ function newlyUnsupported(before: BrokerConfig, after: BrokerConfig): string | u
 }
 
 /** Checks only names, levels and types, which the controller can do without the broker's own configuration. */
-export function dynamicKeysError(changed: ReadonlyMap<string, string>, level: DynamicConfigScope): string | undefined {
+export function firstDynamicConfigKeyError(
+  changed: ReadonlyMap<string, string>,
+  level: DynamicConfigScope,
+): string | undefined {
   const names = [...changed.keys()];
   const definition = configKeysOfScope("broker");
   const listed = (sentence: string, wrong: readonly string[]) =>
@@ -156,11 +159,11 @@ function localRetentionError(config: BrokerConfig): string | undefined {
     if (whole <= -1 || local === -2) continue;
     if (local === -1)
       return error(
-        invalidConfigValueMessage(localName, "-1", `Value must not be -1 as ${name} value is set as ${whole}.`),
+        formatInvalidConfigValueError(localName, "-1", `Value must not be -1 as ${name} value is set as ${whole}.`),
       );
     if (local > whole)
       return error(
-        invalidConfigValueMessage(
+        formatInvalidConfigValueError(
           localName,
           String(local),
           `Value must not be more than ${name} property value: ${whole}`,

@@ -29,10 +29,14 @@ export {
   describeClusterWideBrokerConfigs,
   describeGroupConfigs,
   describeTopicConfigs,
-  topicConfigDefaultsOf,
+  readTopicConfigDefaults,
 } from "./describe-configs.ts";
 export { configDocumentation } from "./documentation/config-documentation.ts";
-export { type DynamicConfigScope, dynamicBrokerConfigError, dynamicKeyErrors } from "./dynamic-broker-config.ts";
+export {
+  type DynamicConfigScope,
+  dynamicBrokerConfigError,
+  dynamicConfigErrorsByKey,
+} from "./dynamic-broker-config.ts";
 export { lastBackupKey, retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
 export { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
@@ -61,9 +65,9 @@ export type {
   UnsignedTokenValidationConfig,
 } from "./logins/token-check.ts";
 export {
-  readTokenSource,
+  type OauthTokenSource,
+  readOauthTokenSource,
   type TokenEndpointConfig,
-  type TokenSource,
   type UnsignedTokenConfig,
 } from "./logins/token-source.ts";
 export { stripListenerPrefix, timeUnitSynonyms, topicConfigSynonyms } from "./synonyms.ts";

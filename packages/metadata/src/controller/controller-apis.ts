@@ -85,13 +85,13 @@ import { restoreMetadata } from "./restore-metadata.ts";
  * Who sends a request. A controller handles one request of a connection at a time, so requests that keep brokers alive
  * ("heartbeats") and requests that producers wait for ("in-sync sets") have their own connections.
  */
-export type ControllerApiCaller = "clients" | "brokers" | "heartbeats" | "in-sync sets";
+export type ControllerConnectionPurpose = "clients" | "brokers" | "heartbeats" | "in-sync sets";
 
 export interface ControllerApi<Request, Response> {
   readonly request: MessageCodec<Request>;
   readonly response: MessageCodec<Response>;
   readonly operation: ControllerOperation<Request, Response>;
-  readonly use: ControllerApiCaller;
+  readonly use: ControllerConnectionPurpose;
 }
 
 export type ControllerRequestSender<Request, Response> = (
@@ -100,7 +100,7 @@ export type ControllerRequestSender<Request, Response> = (
 ) => Promise<Response>;
 
 function api<Request, Response, OperationResponse extends Response>(
-  use: ControllerApiCaller,
+  use: ControllerConnectionPurpose,
   request: MessageCodec<Request>,
   response: MessageCodec<Response>,
   operation: ControllerOperation<Request, OperationResponse>,

@@ -11,9 +11,14 @@ import { decodeMessage, encodeMessage } from "@samsa/protocol";
 import { preprocessIncrementalAlterConfigs } from "../configuration-changes/alter-configs-preprocess.ts";
 import { MetadataLoader } from "../loading/metadata-loader.ts";
 import { type ControllerTestBed, createControllerTestBed, testControllerConfig } from "./controller-test-bed.ts";
-import { type ControllerScenario, type ScenarioStep, scenarioCodecs, withBuffersAsText } from "./scenario.ts";
+import {
+  convertBuffersToText,
+  type RecordedControllerExchange,
+  type RecordedControllerScenario,
+  recordedControllerApiCodecs,
+} from "./scenario.ts";
 
-const scenario: ControllerScenario = JSON.parse(
+const scenario: RecordedControllerScenario = JSON.parse(
   readFileSync(new URL("./testdata/controller-scenario.json", import.meta.url), "utf8"),
 );
 
@@ -34,7 +39,7 @@ test("a sequence of controller requests gets the same responses and metadata rec
     await t.test(`the controller's response and records equal Kafka's: ${step.about}`, () => {
       const severalChanges = Object.values(step.request).some((value) => Array.isArray(value) && value.length > 1);
       const [ours, theirs] = [
-        { response: response as Json, records: withBuffersAsText(records) as Json },
+        { response: response as Json, records: convertBuffersToText(records) as Json },
         { response: step.response as Json, records: step.records as Json },
       ].map((side) => (severalChanges ? sortedLists(side, withoutIds) : side));
       pairIds(ours as Json, theirs as Json, pairs);
@@ -49,8 +54,12 @@ test("a sequence of controller requests gets the same responses and metadata rec
 /**
  * Encodes and decodes the messages at the requested version, so that fields which that version lacks are not compared.
  */
-async function send(bed: ControllerTestBed, loader: MetadataLoader, step: ScenarioStep): Promise<unknown> {
-  const codecs = scenarioCodecs[step.api];
+async function send(
+  bed: ControllerTestBed,
+  loader: MetadataLoader,
+  step: RecordedControllerExchange,
+): Promise<unknown> {
+  const codecs = recordedControllerApiCodecs[step.api];
   const request = decodeMessage(
     codecs.request,
     step.version,
@@ -72,10 +81,10 @@ async function send(bed: ControllerTestBed, loader: MetadataLoader, step: Scenar
   return throughBytes(step, await bed.committed(response));
 }
 
-function throughBytes(step: ScenarioStep, response: object): unknown {
-  const codec = scenarioCodecs[step.api].response;
+function throughBytes(step: RecordedControllerExchange, response: object): unknown {
+  const codec = recordedControllerApiCodecs[step.api].response;
   const bytes = encodeMessage(codec, step.version, response as Record<string, unknown>);
-  return withBuffersAsText(decodeMessage(codec, step.version, bytes));
+  return convertBuffersToText(decodeMessage(codec, step.version, bytes));
 }
 
 function recordedDirectory(): string {

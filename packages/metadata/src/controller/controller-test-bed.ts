@@ -5,7 +5,7 @@ import type {
   CommittedBatch,
   LeaderAndEpoch,
   QuorumDescription,
-  QuorumRequests,
+  QuorumRequestHandlers,
   RaftClient,
   RaftListener,
   SnapshotId,
@@ -94,12 +94,12 @@ export class InMemoryRaftLog implements RaftClient<MetadataRecord> {
   }
 
   /** The only request that a controller sends itself. */
-  get requests(): QuorumRequests {
-    const upgradeKraftVersion: QuorumRequests["upgradeKraftVersion"] = (kraftVersion, { validateOnly }) => {
+  get requests(): QuorumRequestHandlers {
+    const upgradeKraftVersion: QuorumRequestHandlers["upgradeKraftVersion"] = (kraftVersion, { validateOnly }) => {
       if (!validateOnly) this.kraftVersion = kraftVersion;
       return Promise.resolve({ errorCode: 0, errorMessage: null });
     };
-    return { upgradeKraftVersion } as QuorumRequests;
+    return { upgradeKraftVersion } as QuorumRequestHandlers;
   }
 
   /** The log as another member of the quorum sees it. */

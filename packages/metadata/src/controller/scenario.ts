@@ -12,20 +12,24 @@ import { deleteTopicsResponse } from "@samsa/protocol/messages/delete-topics-res
 import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 
-export type ScenarioApi = "createTopics" | "createPartitions" | "deleteTopics" | "incrementalAlterConfigs";
+export type RecordedControllerApiName =
+  | "createTopics"
+  | "createPartitions"
+  | "deleteTopics"
+  | "incrementalAlterConfigs";
 
-export interface ScenarioStep {
+export interface RecordedControllerExchange {
   /** A sentence about what the step shows. */
   readonly about: string;
-  readonly api: ScenarioApi;
+  readonly api: RecordedControllerApiName;
   readonly version: number;
   readonly request: Record<string, unknown>;
   response?: unknown;
   records?: unknown;
 }
 
-export interface ControllerScenario {
-  readonly steps: ScenarioStep[];
+export interface RecordedControllerScenario {
+  readonly steps: RecordedControllerExchange[];
 }
 
 type AnyCodec = MessageCodec<Record<string, unknown>>;
@@ -36,7 +40,9 @@ const pair = (request: unknown, response: unknown) => ({
   response: response as AnyCodec,
 });
 
-export const scenarioCodecs: Readonly<Record<ScenarioApi, { request: AnyCodec; response: AnyCodec }>> = {
+export const recordedControllerApiCodecs: Readonly<
+  Record<RecordedControllerApiName, { request: AnyCodec; response: AnyCodec }>
+> = {
   createTopics: pair(createTopicsRequest, createTopicsResponse),
   createPartitions: pair(createPartitionsRequest, createPartitionsResponse),
   deleteTopics: pair(deleteTopicsRequest, deleteTopicsResponse),
@@ -44,6 +50,6 @@ export const scenarioCodecs: Readonly<Record<ScenarioApi, { request: AnyCodec; r
 };
 
 /** Converts a message to JSON, with buffers as text. */
-export function withBuffersAsText(message: unknown): unknown {
+export function convertBuffersToText(message: unknown): unknown {
   return JSON.parse(JSON.stringify(message, (_key, value) => (typeof value === "bigint" ? String(value) : value)));
 }

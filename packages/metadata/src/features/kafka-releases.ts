@@ -34,7 +34,7 @@ export const newestKafkaRelease = metadataVersions.at(-1) ?? "";
  * Returns the feature levels of a release (`4.1`, which means its last version) or of a version between two releases
  * (`4.1-IV0`). Returns undefined if the release is unknown.
  */
-export function levelsOfRelease(release: string): ReadonlyMap<string, number> | undefined {
+export function featureLevelsForRelease(release: string): ReadonlyMap<string, number> | undefined {
   const index = metadataVersions.findLastIndex((version) => version === release || version.startsWith(`${release}-IV`));
   if (index < 0) return undefined;
   const metadataLevel = firstLevel + index;

@@ -7,7 +7,7 @@ import { featureLevelRecord } from "../image/features-image.ts";
 import type { MetadataDelta } from "../image/metadata-delta.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { MetadataLogReplayer } from "./log-replay.ts";
-import { type ImageUpdateSource, MetadataLoader } from "./metadata-loader.ts";
+import { type MetadataImageUpdateSource, MetadataLoader } from "./metadata-loader.ts";
 import { SnapshotGenerator } from "./snapshot-generator.ts";
 
 const begin: MetadataRecord = { type: "BeginTransactionRecord", version: 0, message: { name: null } };
@@ -74,7 +74,7 @@ test("metadata publishers are notified in order, and a publisher that is added l
   const seen: string[] = [];
   const publisher = (name: string) => ({
     name,
-    onMetadataUpdate: (_delta: unknown, image: MetadataLogReplayer["image"], source: ImageUpdateSource) => {
+    onMetadataUpdate: (_delta: unknown, image: MetadataLogReplayer["image"], source: MetadataImageUpdateSource) => {
       seen.push(`${name} ${source.kind} ${image.provenance.lastContainedOffset} ${source.sizeInBytes}`);
     },
   });
@@ -100,7 +100,7 @@ test("metadata publishers are not notified until the loader has reached the high
     onMetadataUpdate: (
       delta: MetadataDelta,
       image: MetadataLogReplayer["image"],
-      { kind, sizeInBytes }: ImageUpdateSource,
+      { kind, sizeInBytes }: MetadataImageUpdateSource,
     ) => {
       const changes = [...(delta.features?.changes.keys() ?? [])].join(",");
       seen.push(`${kind} ${image.provenance.lastContainedOffset} ${sizeInBytes}: ${changes}`);

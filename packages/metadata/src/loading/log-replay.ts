@@ -12,7 +12,7 @@ import { emptyMetadataImage, type MetadataImage, type MetadataProvenance } from 
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 /** The change from one image to the next. */
-export interface ImageUpdate {
+export interface MetadataImageUpdate {
   readonly delta: MetadataDelta;
   readonly image: MetadataImage;
   /** Whether the image ends at the end of a batch, which snapshots must. */
@@ -30,8 +30,8 @@ export class MetadataLogReplayer {
   }
 
   /** Returns the updates from this batch: none within a transaction, two if one begins in the middle of the batch. */
-  replayBatch(batch: CommittedBatch<MetadataRecord>): ImageUpdate[] {
-    const updates: ImageUpdate[] = [];
+  replayBatch(batch: CommittedBatch<MetadataRecord>): MetadataImageUpdate[] {
+    const updates: MetadataImageUpdate[] = [];
     const provenanceAt = (offset: number): MetadataProvenance => ({
       lastContainedOffset: offset,
       lastContainedEpoch: batch.epoch,
@@ -57,7 +57,7 @@ export class MetadataLogReplayer {
     return updates;
   }
 
-  replaySnapshot(snapshot: LoadedSnapshot<MetadataRecord>): ImageUpdate {
+  replaySnapshot(snapshot: LoadedSnapshot<MetadataRecord>): MetadataImageUpdate {
     this.#transactionStartOffset = undefined;
     this.#delta = new MetadataDelta(this.image);
     for (const batch of snapshot.batches) for (const record of batch) this.#delta.replay(record);
@@ -79,7 +79,7 @@ export class MetadataLogReplayer {
     this.#delta = new MetadataDelta(image);
   }
 
-  #publish(provenance: MetadataProvenance, batchAligned: boolean): ImageUpdate {
+  #publish(provenance: MetadataProvenance, batchAligned: boolean): MetadataImageUpdate {
     const delta = this.#delta;
     this.image = delta.apply(provenance);
     this.#delta = new MetadataDelta(this.image);

@@ -11,10 +11,10 @@ import type { CommittedBatch, LeaderAndEpoch, LoadedSnapshot, RaftClient, RaftLi
 import { MetadataDelta } from "../image/metadata-delta.ts";
 import { emptyMetadataImage, imageToRecords, type MetadataImage } from "../image/metadata-image.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { type ImageUpdate, MetadataLogReplayer } from "./log-replay.ts";
+import { type MetadataImageUpdate, MetadataLogReplayer } from "./log-replay.ts";
 
 /** What led to an image. */
-export interface ImageUpdateSource {
+export interface MetadataImageUpdateSource {
   readonly kind: "log" | "snapshot";
   /** The size in the log of the batches since the last update; 0 for a snapshot. */
   readonly sizeInBytes: number;
@@ -24,7 +24,7 @@ export interface ImageUpdateSource {
 
 export interface MetadataPublisher {
   readonly name: string;
-  onMetadataUpdate(delta: MetadataDelta, image: MetadataImage, source: ImageUpdateSource): void;
+  onMetadataUpdate(delta: MetadataDelta, image: MetadataImage, source: MetadataImageUpdateSource): void;
   /** Called when the leader of the metadata log changes. */
   onLeaderChange?(leader: LeaderAndEpoch): void;
 }
@@ -82,7 +82,7 @@ export class MetadataLoader implements RaftListener<MetadataRecord> {
   beginShutdown(): void {}
 
   /** `endOffset`: the offset after the last replayed record. */
-  #publish(update: ImageUpdate, kind: ImageUpdateSource["kind"], endOffset: number): void {
+  #publish(update: MetadataImageUpdate, kind: MetadataImageUpdateSource["kind"], endOffset: number): void {
     const { highWatermark } = this.#raft;
     if (!this.#caughtUp && (highWatermark === undefined || endOffset < highWatermark)) return;
     const delta = this.#caughtUp ? update.delta : fromNothing(update.image);

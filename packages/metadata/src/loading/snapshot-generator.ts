@@ -8,7 +8,7 @@ import type { RaftClient } from "@samsa/raft";
 import type { MetadataDelta } from "../image/metadata-delta.ts";
 import { imageToRecords, type MetadataImage } from "../image/metadata-image.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import type { ImageUpdateSource, MetadataPublisher } from "./metadata-loader.ts";
+import type { MetadataImageUpdateSource, MetadataPublisher } from "./metadata-loader.ts";
 
 /** Records passed to raft at a time; each group becomes one batch. */
 const recordsPerBatch = 1024;
@@ -39,7 +39,7 @@ export class SnapshotGenerator implements MetadataPublisher {
     this.#lastSnapshotMs = options.clock.monotonicMs();
   }
 
-  onMetadataUpdate(_delta: MetadataDelta, image: MetadataImage, source: ImageUpdateSource): void {
+  onMetadataUpdate(_delta: MetadataDelta, image: MetadataImage, source: MetadataImageUpdateSource): void {
     if (source.kind === "snapshot") {
       this.#reset();
       return;

@@ -2,7 +2,7 @@
 
 import { configResourceType } from "@samsa/protocol";
 import { BrokerConfig } from "../configuration/broker-config.ts";
-import { type DynamicConfigScope, dynamicKeyErrors } from "../configuration/dynamic-broker-config.ts";
+import { type DynamicConfigScope, dynamicConfigErrorsByKey } from "../configuration/dynamic-broker-config.ts";
 import { effectiveTopicConfigValue } from "../configuration/topic-config.ts";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import type { TopicImage } from "../image/topics-image.ts";
@@ -21,7 +21,7 @@ const valid: Record<DynamicConfigScope, WeakMap<ReadonlyMap<string, string>, Rea
 function validKeys(layer: ReadonlyMap<string, string>, level: DynamicConfigScope): ReadonlyMap<string, string> {
   const known = valid[level].get(layer);
   if (known !== undefined) return known;
-  const wrong = dynamicKeyErrors(layer, level);
+  const wrong = dynamicConfigErrorsByKey(layer, level);
   const keys = wrong.size === 0 ? layer : new Map([...layer].filter(([name]) => !wrong.has(name)));
   valid[level].set(layer, keys);
   return keys;

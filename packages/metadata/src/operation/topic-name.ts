@@ -21,7 +21,7 @@ function invalidReason(name: string): string | undefined {
 }
 
 /** Whether the name can collide with any other. */
-export function hasCollisionCharacters(name: string): boolean {
+export function hasTopicCollisionCharacters(name: string): boolean {
   return name.includes(".") || name.includes("_");
 }
 

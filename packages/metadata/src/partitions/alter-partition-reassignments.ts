@@ -23,7 +23,7 @@ import {
 } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { manualAssignmentError } from "../replicas/partition-assignment.ts";
-import type { PartitionOfTopic, RequestedPartitionChange } from "./partition-elections.ts";
+import type { RequestedPartitionChange, TopicAndPartitionImage } from "./partition-elections.ts";
 import { isReassigning, revertReassignment, startReassignment, targetReplicationFactor } from "./reassignment.ts";
 import { PartitionChangeCollector } from "./requested-changes.ts";
 
@@ -104,7 +104,7 @@ class Reassignments {
     return undefined;
   }
 
-  #reassigned({ partition }: PartitionOfTopic, replicas: readonly number[]): RequestedPartitionChange | ApiError {
+  #reassigned({ partition }: TopicAndPartitionImage, replicas: readonly number[]): RequestedPartitionChange | ApiError {
     const error = manualAssignmentError(this.#state.image.cluster, replicas, undefined);
     if (error !== undefined) return error;
     const replicationFactor = targetReplicationFactor(partition);
@@ -115,7 +115,7 @@ class Reassignments {
     return { target: startReassignment(partition, replicas), election: "clean" };
   }
 
-  #cancelled({ topic, partitionIndex, partition }: PartitionOfTopic): RequestedPartitionChange | ApiError {
+  #cancelled({ topic, partitionIndex, partition }: TopicAndPartitionImage): RequestedPartitionChange | ApiError {
     if (!isReassigning(partition)) return { code: errorCode.NO_REASSIGNMENT_IN_PROGRESS, message: null };
     const target = revertReassignment(partition);
     if (target.isr.length === 0 && !this.#changes.elections.mayBeUnclean(topic)) {

@@ -16,7 +16,7 @@ import type {
 import { leaderRecoveryState, noLeaderChange, type PartitionImage } from "../image/partition-image.ts";
 import { staleBrokerEpochError } from "../operation/broker-epoch.ts";
 import type { ControllerOperation, ControllerState } from "../operation/control-operation.ts";
-import type { PartitionOfTopic } from "./partition-elections.ts";
+import type { TopicAndPartitionImage } from "./partition-elections.ts";
 import { PartitionChangeCollector } from "./requested-changes.ts";
 
 export const alterPartition: ControllerOperation<AlterPartitionRequest, AlterPartitionResponse> = {
@@ -79,7 +79,7 @@ interface Alteration {
 
 function alterOne(
   { state, changes }: { state: ControllerState; changes: PartitionChangeCollector },
-  partitionOfTopic: PartitionOfTopic,
+  partitionOfTopic: TopicAndPartitionImage,
   alteration: Alteration,
 ): AlterPartitionResponsePartitionData {
   const { partition, partitionIndex } = partitionOfTopic;

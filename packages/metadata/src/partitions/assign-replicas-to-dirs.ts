@@ -18,7 +18,13 @@ import { keepLastPerKey } from "../operation/duplicates.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { isOnlineDirectory } from "../replicas/broker-availability.ts";
 import { emptyPartitionChange } from "./partition-change.ts";
-import { electionRecords, isInIsr, isInIsrOrElr, isLeaderless, PartitionLeaderElector } from "./partition-elections.ts";
+import {
+  isInIsr,
+  isInIsrOrElr,
+  isLeaderless,
+  leaderElectionRecords,
+  PartitionLeaderElector,
+} from "./partition-elections.ts";
 
 export const assignReplicasToDirs: ControllerOperation<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> = {
   handle(state, request) {
@@ -95,7 +101,7 @@ function assignmentRecords(
   const isThere = isInIsr(brokerId);
   // A replica in an offline directory is out of sync and cannot lead.
   const isLost = (partition: PartitionImage) => offline.has(partition) && isThere(partition);
-  const elections = offline.size === 0 ? [] : electionRecords(state, { remove: brokerId }, isLost);
+  const elections = offline.size === 0 ? [] : leaderElectionRecords(state, { remove: brokerId }, isLost);
   const isBack = isInIsrOrElr(brokerId);
   const returned = moved.filter(
     ({ partition, directory }) => isLeaderless(partition) && isBack(partition) && isOnlineDirectory(broker, directory),

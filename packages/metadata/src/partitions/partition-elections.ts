@@ -22,7 +22,7 @@ export interface BrokerStateChange {
 }
 
 /** Returns the records for every partition that `concerns` selects. */
-export function electionRecords(
+export function leaderElectionRecords(
   state: ControllerState,
   change: BrokerStateChange,
   concerns: (partition: PartitionImage) => boolean,
@@ -41,7 +41,7 @@ export function electionRecords(
   return records;
 }
 
-export interface PartitionOfTopic {
+export interface TopicAndPartitionImage {
   readonly topic: TopicImage;
   readonly partitionIndex: number;
   readonly partition: PartitionImage;
@@ -73,7 +73,7 @@ export class PartitionLeaderElector {
   }
 
   change(
-    { topic, partitionIndex, partition }: PartitionOfTopic,
+    { topic, partitionIndex, partition }: TopicAndPartitionImage,
     { target, election, change = {} }: RequestedPartitionChange,
   ): PartitionChangeRecord | undefined {
     const { uncleanElection, minInSyncReplicas } = this.#policy(topic);

@@ -7,7 +7,11 @@ import { applyPartitionChange, type PartitionImage } from "../image/partition-im
 import type { TopicImage } from "../image/topics-image.ts";
 import type { ControllerState } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { PartitionLeaderElector, type PartitionOfTopic, type RequestedPartitionChange } from "./partition-elections.ts";
+import {
+  PartitionLeaderElector,
+  type RequestedPartitionChange,
+  type TopicAndPartitionImage,
+} from "./partition-elections.ts";
 
 export class PartitionChangeCollector {
   readonly records: MetadataRecord[] = [];
@@ -18,14 +22,14 @@ export class PartitionChangeCollector {
     this.elections = new PartitionLeaderElector(state);
   }
 
-  partition(topic: TopicImage, partitionIndex: number): PartitionOfTopic | undefined {
+  partition(topic: TopicImage, partitionIndex: number): TopicAndPartitionImage | undefined {
     const partition = this.#changed.get(`${topic.id}-${partitionIndex}`) ?? topic.partitions.get(partitionIndex);
     return partition === undefined ? undefined : { topic, partitionIndex, partition };
   }
 
   /** Records the change and returns it with the resulting partition, or undefined if nothing changes. */
   change(
-    partitionOfTopic: PartitionOfTopic,
+    partitionOfTopic: TopicAndPartitionImage,
     requested: RequestedPartitionChange,
   ): { message: PartitionChangeRecord; partition: PartitionImage } | undefined {
     const message = this.elections.change(partitionOfTopic, requested);

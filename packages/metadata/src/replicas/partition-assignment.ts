@@ -72,7 +72,7 @@ export function manualAssignmentError(
 }
 
 /** Returns INVALID_REPLICA_ASSIGNMENT if none of the replicas can lead. */
-export function manualLeaderError(
+export function manualAssignmentLeaderError(
   cluster: ClusterImage,
   replicas: readonly number[],
   partitionIndex: number,

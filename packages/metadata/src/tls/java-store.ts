@@ -12,7 +12,7 @@ const jceksBegins = 0xcececece;
 const pkcs12Begins = 0x30;
 
 /** Throws `KeyStoreError`. */
-export async function readJavaStore(
+export async function readJavaKeyStore(
   bytes: Buffer,
   { password, keyPassword }: { readonly password: string; readonly keyPassword: string | undefined },
 ): Promise<KeyStoreContent> {

@@ -6,7 +6,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { FileSystem } from "@samsa/env";
 import { ConfigurationError } from "../configuration/configuration-error.ts";
-import { readJavaStore } from "./java-store.ts";
+import { readJavaKeyStore } from "./java-store.ts";
 import { readPem } from "./pem-store.ts";
 import { type KeyStoreContent, KeyStoreError } from "./store-content.ts";
 
@@ -96,7 +96,7 @@ async function readStore(
   if (isPem)
     return { content: withErrorsAt(position, () => readPem(bytes.toString("utf8"), keyPassword)), location: position };
   // As in Java, a store without a password is read without checking its integrity.
-  const content = await readJavaStore(bytes, { password: password ?? "", keyPassword }).catch((error: unknown) => {
+  const content = await readJavaKeyStore(bytes, { password: password ?? "", keyPassword }).catch((error: unknown) => {
     if (password !== undefined || !(error instanceof KeyStoreError)) return refuse(position, error);
     throw new ConfigurationError(`${position} requires a password: ssl.${name}.password. Without it, ${error.message}`);
   });

@@ -19,7 +19,7 @@ import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { delegationTokenSecretKey, findDelegationTokenByHmac } from "./token-hmac.ts";
 import { formatPrincipal, isOwnerOrRenewer } from "./token-principals.ts";
-import { cappedTokenLifetimeMs, expiryTimeAfter, isTokenExpired } from "./token-times.ts";
+import { cappedTokenLifetimeMs, isTokenExpired, tokenExpiryTimestampMs } from "./token-times.ts";
 
 /** Both responses have the same fields. */
 type Response = RenewDelegationTokenResponse & ExpireDelegationTokenResponse;
@@ -34,7 +34,7 @@ export const renewDelegationToken: ControllerOperation<RenewDelegationTokenReque
     const longestMs = effectiveNodeConfig(state.image.configurations, state.config).number(
       "delegation.token.expiry.time.ms",
     );
-    return endAt(found, expiryTimeAfter(nowMs, cappedTokenLifetimeMs(longestMs, renewPeriodMs)));
+    return endAt(found, tokenExpiryTimestampMs(nowMs, cappedTokenLifetimeMs(longestMs, renewPeriodMs)));
   },
   refuse: (_request, { code }) => refuse(code).response,
 };
@@ -47,7 +47,7 @@ export const expireDelegationToken: ControllerOperation<ExpireDelegationTokenReq
     if (!isOwnerOrRenewer(found, clientOf(context))) return refuse(errorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
     if (periodMs < 0) return { records: [removal(found)], response: response(errorCode.NONE, nowMs) };
     if (isTokenExpired(found, nowMs)) return refuse(errorCode.DELEGATION_TOKEN_EXPIRED);
-    return endAt(found, expiryTimeAfter(nowMs, periodMs));
+    return endAt(found, tokenExpiryTimestampMs(nowMs, periodMs));
   },
   refuse: (_request, { code }) => refuse(code).response,
 };

@@ -10,7 +10,7 @@ import type { ControllerOperation, RequestContext } from "../operation/control-o
 import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
 import { delegationTokenHmac, delegationTokenSecretKey } from "./token-hmac.ts";
 import { formatPrincipal, type PrincipalParts } from "./token-principals.ts";
-import { cappedTokenLifetimeMs, expiryTimeAfter } from "./token-times.ts";
+import { cappedTokenLifetimeMs, tokenExpiryTimestampMs } from "./token-times.ts";
 
 type Request = CreateDelegationTokenRequest;
 type Response = CreateDelegationTokenResponse;
@@ -40,10 +40,10 @@ export const createDelegationToken: ControllerOperation<Request, Response> = {
     if (secretKey === undefined)
       return { records: [], response: { ...parties, errorCode: errorCode.DELEGATION_TOKEN_AUTH_DISABLED } };
     const lifetimeMs = cappedTokenLifetimeMs(own.number("delegation.token.max.lifetime.ms"), request.maxLifetimeMs);
-    const maxTimestamp = expiryTimeAfter(nowMs, lifetimeMs);
+    const maxTimestamp = tokenExpiryTimestampMs(nowMs, lifetimeMs);
     const expirationTimestamp = Math.min(
       maxTimestamp,
-      expiryTimeAfter(nowMs, own.number("delegation.token.expiry.time.ms")),
+      tokenExpiryTimestampMs(nowMs, own.number("delegation.token.expiry.time.ms")),
     );
     let tokenId = randomUuid(random.bytes(16));
     while (image.security.delegationTokens.has(tokenId)) tokenId = randomUuid(random.bytes(16));

@@ -5,7 +5,7 @@ import type { DelegationTokenRecord } from "@samsa/protocol/messages/delegation-
 /** The latest expiry time, in the year 287396. */
 const latestMs = Number.MAX_SAFE_INTEGER;
 
-export function expiryTimeAfter(nowMs: number, periodMs: Int64): number {
+export function tokenExpiryTimestampMs(nowMs: number, periodMs: Int64): number {
   return Math.min(latestMs, nowMs + Number(periodMs));
 }
 

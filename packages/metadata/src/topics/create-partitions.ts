@@ -17,7 +17,7 @@ import { findDuplicates, keepLastPerKey } from "../operation/duplicates.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import {
   manualAssignmentError,
-  manualLeaderError,
+  manualAssignmentLeaderError,
   newPartitionRecord,
   type PartitionPlacement,
   placePartitions,
@@ -118,7 +118,7 @@ function manualAssignment(
   for (const [index, { brokerIds }] of assignments.entries()) {
     const error =
       manualAssignmentError(cluster, brokerIds, replicationFactor) ??
-      manualLeaderError(cluster, brokerIds, first + index);
+      manualAssignmentLeaderError(cluster, brokerIds, first + index);
     if (error !== undefined) return { error };
   }
   return { replicas: assignments.map(({ brokerIds }) => brokerIds) };

@@ -28,7 +28,7 @@ import { findDuplicates, keepLastPerKey } from "../operation/duplicates.ts";
 import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
 import {
   clusterMetadataTopic,
-  hasCollisionCharacters,
+  hasTopicCollisionCharacters,
   invalidTopicNameReason,
   topicNameCollisionKey,
 } from "../operation/topic-name.ts";
@@ -37,7 +37,7 @@ import type { MetadataRecord } from "../records/metadata-record.ts";
 import {
   defaultReplicationFactor,
   manualAssignmentError,
-  manualLeaderError,
+  manualAssignmentLeaderError,
   newPartitionRecord,
   type PartitionPlacement,
   placePartitions,
@@ -119,9 +119,9 @@ function requestError(again: ReadonlySet<string>, topic: CreateTopicsRequestCrea
 /** Existing topics whose names may collide with one in the request, by collision key. */
 function namesByCollisionKey(state: ControllerState, request: CreateTopicsRequest): ReadonlyMap<string, string> {
   const taken = new Map<string, string>();
-  if (!request.topics.some((topic) => hasCollisionCharacters(topic.name))) return taken;
+  if (!request.topics.some((topic) => hasTopicCollisionCharacters(topic.name))) return taken;
   for (const name of state.image.topics.byName.keys()) {
-    if (hasCollisionCharacters(name)) taken.set(topicNameCollisionKey(name), name);
+    if (hasTopicCollisionCharacters(name)) taken.set(topicNameCollisionKey(name), name);
   }
   return taken;
 }
@@ -135,7 +135,7 @@ function nameError(
     return { code: errorCode.TOPIC_ALREADY_EXISTS, message: `Topic '${topic.name}' already exists.` };
   }
   const code = errorCode.INVALID_TOPIC_EXCEPTION;
-  const colliding = hasCollisionCharacters(topic.name) ? taken.get(topicNameCollisionKey(topic.name)) : undefined;
+  const colliding = hasTopicCollisionCharacters(topic.name) ? taken.get(topicNameCollisionKey(topic.name)) : undefined;
   if (colliding !== undefined) {
     return { code, message: `Topic '${topic.name}' collides with existing topic: ${colliding}` };
   }
@@ -258,7 +258,7 @@ function manualAssignment(state: ControllerState, topic: CreateTopicsRequestCrea
     }
     const error =
       manualAssignmentError(cluster, brokerIds, replicationFactor) ??
-      manualLeaderError(cluster, brokerIds, partitionIndex);
+      manualAssignmentLeaderError(cluster, brokerIds, partitionIndex);
     if (error !== undefined) return { error };
     replicationFactor = brokerIds.length;
     byIndex.set(partitionIndex, brokerIds);

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface AddPartitionsToTxnRequest {
@@ -120,11 +120,11 @@ function writeAddPartitionsToTxnRequest(
     writer.compactArrayLength(transactions.length);
     writeElements(writer, version, transactions, writeAddPartitionsToTxnTransaction, "transactions");
   } else {
-    if (transactions.length !== 0) throw notInVersion("transactions", version);
+    if (transactions.length !== 0) throw fieldNotInVersionError("transactions", version);
   }
   const v3AndBelowTransactionalId = message.v3AndBelowTransactionalId ?? "";
   if (version >= 4) {
-    if (v3AndBelowTransactionalId !== "") throw notInVersion("v3AndBelowTransactionalId", version);
+    if (v3AndBelowTransactionalId !== "") throw fieldNotInVersionError("v3AndBelowTransactionalId", version);
   } else if ((version >= 3 && version <= 3)) {
     writer.compactString(v3AndBelowTransactionalId, "v3AndBelowTransactionalId");
   } else {
@@ -132,19 +132,19 @@ function writeAddPartitionsToTxnRequest(
   }
   const v3AndBelowProducerId = message.v3AndBelowProducerId ?? 0;
   if (version >= 4) {
-    if (v3AndBelowProducerId != 0) throw notInVersion("v3AndBelowProducerId", version);
+    if (v3AndBelowProducerId != 0) throw fieldNotInVersionError("v3AndBelowProducerId", version);
   } else {
     writer.int64(v3AndBelowProducerId, "v3AndBelowProducerId");
   }
   const v3AndBelowProducerEpoch = message.v3AndBelowProducerEpoch ?? 0;
   if (version >= 4) {
-    if (v3AndBelowProducerEpoch !== 0) throw notInVersion("v3AndBelowProducerEpoch", version);
+    if (v3AndBelowProducerEpoch !== 0) throw fieldNotInVersionError("v3AndBelowProducerEpoch", version);
   } else {
     writer.int16(v3AndBelowProducerEpoch, "v3AndBelowProducerEpoch");
   }
   const v3AndBelowTopics = message.v3AndBelowTopics ?? [];
   if (version >= 4) {
-    if (v3AndBelowTopics.length !== 0) throw notInVersion("v3AndBelowTopics", version);
+    if (v3AndBelowTopics.length !== 0) throw fieldNotInVersionError("v3AndBelowTopics", version);
   } else if ((version >= 3 && version <= 3)) {
     writer.compactArrayLength(v3AndBelowTopics.length);
     writeElements(writer, version, v3AndBelowTopics, writeAddPartitionsToTxnTopic, "v3AndBelowTopics");

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface AddPartitionsToTxnResponse {
@@ -121,11 +121,11 @@ function writeAddPartitionsToTxnResponse(
     writer.compactArrayLength(resultsByTransaction.length);
     writeElements(writer, version, resultsByTransaction, writeAddPartitionsToTxnResult, "resultsByTransaction");
   } else {
-    if (resultsByTransaction.length !== 0) throw notInVersion("resultsByTransaction", version);
+    if (resultsByTransaction.length !== 0) throw fieldNotInVersionError("resultsByTransaction", version);
   }
   const resultsByTopicV3AndBelow = message.resultsByTopicV3AndBelow ?? [];
   if (version >= 4) {
-    if (resultsByTopicV3AndBelow.length !== 0) throw notInVersion("resultsByTopicV3AndBelow", version);
+    if (resultsByTopicV3AndBelow.length !== 0) throw fieldNotInVersionError("resultsByTopicV3AndBelow", version);
   } else if ((version >= 3 && version <= 3)) {
     writer.compactArrayLength(resultsByTopicV3AndBelow.length);
     writeElements(writer, version, resultsByTopicV3AndBelow, writeAddPartitionsToTxnTopicResult, "resultsByTopicV3AndBelow");

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -80,7 +80,7 @@ function writeAddRaftVoterRequest(writer: Writer, version: number, message: Enco
   writeElements(writer, version, listeners, writeListener, "listeners");
   const ackWhenCommitted = message.ackWhenCommitted ?? true;
   if (version >= 1) writer.bool(ackWhenCommitted);
-  else if (!ackWhenCommitted) throw notInVersion("ackWhenCommitted", version);
+  else if (!ackWhenCommitted) throw fieldNotInVersionError("ackWhenCommitted", version);
   writer.uvarint(0);
 }
 

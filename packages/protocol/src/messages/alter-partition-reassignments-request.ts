@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface AlterPartitionReassignmentsRequest {
@@ -82,7 +82,7 @@ function writeAlterPartitionReassignmentsRequest(
   writer.int32(timeoutMs, "timeoutMs");
   const allowReplicationFactorChange = message.allowReplicationFactorChange ?? true;
   if (version >= 1) writer.bool(allowReplicationFactorChange);
-  else if (!allowReplicationFactorChange) throw notInVersion("allowReplicationFactorChange", version);
+  else if (!allowReplicationFactorChange) throw fieldNotInVersionError("allowReplicationFactorChange", version);
   const topics = message.topics ?? [];
   writer.compactArrayLength(topics.length);
   writeElements(writer, version, topics, writeReassignableTopic, "topics");

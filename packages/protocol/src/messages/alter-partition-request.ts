@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -134,7 +134,7 @@ function writePartitionData(
   writer.int32(leaderEpoch, "leaderEpoch");
   const newIsr = message.newIsr ?? [];
   if (version >= 3) {
-    if (newIsr.length !== 0) throw notInVersion("newIsr", version);
+    if (newIsr.length !== 0) throw fieldNotInVersionError("newIsr", version);
   } else {
     writer.compactArrayLength(newIsr.length);
     writer.int32Elements(newIsr, "newIsr");
@@ -144,7 +144,7 @@ function writePartitionData(
     writer.compactArrayLength(newIsrWithEpochs.length);
     writeElements(writer, version, newIsrWithEpochs, writeBrokerState, "newIsrWithEpochs");
   } else {
-    if (newIsrWithEpochs.length !== 0) throw notInVersion("newIsrWithEpochs", version);
+    if (newIsrWithEpochs.length !== 0) throw fieldNotInVersionError("newIsrWithEpochs", version);
   }
   const leaderRecoveryState = message.leaderRecoveryState ?? 0;
   writer.int8(leaderRecoveryState, "leaderRecoveryState");

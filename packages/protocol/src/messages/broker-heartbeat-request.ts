@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, tagRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, tagNotInVersionError } from "../protocol-error.ts";
 
 export interface BrokerHeartbeatRequest {
   brokerId: number;
@@ -43,14 +43,14 @@ function readBrokerHeartbeatRequest(reader: Reader, version: number): BrokerHear
     const end = reader.taggedFieldEnd();
     switch (tag) {
       case 0: {
-        if (!(version >= 1)) throw tagRefused(tag, version);
+        if (!(version >= 1)) throw tagNotInVersionError(tag, version);
         const length = reader.compactArrayLength(16, "offlineLogDirs");
         offlineLogDirs = reader.uuidElements(length);
         reader.checkTaggedFieldEnd(end, "offlineLogDirs");
         break;
       }
       case 1: {
-        if (!(version >= 2)) throw tagRefused(tag, version);
+        if (!(version >= 2)) throw tagNotInVersionError(tag, version);
         const length = reader.compactNullableArrayLength(16, "cordonedLogDirs");
         cordonedLogDirs = length < 0 ? null : reader.uuidElements(length);
         reader.checkTaggedFieldEnd(end, "cordonedLogDirs");
@@ -87,9 +87,9 @@ function writeBrokerHeartbeatRequest(
   const wantShutDown = message.wantShutDown ?? false;
   writer.bool(wantShutDown);
   const offlineLogDirs = message.offlineLogDirs ?? [];
-  if (version <= 0) if (offlineLogDirs.length !== 0) throw notInVersion("offlineLogDirs", version);
+  if (version <= 0) if (offlineLogDirs.length !== 0) throw fieldNotInVersionError("offlineLogDirs", version);
   const cordonedLogDirs = message.cordonedLogDirs ?? null;
-  if (version <= 1) if (cordonedLogDirs !== null) throw notInVersion("cordonedLogDirs", version);
+  if (version <= 1) if (cordonedLogDirs !== null) throw fieldNotInVersionError("cordonedLogDirs", version);
   const hasOfflineLogDirs = version >= 1 && offlineLogDirs.length !== 0;
   const hasCordonedLogDirs = version >= 2 && cordonedLogDirs !== null;
   writer.uvarint((hasOfflineLogDirs ? 1 : 0) + (hasCordonedLogDirs ? 1 : 0));

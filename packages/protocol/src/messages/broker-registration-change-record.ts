@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, tagRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, tagNotInVersionError } from "../protocol-error.ts";
 
 export interface BrokerRegistrationChangeRecord {
   brokerId: number;
@@ -47,20 +47,20 @@ function readBrokerRegistrationChangeRecord(reader: Reader, version: number): Br
         break;
       }
       case 1: {
-        if (!(version >= 1)) throw tagRefused(tag, version);
+        if (!(version >= 1)) throw tagNotInVersionError(tag, version);
         inControlledShutdown = reader.int8("inControlledShutdown");
         reader.checkTaggedFieldEnd(end, "inControlledShutdown");
         break;
       }
       case 2: {
-        if (!(version >= 2)) throw tagRefused(tag, version);
+        if (!(version >= 2)) throw tagNotInVersionError(tag, version);
         const length = reader.compactArrayLength(16, "logDirs");
         logDirs = reader.uuidElements(length);
         reader.checkTaggedFieldEnd(end, "logDirs");
         break;
       }
       case 3: {
-        if (!(version >= 3)) throw tagRefused(tag, version);
+        if (!(version >= 3)) throw tagNotInVersionError(tag, version);
         const length = reader.compactNullableArrayLength(16, "cordonedLogDirs");
         cordonedLogDirs = length < 0 ? null : reader.uuidElements(length);
         reader.checkTaggedFieldEnd(end, "cordonedLogDirs");
@@ -91,11 +91,11 @@ function writeBrokerRegistrationChangeRecord(
   writer.int64(brokerEpoch, "brokerEpoch");
   const fenced = message.fenced ?? 0;
   const inControlledShutdown = message.inControlledShutdown ?? 0;
-  if (version <= 0) if (inControlledShutdown !== 0) throw notInVersion("inControlledShutdown", version);
+  if (version <= 0) if (inControlledShutdown !== 0) throw fieldNotInVersionError("inControlledShutdown", version);
   const logDirs = message.logDirs ?? [];
-  if (version <= 1) if (logDirs.length !== 0) throw notInVersion("logDirs", version);
+  if (version <= 1) if (logDirs.length !== 0) throw fieldNotInVersionError("logDirs", version);
   const cordonedLogDirs = message.cordonedLogDirs ?? null;
-  if (version <= 2) if (cordonedLogDirs !== null) throw notInVersion("cordonedLogDirs", version);
+  if (version <= 2) if (cordonedLogDirs !== null) throw fieldNotInVersionError("cordonedLogDirs", version);
   const hasFenced = fenced !== 0;
   const hasInControlledShutdown = version >= 1 && inControlledShutdown !== 0;
   const hasLogDirs = version >= 2 && logDirs.length !== 0;

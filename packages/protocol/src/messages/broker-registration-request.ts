@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -122,7 +122,7 @@ function writeBrokerRegistrationRequest(
   writer.compactNullableString(rack, "rack");
   const isMigratingZkBroker = message.isMigratingZkBroker ?? false;
   if (version >= 1) writer.bool(isMigratingZkBroker);
-  else if (isMigratingZkBroker) throw notInVersion("isMigratingZkBroker", version);
+  else if (isMigratingZkBroker) throw fieldNotInVersionError("isMigratingZkBroker", version);
   const logDirs = message.logDirs ?? [];
   if (version >= 2) {
     writer.compactArrayLength(logDirs.length);

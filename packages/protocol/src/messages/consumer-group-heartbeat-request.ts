@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -106,7 +106,7 @@ function writeConsumerGroupHeartbeatRequest(
   }
   const subscribedTopicRegex = message.subscribedTopicRegex ?? null;
   if (version >= 1) writer.compactNullableString(subscribedTopicRegex, "subscribedTopicRegex");
-  else if (subscribedTopicRegex !== null) throw notInVersion("subscribedTopicRegex", version);
+  else if (subscribedTopicRegex !== null) throw fieldNotInVersionError("subscribedTopicRegex", version);
   const serverAssignor = message.serverAssignor ?? null;
   writer.compactNullableString(serverAssignor, "serverAssignor");
   const topicPartitions = message.topicPartitions ?? null;

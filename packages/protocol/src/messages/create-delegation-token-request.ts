@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface CreateDelegationTokenRequest {
@@ -65,10 +65,10 @@ function writeCreateDelegationTokenRequest(
 ): void {
   const ownerPrincipalType = message.ownerPrincipalType === undefined ? "" : message.ownerPrincipalType;
   if (version >= 3) writer.compactNullableString(ownerPrincipalType, "ownerPrincipalType");
-  else if (ownerPrincipalType !== "") throw notInVersion("ownerPrincipalType", version);
+  else if (ownerPrincipalType !== "") throw fieldNotInVersionError("ownerPrincipalType", version);
   const ownerPrincipalName = message.ownerPrincipalName === undefined ? "" : message.ownerPrincipalName;
   if (version >= 3) writer.compactNullableString(ownerPrincipalName, "ownerPrincipalName");
-  else if (ownerPrincipalName !== "") throw notInVersion("ownerPrincipalName", version);
+  else if (ownerPrincipalName !== "") throw fieldNotInVersionError("ownerPrincipalName", version);
   const renewers = message.renewers ?? [];
   if (version >= 2) {
     writer.compactArrayLength(renewers.length);

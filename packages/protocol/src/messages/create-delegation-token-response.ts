@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 
 const emptyBuffer = Buffer.alloc(0);
 
@@ -79,10 +79,10 @@ function writeCreateDelegationTokenResponse(
   else writer.string(principalName, "principalName");
   const tokenRequesterPrincipalType = message.tokenRequesterPrincipalType ?? "";
   if (version >= 3) writer.compactString(tokenRequesterPrincipalType, "tokenRequesterPrincipalType");
-  else if (tokenRequesterPrincipalType !== "") throw notInVersion("tokenRequesterPrincipalType", version);
+  else if (tokenRequesterPrincipalType !== "") throw fieldNotInVersionError("tokenRequesterPrincipalType", version);
   const tokenRequesterPrincipalName = message.tokenRequesterPrincipalName ?? "";
   if (version >= 3) writer.compactString(tokenRequesterPrincipalName, "tokenRequesterPrincipalName");
-  else if (tokenRequesterPrincipalName !== "") throw notInVersion("tokenRequesterPrincipalName", version);
+  else if (tokenRequesterPrincipalName !== "") throw fieldNotInVersionError("tokenRequesterPrincipalName", version);
   const issueTimestampMs = message.issueTimestampMs ?? 0;
   writer.int64(issueTimestampMs, "issueTimestampMs");
   const expiryTimestampMs = message.expiryTimestampMs ?? 0;

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -69,7 +69,7 @@ function writeDeleteTopicsRequest(writer: Writer, version: number, message: Enco
     writer.compactArrayLength(topics.length);
     writeElements(writer, version, topics, writeDeleteTopicState, "topics");
   } else {
-    if (topics.length !== 0) throw notInVersion("topics", version);
+    if (topics.length !== 0) throw fieldNotInVersionError("topics", version);
   }
   const topicNames = message.topicNames ?? [];
   if ((version >= 4 && version <= 5)) {

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { nullRefused } from "../protocol-error.ts";
+import { fieldNotNullableError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -88,10 +88,10 @@ function writeDeletableTopicResult(
   if (version >= 6) {
     writer.compactNullableString(name, "name");
   } else if ((version >= 4 && version <= 5)) {
-    if (name === null) throw nullRefused("name", version);
+    if (name === null) throw fieldNotNullableError("name", version);
     writer.compactString(name, "name");
   } else {
-    if (name === null) throw nullRefused("name", version);
+    if (name === null) throw fieldNotNullableError("name", version);
     writer.string(name, "name");
   }
   const topicId = message.topicId ?? zeroUuid;

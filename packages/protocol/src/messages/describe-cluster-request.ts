@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 
 export interface DescribeClusterRequest {
   includeClusterAuthorizedOperations: boolean;
@@ -46,9 +46,9 @@ function writeDescribeClusterRequest(
   writer.bool(includeClusterAuthorizedOperations);
   const endpointType = message.endpointType ?? 1;
   if (version >= 1) writer.int8(endpointType, "endpointType");
-  else if (endpointType !== 1) throw notInVersion("endpointType", version);
+  else if (endpointType !== 1) throw fieldNotInVersionError("endpointType", version);
   const includeFencedBrokers = message.includeFencedBrokers ?? false;
   if (version >= 2) writer.bool(includeFencedBrokers);
-  else if (includeFencedBrokers) throw notInVersion("includeFencedBrokers", version);
+  else if (includeFencedBrokers) throw fieldNotInVersionError("includeFencedBrokers", version);
   writer.uvarint(0);
 }

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface DescribeClusterResponse {
@@ -93,7 +93,7 @@ function writeDescribeClusterResponse(
   writer.compactNullableString(errorMessage, "errorMessage");
   const endpointType = message.endpointType ?? 1;
   if (version >= 1) writer.int8(endpointType, "endpointType");
-  else if (endpointType !== 1) throw notInVersion("endpointType", version);
+  else if (endpointType !== 1) throw fieldNotInVersionError("endpointType", version);
   const clusterId = message.clusterId ?? "";
   writer.compactString(clusterId, "clusterId");
   const controllerId = message.controllerId ?? -1;
@@ -121,6 +121,6 @@ function writeDescribeClusterBroker(
   writer.compactNullableString(rack, "rack");
   const isFenced = message.isFenced ?? false;
   if (version >= 2) writer.bool(isFenced);
-  else if (isFenced) throw notInVersion("isFenced", version);
+  else if (isFenced) throw fieldNotInVersionError("isFenced", version);
   writer.uvarint(0);
 }

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface DescribeConfigsRequest {
@@ -78,7 +78,7 @@ function writeDescribeConfigsRequest(
   writer.bool(includeSynonyms);
   const includeDocumentation = message.includeDocumentation ?? false;
   if (version >= 3) writer.bool(includeDocumentation);
-  else if (includeDocumentation) throw notInVersion("includeDocumentation", version);
+  else if (includeDocumentation) throw fieldNotInVersionError("includeDocumentation", version);
   if (version >= 4) writer.uvarint(0);
 }
 

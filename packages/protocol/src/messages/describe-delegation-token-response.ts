@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 const emptyBuffer = Buffer.alloc(0);
@@ -139,10 +139,10 @@ function writeDescribedDelegationToken(
   else writer.string(principalName, "principalName");
   const tokenRequesterPrincipalType = message.tokenRequesterPrincipalType ?? "";
   if (version >= 3) writer.compactString(tokenRequesterPrincipalType, "tokenRequesterPrincipalType");
-  else if (tokenRequesterPrincipalType !== "") throw notInVersion("tokenRequesterPrincipalType", version);
+  else if (tokenRequesterPrincipalType !== "") throw fieldNotInVersionError("tokenRequesterPrincipalType", version);
   const tokenRequesterPrincipalName = message.tokenRequesterPrincipalName ?? "";
   if (version >= 3) writer.compactString(tokenRequesterPrincipalName, "tokenRequesterPrincipalName");
-  else if (tokenRequesterPrincipalName !== "") throw notInVersion("tokenRequesterPrincipalName", version);
+  else if (tokenRequesterPrincipalName !== "") throw fieldNotInVersionError("tokenRequesterPrincipalName", version);
   const issueTimestamp = message.issueTimestamp ?? 0;
   writer.int64(issueTimestamp, "issueTimestamp");
   const expiryTimestamp = message.expiryTimestamp ?? 0;

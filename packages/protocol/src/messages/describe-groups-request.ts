@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 
 export interface DescribeGroupsRequest {
   groups: string[];
@@ -47,6 +47,6 @@ function writeDescribeGroupsRequest(writer: Writer, version: number, message: En
   }
   const includeAuthorizedOperations = message.includeAuthorizedOperations ?? false;
   if (version >= 3) writer.bool(includeAuthorizedOperations);
-  else if (includeAuthorizedOperations) throw notInVersion("includeAuthorizedOperations", version);
+  else if (includeAuthorizedOperations) throw fieldNotInVersionError("includeAuthorizedOperations", version);
   if (version >= 5) writer.uvarint(0);
 }

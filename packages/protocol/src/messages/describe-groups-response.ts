@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 const emptyBuffer = Buffer.alloc(0);
@@ -138,7 +138,7 @@ function writeDescribedGroup(
   writer.int16(errorCode, "errorCode");
   const errorMessage = message.errorMessage ?? null;
   if (version >= 6) writer.compactNullableString(errorMessage, "errorMessage");
-  else if (errorMessage !== null) throw notInVersion("errorMessage", version);
+  else if (errorMessage !== null) throw fieldNotInVersionError("errorMessage", version);
   const groupId = message.groupId ?? "";
   if (version >= 5) writer.compactString(groupId, "groupId");
   else writer.string(groupId, "groupId");
@@ -161,7 +161,7 @@ function writeDescribedGroup(
   }
   const authorizedOperations = message.authorizedOperations ?? -2147483648;
   if (version >= 3) writer.int32(authorizedOperations, "authorizedOperations");
-  else if (authorizedOperations !== -2147483648) throw notInVersion("authorizedOperations", version);
+  else if (authorizedOperations !== -2147483648) throw fieldNotInVersionError("authorizedOperations", version);
   if (version >= 5) writer.uvarint(0);
 }
 

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -188,7 +188,7 @@ function writeDescribeQuorumResponse(
     writer.compactArrayLength(nodes.length);
     writeElements(writer, version, nodes, writeNode, "nodes");
   } else {
-    if (nodes.length !== 0) throw notInVersion("nodes", version);
+    if (nodes.length !== 0) throw fieldNotInVersionError("nodes", version);
   }
   writer.uvarint(0);
 }
@@ -237,7 +237,7 @@ function writeReplicaState(
   writer.int32(replicaId, "replicaId");
   const replicaDirectoryId = message.replicaDirectoryId ?? zeroUuid;
   if (version >= 2) writer.uuid(replicaDirectoryId, "replicaDirectoryId");
-  else if (replicaDirectoryId !== zeroUuid) throw notInVersion("replicaDirectoryId", version);
+  else if (replicaDirectoryId !== zeroUuid) throw fieldNotInVersionError("replicaDirectoryId", version);
   const logEndOffset = message.logEndOffset ?? 0;
   writer.int64(logEndOffset, "logEndOffset");
   const lastFetchTimestamp = message.lastFetchTimestamp ?? -1;

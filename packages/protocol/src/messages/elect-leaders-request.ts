@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface ElectLeadersRequest {
@@ -63,7 +63,7 @@ function readTopicPartitions(reader: Reader, version: number): ElectLeadersReque
 function writeElectLeadersRequest(writer: Writer, version: number, message: Encodable<ElectLeadersRequest>): void {
   const electionType = message.electionType ?? 0;
   if (version >= 1) writer.int8(electionType, "electionType");
-  else if (electionType !== 0) throw notInVersion("electionType", version);
+  else if (electionType !== 0) throw fieldNotInVersionError("electionType", version);
   const topicPartitions = message.topicPartitions === undefined ? [] : message.topicPartitions;
   if (version >= 2) {
     if (topicPartitions === null) writer.compactArrayLength(-1);

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface ElectLeadersResponse {
@@ -83,7 +83,7 @@ function writeElectLeadersResponse(writer: Writer, version: number, message: Enc
   writer.int32(throttleTimeMs, "throttleTimeMs");
   const errorCode = message.errorCode ?? 0;
   if (version >= 1) writer.int16(errorCode, "errorCode");
-  else if (errorCode !== 0) throw notInVersion("errorCode", version);
+  else if (errorCode !== 0) throw fieldNotInVersionError("errorCode", version);
   const replicaElectionResults = message.replicaElectionResults ?? [];
   if (version >= 2) {
     writer.compactArrayLength(replicaElectionResults.length);

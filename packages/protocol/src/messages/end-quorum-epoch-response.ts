@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface EndQuorumEpochResponse {
@@ -127,7 +127,7 @@ function writeEndQuorumEpochResponse(
     writeElements(writer, version, topics, writeTopicData, "topics");
   }
   const nodeEndpoints = message.nodeEndpoints ?? [];
-  if (version <= 0) if (nodeEndpoints.length !== 0) throw notInVersion("nodeEndpoints", version);
+  if (version <= 0) if (nodeEndpoints.length !== 0) throw fieldNotInVersionError("nodeEndpoints", version);
   if (version >= 1) {
     const hasNodeEndpoints = nodeEndpoints.length !== 0;
     writer.uvarint((hasNodeEndpoints ? 1 : 0));

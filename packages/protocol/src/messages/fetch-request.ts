@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { inElement, notInVersion, tagRefused } from "../protocol-error.ts";
+import { addElementToErrorPath, fieldNotInVersionError, tagNotInVersionError } from "../protocol-error.ts";
 import { readField, writeField } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -114,7 +114,7 @@ function readFetchRequest(reader: Reader, version: number): FetchRequest {
         break;
       }
       case 1: {
-        if (!(version >= 15)) throw tagRefused(tag, version);
+        if (!(version >= 15)) throw tagNotInVersionError(tag, version);
         replicaState = readField(reader, version, readReplicaState, "replicaState");
         reader.checkTaggedFieldEnd(end, "replicaState");
         break;
@@ -156,7 +156,7 @@ function readFetchTopicElements(
   try {
     while (elements.length < length) elements.push(readFetchTopic(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -188,7 +188,7 @@ function readFetchPartitionElements(
   try {
     while (elements.length < length) elements.push(readFetchPartition(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -207,13 +207,13 @@ function readFetchPartition(reader: Reader, version: number): FetchRequestFetchP
     const end = reader.taggedFieldEnd();
     switch (tag) {
       case 0: {
-        if (!(version >= 17)) throw tagRefused(tag, version);
+        if (!(version >= 17)) throw tagNotInVersionError(tag, version);
         replicaDirectoryId = reader.uuid("replicaDirectoryId");
         reader.checkTaggedFieldEnd(end, "replicaDirectoryId");
         break;
       }
       case 1: {
-        if (!(version >= 18)) throw tagRefused(tag, version);
+        if (!(version >= 18)) throw tagNotInVersionError(tag, version);
         highWatermark = reader.int64("highWatermark");
         reader.checkTaggedFieldEnd(end, "highWatermark");
         break;
@@ -244,7 +244,7 @@ function readForgottenTopicElements(
   try {
     while (elements.length < length) elements.push(readForgottenTopic(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -278,12 +278,12 @@ function writeFetchRequest(writer: Writer, version: number, message: Encodable<F
   const clusterId = message.clusterId ?? null;
   const replicaId = message.replicaId ?? -1;
   if (version >= 15) {
-    if (replicaId !== -1) throw notInVersion("replicaId", version);
+    if (replicaId !== -1) throw fieldNotInVersionError("replicaId", version);
   } else {
     writer.int32(replicaId, "replicaId");
   }
   const replicaState = message.replicaState ?? {};
-  if (version <= 14) if (!isDefaultReplicaState(replicaState)) throw notInVersion("replicaState", version);
+  if (version <= 14) if (!isDefaultReplicaState(replicaState)) throw fieldNotInVersionError("replicaState", version);
   const maxWaitMs = message.maxWaitMs ?? 0;
   writer.int32(maxWaitMs, "maxWaitMs");
   const minBytes = message.minBytes ?? 0;
@@ -312,7 +312,7 @@ function writeFetchRequest(writer: Writer, version: number, message: Encodable<F
     writer.arrayLength(forgottenTopicsData.length);
     writeForgottenTopicElements(writer, version, forgottenTopicsData, "forgottenTopicsData");
   } else {
-    if (forgottenTopicsData.length !== 0) throw notInVersion("forgottenTopicsData", version);
+    if (forgottenTopicsData.length !== 0) throw fieldNotInVersionError("forgottenTopicsData", version);
   }
   const rackId = message.rackId ?? "";
   if (version >= 12) {
@@ -356,7 +356,7 @@ function writeFetchTopicElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 
@@ -393,7 +393,7 @@ function writeFetchPartitionElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 
@@ -406,7 +406,7 @@ function writeFetchPartition(writer: Writer, version: number, message: Encodable
   writer.int64(fetchOffset, "fetchOffset");
   const lastFetchedEpoch = message.lastFetchedEpoch ?? -1;
   if (version >= 12) writer.int32(lastFetchedEpoch, "lastFetchedEpoch");
-  else if (lastFetchedEpoch !== -1) throw notInVersion("lastFetchedEpoch", version);
+  else if (lastFetchedEpoch !== -1) throw fieldNotInVersionError("lastFetchedEpoch", version);
   const logStartOffset = message.logStartOffset ?? -1;
   if (version >= 5) writer.int64(logStartOffset, "logStartOffset");
   const partitionMaxBytes = message.partitionMaxBytes ?? 0;
@@ -443,7 +443,7 @@ function writeForgottenTopicElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { inElement, notInVersion, tagRefused } from "../protocol-error.ts";
+import { addElementToErrorPath, fieldNotInVersionError, tagNotInVersionError } from "../protocol-error.ts";
 import { readField, writeField } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -108,7 +108,7 @@ function readFetchResponse(reader: Reader, version: number): FetchResponse {
     const end = reader.taggedFieldEnd();
     switch (tag) {
       case 0: {
-        if (!(version >= 16)) throw tagRefused(tag, version);
+        if (!(version >= 16)) throw tagNotInVersionError(tag, version);
         const length = reader.compactArrayLength(11, "nodeEndpoints");
         nodeEndpoints = readNodeEndpointElements(reader, version, length, "nodeEndpoints");
         reader.checkTaggedFieldEnd(end, "nodeEndpoints");
@@ -137,7 +137,7 @@ function readFetchableTopicResponseElements(
   try {
     while (elements.length < length) elements.push(readFetchableTopicResponse(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -169,7 +169,7 @@ function readPartitionDataElements(
   try {
     while (elements.length < length) elements.push(readPartitionData(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -260,7 +260,7 @@ function readAbortedTransactionElements(
   try {
     while (elements.length < length) elements.push(readAbortedTransaction(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -315,7 +315,7 @@ function readNodeEndpointElements(
   try {
     while (elements.length < length) elements.push(readNodeEndpoint(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -341,7 +341,7 @@ function writeFetchResponse(writer: Writer, version: number, message: Encodable<
   if (version >= 7) writer.int16(errorCode, "errorCode");
   const sessionId = message.sessionId ?? 0;
   if (version >= 7) writer.int32(sessionId, "sessionId");
-  else if (sessionId !== 0) throw notInVersion("sessionId", version);
+  else if (sessionId !== 0) throw fieldNotInVersionError("sessionId", version);
   const responses = message.responses ?? [];
   if (version >= 12) {
     writer.compactArrayLength(responses.length);
@@ -351,7 +351,7 @@ function writeFetchResponse(writer: Writer, version: number, message: Encodable<
     writeFetchableTopicResponseElements(writer, version, responses, "responses");
   }
   const nodeEndpoints = message.nodeEndpoints ?? [];
-  if (version <= 15) if (nodeEndpoints.length !== 0) throw notInVersion("nodeEndpoints", version);
+  if (version <= 15) if (nodeEndpoints.length !== 0) throw fieldNotInVersionError("nodeEndpoints", version);
   if (version >= 12) {
     const hasNodeEndpoints = version >= 16 && nodeEndpoints.length !== 0;
     writer.uvarint((hasNodeEndpoints ? 1 : 0));
@@ -377,7 +377,7 @@ function writeFetchableTopicResponseElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 
@@ -418,7 +418,7 @@ function writePartitionDataElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 
@@ -434,11 +434,11 @@ function writePartitionData(writer: Writer, version: number, message: Encodable<
   const logStartOffset = message.logStartOffset ?? -1;
   if (version >= 5) writer.int64(logStartOffset, "logStartOffset");
   const divergingEpoch = message.divergingEpoch ?? {};
-  if (version <= 11) if (!isDefaultEpochEndOffset(divergingEpoch)) throw notInVersion("divergingEpoch", version);
+  if (version <= 11) if (!isDefaultEpochEndOffset(divergingEpoch)) throw fieldNotInVersionError("divergingEpoch", version);
   const currentLeader = message.currentLeader ?? {};
-  if (version <= 11) if (!isDefaultLeaderIdAndEpoch(currentLeader)) throw notInVersion("currentLeader", version);
+  if (version <= 11) if (!isDefaultLeaderIdAndEpoch(currentLeader)) throw fieldNotInVersionError("currentLeader", version);
   const snapshotId = message.snapshotId ?? {};
-  if (version <= 11) if (!isDefaultSnapshotId(snapshotId)) throw notInVersion("snapshotId", version);
+  if (version <= 11) if (!isDefaultSnapshotId(snapshotId)) throw fieldNotInVersionError("snapshotId", version);
   const abortedTransactions = message.abortedTransactions === undefined ? [] : message.abortedTransactions;
   if (version >= 12) {
     if (abortedTransactions === null) writer.compactArrayLength(-1);
@@ -455,7 +455,7 @@ function writePartitionData(writer: Writer, version: number, message: Encodable<
   }
   const preferredReadReplica = message.preferredReadReplica ?? -1;
   if (version >= 11) writer.int32(preferredReadReplica, "preferredReadReplica");
-  else if (preferredReadReplica !== -1) throw notInVersion("preferredReadReplica", version);
+  else if (preferredReadReplica !== -1) throw fieldNotInVersionError("preferredReadReplica", version);
   const records = message.records ?? null;
   if (version >= 12) writer.compactNullableBytes(records, "records");
   else writer.nullableBytes(records, "records");
@@ -513,7 +513,7 @@ function writeAbortedTransactionElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 
@@ -570,7 +570,7 @@ function writeNodeEndpointElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { tagRefused } from "../protocol-error.ts";
+import { tagNotInVersionError } from "../protocol-error.ts";
 import { readElements, readField, writeElements, writeField } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -95,7 +95,7 @@ function readPartitionSnapshot(reader: Reader, version: number): FetchSnapshotRe
     const end = reader.taggedFieldEnd();
     switch (tag) {
       case 0: {
-        if (!(version >= 1)) throw tagRefused(tag, version);
+        if (!(version >= 1)) throw tagNotInVersionError(tag, version);
         replicaDirectoryId = reader.uuid("replicaDirectoryId");
         reader.checkTaggedFieldEnd(end, "replicaDirectoryId");
         break;

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, tagRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, tagNotInVersionError } from "../protocol-error.ts";
 import { readElements, readField, writeElements, writeField } from "../structs.ts";
 
 const emptyBuffer = Buffer.alloc(0);
@@ -74,7 +74,7 @@ function readFetchSnapshotResponse(reader: Reader, version: number): FetchSnapsh
     const end = reader.taggedFieldEnd();
     switch (tag) {
       case 0: {
-        if (!(version >= 1)) throw tagRefused(tag, version);
+        if (!(version >= 1)) throw tagNotInVersionError(tag, version);
         const length = reader.compactArrayLength(8, "nodeEndpoints");
         nodeEndpoints = readElements(reader, version, length, readNodeEndpoint, "nodeEndpoints");
         reader.checkTaggedFieldEnd(end, "nodeEndpoints");
@@ -183,7 +183,7 @@ function writeFetchSnapshotResponse(writer: Writer, version: number, message: En
   writer.compactArrayLength(topics.length);
   writeElements(writer, version, topics, writeTopicSnapshot, "topics");
   const nodeEndpoints = message.nodeEndpoints ?? [];
-  if (version <= 0) if (nodeEndpoints.length !== 0) throw notInVersion("nodeEndpoints", version);
+  if (version <= 0) if (nodeEndpoints.length !== 0) throw fieldNotInVersionError("nodeEndpoints", version);
   const hasNodeEndpoints = version >= 1 && nodeEndpoints.length !== 0;
   writer.uvarint((hasNodeEndpoints ? 1 : 0));
   if (hasNodeEndpoints) {

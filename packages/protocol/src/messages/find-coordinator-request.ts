@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 
 export interface FindCoordinatorRequest {
   /** Up to version 3. */
@@ -46,7 +46,7 @@ function writeFindCoordinatorRequest(
 ): void {
   const key = message.key ?? "";
   if (version >= 4) {
-    if (key !== "") throw notInVersion("key", version);
+    if (key !== "") throw fieldNotInVersionError("key", version);
   } else if ((version >= 3 && version <= 3)) {
     writer.compactString(key, "key");
   } else {
@@ -54,13 +54,13 @@ function writeFindCoordinatorRequest(
   }
   const keyType = message.keyType ?? 0;
   if (version >= 1) writer.int8(keyType, "keyType");
-  else if (keyType !== 0) throw notInVersion("keyType", version);
+  else if (keyType !== 0) throw fieldNotInVersionError("keyType", version);
   const coordinatorKeys = message.coordinatorKeys ?? [];
   if (version >= 4) {
     writer.compactArrayLength(coordinatorKeys.length);
     writer.compactStringElements(coordinatorKeys, "coordinatorKeys");
   } else {
-    if (coordinatorKeys.length !== 0) throw notInVersion("coordinatorKeys", version);
+    if (coordinatorKeys.length !== 0) throw fieldNotInVersionError("coordinatorKeys", version);
   }
   if (version >= 3) writer.uvarint(0);
 }

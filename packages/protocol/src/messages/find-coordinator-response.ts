@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface FindCoordinatorResponse {
@@ -102,7 +102,7 @@ function writeFindCoordinatorResponse(
   if (version >= 1) writer.int32(throttleTimeMs, "throttleTimeMs");
   const errorCode = message.errorCode ?? 0;
   if (version >= 4) {
-    if (errorCode !== 0) throw notInVersion("errorCode", version);
+    if (errorCode !== 0) throw fieldNotInVersionError("errorCode", version);
   } else {
     writer.int16(errorCode, "errorCode");
   }
@@ -114,13 +114,13 @@ function writeFindCoordinatorResponse(
   }
   const nodeId = message.nodeId ?? 0;
   if (version >= 4) {
-    if (nodeId !== 0) throw notInVersion("nodeId", version);
+    if (nodeId !== 0) throw fieldNotInVersionError("nodeId", version);
   } else {
     writer.int32(nodeId, "nodeId");
   }
   const host = message.host ?? "";
   if (version >= 4) {
-    if (host !== "") throw notInVersion("host", version);
+    if (host !== "") throw fieldNotInVersionError("host", version);
   } else if ((version >= 3 && version <= 3)) {
     writer.compactString(host, "host");
   } else {
@@ -128,7 +128,7 @@ function writeFindCoordinatorResponse(
   }
   const port = message.port ?? 0;
   if (version >= 4) {
-    if (port !== 0) throw notInVersion("port", version);
+    if (port !== 0) throw fieldNotInVersionError("port", version);
   } else {
     writer.int32(port, "port");
   }
@@ -137,7 +137,7 @@ function writeFindCoordinatorResponse(
     writer.compactArrayLength(coordinators.length);
     writeElements(writer, version, coordinators, writeCoordinator, "coordinators");
   } else {
-    if (coordinators.length !== 0) throw notInVersion("coordinators", version);
+    if (coordinators.length !== 0) throw fieldNotInVersionError("coordinators", version);
   }
   if (version >= 3) writer.uvarint(0);
 }

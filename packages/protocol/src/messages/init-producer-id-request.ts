@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 
 export interface InitProducerIdRequest {
   transactionalId: string | null;
@@ -59,15 +59,15 @@ function writeInitProducerIdRequest(writer: Writer, version: number, message: En
   writer.int32(transactionTimeoutMs, "transactionTimeoutMs");
   const producerId = message.producerId ?? -1;
   if (version >= 3) writer.int64(producerId, "producerId");
-  else if (producerId != -1) throw notInVersion("producerId", version);
+  else if (producerId != -1) throw fieldNotInVersionError("producerId", version);
   const producerEpoch = message.producerEpoch ?? -1;
   if (version >= 3) writer.int16(producerEpoch, "producerEpoch");
-  else if (producerEpoch !== -1) throw notInVersion("producerEpoch", version);
+  else if (producerEpoch !== -1) throw fieldNotInVersionError("producerEpoch", version);
   const enable2Pc = message.enable2Pc ?? false;
   if (version >= 6) writer.bool(enable2Pc);
-  else if (enable2Pc) throw notInVersion("enable2Pc", version);
+  else if (enable2Pc) throw fieldNotInVersionError("enable2Pc", version);
   const keepPreparedTxn = message.keepPreparedTxn ?? false;
   if (version >= 6) writer.bool(keepPreparedTxn);
-  else if (keepPreparedTxn) throw notInVersion("keepPreparedTxn", version);
+  else if (keepPreparedTxn) throw fieldNotInVersionError("keepPreparedTxn", version);
   if (version >= 2) writer.uvarint(0);
 }

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 
 export interface InitProducerIdResponse {
   throttleTimeMs: number;
@@ -62,9 +62,9 @@ function writeInitProducerIdResponse(
   writer.int16(producerEpoch, "producerEpoch");
   const ongoingTxnProducerId = message.ongoingTxnProducerId ?? -1;
   if (version >= 6) writer.int64(ongoingTxnProducerId, "ongoingTxnProducerId");
-  else if (ongoingTxnProducerId != -1) throw notInVersion("ongoingTxnProducerId", version);
+  else if (ongoingTxnProducerId != -1) throw fieldNotInVersionError("ongoingTxnProducerId", version);
   const ongoingTxnProducerEpoch = message.ongoingTxnProducerEpoch ?? -1;
   if (version >= 6) writer.int16(ongoingTxnProducerEpoch, "ongoingTxnProducerEpoch");
-  else if (ongoingTxnProducerEpoch !== -1) throw notInVersion("ongoingTxnProducerEpoch", version);
+  else if (ongoingTxnProducerEpoch !== -1) throw fieldNotInVersionError("ongoingTxnProducerEpoch", version);
   if (version >= 2) writer.uvarint(0);
 }

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 const emptyBuffer = Buffer.alloc(0);
@@ -92,7 +92,7 @@ function writeJoinGroupRequest(writer: Writer, version: number, message: Encodab
   } else if ((version >= 5 && version <= 5)) {
     writer.nullableString(groupInstanceId, "groupInstanceId");
   } else {
-    if (groupInstanceId !== null) throw notInVersion("groupInstanceId", version);
+    if (groupInstanceId !== null) throw fieldNotInVersionError("groupInstanceId", version);
   }
   const protocolType = message.protocolType ?? "";
   if (version >= 6) writer.compactString(protocolType, "protocolType");

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, nullRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, fieldNotNullableError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 const emptyBuffer = Buffer.alloc(0);
@@ -101,10 +101,10 @@ function writeJoinGroupResponse(writer: Writer, version: number, message: Encoda
   if (version >= 7) {
     writer.compactNullableString(protocolName, "protocolName");
   } else if ((version >= 6 && version <= 6)) {
-    if (protocolName === null) throw nullRefused("protocolName", version);
+    if (protocolName === null) throw fieldNotNullableError("protocolName", version);
     writer.compactString(protocolName, "protocolName");
   } else {
-    if (protocolName === null) throw nullRefused("protocolName", version);
+    if (protocolName === null) throw fieldNotNullableError("protocolName", version);
     writer.string(protocolName, "protocolName");
   }
   const leader = message.leader ?? "";
@@ -112,7 +112,7 @@ function writeJoinGroupResponse(writer: Writer, version: number, message: Encoda
   else writer.string(leader, "leader");
   const skipAssignment = message.skipAssignment ?? false;
   if (version >= 9) writer.bool(skipAssignment);
-  else if (skipAssignment) throw notInVersion("skipAssignment", version);
+  else if (skipAssignment) throw fieldNotInVersionError("skipAssignment", version);
   const memberId = message.memberId ?? "";
   if (version >= 6) writer.compactString(memberId, "memberId");
   else writer.string(memberId, "memberId");

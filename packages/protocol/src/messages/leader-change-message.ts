@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -79,6 +79,6 @@ function writeVoter(writer: Writer, version: number, message: Encodable<LeaderCh
   writer.int32(voterId, "voterId");
   const voterDirectoryId = message.voterDirectoryId ?? zeroUuid;
   if (version >= 1) writer.uuid(voterDirectoryId, "voterDirectoryId");
-  else if (voterDirectoryId !== zeroUuid) throw notInVersion("voterDirectoryId", version);
+  else if (voterDirectoryId !== zeroUuid) throw fieldNotInVersionError("voterDirectoryId", version);
   writer.uvarint(0);
 }

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface LeaveGroupRequest {
@@ -72,7 +72,7 @@ function writeLeaveGroupRequest(writer: Writer, version: number, message: Encoda
   else writer.string(groupId, "groupId");
   const memberId = message.memberId ?? "";
   if (version >= 3) {
-    if (memberId !== "") throw notInVersion("memberId", version);
+    if (memberId !== "") throw fieldNotInVersionError("memberId", version);
   } else {
     writer.string(memberId, "memberId");
   }
@@ -84,7 +84,7 @@ function writeLeaveGroupRequest(writer: Writer, version: number, message: Encoda
     writer.arrayLength(members.length);
     writeElements(writer, version, members, writeMemberIdentity, "members");
   } else {
-    if (members.length !== 0) throw notInVersion("members", version);
+    if (members.length !== 0) throw fieldNotInVersionError("members", version);
   }
   if (version >= 4) writer.uvarint(0);
 }

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface LeaveGroupResponse {
@@ -78,7 +78,7 @@ function writeLeaveGroupResponse(writer: Writer, version: number, message: Encod
     writer.arrayLength(members.length);
     writeElements(writer, version, members, writeMemberResponse, "members");
   } else {
-    if (members.length !== 0) throw notInVersion("members", version);
+    if (members.length !== 0) throw fieldNotInVersionError("members", version);
   }
   if (version >= 4) writer.uvarint(0);
 }

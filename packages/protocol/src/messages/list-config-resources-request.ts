@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 
 export interface ListConfigResourcesRequest {
   /** From version 1 on. */
@@ -41,7 +41,7 @@ function writeListConfigResourcesRequest(
     writer.compactArrayLength(resourceTypes.length);
     writer.int8Elements(resourceTypes, "resourceTypes");
   } else {
-    if (resourceTypes.length !== 0) throw notInVersion("resourceTypes", version);
+    if (resourceTypes.length !== 0) throw fieldNotInVersionError("resourceTypes", version);
   }
   writer.uvarint(0);
 }

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 
 export interface ListGroupsRequest {
   /** From version 4 on. */
@@ -42,14 +42,14 @@ function writeListGroupsRequest(writer: Writer, version: number, message: Encoda
     writer.compactArrayLength(statesFilter.length);
     writer.compactStringElements(statesFilter, "statesFilter");
   } else {
-    if (statesFilter.length !== 0) throw notInVersion("statesFilter", version);
+    if (statesFilter.length !== 0) throw fieldNotInVersionError("statesFilter", version);
   }
   const typesFilter = message.typesFilter ?? [];
   if (version >= 5) {
     writer.compactArrayLength(typesFilter.length);
     writer.compactStringElements(typesFilter, "typesFilter");
   } else {
-    if (typesFilter.length !== 0) throw notInVersion("typesFilter", version);
+    if (typesFilter.length !== 0) throw fieldNotInVersionError("typesFilter", version);
   }
   if (version >= 3) writer.uvarint(0);
 }

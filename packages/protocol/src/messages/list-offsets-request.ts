@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface ListOffsetsRequest {
@@ -86,7 +86,7 @@ function writeListOffsetsRequest(writer: Writer, version: number, message: Encod
   writer.int32(replicaId, "replicaId");
   const isolationLevel = message.isolationLevel ?? 0;
   if (version >= 2) writer.int8(isolationLevel, "isolationLevel");
-  else if (isolationLevel !== 0) throw notInVersion("isolationLevel", version);
+  else if (isolationLevel !== 0) throw fieldNotInVersionError("isolationLevel", version);
   const topics = message.topics ?? [];
   if (version >= 6) {
     writer.compactArrayLength(topics.length);

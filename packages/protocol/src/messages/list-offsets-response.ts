@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface ListOffsetsResponse {
@@ -131,6 +131,6 @@ function writeListOffsetsPartitionResponse(
   writer.int64(offset, "offset");
   const leaderEpoch = message.leaderEpoch ?? -1;
   if (version >= 4) writer.int32(leaderEpoch, "leaderEpoch");
-  else if (leaderEpoch !== -1) throw notInVersion("leaderEpoch", version);
+  else if (leaderEpoch !== -1) throw fieldNotInVersionError("leaderEpoch", version);
   if (version >= 6) writer.uvarint(0);
 }

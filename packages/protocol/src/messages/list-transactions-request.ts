@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 
 export interface ListTransactionsRequest {
   stateFilters: string[];
@@ -56,9 +56,9 @@ function writeListTransactionsRequest(
   writer.int64Elements(producerIdFilters, "producerIdFilters");
   const durationFilter = message.durationFilter ?? -1;
   if (version >= 1) writer.int64(durationFilter, "durationFilter");
-  else if (durationFilter != -1) throw notInVersion("durationFilter", version);
+  else if (durationFilter != -1) throw fieldNotInVersionError("durationFilter", version);
   const transactionalIdPattern = message.transactionalIdPattern ?? null;
   if (version >= 2) writer.compactNullableString(transactionalIdPattern, "transactionalIdPattern");
-  else if (transactionalIdPattern !== null) throw notInVersion("transactionalIdPattern", version);
+  else if (transactionalIdPattern !== null) throw fieldNotInVersionError("transactionalIdPattern", version);
   writer.uvarint(0);
 }

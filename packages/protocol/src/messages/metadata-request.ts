@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, nullRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, fieldNotNullableError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -87,24 +87,24 @@ function writeMetadataRequest(writer: Writer, version: number, message: Encodabl
       writeElements(writer, version, topics, writeMetadataRequestTopic, "topics");
     }
   } else {
-    if (topics === null) throw nullRefused("topics", version);
+    if (topics === null) throw fieldNotNullableError("topics", version);
     writer.arrayLength(topics.length);
     writeElements(writer, version, topics, writeMetadataRequestTopic, "topics");
   }
   const allowAutoTopicCreation = message.allowAutoTopicCreation ?? true;
   if (version >= 4) writer.bool(allowAutoTopicCreation);
-  else if (!allowAutoTopicCreation) throw notInVersion("allowAutoTopicCreation", version);
+  else if (!allowAutoTopicCreation) throw fieldNotInVersionError("allowAutoTopicCreation", version);
   const includeClusterAuthorizedOperations = message.includeClusterAuthorizedOperations ?? false;
   if (version >= 11) {
-    if (includeClusterAuthorizedOperations) throw notInVersion("includeClusterAuthorizedOperations", version);
+    if (includeClusterAuthorizedOperations) throw fieldNotInVersionError("includeClusterAuthorizedOperations", version);
   } else if ((version >= 8 && version <= 10)) {
     writer.bool(includeClusterAuthorizedOperations);
   } else {
-    if (includeClusterAuthorizedOperations) throw notInVersion("includeClusterAuthorizedOperations", version);
+    if (includeClusterAuthorizedOperations) throw fieldNotInVersionError("includeClusterAuthorizedOperations", version);
   }
   const includeTopicAuthorizedOperations = message.includeTopicAuthorizedOperations ?? false;
   if (version >= 8) writer.bool(includeTopicAuthorizedOperations);
-  else if (includeTopicAuthorizedOperations) throw notInVersion("includeTopicAuthorizedOperations", version);
+  else if (includeTopicAuthorizedOperations) throw fieldNotInVersionError("includeTopicAuthorizedOperations", version);
   if (version >= 9) writer.uvarint(0);
 }
 
@@ -115,10 +115,10 @@ function writeMetadataRequestTopic(writer: Writer, version: number, message: Enc
   if (version >= 10) {
     writer.compactNullableString(name, "name");
   } else if ((version >= 9 && version <= 9)) {
-    if (name === null) throw nullRefused("name", version);
+    if (name === null) throw fieldNotNullableError("name", version);
     writer.compactString(name, "name");
   } else {
-    if (name === null) throw nullRefused("name", version);
+    if (name === null) throw fieldNotNullableError("name", version);
     writer.string(name, "name");
   }
   if (version >= 9) writer.uvarint(0);

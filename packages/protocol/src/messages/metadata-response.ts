@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, nullRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, fieldNotNullableError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -202,11 +202,11 @@ function writeMetadataResponse(writer: Writer, version: number, message: Encodab
   }
   const clusterAuthorizedOperations = message.clusterAuthorizedOperations ?? -2147483648;
   if (version >= 11) {
-    if (clusterAuthorizedOperations !== -2147483648) throw notInVersion("clusterAuthorizedOperations", version);
+    if (clusterAuthorizedOperations !== -2147483648) throw fieldNotInVersionError("clusterAuthorizedOperations", version);
   } else if ((version >= 8 && version <= 10)) {
     writer.int32(clusterAuthorizedOperations, "clusterAuthorizedOperations");
   } else {
-    if (clusterAuthorizedOperations !== -2147483648) throw notInVersion("clusterAuthorizedOperations", version);
+    if (clusterAuthorizedOperations !== -2147483648) throw fieldNotInVersionError("clusterAuthorizedOperations", version);
   }
   const errorCode = message.errorCode ?? 0;
   if (version >= 13) writer.int16(errorCode, "errorCode");
@@ -241,10 +241,10 @@ function writeMetadataResponseTopic(writer: Writer, version: number, message: En
   if (version >= 12) {
     writer.compactNullableString(name, "name");
   } else if ((version >= 9 && version <= 11)) {
-    if (name === null) throw nullRefused("name", version);
+    if (name === null) throw fieldNotNullableError("name", version);
     writer.compactString(name, "name");
   } else {
-    if (name === null) throw nullRefused("name", version);
+    if (name === null) throw fieldNotNullableError("name", version);
     writer.string(name, "name");
   }
   const topicId = message.topicId ?? zeroUuid;
@@ -261,7 +261,7 @@ function writeMetadataResponseTopic(writer: Writer, version: number, message: En
   }
   const topicAuthorizedOperations = message.topicAuthorizedOperations ?? -2147483648;
   if (version >= 8) writer.int32(topicAuthorizedOperations, "topicAuthorizedOperations");
-  else if (topicAuthorizedOperations !== -2147483648) throw notInVersion("topicAuthorizedOperations", version);
+  else if (topicAuthorizedOperations !== -2147483648) throw fieldNotInVersionError("topicAuthorizedOperations", version);
   if (version >= 9) writer.uvarint(0);
 }
 

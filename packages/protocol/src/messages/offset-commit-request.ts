@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -119,7 +119,7 @@ function writeOffsetCommitRequest(writer: Writer, version: number, message: Enco
   } else if ((version >= 7 && version <= 7)) {
     writer.nullableString(groupInstanceId, "groupInstanceId");
   } else {
-    if (groupInstanceId !== null) throw notInVersion("groupInstanceId", version);
+    if (groupInstanceId !== null) throw fieldNotInVersionError("groupInstanceId", version);
   }
   const retentionTimeMs = message.retentionTimeMs ?? -1;
   if (version <= 4) writer.int64(retentionTimeMs, "retentionTimeMs");

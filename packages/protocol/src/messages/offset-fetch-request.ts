@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, nullRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, fieldNotNullableError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -130,7 +130,7 @@ function readOffsetFetchRequestTopics(reader: Reader, version: number): OffsetFe
 function writeOffsetFetchRequest(writer: Writer, version: number, message: Encodable<OffsetFetchRequest>): void {
   const groupId = message.groupId ?? "";
   if (version >= 8) {
-    if (groupId !== "") throw notInVersion("groupId", version);
+    if (groupId !== "") throw fieldNotInVersionError("groupId", version);
   } else if ((version >= 6 && version <= 7)) {
     writer.compactString(groupId, "groupId");
   } else {
@@ -138,7 +138,7 @@ function writeOffsetFetchRequest(writer: Writer, version: number, message: Encod
   }
   const topics = message.topics === undefined ? [] : message.topics;
   if (version >= 8) {
-    if ((topics === null || topics.length !== 0)) throw notInVersion("topics", version);
+    if ((topics === null || topics.length !== 0)) throw fieldNotInVersionError("topics", version);
   } else if ((version >= 6 && version <= 7)) {
     if (topics === null) writer.compactArrayLength(-1);
     else {
@@ -152,7 +152,7 @@ function writeOffsetFetchRequest(writer: Writer, version: number, message: Encod
       writeElements(writer, version, topics, writeOffsetFetchRequestTopic, "topics");
     }
   } else {
-    if (topics === null) throw nullRefused("topics", version);
+    if (topics === null) throw fieldNotNullableError("topics", version);
     writer.arrayLength(topics.length);
     writeElements(writer, version, topics, writeOffsetFetchRequestTopic, "topics");
   }
@@ -161,11 +161,11 @@ function writeOffsetFetchRequest(writer: Writer, version: number, message: Encod
     writer.compactArrayLength(groups.length);
     writeElements(writer, version, groups, writeOffsetFetchRequestGroup, "groups");
   } else {
-    if (groups.length !== 0) throw notInVersion("groups", version);
+    if (groups.length !== 0) throw fieldNotInVersionError("groups", version);
   }
   const requireStable = message.requireStable ?? false;
   if (version >= 7) writer.bool(requireStable);
-  else if (requireStable) throw notInVersion("requireStable", version);
+  else if (requireStable) throw fieldNotInVersionError("requireStable", version);
   if (version >= 6) writer.uvarint(0);
 }
 

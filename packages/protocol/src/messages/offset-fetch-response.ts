@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -178,7 +178,7 @@ function writeOffsetFetchResponse(writer: Writer, version: number, message: Enco
   if (version >= 3) writer.int32(throttleTimeMs, "throttleTimeMs");
   const topics = message.topics ?? [];
   if (version >= 8) {
-    if (topics.length !== 0) throw notInVersion("topics", version);
+    if (topics.length !== 0) throw fieldNotInVersionError("topics", version);
   } else if ((version >= 6 && version <= 7)) {
     writer.compactArrayLength(topics.length);
     writeElements(writer, version, topics, writeOffsetFetchResponseTopic, "topics");
@@ -193,7 +193,7 @@ function writeOffsetFetchResponse(writer: Writer, version: number, message: Enco
     writer.compactArrayLength(groups.length);
     writeElements(writer, version, groups, writeOffsetFetchResponseGroup, "groups");
   } else {
-    if (groups.length !== 0) throw notInVersion("groups", version);
+    if (groups.length !== 0) throw fieldNotInVersionError("groups", version);
   }
   if (version >= 6) writer.uvarint(0);
 }

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, tagRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, tagNotInVersionError } from "../protocol-error.ts";
 import { zeroUuid } from "../uuid.ts";
 
 export interface PartitionChangeRecord {
@@ -86,21 +86,21 @@ function readPartitionChangeRecord(reader: Reader, version: number): PartitionCh
         break;
       }
       case 6: {
-        if (!(version >= 2)) throw tagRefused(tag, version);
+        if (!(version >= 2)) throw tagNotInVersionError(tag, version);
         const length = reader.compactNullableArrayLength(4, "eligibleLeaderReplicas");
         eligibleLeaderReplicas = length < 0 ? null : reader.int32Elements(length);
         reader.checkTaggedFieldEnd(end, "eligibleLeaderReplicas");
         break;
       }
       case 7: {
-        if (!(version >= 2)) throw tagRefused(tag, version);
+        if (!(version >= 2)) throw tagNotInVersionError(tag, version);
         const length = reader.compactNullableArrayLength(4, "lastKnownElr");
         lastKnownElr = length < 0 ? null : reader.int32Elements(length);
         reader.checkTaggedFieldEnd(end, "lastKnownElr");
         break;
       }
       case 8: {
-        if (!(version >= 1)) throw tagRefused(tag, version);
+        if (!(version >= 1)) throw tagNotInVersionError(tag, version);
         const length = reader.compactNullableArrayLength(16, "directories");
         directories = length < 0 ? null : reader.uuidElements(length);
         reader.checkTaggedFieldEnd(end, "directories");
@@ -137,11 +137,11 @@ function writePartitionChangeRecord(writer: Writer, version: number, message: En
   const addingReplicas = message.addingReplicas ?? null;
   const leaderRecoveryState = message.leaderRecoveryState ?? -1;
   const directories = message.directories ?? null;
-  if (version <= 0) if (directories !== null) throw notInVersion("directories", version);
+  if (version <= 0) if (directories !== null) throw fieldNotInVersionError("directories", version);
   const eligibleLeaderReplicas = message.eligibleLeaderReplicas ?? null;
-  if (version <= 1) if (eligibleLeaderReplicas !== null) throw notInVersion("eligibleLeaderReplicas", version);
+  if (version <= 1) if (eligibleLeaderReplicas !== null) throw fieldNotInVersionError("eligibleLeaderReplicas", version);
   const lastKnownElr = message.lastKnownElr ?? null;
-  if (version <= 1) if (lastKnownElr !== null) throw notInVersion("lastKnownElr", version);
+  if (version <= 1) if (lastKnownElr !== null) throw fieldNotInVersionError("lastKnownElr", version);
   const hasIsr = isr !== null;
   const hasLeader = leader !== -2;
   const hasReplicas = replicas !== null;

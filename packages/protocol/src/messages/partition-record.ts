@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, tagRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, tagNotInVersionError } from "../protocol-error.ts";
 import { zeroUuid } from "../uuid.ts";
 
 export interface PartitionRecord {
@@ -66,14 +66,14 @@ function readPartitionRecord(reader: Reader, version: number): PartitionRecord {
         break;
       }
       case 1: {
-        if (!(version >= 2)) throw tagRefused(tag, version);
+        if (!(version >= 2)) throw tagNotInVersionError(tag, version);
         const length = reader.compactNullableArrayLength(4, "eligibleLeaderReplicas");
         eligibleLeaderReplicas = length < 0 ? null : reader.int32Elements(length);
         reader.checkTaggedFieldEnd(end, "eligibleLeaderReplicas");
         break;
       }
       case 2: {
-        if (!(version >= 2)) throw tagRefused(tag, version);
+        if (!(version >= 2)) throw tagNotInVersionError(tag, version);
         const length = reader.compactNullableArrayLength(4, "lastKnownElr");
         lastKnownElr = length < 0 ? null : reader.int32Elements(length);
         reader.checkTaggedFieldEnd(end, "lastKnownElr");
@@ -129,12 +129,12 @@ function writePartitionRecord(writer: Writer, version: number, message: Encodabl
     writer.compactArrayLength(directories.length);
     writer.uuidElements(directories, "directories");
   } else {
-    if (directories.length !== 0) throw notInVersion("directories", version);
+    if (directories.length !== 0) throw fieldNotInVersionError("directories", version);
   }
   const eligibleLeaderReplicas = message.eligibleLeaderReplicas ?? null;
-  if (version <= 1) if (eligibleLeaderReplicas !== null) throw notInVersion("eligibleLeaderReplicas", version);
+  if (version <= 1) if (eligibleLeaderReplicas !== null) throw fieldNotInVersionError("eligibleLeaderReplicas", version);
   const lastKnownElr = message.lastKnownElr ?? null;
-  if (version <= 1) if (lastKnownElr !== null) throw notInVersion("lastKnownElr", version);
+  if (version <= 1) if (lastKnownElr !== null) throw fieldNotInVersionError("lastKnownElr", version);
   const hasLeaderRecoveryState = leaderRecoveryState !== 0;
   const hasEligibleLeaderReplicas = version >= 2 && eligibleLeaderReplicas !== null;
   const hasLastKnownElr = version >= 2 && lastKnownElr !== null;

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { inElement } from "../protocol-error.ts";
+import { addElementToErrorPath } from "../protocol-error.ts";
 import { zeroUuid } from "../uuid.ts";
 
 export interface ProduceRequest {
@@ -68,7 +68,7 @@ function readTopicProduceDataElements(
   try {
     while (elements.length < length) elements.push(readTopicProduceData(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -98,7 +98,7 @@ function readPartitionProduceDataElements(
   try {
     while (elements.length < length) elements.push(readPartitionProduceData(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -145,7 +145,7 @@ function writeTopicProduceDataElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 
@@ -186,7 +186,7 @@ function writePartitionProduceDataElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { inElement, notInVersion, tagRefused } from "../protocol-error.ts";
+import { addElementToErrorPath, fieldNotInVersionError, tagNotInVersionError } from "../protocol-error.ts";
 import { readField, writeField } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -88,7 +88,7 @@ function readProduceResponse(reader: Reader, version: number): ProduceResponse {
     const end = reader.taggedFieldEnd();
     switch (tag) {
       case 0: {
-        if (!(version >= 10)) throw tagRefused(tag, version);
+        if (!(version >= 10)) throw tagNotInVersionError(tag, version);
         const length = reader.compactArrayLength(11, "nodeEndpoints");
         nodeEndpoints = readNodeEndpointElements(reader, version, length, "nodeEndpoints");
         reader.checkTaggedFieldEnd(end, "nodeEndpoints");
@@ -115,7 +115,7 @@ function readTopicProduceResponseElements(
   try {
     while (elements.length < length) elements.push(readTopicProduceResponse(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -147,7 +147,7 @@ function readPartitionProduceResponseElements(
   try {
     while (elements.length < length) elements.push(readPartitionProduceResponse(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -173,7 +173,7 @@ function readPartitionProduceResponse(reader: Reader, version: number): ProduceR
     const end = reader.taggedFieldEnd();
     switch (tag) {
       case 0: {
-        if (!(version >= 10)) throw tagRefused(tag, version);
+        if (!(version >= 10)) throw tagNotInVersionError(tag, version);
         currentLeader = readField(reader, version, readLeaderIdAndEpoch, "currentLeader");
         reader.checkTaggedFieldEnd(end, "currentLeader");
         break;
@@ -204,7 +204,7 @@ function readBatchIndexAndErrorMessageElements(
   try {
     while (elements.length < length) elements.push(readBatchIndexAndErrorMessage(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -248,7 +248,7 @@ function readNodeEndpointElements(
   try {
     while (elements.length < length) elements.push(readNodeEndpoint(reader, version));
   } catch (error) {
-    throw inElement(error, field, elements.length);
+    throw addElementToErrorPath(error, field, elements.length);
   }
   return elements;
 }
@@ -279,7 +279,7 @@ function writeProduceResponse(writer: Writer, version: number, message: Encodabl
   const throttleTimeMs = message.throttleTimeMs ?? 0;
   writer.int32(throttleTimeMs, "throttleTimeMs");
   const nodeEndpoints = message.nodeEndpoints ?? [];
-  if (version <= 9) if (nodeEndpoints.length !== 0) throw notInVersion("nodeEndpoints", version);
+  if (version <= 9) if (nodeEndpoints.length !== 0) throw fieldNotInVersionError("nodeEndpoints", version);
   if (version >= 9) {
     const hasNodeEndpoints = version >= 10 && nodeEndpoints.length !== 0;
     writer.uvarint((hasNodeEndpoints ? 1 : 0));
@@ -305,7 +305,7 @@ function writeTopicProduceResponseElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 
@@ -346,7 +346,7 @@ function writePartitionProduceResponseElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 
@@ -380,7 +380,7 @@ function writePartitionProduceResponse(
     writer.nullableString(errorMessage, "errorMessage");
   }
   const currentLeader = message.currentLeader ?? {};
-  if (version <= 9) if (!isDefaultLeaderIdAndEpoch(currentLeader)) throw notInVersion("currentLeader", version);
+  if (version <= 9) if (!isDefaultLeaderIdAndEpoch(currentLeader)) throw fieldNotInVersionError("currentLeader", version);
   if (version >= 9) {
     const hasCurrentLeader = version >= 10 && !isDefaultLeaderIdAndEpoch(currentLeader);
     writer.uvarint((hasCurrentLeader ? 1 : 0));
@@ -405,7 +405,7 @@ function writeBatchIndexAndErrorMessageElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 
@@ -453,7 +453,7 @@ function writeNodeEndpointElements(
       index++;
     }
   } catch (error) {
-    throw inElement(error, field, index);
+    throw addElementToErrorPath(error, field, index);
   }
 }
 

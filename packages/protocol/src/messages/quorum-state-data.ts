@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -73,7 +73,7 @@ function readVoter(reader: Reader, _version: number): QuorumStateDataVoter {
 function writeQuorumStateData(writer: Writer, version: number, message: Encodable<QuorumStateData>): void {
   const clusterId = message.clusterId ?? "";
   if (version >= 1) {
-    if (clusterId !== "") throw notInVersion("clusterId", version);
+    if (clusterId !== "") throw fieldNotInVersionError("clusterId", version);
   } else {
     writer.compactString(clusterId, "clusterId");
   }
@@ -85,16 +85,16 @@ function writeQuorumStateData(writer: Writer, version: number, message: Encodabl
   writer.int32(votedId, "votedId");
   const votedDirectoryId = message.votedDirectoryId ?? zeroUuid;
   if (version >= 1) writer.uuid(votedDirectoryId, "votedDirectoryId");
-  else if (votedDirectoryId !== zeroUuid) throw notInVersion("votedDirectoryId", version);
+  else if (votedDirectoryId !== zeroUuid) throw fieldNotInVersionError("votedDirectoryId", version);
   const appliedOffset = message.appliedOffset ?? 0;
   if (version >= 1) {
-    if (appliedOffset != 0) throw notInVersion("appliedOffset", version);
+    if (appliedOffset != 0) throw fieldNotInVersionError("appliedOffset", version);
   } else {
     writer.int64(appliedOffset, "appliedOffset");
   }
   const currentVoters = message.currentVoters === undefined ? [] : message.currentVoters;
   if (version >= 1) {
-    if ((currentVoters === null || currentVoters.length !== 0)) throw notInVersion("currentVoters", version);
+    if ((currentVoters === null || currentVoters.length !== 0)) throw fieldNotInVersionError("currentVoters", version);
   } else {
     if (currentVoters === null) writer.compactArrayLength(-1);
     else {

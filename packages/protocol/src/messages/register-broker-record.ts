@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, tagRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, tagNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -70,14 +70,14 @@ function readRegisterBrokerRecord(reader: Reader, version: number): RegisterBrok
     const end = reader.taggedFieldEnd();
     switch (tag) {
       case 0: {
-        if (!(version >= 3)) throw tagRefused(tag, version);
+        if (!(version >= 3)) throw tagNotInVersionError(tag, version);
         const length = reader.compactArrayLength(16, "logDirs");
         logDirs = reader.uuidElements(length);
         reader.checkTaggedFieldEnd(end, "logDirs");
         break;
       }
       case 1: {
-        if (!(version >= 4)) throw tagRefused(tag, version);
+        if (!(version >= 4)) throw tagNotInVersionError(tag, version);
         const length = reader.compactNullableArrayLength(16, "cordonedLogDirs");
         cordonedLogDirs = length < 0 ? null : reader.uuidElements(length);
         reader.checkTaggedFieldEnd(end, "cordonedLogDirs");
@@ -133,7 +133,7 @@ function writeRegisterBrokerRecord(writer: Writer, version: number, message: Enc
   writer.int32(brokerId, "brokerId");
   const isMigratingZkBroker = message.isMigratingZkBroker ?? false;
   if (version >= 2) writer.bool(isMigratingZkBroker);
-  else if (isMigratingZkBroker) throw notInVersion("isMigratingZkBroker", version);
+  else if (isMigratingZkBroker) throw fieldNotInVersionError("isMigratingZkBroker", version);
   const incarnationId = message.incarnationId ?? zeroUuid;
   writer.uuid(incarnationId, "incarnationId");
   const brokerEpoch = message.brokerEpoch ?? 0;
@@ -150,11 +150,11 @@ function writeRegisterBrokerRecord(writer: Writer, version: number, message: Enc
   writer.bool(fenced);
   const inControlledShutdown = message.inControlledShutdown ?? false;
   if (version >= 1) writer.bool(inControlledShutdown);
-  else if (inControlledShutdown) throw notInVersion("inControlledShutdown", version);
+  else if (inControlledShutdown) throw fieldNotInVersionError("inControlledShutdown", version);
   const logDirs = message.logDirs ?? [];
-  if (version <= 2) if (logDirs.length !== 0) throw notInVersion("logDirs", version);
+  if (version <= 2) if (logDirs.length !== 0) throw fieldNotInVersionError("logDirs", version);
   const cordonedLogDirs = message.cordonedLogDirs ?? null;
-  if (version <= 3) if (cordonedLogDirs !== null) throw notInVersion("cordonedLogDirs", version);
+  if (version <= 3) if (cordonedLogDirs !== null) throw fieldNotInVersionError("cordonedLogDirs", version);
   const hasLogDirs = version >= 3 && logDirs.length !== 0;
   const hasCordonedLogDirs = version >= 4 && cordonedLogDirs !== null;
   writer.uvarint((hasLogDirs ? 1 : 0) + (hasCordonedLogDirs ? 1 : 0));

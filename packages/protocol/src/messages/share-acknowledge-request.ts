@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -110,7 +110,7 @@ function writeShareAcknowledgeRequest(
   writer.int32(shareSessionEpoch, "shareSessionEpoch");
   const isRenewAck = message.isRenewAck ?? false;
   if (version >= 2) writer.bool(isRenewAck);
-  else if (isRenewAck) throw notInVersion("isRenewAck", version);
+  else if (isRenewAck) throw fieldNotInVersionError("isRenewAck", version);
   const topics = message.topics ?? [];
   writer.compactArrayLength(topics.length);
   writeElements(writer, version, topics, writeAcknowledgeTopic, "topics");

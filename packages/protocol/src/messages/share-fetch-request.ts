@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -161,7 +161,7 @@ function writeShareFetchRequest(writer: Writer, version: number, message: Encoda
   if (version >= 2) writer.int8(shareAcquireMode, "shareAcquireMode");
   const isRenewAck = message.isRenewAck ?? false;
   if (version >= 2) writer.bool(isRenewAck);
-  else if (isRenewAck) throw notInVersion("isRenewAck", version);
+  else if (isRenewAck) throw fieldNotInVersionError("isRenewAck", version);
   const topics = message.topics ?? [];
   writer.compactArrayLength(topics.length);
   writeElements(writer, version, topics, writeFetchTopic, "topics");
@@ -188,7 +188,7 @@ function writeFetchPartition(
   const partitionIndex = message.partitionIndex ?? 0;
   writer.int32(partitionIndex, "partitionIndex");
   const partitionMaxBytes = message.partitionMaxBytes ?? 0;
-  if (partitionMaxBytes !== 0) throw notInVersion("partitionMaxBytes", version);
+  if (partitionMaxBytes !== 0) throw fieldNotInVersionError("partitionMaxBytes", version);
   const acknowledgementBatches = message.acknowledgementBatches ?? [];
   writer.compactArrayLength(acknowledgementBatches.length);
   writeElements(writer, version, acknowledgementBatches, writeAcknowledgementBatch, "acknowledgementBatches");

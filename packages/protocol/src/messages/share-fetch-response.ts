@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { nullRefused } from "../protocol-error.ts";
+import { fieldNotNullableError } from "../protocol-error.ts";
 import { readElements, readField, writeElements, writeField } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -205,7 +205,7 @@ function writePartitionData(
   const currentLeader = message.currentLeader ?? {};
   writeField(writer, version, currentLeader, writeLeaderIdAndEpoch, "currentLeader");
   const records = message.records ?? null;
-  if (records === null) throw nullRefused("records", version);
+  if (records === null) throw fieldNotNullableError("records", version);
   writer.compactBytes(records, "records");
   const acquiredRecords = message.acquiredRecords ?? [];
   writer.compactArrayLength(acquiredRecords.length);

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 
 export interface StreamsGroupDescribeRequest {
   groupIds: string[];
@@ -49,6 +49,6 @@ function writeStreamsGroupDescribeRequest(
   writer.bool(includeAuthorizedOperations);
   const includeTopologyDescription = message.includeTopologyDescription ?? false;
   if (version >= 1) writer.bool(includeTopologyDescription);
-  else if (includeTopologyDescription) throw notInVersion("includeTopologyDescription", version);
+  else if (includeTopologyDescription) throw fieldNotInVersionError("includeTopologyDescription", version);
   writer.uvarint(0);
 }

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, readField, writeElements, writeField } from "../structs.ts";
 
 export interface StreamsGroupDescribeResponse {
@@ -446,11 +446,11 @@ function writeDescribedGroup(
       writeField(writer, version, topologyDescription, writeTopologyDescription, "topologyDescription");
     }
   } else {
-    if (topologyDescription !== null) throw notInVersion("topologyDescription", version);
+    if (topologyDescription !== null) throw fieldNotInVersionError("topologyDescription", version);
   }
   const topologyDescriptionStatus = message.topologyDescriptionStatus ?? 0;
   if (version >= 1) writer.int8(topologyDescriptionStatus, "topologyDescriptionStatus");
-  else if (topologyDescriptionStatus !== 0) throw notInVersion("topologyDescriptionStatus", version);
+  else if (topologyDescriptionStatus !== 0) throw fieldNotInVersionError("topologyDescriptionStatus", version);
   const assignorName = message.assignorName ?? null;
   if (version >= 1) writer.compactNullableString(assignorName, "assignorName");
   writer.uvarint(0);

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, readField, writeElements, writeField } from "../structs.ts";
 
 export interface StreamsGroupHeartbeatResponse {
@@ -193,7 +193,7 @@ function writeStreamsGroupHeartbeatResponse(
   writer.int32(heartbeatIntervalMs, "heartbeatIntervalMs");
   const acceptableRecoveryLagLegacy = message.acceptableRecoveryLagLegacy ?? 0;
   if (version >= 1) {
-    if (acceptableRecoveryLagLegacy !== 0) throw notInVersion("acceptableRecoveryLagLegacy", version);
+    if (acceptableRecoveryLagLegacy !== 0) throw fieldNotInVersionError("acceptableRecoveryLagLegacy", version);
   } else {
     writer.int32(acceptableRecoveryLagLegacy, "acceptableRecoveryLagLegacy");
   }
@@ -227,7 +227,7 @@ function writeStreamsGroupHeartbeatResponse(
   }
   const topologyDescriptionRequired = message.topologyDescriptionRequired ?? false;
   if (version >= 1) writer.bool(topologyDescriptionRequired);
-  else if (topologyDescriptionRequired) throw notInVersion("topologyDescriptionRequired", version);
+  else if (topologyDescriptionRequired) throw fieldNotInVersionError("topologyDescriptionRequired", version);
   const endpointInformationEpoch = message.endpointInformationEpoch ?? 0;
   writer.int32(endpointInformationEpoch, "endpointInformationEpoch");
   const partitionsByUserEndpoint = message.partitionsByUserEndpoint ?? null;

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -157,45 +157,45 @@ function writeSubscriptionInfoData(writer: Writer, version: number, message: Enc
   writer.int32(versionField, "version");
   const latestSupportedVersion = message.latestSupportedVersion ?? -1;
   if (version >= 3) writer.int32(latestSupportedVersion, "latestSupportedVersion");
-  else if (latestSupportedVersion !== -1) throw notInVersion("latestSupportedVersion", version);
+  else if (latestSupportedVersion !== -1) throw fieldNotInVersionError("latestSupportedVersion", version);
   const processId = message.processId ?? zeroUuid;
   writer.uuid(processId, "processId");
   const prevTasks = message.prevTasks ?? [];
   if (version >= 7) {
-    if (prevTasks.length !== 0) throw notInVersion("prevTasks", version);
+    if (prevTasks.length !== 0) throw fieldNotInVersionError("prevTasks", version);
   } else {
     writer.arrayLength(prevTasks.length);
     writeElements(writer, version, prevTasks, writeTaskId, "prevTasks");
   }
   const standbyTasks = message.standbyTasks ?? [];
   if (version >= 7) {
-    if (standbyTasks.length !== 0) throw notInVersion("standbyTasks", version);
+    if (standbyTasks.length !== 0) throw fieldNotInVersionError("standbyTasks", version);
   } else {
     writer.arrayLength(standbyTasks.length);
     writeElements(writer, version, standbyTasks, writeTaskId, "standbyTasks");
   }
   const userEndPoint = message.userEndPoint ?? emptyBuffer;
   if (version >= 2) writer.bytes(userEndPoint, "userEndPoint");
-  else if (userEndPoint.length !== 0) throw notInVersion("userEndPoint", version);
+  else if (userEndPoint.length !== 0) throw fieldNotInVersionError("userEndPoint", version);
   const taskOffsetSums = message.taskOffsetSums ?? [];
   if (version >= 7) {
     writer.arrayLength(taskOffsetSums.length);
     writeElements(writer, version, taskOffsetSums, writeTaskOffsetSum, "taskOffsetSums");
   } else {
-    if (taskOffsetSums.length !== 0) throw notInVersion("taskOffsetSums", version);
+    if (taskOffsetSums.length !== 0) throw fieldNotInVersionError("taskOffsetSums", version);
   }
   const uniqueField = message.uniqueField ?? 0;
   if (version >= 8) writer.int8(uniqueField, "uniqueField");
-  else if (uniqueField !== 0) throw notInVersion("uniqueField", version);
+  else if (uniqueField !== 0) throw fieldNotInVersionError("uniqueField", version);
   const errorCode = message.errorCode ?? 0;
   if (version >= 9) writer.int32(errorCode, "errorCode");
-  else if (errorCode !== 0) throw notInVersion("errorCode", version);
+  else if (errorCode !== 0) throw fieldNotInVersionError("errorCode", version);
   const clientTags = message.clientTags ?? [];
   if (version >= 11) {
     writer.arrayLength(clientTags.length);
     writeElements(writer, version, clientTags, writeClientTag, "clientTags");
   } else {
-    if (clientTags.length !== 0) throw notInVersion("clientTags", version);
+    if (clientTags.length !== 0) throw fieldNotInVersionError("clientTags", version);
   }
 }
 
@@ -215,16 +215,16 @@ function writeTaskOffsetSum(
   writer.int32(topicGroupId, "topicGroupId");
   const partition = message.partition ?? 0;
   if (version >= 10) writer.int32(partition, "partition");
-  else if (partition !== 0) throw notInVersion("partition", version);
+  else if (partition !== 0) throw fieldNotInVersionError("partition", version);
   const offsetSum = message.offsetSum ?? 0;
   if (version >= 10) writer.int64(offsetSum, "offsetSum");
-  else if (offsetSum != 0) throw notInVersion("offsetSum", version);
+  else if (offsetSum != 0) throw fieldNotInVersionError("offsetSum", version);
   const namedTopology = message.namedTopology === undefined ? "" : message.namedTopology;
   if (version >= 10) writer.nullableString(namedTopology, "namedTopology");
-  else if (namedTopology !== "") throw notInVersion("namedTopology", version);
+  else if (namedTopology !== "") throw fieldNotInVersionError("namedTopology", version);
   const partitionToOffsetSum = message.partitionToOffsetSum ?? [];
   if (version >= 10) {
-    if (partitionToOffsetSum.length !== 0) throw notInVersion("partitionToOffsetSum", version);
+    if (partitionToOffsetSum.length !== 0) throw fieldNotInVersionError("partitionToOffsetSum", version);
   } else {
     writer.arrayLength(partitionToOffsetSum.length);
     writeElements(writer, version, partitionToOffsetSum, writePartitionToOffsetSum, "partitionToOffsetSum");

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 const emptyBuffer = Buffer.alloc(0);
@@ -89,7 +89,7 @@ function writeSyncGroupRequest(writer: Writer, version: number, message: Encodab
   } else if ((version >= 3 && version <= 3)) {
     writer.nullableString(groupInstanceId, "groupInstanceId");
   } else {
-    if (groupInstanceId !== null) throw notInVersion("groupInstanceId", version);
+    if (groupInstanceId !== null) throw fieldNotInVersionError("groupInstanceId", version);
   }
   const protocolType = message.protocolType ?? null;
   if (version >= 5) writer.compactNullableString(protocolType, "protocolType");

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface TransactionLogValue {
@@ -119,13 +119,13 @@ function writeTransactionLogValue(writer: Writer, version: number, message: Enco
   const producerId = message.producerId ?? 0;
   writer.int64(producerId, "producerId");
   const previousProducerId = message.previousProducerId ?? -1;
-  if (version <= 0) if (previousProducerId != -1) throw notInVersion("previousProducerId", version);
+  if (version <= 0) if (previousProducerId != -1) throw fieldNotInVersionError("previousProducerId", version);
   const nextProducerId = message.nextProducerId ?? -1;
-  if (version <= 0) if (nextProducerId != -1) throw notInVersion("nextProducerId", version);
+  if (version <= 0) if (nextProducerId != -1) throw fieldNotInVersionError("nextProducerId", version);
   const producerEpoch = message.producerEpoch ?? 0;
   writer.int16(producerEpoch, "producerEpoch");
   const nextProducerEpoch = message.nextProducerEpoch ?? -1;
-  if (version <= 0) if (nextProducerEpoch !== -1) throw notInVersion("nextProducerEpoch", version);
+  if (version <= 0) if (nextProducerEpoch !== -1) throw fieldNotInVersionError("nextProducerEpoch", version);
   const transactionTimeoutMs = message.transactionTimeoutMs ?? 0;
   writer.int32(transactionTimeoutMs, "transactionTimeoutMs");
   const transactionStatus = message.transactionStatus ?? 0;
@@ -149,7 +149,7 @@ function writeTransactionLogValue(writer: Writer, version: number, message: Enco
   const transactionStartTimestampMs = message.transactionStartTimestampMs ?? 0;
   writer.int64(transactionStartTimestampMs, "transactionStartTimestampMs");
   const clientTransactionVersion = message.clientTransactionVersion ?? 0;
-  if (version <= 0) if (clientTransactionVersion !== 0) throw notInVersion("clientTransactionVersion", version);
+  if (version <= 0) if (clientTransactionVersion !== 0) throw fieldNotInVersionError("clientTransactionVersion", version);
   if (version >= 1) {
     const hasPreviousProducerId = previousProducerId != -1;
     const hasNextProducerId = nextProducerId != -1;

@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -125,13 +125,13 @@ function writeTxnOffsetCommitRequest(
   writer.int16(producerEpoch, "producerEpoch");
   const generationIdOrMemberEpoch = message.generationIdOrMemberEpoch ?? -1;
   if (version >= 3) writer.int32(generationIdOrMemberEpoch, "generationIdOrMemberEpoch");
-  else if (generationIdOrMemberEpoch !== -1) throw notInVersion("generationIdOrMemberEpoch", version);
+  else if (generationIdOrMemberEpoch !== -1) throw fieldNotInVersionError("generationIdOrMemberEpoch", version);
   const memberId = message.memberId ?? "";
   if (version >= 3) writer.compactString(memberId, "memberId");
-  else if (memberId !== "") throw notInVersion("memberId", version);
+  else if (memberId !== "") throw fieldNotInVersionError("memberId", version);
   const groupInstanceId = message.groupInstanceId ?? null;
   if (version >= 3) writer.compactNullableString(groupInstanceId, "groupInstanceId");
-  else if (groupInstanceId !== null) throw notInVersion("groupInstanceId", version);
+  else if (groupInstanceId !== null) throw fieldNotInVersionError("groupInstanceId", version);
   const topics = message.topics ?? [];
   if (version >= 3) {
     writer.compactArrayLength(topics.length);

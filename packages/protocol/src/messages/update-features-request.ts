@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface UpdateFeaturesRequest {
@@ -69,7 +69,7 @@ function writeUpdateFeaturesRequest(writer: Writer, version: number, message: En
   writeElements(writer, version, featureUpdates, writeFeatureUpdateKey, "featureUpdates");
   const validateOnly = message.validateOnly ?? false;
   if (version >= 1) writer.bool(validateOnly);
-  else if (validateOnly) throw notInVersion("validateOnly", version);
+  else if (validateOnly) throw fieldNotInVersionError("validateOnly", version);
   writer.uvarint(0);
 }
 
@@ -84,12 +84,12 @@ function writeFeatureUpdateKey(
   writer.int16(maxVersionLevel, "maxVersionLevel");
   const allowDowngrade = message.allowDowngrade ?? false;
   if (version >= 1) {
-    if (allowDowngrade) throw notInVersion("allowDowngrade", version);
+    if (allowDowngrade) throw fieldNotInVersionError("allowDowngrade", version);
   } else {
     writer.bool(allowDowngrade);
   }
   const upgradeType = message.upgradeType ?? 1;
   if (version >= 1) writer.int8(upgradeType, "upgradeType");
-  else if (upgradeType !== 1) throw notInVersion("upgradeType", version);
+  else if (upgradeType !== 1) throw fieldNotInVersionError("upgradeType", version);
   writer.uvarint(0);
 }

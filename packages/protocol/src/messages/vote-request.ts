@@ -5,7 +5,7 @@ import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion } from "../protocol-error.ts";
+import { fieldNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
@@ -132,6 +132,6 @@ function writePartitionData(writer: Writer, version: number, message: Encodable<
   writer.int64(lastOffset, "lastOffset");
   const preVote = message.preVote ?? false;
   if (version >= 2) writer.bool(preVote);
-  else if (preVote) throw notInVersion("preVote", version);
+  else if (preVote) throw fieldNotInVersionError("preVote", version);
   writer.uvarint(0);
 }

@@ -4,7 +4,7 @@ import type { Encodable } from "../encodable.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
-import { notInVersion, tagRefused } from "../protocol-error.ts";
+import { fieldNotInVersionError, tagNotInVersionError } from "../protocol-error.ts";
 import { readElements, writeElements } from "../structs.ts";
 
 export interface VoteResponse {
@@ -57,7 +57,7 @@ function readVoteResponse(reader: Reader, version: number): VoteResponse {
     const end = reader.taggedFieldEnd();
     switch (tag) {
       case 0: {
-        if (!(version >= 1)) throw tagRefused(tag, version);
+        if (!(version >= 1)) throw tagNotInVersionError(tag, version);
         const length = reader.compactArrayLength(8, "nodeEndpoints");
         nodeEndpoints = readElements(reader, version, length, readNodeEndpoint, "nodeEndpoints");
         reader.checkTaggedFieldEnd(end, "nodeEndpoints");
@@ -120,7 +120,7 @@ function writeVoteResponse(writer: Writer, version: number, message: Encodable<V
   writer.compactArrayLength(topics.length);
   writeElements(writer, version, topics, writeTopicData, "topics");
   const nodeEndpoints = message.nodeEndpoints ?? [];
-  if (version <= 0) if (nodeEndpoints.length !== 0) throw notInVersion("nodeEndpoints", version);
+  if (version <= 0) if (nodeEndpoints.length !== 0) throw fieldNotInVersionError("nodeEndpoints", version);
   const hasNodeEndpoints = version >= 1 && nodeEndpoints.length !== 0;
   writer.uvarint((hasNodeEndpoints ? 1 : 0));
   if (hasNodeEndpoints) {

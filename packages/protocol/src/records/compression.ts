@@ -22,14 +22,14 @@ import {
 } from "#compression";
 import { ProtocolError } from "../protocol-error.ts";
 import type { CompressionTask } from "./compression-task.ts";
-import { decompressAllSteps, type IncrementalDecompressor } from "./incremental-decompressor.ts";
-import { Lz4Decompressor, lz4ContentExceeds, measureLz4Frame } from "./lz4-frame.ts";
+import { decompressToCompletion, type IncrementalDecompressor } from "./incremental-decompressor.ts";
+import { Lz4Decompressor, lz4DecompressedSizeExceeds, measureLz4Frame } from "./lz4-frame.ts";
 import { type Compression, compression } from "./record-batch.ts";
 import {
   compressFramedSnappy,
   SnappyDecompressor,
   SnappyFrameCompressor,
-  snappyContentExceeds,
+  snappyDecompressedSizeExceeds,
 } from "./snappy-framing.ts";
 import { zstdContentBytesMax } from "./zstd-frame.ts";
 
@@ -80,10 +80,10 @@ export function decompress(codec: Compression, bytes: Buffer, options: Decompres
     case compression.GZIP:
       return gunzip(bytes, bytesMax, expectedBytes(codec, bytes, bytesMax));
     case compression.SNAPPY:
-      return decompressAllSteps(new SnappyDecompressor(bytes, bytesMax), allocate);
+      return decompressToCompletion(new SnappyDecompressor(bytes, bytesMax), allocate);
     case compression.LZ4: {
       const frame = measureLz4Frame(bytes, bytesMax, options.ignoreLz4HeaderChecksum === true);
-      return decompressAllSteps(new Lz4Decompressor(frame), allocate);
+      return decompressToCompletion(new Lz4Decompressor(frame), allocate);
     }
     case compression.ZSTD:
       return zstdDecompress(bytes, bytesMax, expectedBytes(codec, bytes, bytesMax));
@@ -106,7 +106,9 @@ export function decompressedSizeExceeds(
   bytes: Buffer,
   limit: number,
 ): boolean {
-  return codec === compression.LZ4 ? lz4ContentExceeds(bytes, limit) : snappyContentExceeds(bytes, limit);
+  return codec === compression.LZ4
+    ? lz4DecompressedSizeExceeds(bytes, limit)
+    : snappyDecompressedSizeExceeds(bytes, limit);
 }
 
 /**
@@ -122,7 +124,7 @@ export function createIncrementalDecompressor(
 }
 
 /** `decompress` for the thread pool; only for gzip and zstd. Fails with ProtocolError. */
-export function decompressTask(
+export function createDecompressionTask(
   codec: typeof compression.GZIP | typeof compression.ZSTD,
   bytes: Buffer,
   bytesMax: number,

@@ -10,10 +10,10 @@ import { ProtocolError } from "../protocol-error.ts";
 import {
   canDecompressIncrementally,
   createCompressionTask,
+  createDecompressionTask,
   createIncrementalDecompressor,
   declaredDecompressedBytes,
   decompressedSizeExceeds,
-  decompressTask,
 } from "./compression.ts";
 import * as browser from "./compression-browser.ts";
 import * as native from "./compression-native.ts";
@@ -92,9 +92,9 @@ for (const [name, codec] of testCompressionCodecs) {
           });
           assert.deepStrictEqual(inSteps, atOnce);
         } else {
-          assert.deepStrictEqual(await elsewhere(decompressTask(codec, stored, bytesMax)), atOnce);
+          assert.deepStrictEqual(await elsewhere(createDecompressionTask(codec, stored, bytesMax)), atOnce);
           assert.deepStrictEqual(
-            outcomeOf(() => decompressTask(codec, stored, bytesMax).now()),
+            outcomeOf(() => createDecompressionTask(codec, stored, bytesMax).now()),
             atOnce,
           );
         }
@@ -192,7 +192,9 @@ test("every compression codec distinguishes output over the size limit from malf
     const stored = compress(codec, undefined, [bytes]);
     assert.throws(() => decompress(codec, stored, { bytesMax: 99_999 }), DecompressedSizeError, name);
     if (canDecompressIncrementally(codec)) continue;
-    const error = await new Promise((resolve) => decompressTask(codec as 1 | 4, stored, 99_999).start(resolve));
+    const error = await new Promise((resolve) =>
+      createDecompressionTask(codec as 1 | 4, stored, 99_999).start(resolve),
+    );
     assert(error instanceof DecompressedSizeError, name);
   }
 });

@@ -18,7 +18,7 @@ export interface IncrementalDecompressor {
 }
 
 /** Decompresses everything at once into a buffer from `allocate`. Throws ProtocolError. */
-export function decompressAllSteps(
+export function decompressToCompletion(
   inflation: IncrementalDecompressor,
   allocate: (sizeInBytes: number) => Buffer,
 ): Buffer {

@@ -9,10 +9,10 @@ export {
   canDecompressIncrementally,
   compress,
   createCompressionTask,
+  createDecompressionTask,
   createIncrementalDecompressor,
   declaredDecompressedBytes,
   decompressedSizeExceeds,
-  decompressTask,
 } from "./compression.ts";
 export type { CompressionTask } from "./compression-task.ts";
 export { buildControlBatch, type ControlRecord, decodeControlRecord, isAbortMarker } from "./control-records.ts";
@@ -40,5 +40,5 @@ export {
   readRecords,
   visitRecords,
 } from "./record-view.ts";
-export { batchWithoutRecords, RetainedRecordsBuilder } from "./retained-records.ts";
+export { batchWithoutRecords, CompactedBatchBuilder } from "./retained-records.ts";
 export { iterateStoredBatches, type StoredBatch } from "./stored-batches.ts";

@@ -12,7 +12,7 @@ const shortBytesMax = 64;
 const wordsBytes = 16;
 
 /** Returns a view for copying whole words, for `decompressLz4Block` and similar functions. */
-export function dataViewOf(bytes: Buffer): DataView {
+export function toDataView(bytes: Buffer): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 

@@ -9,7 +9,7 @@
 
 import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
 import type { IncrementalDecompressor } from "./incremental-decompressor.ts";
-import { type CompressedBlockInput, type DecompressionCursor, dataViewOf, decompressLz4Block } from "./lz4-block.ts";
+import { type CompressedBlockInput, type DecompressionCursor, decompressLz4Block, toDataView } from "./lz4-block.ts";
 import { XxHash32, xxHash32 } from "./xxhash32.ts";
 
 const magic = 0x184d2204;
@@ -67,14 +67,14 @@ export class Lz4Decompressor implements IncrementalDecompressor {
     const { bytes } = frame;
     this.memoryBytes = frame.outputBytesMax;
     this.#header = readLz4Header(bytes);
-    this.#input = { bytes, words: dataViewOf(bytes) };
+    this.#input = { bytes, words: toDataView(bytes) };
     this.#output = this.#input;
     this.#nextBlockAt = this.#header.blocksAt;
     this.#cursor = { at: 0, end: 0, base: 0, to: 0, limit: 0 };
   }
 
   begin(memory: Buffer): void {
-    this.#output = { bytes: memory, words: dataViewOf(memory) };
+    this.#output = { bytes: memory, words: toDataView(memory) };
   }
 
   step(bytesMax: number): Buffer | undefined {
@@ -196,7 +196,7 @@ function walkBlocks(bytes: Buffer, header: Lz4FrameHeader, bytesMax: number): { 
  * Returns whether the frame's content is larger than `limit`, judged by the lengths in its blocks; false if a block is
  * incomplete. Throws ProtocolError if the header is invalid.
  */
-export function lz4ContentExceeds(bytes: Buffer, limit: number): boolean {
+export function lz4DecompressedSizeExceeds(bytes: Buffer, limit: number): boolean {
   const header = readLz4Header(bytes);
   let total = 0;
   for (let at = header.blocksAt; bytes.length - at >= 4; ) {

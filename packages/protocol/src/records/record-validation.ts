@@ -17,12 +17,12 @@ import {
   recordBatchHeaderBytes,
   timestampType,
 } from "./record-batch.ts";
-import { checkedRecordCount, decompressRecords, malformedRecordError } from "./record-view.ts";
+import { decompressRecords, malformedRecordError, readValidatedRecordCount } from "./record-view.ts";
 import {
-  exactSumBaseLimit,
   readVarint,
   readVarlong,
   readWideVarlong,
+  safeIntegerBaseLimit,
   varintCursor,
   wrappingInt64Sum,
 } from "./varint.ts";
@@ -208,10 +208,10 @@ export class IncrementalRecordValidator {
 
   #readHeader(): void {
     const found = this.#found;
-    const count = checkedRecordCount(this.#batch, this.#batchAt, found.end - found.at);
+    const count = readValidatedRecordCount(this.#batch, this.#batchAt, found.end - found.at);
     const base = recordBatch.baseTimestamp(this.#batch, this.#batchAt);
     this.#baseTimestamp = base;
-    this.#isPlainBase = typeof base === "number" && Math.abs(base) < exactSumBaseLimit;
+    this.#isPlainBase = typeof base === "number" && Math.abs(base) < safeIntegerBaseLimit;
     this.#walk.recordCount = count;
     found.count = count;
     found.noTimestampDelta = typeof base === "number" && this.#isPlainBase ? noTimestamp - base : Number.NaN;
@@ -328,7 +328,7 @@ function walkLengths(found: Findings, recordsMax: number): boolean {
     if (!(byte < 0x80)) {
       delta = readVarlong(bytes, at - 1, recordEnd);
       at = varintCursor.position;
-      if (!(delta < exactSumBaseLimit && delta > -exactSumBaseLimit)) hasWideDelta = true;
+      if (!(delta < safeIntegerBaseLimit && delta > -safeIntegerBaseLimit)) hasWideDelta = true;
     }
     if (delta !== noTimestampDelta) {
       if (delta > maxDelta) {

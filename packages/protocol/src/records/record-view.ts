@@ -17,10 +17,10 @@ import {
   timestampType,
 } from "./record-batch.ts";
 import {
-  exactSumBaseLimit,
   readVarint,
   readVarlong,
   readWideVarlong,
+  safeIntegerBaseLimit,
   varintCursor,
   wrappingInt64Sum,
 } from "./varint.ts";
@@ -152,7 +152,7 @@ export function decompressRecords(
 }
 
 /** Returns the batch's record count, after checking it against the size of the records. */
-export function checkedRecordCount(b: Buffer, at: number, recordsBytes: number): number {
+export function readValidatedRecordCount(b: Buffer, at: number, recordsBytes: number): number {
   const count = recordBatch.recordCount(b, at);
   if (count < 0 || count * recordBytesMin > recordsBytes) {
     throw new ProtocolError("recordCount", `invalid count of ${count} records for ${recordsBytes} bytes`);
@@ -201,7 +201,7 @@ export function visitRecords(
 ): boolean {
   const count =
     position.index === 0
-      ? checkedRecordCount(batch, batchAt, end - position.at)
+      ? readValidatedRecordCount(batch, batchAt, end - position.at)
       : recordBatch.recordCount(batch, batchAt);
   const until = Math.min(count, position.index + recordsMax);
   const baseOffset = recordBatch.baseOffset(batch, batchAt);
@@ -210,7 +210,7 @@ export function visitRecords(
   const logAppendTime = recordBatch.maxTimestamp(batch, batchAt);
   // If the base timestamp is not a small number, all timestamps are added with bigints.
   const plainBase =
-    typeof baseTimestamp === "number" && Math.abs(baseTimestamp) < exactSumBaseLimit ? baseTimestamp : Number.NaN;
+    typeof baseTimestamp === "number" && Math.abs(baseTimestamp) < safeIntegerBaseLimit ? baseTimestamp : Number.NaN;
   const view = new RecordView();
   view.bytes = bytes;
   let at = position.at;
@@ -233,7 +233,7 @@ export function visitRecords(
     }
     const sum = plainBase + delta;
     if (isLogAppendTime) view.timestamp = logAppendTime;
-    else if (sum < exactSumBaseLimit && sum > -exactSumBaseLimit) view.timestamp = sum;
+    else if (sum < safeIntegerBaseLimit && sum > -safeIntegerBaseLimit) view.timestamp = sum;
     else view.timestamp = wrappingInt64Sum(baseTimestamp, readWideVarlong(bytes, deltaAt));
     view.offsetDeltaStart = at;
     byte = bytes[at++] as number;

@@ -8,7 +8,7 @@ import fc from "fast-check";
 import { buildRecordBatch } from "./build-record-batch.ts";
 import { type Compression, compression, recordBatch } from "./record-batch.ts";
 import { forEachRecord, readRecords } from "./record-view.ts";
-import { batchWithoutRecords, RetainedRecordsBuilder } from "./retained-records.ts";
+import { batchWithoutRecords, CompactedBatchBuilder } from "./retained-records.ts";
 
 const options = { decompressedBytesMax: 1 << 20 };
 const bytes = fc.option(fc.uint8Array({ maxLength: 200, size: "max" }).map((array) => Buffer.from(array)));
@@ -23,7 +23,7 @@ const record = fc.record({
 });
 
 test("records retained by compaction are read back unchanged", () => {
-  const retained = new RetainedRecordsBuilder();
+  const retained = new CompactedBatchBuilder();
   fc.assert(
     fc.property(
       fc.array(fc.tuple(record, fc.boolean()), { minLength: 1, maxLength: 20, size: "max" }),

@@ -23,7 +23,7 @@ const none = -1;
 /** Larger batches get memory of their own. */
 const reusedBytesMax = 1024 * 1024;
 
-export class RetainedRecordsBuilder {
+export class CompactedBatchBuilder {
   #bytes: Buffer = Buffer.alloc(0);
   /**
    * The last rewritten batch, or a larger buffer. It is reused, because new memory for each batch would cause garbage

@@ -9,7 +9,7 @@
 
 import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
 import type { IncrementalDecompressor } from "./incremental-decompressor.ts";
-import { type CompressedBlockInput, type DecompressionCursor, dataViewOf } from "./lz4-block.ts";
+import { type CompressedBlockInput, type DecompressionCursor, toDataView } from "./lz4-block.ts";
 import { decompressSnappyBlock } from "./snappy-block.ts";
 
 const header = Buffer.from("82534e4150505900" + "00000001" + "00000001", "hex");
@@ -62,7 +62,7 @@ export class SnappyDecompressor implements IncrementalDecompressor {
   #isInBlock = false;
 
   constructor(bytes: Buffer, bytesMax: number) {
-    this.#input = { bytes, words: dataViewOf(bytes) };
+    this.#input = { bytes, words: toDataView(bytes) };
     this.#output = this.#input;
     this.#isFramed = isFramed(bytes);
     let total = 0;
@@ -80,7 +80,7 @@ export class SnappyDecompressor implements IncrementalDecompressor {
   }
 
   begin(memory: Buffer): void {
-    this.#output = { bytes: memory.subarray(0, this.memoryBytes), words: dataViewOf(memory) };
+    this.#output = { bytes: memory.subarray(0, this.memoryBytes), words: toDataView(memory) };
   }
 
   step(bytesMax: number): Buffer | undefined {
@@ -118,7 +118,7 @@ export class SnappyDecompressor implements IncrementalDecompressor {
 }
 
 /** Returns whether the sum of the blocks' claimed sizes exceeds `limit`. Throws ProtocolError. */
-export function snappyContentExceeds(bytes: Buffer, limit: number): boolean {
+export function snappyDecompressedSizeExceeds(bytes: Buffer, limit: number): boolean {
   const cursor: DecompressionCursor = { at: 0, end: bytes.length, base: 0, to: 0, limit: 0 };
   if (!isFramed(bytes)) return uncompressedLength(bytes, cursor) > limit;
   let total = 0;

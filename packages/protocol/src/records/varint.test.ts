@@ -4,10 +4,10 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { ProtocolError } from "../protocol-error.ts";
 import {
-  exactSumBaseLimit,
   readVarint,
   readVarlong,
   readWideVarlong,
+  safeIntegerBaseLimit,
   sizeOfVarint,
   sizeOfVarlong,
   varintCursor,
@@ -33,7 +33,7 @@ test("varints round-trip and their computed size equals their encoded length", (
 });
 
 test("varlongs round-trip, their computed size equals their encoded length, and safe integers are decoded as numbers", () => {
-  const small = fc.maxSafeInteger().filter((value) => Math.abs(value) < exactSumBaseLimit);
+  const small = fc.maxSafeInteger().filter((value) => Math.abs(value) < safeIntegerBaseLimit);
   const property = fc.property(fc.oneof(int64, small), (value) => {
     const b = Buffer.alloc(12);
     const end = writeVarlong(b, 1, value);

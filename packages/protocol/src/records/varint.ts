@@ -12,7 +12,7 @@ import { ProtocolError } from "../protocol-error.ts";
 export const varintCursor = { position: 0 };
 
 /** The sum of a delta and a base below this limit is exact with numbers. */
-export const exactSumBaseLimit = 2 ** 52;
+export const safeIntegerBaseLimit = 2 ** 52;
 
 const varintBytesMax = 5;
 const varlongBytesMax = 10;
@@ -78,7 +78,7 @@ export function wrappingInt64Sum(base: Int64, delta: bigint): Int64 {
 export function wrappingInt64Difference(value: Int64, base: Int64): Int64 {
   if (typeof value === "number" && typeof base === "number") {
     const difference = value - base;
-    if (difference > -exactSumBaseLimit && difference < exactSumBaseLimit) return difference;
+    if (difference > -safeIntegerBaseLimit && difference < safeIntegerBaseLimit) return difference;
   }
   return BigInt.asIntN(64, BigInt(value) - BigInt(base));
 }

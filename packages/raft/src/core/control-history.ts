@@ -63,7 +63,7 @@ export function latestKraftVersion(history: ControlRecordHistory): number {
  * Returns the values that a snapshot up to `endOffset` must contain. `voters` is undefined if the log contains no voter
  * set.
  */
-export function controlStateAt(
+export function votersAndKraftVersionAt(
   history: ControlRecordHistory,
   endOffset: number,
 ): { kraftVersion: number; voters: VoterSet | undefined } {

@@ -1,7 +1,7 @@
 /** The state of the quorum for DescribeQuorum. */
 import type { QuorumDescription, ReplicaStatus } from "../raft-client.ts";
 import { latestVoterSet } from "./control-history.ts";
-import { activeObservers, replicaProgressOf, voterEndOffset } from "./leading.ts";
+import { activeObservers, findReplicaProgress, voterEndOffset } from "./leading.ts";
 import type { RaftState } from "./state.ts";
 
 /** Returns undefined if this replica is not the leader. The leader's own row is always up to date, as in Kafka. */
@@ -15,7 +15,7 @@ export function describeQuorum(state: RaftState, nowMs: number): QuorumDescripti
     highWatermark: state.highWatermark ?? -1,
     voters: voters.map((voter): ReplicaStatus => {
       const isLeader = voter.key.id === state.local.key.id;
-      const progress = replicaProgressOf(role, voter.key);
+      const progress = findReplicaProgress(role, voter.key);
       return {
         replicaId: voter.key.id,
         directoryId: voter.key.directoryId,

@@ -5,13 +5,12 @@ import {
   becomeUnattached,
   isLocalVoter,
   randomElectionDeadlineMs,
-  transitionPersistingElection,
+  transitionAndPersistElectionState,
   transitionToRole,
-  votedKeyOf,
+  votedReplicaKey,
 } from "./roles.ts";
 import {
   type CandidateRole,
-  noTransition,
   type ProspectiveRole,
   type RaftEffect,
   type RaftInput,
@@ -19,6 +18,7 @@ import {
   type RaftState,
   type RaftStepContext,
   type RaftTransition,
+  unchangedStateTransition,
   type VoteTally,
 } from "./state.ts";
 import { isSameReplica } from "./voter-set.ts";
@@ -29,7 +29,7 @@ export function becomeProspective(state: RaftState, effects: RaftEffect[], momen
   const leaderId = "leaderId" in before ? before.leaderId : -1;
   const votes: VoteTally = { granting: [state.local.key.id], refusing: [] };
   const deadlineMs = randomElectionDeadlineMs(state, moment);
-  const role: RaftRole = { name: "prospective", leaderId, votedKey: votedKeyOf(state), votes, deadlineMs };
+  const role: RaftRole = { name: "prospective", leaderId, votedKey: votedReplicaKey(state), votes, deadlineMs };
   const next = transitionToRole(state, { role, epoch: state.epoch }, effects);
   return isMajority(next, votes.granting) ? elected(next, effects, moment) : next;
 }
@@ -60,16 +60,18 @@ export function handleVoteResponse(
 ): RaftTransition {
   const { role } = state;
   const expectedRole = isPreVote ? "prospective" : "candidate";
-  if (role.name !== expectedRole || epoch !== state.epoch) return noTransition(state);
+  if (role.name !== expectedRole || epoch !== state.epoch) return unchangedStateTransition(state);
   const { votes } = role;
-  if (votes.granting.includes(voterId) || votes.refusing.includes(voterId)) return noTransition(state);
+  if (votes.granting.includes(voterId) || votes.refusing.includes(voterId)) return unchangedStateTransition(state);
   const counted: VoteTally = isGranted
     ? { ...votes, granting: [...votes.granting, voterId] }
     : { ...votes, refusing: [...votes.refusing, voterId] };
   const next = { ...state, role: { ...role, votes: counted } };
   if (isMajority(next, counted.granting))
-    return transitionPersistingElection(state, (effects) => elected(next, effects, moment));
-  return noTransition(canStillWin(next, counted) ? next : { ...next, role: lost(next.role, state, moment) });
+    return transitionAndPersistElectionState(state, (effects) => elected(next, effects, moment));
+  return unchangedStateTransition(
+    canStillWin(next, counted) ? next : { ...next, role: lost(next.role, state, moment) },
+  );
 }
 
 function canStillWin({ history }: RaftState, { refusing }: VoteTally): boolean {
@@ -92,10 +94,10 @@ export function handleVoteRequest(
   moment: RaftStepContext,
 ): RaftTransition {
   const { candidate, epoch, isPreVote } = request;
-  return transitionPersistingElection(state, (effects) => {
+  return transitionAndPersistElectionState(state, (effects) => {
     const current = epoch > state.epoch ? becomeUnattached(state, { epoch }, effects, moment) : state;
     const isGranted = epoch === current.epoch && grants(current, request);
-    const votes = isGranted && !isPreVote && votedKeyOf(current) === undefined;
+    const votes = isGranted && !isPreVote && votedReplicaKey(current) === undefined;
     const next = votes ? voted(current, candidate, moment) : current;
     effects.push({ type: "respondToVote", isGranted });
     return next;
@@ -124,7 +126,7 @@ function grants(state: RaftState, request: Extract<RaftInput, { type: "voteReque
 }
 
 /** Returns the role if this replica can still win the election, else undefined. */
-export function activeCandidacyOf(state: RaftState): ProspectiveRole | CandidateRole | undefined {
+export function findActiveCandidacy(state: RaftState): ProspectiveRole | CandidateRole | undefined {
   const { role } = state;
   if (role.name !== "prospective" && role.name !== "candidate") return undefined;
   return isLocalVoter(state) && canStillWin(state, role.votes) ? role : undefined;

@@ -3,12 +3,12 @@ import assert from "node:assert";
 import { emptyControlRecordHistory, truncateHistoryFrom } from "./control-history.ts";
 import { historyWithControlRecords } from "./roles.ts";
 import {
-  noTransition,
   type RaftEffect,
   type RaftInput,
   type RaftState,
   type RaftStepContext,
   type RaftTransition,
+  unchangedStateTransition,
 } from "./state.ts";
 
 export function handleFetchResponse(
@@ -28,7 +28,12 @@ export function handleLogTruncated(
   { endOffset, lastEpoch }: Extract<RaftInput, { type: "truncated" }>,
 ): RaftTransition {
   assert(endOffset >= (state.highWatermark ?? 0), "committed records must not be truncated");
-  return noTransition({ ...state, endOffset, lastEpoch, history: truncateHistoryFrom(state.history, endOffset) });
+  return unchangedStateTransition({
+    ...state,
+    endOffset,
+    lastEpoch,
+    history: truncateHistoryFrom(state.history, endOffset),
+  });
 }
 
 export function handleSnapshotInstalled(
@@ -51,7 +56,7 @@ function withContact(state: RaftState, { monotonicMs }: RaftStepContext): RaftSt
 /** The high watermark is the leader's, but at most the end of the own log. */
 function withHighWatermark(state: RaftState, reported: number | undefined): RaftTransition {
   const offset = Math.min(reported ?? 0, state.endOffset);
-  if (reported === undefined || offset <= (state.highWatermark ?? -1)) return noTransition(state);
+  if (reported === undefined || offset <= (state.highWatermark ?? -1)) return unchangedStateTransition(state);
   const effects: RaftEffect[] = [{ type: "advanceHighWatermark", offset }];
   return { state: { ...state, highWatermark: offset }, effects };
 }

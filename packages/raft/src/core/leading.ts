@@ -9,7 +9,6 @@ import { historyWithControlRecords, isLocalVoter, randomElectionDeadlineMs, tran
 import {
   formatReplicaKey,
   type LeaderRole,
-  noTransition,
   type RaftEffect,
   type RaftInput,
   type RaftRole,
@@ -17,6 +16,7 @@ import {
   type RaftStepContext,
   type RaftTransition,
   type ReplicaProgress,
+  unchangedStateTransition,
 } from "./state.ts";
 import { isSameReplica, offsetReachedByMajority, type ReplicaKey, type Voter, withUpdatedVoter } from "./voter-set.ts";
 
@@ -112,7 +112,7 @@ export function handleRecordAppend(
 export function handleLogSynced(state: RaftState, endOffset: number): RaftTransition {
   const { role } = state;
   // Records of an earlier epoch may have been truncated since they were appended.
-  if (role.name !== "leader") return noTransition(state);
+  if (role.name !== "leader") return unchangedStateTransition(state);
   assert(endOffset <= state.endOffset, "the synced offset must not exceed what was appended");
   assert(role.durableOffset <= endOffset, "the synced offset must not decrease");
   return withHighWatermark({ ...state, role: { ...role, durableOffset: endOffset } });
@@ -126,9 +126,9 @@ export function handleReplicaFetch(
   moment: RaftStepContext,
 ): RaftTransition {
   const { role } = state;
-  if (role.name !== "leader" || key.id < 0 || key.id === state.local.key.id) return noTransition(state);
+  if (role.name !== "leader" || key.id < 0 || key.id === state.local.key.id) return unchangedStateTransition(state);
   const withContact = noteVoter(state, role, key, moment);
-  if (offset === undefined) return noTransition({ ...state, role: withContact });
+  if (offset === undefined) return unchangedStateTransition({ ...state, role: withContact });
   const replicas = new Map(role.replicas);
   replicas.set(formatReplicaKey(key), progressed(replicas.get(formatReplicaKey(key)), { key, offset, state, moment }));
   return withHighWatermark({ ...state, role: { ...withContact, replicas } });
@@ -175,17 +175,18 @@ function withHighWatermark(state: RaftState): RaftTransition {
     latestVoterSet(state.history).map((voter) => voterEndOffset(state, role, voter)),
   );
   // Records of earlier epochs are committed only together with one of the leader's own epoch (Raft, figure 8).
-  if (reached <= role.epochStartOffset || reached <= (state.highWatermark ?? -1)) return noTransition(state);
+  if (reached <= role.epochStartOffset || reached <= (state.highWatermark ?? -1))
+    return unchangedStateTransition(state);
   return { state: { ...state, highWatermark: reached }, effects: [{ type: "advanceHighWatermark", offset: reached }] };
 }
 
 /** Returns the durable end of a voter's log; -1 if it has not fetched yet. */
 export function voterEndOffset({ local }: RaftState, role: LeaderRole, { key }: Voter): number {
   if (key.id === local.key.id) return role.durableOffset;
-  return replicaProgressOf(role, key)?.endOffset ?? -1;
+  return findReplicaProgress(role, key)?.endOffset ?? -1;
 }
 
-export function replicaProgressOf({ replicas }: LeaderRole, key: ReplicaKey): ReplicaProgress | undefined {
+export function findReplicaProgress({ replicas }: LeaderRole, key: ReplicaKey): ReplicaProgress | undefined {
   return [...replicas.values()]
     .filter((replica) => isSameReplica(key, replica.key))
     .toSorted((left, right) => right.lastContactMs - left.lastContactMs)[0];

@@ -13,18 +13,18 @@ import {
 import type { ElectionState } from "./election-state.ts";
 import {
   type LoadedControlRecord,
-  noTransition,
   type RaftEffect,
   type RaftInput,
   type RaftRole,
   type RaftState,
   type RaftStepContext,
   type RaftTransition,
+  unchangedStateTransition,
 } from "./state.ts";
 import { endpointForListener, isSameReplica, isVoter, type ReplicaKey } from "./voter-set.ts";
 
 /** Runs `build`. If it changed the election state, that is persisted before all other effects except log lines. */
-export function transitionPersistingElection(
+export function transitionAndPersistElectionState(
   before: RaftState,
   build: (effects: RaftEffect[]) => RaftState,
 ): RaftTransition {
@@ -88,7 +88,7 @@ export function becomeUnattached(
   moment: RaftStepContext,
 ): RaftState {
   const { epoch, leaderId = -1 } = to;
-  const votedKey = to.votedKey ?? (epoch === state.epoch ? votedKeyOf(state) : undefined);
+  const votedKey = to.votedKey ?? (epoch === state.epoch ? votedReplicaKey(state) : undefined);
   const role: RaftRole = {
     name: "unattached",
     leaderId,
@@ -101,7 +101,7 @@ export function becomeUnattached(
 }
 
 /** Returns the replica that this one voted for in the current epoch. */
-export function votedKeyOf({ role, local }: RaftState): ReplicaKey | undefined {
+export function votedReplicaKey({ role, local }: RaftState): ReplicaKey | undefined {
   if (role.name === "candidate") return local.key;
   return "votedKey" in role ? role.votedKey : undefined;
 }
@@ -119,7 +119,7 @@ function becomeFollower(
   moment: RaftStepContext,
 ): RaftState {
   const { epoch, leaderId, leaderEndpoint } = leader;
-  const votedKey = epoch === state.epoch ? votedKeyOf(state) : undefined;
+  const votedKey = epoch === state.epoch ? votedReplicaKey(state) : undefined;
   const deadlineMs = moment.monotonicMs + state.timings.fetchTimeoutMs;
   const role: RaftRole = { name: "follower", leaderId, leaderEndpoint, votedKey, hasFetched: false, deadlineMs };
   const next = transitionToRole(state, { role, epoch }, effects);
@@ -139,15 +139,15 @@ export function handleNewerEpoch(
   { epoch, leaderId, leaderEndpoint }: Extract<RaftInput, { type: "epochSeen" }>,
   moment: RaftStepContext,
 ): RaftTransition {
-  if (epoch < state.epoch || state.role.name === "loading") return noTransition(state);
+  if (epoch < state.epoch || state.role.name === "loading") return unchangedStateTransition(state);
   const isOther = leaderId >= 0 && leaderId !== state.local.key.id;
   const endpoint = leaderEndpoint ?? voterEndpoint(state, leaderId);
   if (isOther && endpoint !== undefined && (epoch > state.epoch || seeksLeader(state.role))) {
     const leader = { epoch, leaderId, leaderEndpoint: endpoint };
-    return transitionPersistingElection(state, (effects) => becomeFollower(state, leader, effects, moment));
+    return transitionAndPersistElectionState(state, (effects) => becomeFollower(state, leader, effects, moment));
   }
-  if (epoch === state.epoch) return noTransition(state);
-  return transitionPersistingElection(state, (effects) => becomeUnattached(state, { epoch }, effects, moment));
+  if (epoch === state.epoch) return unchangedStateTransition(state);
+  return transitionAndPersistElectionState(state, (effects) => becomeUnattached(state, { epoch }, effects, moment));
 }
 
 function seeksLeader({ name }: RaftRole): boolean {
@@ -164,13 +164,14 @@ export function handleEndQuorumEpoch(
   { monotonicMs }: RaftStepContext,
 ): RaftTransition {
   const { role, timings } = state;
-  if (role.name !== "follower" || role.leaderId !== leaderId || state.epoch !== epoch) return noTransition(state);
+  if (role.name !== "follower" || role.leaderId !== leaderId || state.epoch !== epoch)
+    return unchangedStateTransition(state);
   const index = successors.findIndex((key) => isSameReplica(key, state.local.key));
   const { electionBackoffMaxMs: waitMsMax } = timings;
   const waitMs = index === -1 ? waitMsMax : (waitMsMax / 2 ** (successors.length - 1)) * 2 ** (index - 1);
   const deadlineMs = monotonicMs + (index === 0 ? 0 : Math.min(waitMsMax, waitMs));
   // With `hasFetched` false, it votes for the successors before it.
-  return noTransition({
+  return unchangedStateTransition({
     ...state,
     role: { ...role, hasFetched: false, deadlineMs: Math.min(role.deadlineMs, deadlineMs) },
   });
@@ -189,10 +190,10 @@ export function handleLeaderConnectionRefused(
   { monotonicMs }: RaftStepContext,
 ): RaftTransition {
   const { role, history, local } = state;
-  if (role.name !== "follower" || state.epoch !== epoch) return noTransition(state);
+  if (role.name !== "follower" || state.epoch !== epoch) return unchangedStateTransition(state);
   const before = latestVoterSet(history).filter(({ key }) => key.id !== role.leaderId && key.id < local.key.id);
   const deadlineMs = Math.min(role.deadlineMs, monotonicMs + (before.length + 1) * refusedLeaderStepMs);
-  return noTransition({ ...state, role: { ...role, hasFetched: false, deadlineMs } });
+  return unchangedStateTransition({ ...state, role: { ...role, hasFetched: false, deadlineMs } });
 }
 
 export function historyWithControlRecords(

@@ -252,6 +252,6 @@ export function formatReplicaKey({ id, directoryId }: ReplicaKey): string {
   return `${id} ${directoryId}`;
 }
 
-export function noTransition(state: RaftState): RaftTransition {
+export function unchangedStateTransition(state: RaftState): RaftTransition {
   return { state, effects: [] };
 }

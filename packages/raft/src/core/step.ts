@@ -42,12 +42,12 @@ import {
   historyWithControlRecords,
   isLocalVoter,
   randomElectionDeadlineMs,
-  transitionPersistingElection,
+  transitionAndPersistElectionState,
   transitionToRole,
   voterEndpoint,
 } from "./roles.ts";
 import type { ElectionTimings, RaftInput, RaftRole, RaftState, RaftStepContext, RaftTransition } from "./state.ts";
-import { noTransition } from "./state.ts";
+import { unchangedStateTransition } from "./state.ts";
 import { isVoter, kraftVersionMax, kraftVersionMin, type Voter, type VoterSet } from "./voter-set.ts";
 
 export function initialRaftState(options: {
@@ -73,7 +73,7 @@ export function applyRaftInput(state: RaftState, input: RaftInput, moment: RaftS
   switch (input.type) {
     case "controlRecordLoaded":
       assert(state.role.name === "loading", "control records must be loaded before the start");
-      return noTransition({ ...state, history: historyWithControlRecords(state.history, [input]) });
+      return unchangedStateTransition({ ...state, history: historyWithControlRecords(state.history, [input]) });
     case "start":
       return stepStart(state, input, moment);
     case "timePassed":
@@ -85,9 +85,9 @@ export function applyRaftInput(state: RaftState, input: RaftInput, moment: RaftS
     case "synced":
       return handleLogSynced(state, input.endOffset);
     case "snapshotTaken":
-      return noTransition({ ...state, history: trimHistoryBefore(state.history, input.endOffset) });
+      return unchangedStateTransition({ ...state, history: trimHistoryBefore(state.history, input.endOffset) });
     case "resign":
-      return transitionPersistingElection(state, (effects) => resignLeadership(state, effects, moment));
+      return transitionAndPersistElectionState(state, (effects) => resignLeadership(state, effects, moment));
     case "resignationAcknowledged":
       return stepResignationAcknowledged(state, input.voterId);
     case "voteRequested":
@@ -129,9 +129,9 @@ export function nextDeadlineMs(state: RaftState): number {
 }
 
 function stepTimePassed(state: RaftState, moment: RaftStepContext): RaftTransition {
-  if (nextDeadlineMs(state) > moment.monotonicMs) return noTransition(state);
+  if (nextDeadlineMs(state) > moment.monotonicMs) return unchangedStateTransition(state);
   const { role } = state;
-  return transitionPersistingElection(state, (effects) => {
+  return transitionAndPersistElectionState(state, (effects) => {
     switch (role.name) {
       case "leader":
         return resignLeadership(state, effects, moment);
@@ -148,8 +148,11 @@ function stepTimePassed(state: RaftState, moment: RaftStepContext): RaftTransiti
 
 function stepResignationAcknowledged(state: RaftState, voterId: number): RaftTransition {
   const { role } = state;
-  if (role.name !== "resigned") return noTransition(state);
-  return noTransition({ ...state, role: { ...role, unnotified: role.unnotified.filter(({ id }) => id !== voterId) } });
+  if (role.name !== "resigned") return unchangedStateTransition(state);
+  return unchangedStateTransition({
+    ...state,
+    role: { ...role, unnotified: role.unnotified.filter(({ id }) => id !== voterId) },
+  });
 }
 
 function stepStart(
@@ -162,7 +165,7 @@ function stepStart(
   const reason = reasonToRefuse(state, startsAs.epoch);
   if (reason !== undefined) return { state, effects: [{ type: "refuseStart", reason }] };
   const loaded = { ...state, endOffset: input.endOffset, lastEpoch: input.lastEpoch };
-  return transitionPersistingElection(loaded, (effects) => {
+  return transitionAndPersistElectionState(loaded, (effects) => {
     const begun = transitionToRole(loaded, startsAs, effects);
     const isAlone = latestVoterSet(state.history).length === 1 && isLocalVoter(state);
     if (!isAlone) {

@@ -18,7 +18,7 @@ import {
   isOtherClusterId,
   leaderEpochError,
   leaderResponseFields,
-  type ReplicaContext,
+  type RaftReplicaContext,
 } from "./replica.ts";
 
 const waitingFetchesMax = 10_000;
@@ -37,10 +37,10 @@ interface Fetched {
 const nothing = Buffer.alloc(0);
 
 export class QuorumFetchHandler {
-  readonly #replica: ReplicaContext;
+  readonly #replica: RaftReplicaContext;
   #waiting = new Set<() => void>();
 
-  constructor(replica: ReplicaContext) {
+  constructor(replica: RaftReplicaContext) {
     this.#replica = replica;
   }
 

@@ -9,16 +9,16 @@ import { errorByCode, errorCode, type Int64, ProtocolError } from "@samsa/protoc
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { FetchSnapshotResponse } from "@samsa/protocol/messages/fetch-snapshot-response";
 import { batchesUpToEpoch } from "@samsa/protocol/records";
-import { batchPositions, decodeControlRecords, readBatchOffsetRange } from "../batches.ts";
+import { decodeControlRecords, iterateBatchBytePositions, readBatchOffsetRange } from "../batches.ts";
 import type { ControlRecord } from "../control-records.ts";
 import { isLocalVoter } from "../core/roles.ts";
 import type { LoadedControlRecord, RaftState } from "../core/state.ts";
 import type { SnapshotId } from "../raft-client.ts";
-import { findEpochEndOffset, type ReplicaContext } from "./replica.ts";
+import { findEpochEndOffset, type RaftReplicaContext } from "./replica.ts";
 import { SnapshotDownload } from "./snapshot-download.ts";
 
 export interface FollowerReplicationOptions {
-  readonly replica: ReplicaContext;
+  readonly replica: RaftReplicaContext;
   /** Returns the control records of a snapshot. Throws if it is invalid. */
   readonly readSnapshot: (bytes: Buffer, id: SnapshotId) => readonly ControlRecord[];
   /** Resolves when all appends from this replica's time as leader are written. */
@@ -204,7 +204,7 @@ const expected: ReadonlySet<number> = new Set([
 function checkedControlRecords(batches: Buffer, startOffset: number): LoadedControlRecord[] {
   const loaded: LoadedControlRecord[] = [];
   let expectedOffset = startOffset;
-  for (const at of batchPositions(batches)) {
+  for (const at of iterateBatchBytePositions(batches)) {
     const { baseOffset, endOffset } = readBatchOffsetRange(batches, at);
     if (baseOffset !== expectedOffset)
       throw new ProtocolError("baseOffset", `is ${baseOffset} instead of ${expectedOffset}`);

@@ -6,8 +6,8 @@ import type { Timer } from "@samsa/env";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { batchBytesMax } from "../batches.ts";
 import { latestKraftVersion, latestVoterSet } from "../core/control-history.ts";
-import { activeCandidacyOf } from "../core/elections.ts";
-import { replicaProgressOf } from "../core/leading.ts";
+import { findActiveCandidacy } from "../core/elections.ts";
+import { findReplicaProgress } from "../core/leading.ts";
 import { isLocalVoter } from "../core/roles.ts";
 import type { RaftState } from "../core/state.ts";
 import { endpointForListener, isVoter, type ReplicaKey, type Voter, withUpdatedVoter } from "../core/voter-set.ts";
@@ -27,10 +27,10 @@ import {
   voteApi,
 } from "./messages.ts";
 import type { QuorumNetwork } from "./quorum-network.ts";
-import type { ReplicaContext } from "./replica.ts";
+import type { RaftReplicaContext } from "./replica.ts";
 
 export interface PeerRequestSenderOptions {
-  readonly replica: ReplicaContext;
+  readonly replica: RaftReplicaContext;
   readonly network: QuorumNetwork;
   readonly following: FollowerReplication;
   /** `controller.quorum.bootstrap.servers`, or the configured voters if that is empty. */
@@ -132,7 +132,7 @@ export class PeerRequestSender {
       return this.#others(state)
         .filter(
           ({ key }) =>
-            nowMs - (replicaProgressOf(role, key)?.lastContactMs ?? Number.NEGATIVE_INFINITY) >= this.#silenceMs,
+            nowMs - (findReplicaProgress(role, key)?.lastContactMs ?? Number.NEGATIVE_INFINITY) >= this.#silenceMs,
         )
         .map((voter) => this.#beginEpoch(state, voter));
     }
@@ -142,7 +142,7 @@ export class PeerRequestSender {
         ...this.#correct(state, role.leaderEndpoint),
         ...this.#join(state, role.leaderEndpoint),
       ];
-    const standing = activeCandidacyOf(state);
+    const standing = findActiveCandidacy(state);
     if (standing === undefined) return this.#findLeader(state);
     const { granting, refusing } = standing.votes;
     return this.#others(state)

@@ -11,13 +11,13 @@ import type { UpdateRaftVoterRequest } from "@samsa/protocol/messages/update-raf
 import type { VoteRequest } from "@samsa/protocol/messages/vote-request";
 import { describeQuorum } from "../core/describe.ts";
 import type { RaftState } from "../core/state.ts";
-import type { QuorumRequestContext, QuorumRequests } from "../raft-client.ts";
+import type { QuorumRequestContext, QuorumRequestHandlers } from "../raft-client.ts";
 import type { QuorumOptions } from "../raft-driver.ts";
 import { QuorumFetchHandler } from "./fetch-service.ts";
 import { FollowerReplication, type FollowerReplicationOptions } from "./follower-replication.ts";
 import { PeerRequestSender } from "./peer-requests.ts";
 import { buildDescribeQuorumResponse } from "./quorum-description.ts";
-import { type ReplicaContext, withListenerEndpoint } from "./replica.ts";
+import { keepLeaderEndpointForListener, type RaftReplicaContext } from "./replica.ts";
 import { VoteHandler } from "./vote-handler.ts";
 import { VoterChangeHandler } from "./voter-changes.ts";
 
@@ -25,8 +25,8 @@ export interface QuorumMemberOptions extends FollowerReplicationOptions {
   readonly quorum: QuorumOptions;
 }
 
-export class QuorumMember implements QuorumRequests {
-  readonly #replica: ReplicaContext;
+export class QuorumMember implements QuorumRequestHandlers {
+  readonly #replica: RaftReplicaContext;
   readonly #voting: VoteHandler;
   readonly #fetches: QuorumFetchHandler;
   readonly #changes: VoterChangeHandler;
@@ -106,23 +106,23 @@ export class QuorumMember implements QuorumRequests {
   }
 
   async vote(request: VoteRequest, { listenerName }: QuorumRequestContext) {
-    return withListenerEndpoint(listenerName, await this.#voting.vote(request));
+    return keepLeaderEndpointForListener(listenerName, await this.#voting.vote(request));
   }
 
   async beginQuorumEpoch(request: BeginQuorumEpochRequest, { listenerName }: QuorumRequestContext) {
-    return withListenerEndpoint(listenerName, await this.#voting.beginEpoch(request));
+    return keepLeaderEndpointForListener(listenerName, await this.#voting.beginEpoch(request));
   }
 
   async endQuorumEpoch(request: EndQuorumEpochRequest, { listenerName }: QuorumRequestContext) {
-    return withListenerEndpoint(listenerName, await this.#voting.endEpoch(request));
+    return keepLeaderEndpointForListener(listenerName, await this.#voting.endEpoch(request));
   }
 
   async fetch(request: FetchRequest, { listenerName, version }: QuorumRequestContext) {
-    return withListenerEndpoint(listenerName, await this.#fetches.fetch(request, version));
+    return keepLeaderEndpointForListener(listenerName, await this.#fetches.fetch(request, version));
   }
 
   async fetchSnapshot(request: FetchSnapshotRequest, { listenerName }: QuorumRequestContext) {
-    return withListenerEndpoint(listenerName, await this.#fetches.fetchSnapshot(request));
+    return keepLeaderEndpointForListener(listenerName, await this.#fetches.fetchSnapshot(request));
   }
 
   async addRaftVoter(request: AddRaftVoterRequest) {

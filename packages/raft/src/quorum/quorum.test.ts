@@ -1,7 +1,7 @@
 /** Several replicas with faults. `SAMSA_SEEDS=500` runs that many seeds, `SAMSA_SEED=7` a single one. */
 import assert from "node:assert";
 import { test } from "node:test";
-import { runWithRandomFaults } from "./random-faults.ts";
+import { runQuorumWithRandomFaults } from "./random-faults.ts";
 import { SimulatedQuorum } from "./simulated-quorum.ts";
 
 const { SAMSA_SEED: one, SAMSA_SEEDS: many } = process.env;
@@ -98,7 +98,7 @@ test("all quorum members end with the same log after random faults", async () =>
   let committed = 0;
   for (const seed of seeds) {
     try {
-      committed += await runWithRandomFaults(seed);
+      committed += await runQuorumWithRandomFaults(seed);
     } catch (error) {
       throw new Error(`seed ${seed}`, { cause: error });
     }

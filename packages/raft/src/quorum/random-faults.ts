@@ -6,7 +6,7 @@ import { SimulatedQuorum } from "./simulated-quorum.ts";
  * Injects faults for half a minute, then lets the quorum recover: there must be a leader, and all replicas must have
  * the same records. Returns how many were committed.
  */
-export async function runWithRandomFaults(seed: number): Promise<number> {
+export async function runQuorumWithRandomFaults(seed: number): Promise<number> {
   const quorum = new SimulatedQuorum({ seed, voters: seed % 2 === 0 ? 3 : 5, observers: 1 });
   const { random } = quorum;
   const anyone = () => quorum.members[random.integer(quorum.members.length)] ?? assert.fail();

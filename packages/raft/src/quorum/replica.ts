@@ -8,7 +8,7 @@ import type { Endpoint } from "../raft-client.ts";
 import type { ReplicatedLog } from "../replicated-log.ts";
 import type { SnapshotStore } from "../snapshot-store.ts";
 
-export interface ReplicaContext {
+export interface RaftReplicaContext {
   readonly world: World;
   readonly clusterId: string | null;
   readonly log: ReplicatedLog;
@@ -45,7 +45,7 @@ export function leaderEndpoints(state: RaftState): readonly Endpoint[] {
 }
 
 /**
- * Returns the fields of a response that identify the leader. `nodeEndpoints` contains all listeners: see `withListenerEndpoint`.
+ * Returns the fields of a response that identify the leader. `nodeEndpoints` contains all listeners: see `keepLeaderEndpointForListener`.
  */
 export function leaderResponseFields(state: RaftState) {
   const { leaderId, leaderEpoch } = knownLeader(state);
@@ -57,7 +57,7 @@ export function leaderResponseFields(state: RaftState) {
  * Returns the response with only the leader's endpoint for the listener that the request came to. While a cluster
  * changes from plaintext to TLS, its nodes use different listeners.
  */
-export function withListenerEndpoint<Response extends object>(
+export function keepLeaderEndpointForListener<Response extends object>(
   listenerName: string,
   response: Response & { readonly nodeEndpoints?: readonly Endpoint[] },
 ): Response {
@@ -67,7 +67,7 @@ export function withListenerEndpoint<Response extends object>(
 
 /** Returns the error for a request with that epoch; NONE if this replica is its leader. */
 export function leaderEpochError(
-  { state, isStopping }: Pick<ReplicaContext, "state" | "isStopping">,
+  { state, isStopping }: Pick<RaftReplicaContext, "state" | "isStopping">,
   epoch: number,
 ): number {
   if (epoch < state.epoch) return errorCode.FENCED_LEADER_EPOCH;
@@ -76,13 +76,13 @@ export function leaderEpochError(
   return isStopping ? errorCode.BROKER_NOT_AVAILABLE : errorCode.NONE;
 }
 
-export function isOtherClusterId({ clusterId }: Pick<ReplicaContext, "clusterId">, named: string | null): boolean {
+export function isOtherClusterId({ clusterId }: Pick<RaftReplicaContext, "clusterId">, named: string | null): boolean {
   return named !== null && clusterId !== null && named !== clusterId;
 }
 
 /** Returns the end offset of `epoch`, or of the latest epoch before it, in the written log. */
 export function findEpochEndOffset(
-  { log, snapshots }: Pick<ReplicaContext, "log" | "snapshots">,
+  { log, snapshots }: Pick<RaftReplicaContext, "log" | "snapshots">,
   epoch: number,
 ): { readonly epoch: number; readonly endOffset: number } {
   const isEmpty = log.endOffset === log.startOffset;

@@ -10,9 +10,15 @@ import type { World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { decodeMessage, type Encodable, encodeMessage, type MessageCodec, randomUuid } from "@samsa/protocol";
 import { formatMetadataDirectory } from "../format-metadata-directory.ts";
-import type { Endpoint, QuorumRequestContext, QuorumRequests, RaftClient, RaftListener } from "../raft-client.ts";
+import type {
+  Endpoint,
+  QuorumRequestContext,
+  QuorumRequestHandlers,
+  RaftClient,
+  RaftListener,
+} from "../raft-client.ts";
 import { createRaftClient } from "../raft-driver.ts";
-import { bytesSerde, MemoryLog } from "../testing.ts";
+import { bytesSerde, InMemoryReplicatedLog } from "../testing.ts";
 import type { QuorumApi, QuorumNetwork } from "./quorum-network.ts";
 
 const directory = "/data/__cluster_metadata-0";
@@ -31,7 +37,7 @@ interface Member {
   /** Its own listeners, and the name of the one that it uses to reach the others. Changes apply at its next start. */
   endpoints: readonly Endpoint[];
   listenerName: string;
-  log: MemoryLog;
+  log: InMemoryReplicatedLog;
   client: RaftClient<Buffer> | undefined;
   /** Whether it handles requests. */
   isStarted: boolean;
@@ -71,7 +77,7 @@ export class SimulatedQuorum {
       const host = `n${index + 1}`;
       const endpoint = { name: "CONTROLLER", host, port: 9093 };
       const directoryId = randomUuid(this.#test.random.bytes(16));
-      const log = new MemoryLog(this.#later(this.simulation.world(host)));
+      const log = new InMemoryReplicatedLog(this.#later(this.simulation.world(host)));
       const reached = { endpoint, endpoints: [endpoint], listenerName: endpoint.name };
       return { id: index + 1, host, directoryId, ...reached, log, client: undefined, isStarted: false, nextOffset: 0 };
     });
@@ -282,7 +288,7 @@ function recoded<T>(codec: MessageCodec<T>, message: Encodable<T>): T {
 
 /** Returns the response of a started replica; one that is still starting does not respond. */
 async function responseOf<Request, Response>(
-  requests: QuorumRequests,
+  requests: QuorumRequestHandlers,
   { request: { name, highestVersion } }: QuorumApi<Request, Response>,
   request: Request,
   listenerName: string,

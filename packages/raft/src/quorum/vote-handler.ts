@@ -5,12 +5,12 @@ import type { EndQuorumEpochRequest } from "@samsa/protocol/messages/end-quorum-
 import type { VoteRequest } from "@samsa/protocol/messages/vote-request";
 import { endpointForListener, isSameReplica, type ReplicaKey } from "../core/voter-set.ts";
 import { isOnlyMetadataPartition, metadataPartitionIndex, metadataTopic } from "./messages.ts";
-import { isOtherClusterId, leaderResponseFields, type ReplicaContext } from "./replica.ts";
+import { isOtherClusterId, leaderResponseFields, type RaftReplicaContext } from "./replica.ts";
 
 export class VoteHandler {
-  readonly #replica: ReplicaContext;
+  readonly #replica: RaftReplicaContext;
 
-  constructor(replica: ReplicaContext) {
+  constructor(replica: RaftReplicaContext) {
     this.#replica = replica;
   }
 

@@ -14,7 +14,7 @@ import type { RemoveRaftVoterRequest } from "@samsa/protocol/messages/remove-raf
 import type { UpdateRaftVoterRequest } from "@samsa/protocol/messages/update-raft-voter-request";
 import type { ControlRecord } from "../control-records.ts";
 import { latestKraftVersion, latestVoterSet, latestVoterSetOffset } from "../core/control-history.ts";
-import { replicaProgressOf } from "../core/leading.ts";
+import { findReplicaProgress } from "../core/leading.ts";
 import {
   endpointForListener,
   isSameReplica,
@@ -25,7 +25,13 @@ import {
   withUpdatedVoter,
 } from "../core/voter-set.ts";
 import type { QuorumNetwork } from "./quorum-network.ts";
-import { isOtherClusterId, knownLeader, leaderEndpoints, leaderEpochError, type ReplicaContext } from "./replica.ts";
+import {
+  isOtherClusterId,
+  knownLeader,
+  leaderEndpoints,
+  leaderEpochError,
+  type RaftReplicaContext,
+} from "./replica.ts";
 
 const kraftVersionFeature = "kraft.version";
 /** A replica may become a voter if it has caught up and has fetched within this time, as in Kafka. */
@@ -46,13 +52,13 @@ interface PendingChange {
 const done: VoterChangeResult = { errorCode: errorCode.NONE, errorMessage: null };
 
 export class VoterChangeHandler {
-  readonly #replica: ReplicaContext;
+  readonly #replica: RaftReplicaContext;
   readonly #network: QuorumNetwork;
   #pending: PendingChange | undefined;
   /** A change is being prepared: the new voter is queried for its supported versions. */
   #isPreparing = false;
 
-  constructor(replica: ReplicaContext, network: QuorumNetwork) {
+  constructor(replica: RaftReplicaContext, network: QuorumNetwork) {
     this.#replica = replica;
     this.#network = network;
   }
@@ -168,7 +174,7 @@ export class VoterChangeHandler {
     const voters: Voter[] = [];
     for (const voter of this.#voters) {
       const isLocal = voter.key.id === local.key.id;
-      const key = isLocal ? local.key : role.name === "leader" ? replicaProgressOf(role, voter.key)?.key : undefined;
+      const key = isLocal ? local.key : role.name === "leader" ? findReplicaProgress(role, voter.key)?.key : undefined;
       if (key === undefined) return voter.key.id;
       voters.push(isLocal ? local : { ...voter, key, kraftVersionMax });
     }
@@ -237,7 +243,7 @@ export class VoterChangeHandler {
 
   #lagging(key: ReplicaKey): VoterChangeResult | undefined {
     const { role } = this.#replica.state;
-    const progress = role.name === "leader" ? replicaProgressOf(role, key) : undefined;
+    const progress = role.name === "leader" ? findReplicaProgress(role, key) : undefined;
     const nowMs = this.#replica.world.clock.nowMs();
     const hasCaughtUp = progress !== undefined && progress.lastCaughtUpMs > 0;
     if (hasCaughtUp && nowMs - progress.lastFetchMs < caughtUpMsMax) return undefined;

@@ -2,6 +2,7 @@
 
 import { KafkaError } from "@samsa/client";
 import {
+  anyOfRule,
   checkOptions,
   functionRule,
   listRule,
@@ -11,7 +12,6 @@ import {
   requiredRule,
   secretStringRule,
   stringRule,
-  unionRule,
 } from "@samsa/client/internals";
 import type { Logger, TlsOptions, World } from "@samsa/env";
 
@@ -42,7 +42,7 @@ const defaultPort = ":8081";
 
 const rules: OptionRules<RegistryOptions> = {
   url: requiredRule(
-    unionRule(
+    anyOfRule(
       'the address of a registry, as "http://localhost:8081", or a list of them',
       stringRule,
       listRule(stringRule),
@@ -50,7 +50,7 @@ const rules: OptionRules<RegistryOptions> = {
   ),
   username: stringRule,
   password: secretStringRule,
-  token: { ...unionRule("a string or a function", stringRule, functionRule), isSecret: true },
+  token: { ...anyOfRule("a string or a function", stringRule, functionRule), isSecret: true },
   headers: objectRule,
   tls: objectRule,
   timeoutMs: minimumRule(0),

@@ -7,7 +7,7 @@ import { RegistryError } from "../registry-error.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import { schemaRecordValueToJson } from "../state/schema-value.ts";
 import type { SchemaVersion } from "../state/stored-schema.ts";
-import type { OperationResult } from "./operation-result.ts";
+import type { RegistryOperationResult } from "./operation-result.ts";
 import { findReferencingSchemas } from "./references.ts";
 import { requireWritableSubject } from "./settings.ts";
 
@@ -20,7 +20,7 @@ export function deleteSubject(
   state: RegistryState,
   subject: string,
   { isPermanent }: DeleteOptions,
-): OperationResult<number[]> {
+): RegistryOperationResult<number[]> {
   const versions = state.versionsOf(subject);
   if (versions.length === 0) throw new RegistryError(40401, `Subject '${subject}' not found.`);
   requireWritableSubject(state, subject);
@@ -46,7 +46,7 @@ export function deleteVersion(
   state: RegistryState,
   { subject, version, isDeleted, identified }: SchemaVersion,
   { isPermanent }: DeleteOptions,
-): OperationResult<number> {
+): RegistryOperationResult<number> {
   requireWritableSubject(state, subject);
   const schema = { subject, version, isDeleted, identified };
   if (isPermanent) {

@@ -5,7 +5,7 @@ import { InvalidSchema, type ParsedSchema, parseSchema } from "../schemas/index.
 import type { RegistryState } from "../state/registry-state.ts";
 import { computeSchemaGuid } from "../state/schema-guid.ts";
 import type { SchemaContent, SchemaWithId } from "../state/stored-schema.ts";
-import { referencedSchemaTextsOf } from "./references.ts";
+import { collectReferencedSchemaTexts } from "./references.ts";
 
 /** The maximum number of parsed schemas in the cache. */
 const parsedMax = 500;
@@ -25,7 +25,7 @@ export class ParsedSchemaCache {
     { schemaType, schema, references }: SchemaContent,
     { isStored }: { readonly isStored: boolean },
   ): ParsedSchema {
-    const dependencies = referencedSchemaTextsOf(this.#state, context, references);
+    const dependencies = collectReferencedSchemaTexts(this.#state, context, references);
     const isLimited =
       this.#state.schemaOfContent(context, computeSchemaGuid({ schemaType, schema, references })) === undefined;
     try {
@@ -48,7 +48,7 @@ export class ParsedSchemaCache {
           schemaType,
           schema,
           references,
-          dependencies: referencedSchemaTextsOf(this.#state, stored.context, references),
+          dependencies: collectReferencedSchemaTexts(this.#state, stored.context, references),
         },
         { isStored: true },
       );

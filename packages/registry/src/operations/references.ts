@@ -37,7 +37,7 @@ function referredVersion(state: RegistryState, context: string, reference: Schem
 }
 
 /** Returns the texts of all schemas that are needed, also indirectly, by the names of their references. */
-export function referencedSchemaTextsOf(
+export function collectReferencedSchemaTexts(
   state: RegistryState,
   context: string,
   references: readonly SchemaReference[],

@@ -8,7 +8,7 @@ import { schemaRecordValueToJson } from "../state/schema-value.ts";
 import type { SchemaContent, SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
 import { parseQualifiedSubject } from "../state/subject-name.ts";
 import { findIncompatibilities, incompatibleSchemaError } from "./check-compatibility.ts";
-import type { OperationResult } from "./operation-result.ts";
+import type { RegistryOperationResult } from "./operation-result.ts";
 import type { ParsedSchemaCache } from "./parsed-schema-cache.ts";
 import { resolveReferences } from "./references.ts";
 import { effectiveSubjectConfig, requireWritableSubject } from "./settings.ts";
@@ -47,7 +47,7 @@ export function registerSchema(
   subject: string,
   request: SchemaRequest,
   { normalize }: NormalizeOptions,
-): OperationResult<RegisteredSchema> {
+): RegistryOperationResult<RegisteredSchema> {
   requireValidSubjectName(subject);
   const mode = requireWritableSubject(state, subject);
   const config = effectiveSubjectConfig(state, subject);
@@ -127,7 +127,7 @@ function importSchema(
   { state, known }: RegistryContext,
   subject: string,
   request: SchemaRequest,
-): OperationResult<RegisteredSchema> {
+): RegistryOperationResult<RegisteredSchema> {
   const { id = 0, schemaType, schema, references, metadata, ruleSet } = request;
   if (id <= 0)
     throw new RegistryError(42205, `Subject ${subject} is in import mode, which requires an id for each schema.`);
@@ -156,7 +156,7 @@ interface NewVersion {
 function store(
   state: RegistryState,
   { subject, version, id, content, identified }: NewVersion,
-): OperationResult<RegisteredSchema> {
+): RegistryOperationResult<RegisteredSchema> {
   if (state.schemaCount >= schemasMax)
     throw new RegistryError(50001, `This registry has reached its limit of ${schemasMax} schemas.`);
   if (id > numberMax)

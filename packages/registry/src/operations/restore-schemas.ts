@@ -6,7 +6,7 @@ import { computeSchemaGuid } from "../state/schema-guid.ts";
 import { schemaRecordValueToJson } from "../state/schema-value.ts";
 import type { SchemaVersion } from "../state/stored-schema.ts";
 import { normalizeSubjectName } from "../state/subject-name.ts";
-import type { OperationResult } from "./operation-result.ts";
+import type { RegistryOperationResult } from "./operation-result.ts";
 
 export interface RestoreResult {
   /** The number of versions that were added. */
@@ -21,7 +21,7 @@ export interface RestoreResult {
 export function restoreSchemas(
   state: RegistryState,
   saved: readonly SchemasTopicRecord[],
-): OperationResult<RestoreResult> {
+): RegistryOperationResult<RestoreResult> {
   const old = new RegistryState();
   const valid = saved.filter((record) => replays(old, record));
   old.replay(state.idsRecord);

@@ -6,7 +6,7 @@ import { createStoredRecord, type JsonObject } from "../records/stored-record.ts
 import { RegistryError } from "../registry-error.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import { defaultSchemaContext, formatQualifiedSubject, parseQualifiedSubject } from "../state/subject-name.ts";
-import type { OperationResult } from "./operation-result.ts";
+import type { RegistryOperationResult } from "./operation-result.ts";
 
 export const compatibilityLevels = [
   "NONE",
@@ -81,7 +81,7 @@ export function setConfig(
   state: RegistryState,
   subject: string | undefined,
   update: SubjectConfigUpdate,
-): OperationResult<JsonObject> {
+): RegistryOperationResult<JsonObject> {
   const { level, normalize } = update;
   const value = {
     ...(subject === undefined ? { compatibilityLevel: defaultLevel } : {}),
@@ -93,7 +93,7 @@ export function setConfig(
 }
 
 /** Returns the deleted setting. */
-export function deleteConfig(state: RegistryState, subject: string | undefined): OperationResult<JsonObject> {
+export function deleteConfig(state: RegistryState, subject: string | undefined): RegistryOperationResult<JsonObject> {
   const set = state.config(subject);
   if (set === undefined && subject !== undefined) throw noSubjectConfigError(subject);
   const records = state.deletionsOf({ keytype: "CONFIG", subject: subject ?? null });
@@ -104,7 +104,7 @@ export function setMode(
   state: RegistryState,
   subject: string | undefined,
   { mode, isForced }: { readonly mode: RegistryMode; readonly isForced: boolean },
-): OperationResult<RegistryMode> {
+): RegistryOperationResult<RegistryMode> {
   if (mode === "IMPORT" && !isForced) {
     const names = subject === undefined ? [...state.subjects] : [subject];
     const used = names.find((name) => state.versionsOf(name).some(({ isDeleted }) => !isDeleted));
@@ -118,7 +118,7 @@ export function setMode(
 }
 
 /** Returns the deleted setting. */
-export function deleteMode(state: RegistryState, subject: string | undefined): OperationResult<string> {
+export function deleteMode(state: RegistryState, subject: string | undefined): RegistryOperationResult<string> {
   const set = state.mode(subject);
   if (set === undefined && subject !== undefined) throw noSubjectModeError(subject);
   return { records: state.deletionsOf({ keytype: "MODE", subject: subject ?? null }), result: set ?? defaultMode };

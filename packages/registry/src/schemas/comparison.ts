@@ -1,11 +1,11 @@
 /** Shared by all formats when they compare two schemas, whose types may be recursive. */
 
 import type { Incompatibility } from "./schema.ts";
-import { WorkBudget } from "./work-budget.ts";
+import { SchemaComplexityLimiter } from "./work-budget.ts";
 
 export class SchemaComparison<Type> {
   readonly #compared = new Map<Type, Map<Type, readonly Incompatibility[]>>();
-  readonly #effort = new WorkBudget();
+  readonly #effort = new SchemaComplexityLimiter();
 
   /** Counts one step of work that grows with both schemas. Throws InvalidSchema above the limit. */
   step(): void {

@@ -2,7 +2,7 @@
  * Parses and formats JSON schemas, with limits. Numbers keep their exact text, such as `1.0` or 2^63. Comments are
  * allowed, as in Java's Avro.
  */
-import { type ExactNumber, isExactNumber, isPlainObject, parseExactJson } from "@samsa/values";
+import { isPlainObject, isRawJsonNumber, parseExactJson, type RawJsonNumber } from "@samsa/values";
 import { InvalidSchema, type SchemaType } from "./schema.ts";
 
 /** More than the default maximum size of a record in `_schemas`. */
@@ -14,9 +14,9 @@ export type JsonValue = null | boolean | string | JsonNumber | readonly JsonValu
 export interface JsonObject {
   readonly [name: string]: JsonValue | undefined;
 }
-export type JsonNumber = ExactNumber;
+export type JsonNumber = RawJsonNumber;
 
-export const isJsonNumber: (value: unknown) => value is JsonNumber = isExactNumber;
+export const isJsonNumber: (value: unknown) => value is JsonNumber = isRawJsonNumber;
 
 export function isJsonObject(value: unknown): value is JsonObject {
   return isPlainObject(value);

@@ -6,7 +6,7 @@ const stepsMax = 100_000;
 /** The maximum nesting depth. The stack has room for several times as much. */
 const depthMax = 250;
 
-export class WorkBudget {
+export class SchemaComplexityLimiter {
   #steps = 0;
   #depth = 0;
 

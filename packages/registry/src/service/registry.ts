@@ -4,7 +4,7 @@
  */
 import { KafkaError } from "@samsa/client";
 import type { Logger } from "@samsa/env";
-import type { OperationResult } from "../operations/operation-result.ts";
+import type { RegistryOperationResult } from "../operations/operation-result.ts";
 import { ParsedSchemaCache } from "../operations/parsed-schema-cache.ts";
 import type { RegistryContext } from "../operations/register-schema.ts";
 import { RegistryError } from "../registry-error.ts";
@@ -75,7 +75,7 @@ export class RegistryService {
    * done, and again if another registry has written in between. Rejects with NotPrimaryError if this registry may not
    * write.
    */
-  async change<Result>(decide: (parts: RegistryContext) => OperationResult<Result>): Promise<Result> {
+  async change<Result>(decide: (parts: RegistryContext) => RegistryOperationResult<Result>): Promise<Result> {
     if (this.#waiting >= waitingMax) throw new RegistryError(503, "Too many writes are pending. Retry later.");
     this.#waiting++;
     const execution = this.#last.then(() => this.#execute(decide));
@@ -95,7 +95,7 @@ export class RegistryService {
     await close();
   }
 
-  async #execute<Result>(decide: (parts: RegistryContext) => OperationResult<Result>): Promise<Result> {
+  async #execute<Result>(decide: (parts: RegistryContext) => RegistryOperationResult<Result>): Promise<Result> {
     const { log } = this.#options;
     for (let tries = 1; ; tries++) {
       await this.#requirePrimary();

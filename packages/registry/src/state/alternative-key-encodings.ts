@@ -3,7 +3,7 @@
  * schema would reappear if only one of them were deleted.
  */
 
-export class AlternativeKeyEncodings {
+export class LegacyRecordKeyTracker {
   /** Canonical spelling → other spellings whose last record is not a deletion. */
   readonly #others = new Map<string, Set<string>>();
   /** Keys that must still be deleted, because only another spelling was deleted. */

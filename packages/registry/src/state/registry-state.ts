@@ -5,7 +5,7 @@
  */
 import { decodeSchemasTopicKey, encodeSchemasTopicKey, type SchemasTopicKey } from "../records/record-key.ts";
 import { createTombstone, type JsonObject, type SchemasTopicRecord } from "../records/stored-record.ts";
-import { AlternativeKeyEncodings } from "./alternative-key-encodings.ts";
+import { LegacyRecordKeyTracker } from "./alternative-key-encodings.ts";
 import { computeSchemaGuid } from "./schema-guid.ts";
 import { readSchemaRecordValue, type SchemaRecordValue } from "./schema-value.ts";
 import type { SchemaVersion, SchemaWithId } from "./stored-schema.ts";
@@ -39,7 +39,7 @@ export class RegistryState {
   readonly #contexts = new Map<string, Context>([[defaultSchemaContext, newContext()]]);
   readonly #configs = new Map<string, JsonObject>();
   readonly #modes = new Map<string, string>();
-  readonly #spellings = new AlternativeKeyEncodings();
+  readonly #spellings = new LegacyRecordKeyTracker();
   /** Schemas that other registries have written, perhaps with a different text. Removed when they have been parsed. */
   readonly foreignSchemas: Set<SchemaWithId> = new Set();
   #schemaCount = 0;

@@ -57,10 +57,10 @@ export interface AnnotatedField extends Field {
 }
 
 /** The type of values that have no other type. */
-export const inlineJsonType: AnnotatedType = { kind: "json", encoding: "inline" };
+export const fallbackJsonType: AnnotatedType = { kind: "json", encoding: "inline" };
 
 /** The fields of the entries of a map with the encoding `entries`. */
-export function mapEntryFieldsOf({ keys, values, areValuesRequired }: AnnotatedMap): AnnotatedStruct {
+export function mapTypeToEntryStruct({ keys, values, areValuesRequired }: AnnotatedMap): AnnotatedStruct {
   return {
     kind: "struct",
     fields: [
@@ -70,8 +70,8 @@ export function mapEntryFieldsOf({ keys, values, areValuesRequired }: AnnotatedM
   };
 }
 
-/** The opposite of `mapEntryFieldsOf`. Undefined if the type has other fields than `key` and `value`. */
-export function mapTypeOfEntryStruct(entry: AnnotatedType): AnnotatedMap | undefined {
+/** The opposite of `mapTypeToEntryStruct`. Undefined if the type has other fields than `key` and `value`. */
+export function entryStructToMapType(entry: AnnotatedType): AnnotatedMap | undefined {
   if (entry.kind !== "struct" || entry.fields.length !== 2) return undefined;
   const [key, value] = ["key", "value"].map((name) => entry.fields.find((field) => field.name === name));
   if (key === undefined || value === undefined) return undefined;

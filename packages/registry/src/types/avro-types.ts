@@ -8,7 +8,7 @@ import {
   isAvroNamedType,
 } from "../schemas/avro/avro-type.ts";
 import { avroFieldDefaultValue, isUnionWrapped, unionBranchName } from "../schemas/avro/plain-values.ts";
-import { type AnnotatedField, type AnnotatedType, inlineJsonType, mapTypeOfEntryStruct } from "./annotated-type.ts";
+import { type AnnotatedField, type AnnotatedType, entryStructToMapType, fallbackJsonType } from "./annotated-type.ts";
 import {
   applyConnectAnnotations,
   readConnectAnnotations,
@@ -35,7 +35,7 @@ const kinds = {
 /** The record name that Connect uses if its schema has none. */
 const namelessRecord = /^io\.confluent\.connect\.avro\.ConnectDefault/;
 
-export function typeOfAvro(type: AvroType, cache: Graph = new SchemaTypeCache()): AnnotatedType {
+export function avroToAnnotatedType(type: AvroType, cache: Graph = new SchemaTypeCache()): AnnotatedType {
   if (type.kind === "union") return unionOf(type, cache);
   return cache.expandableTypeOf(type, (graph) => {
     const connect = readConnectAnnotations(type.properties);
@@ -52,14 +52,14 @@ export function typeOfAvro(type: AvroType, cache: Graph = new SchemaTypeCache())
 function physicalTypeOf(type: SingleType, graph: Graph): AnnotatedType {
   switch (type.kind) {
     case "null":
-      return inlineJsonType;
+      return fallbackJsonType;
     case "array": {
-      const items = typeOfAvro(type.items, graph);
-      const map = isMapEntry(type.items) ? mapTypeOfEntryStruct(items) : undefined;
+      const items = avroToAnnotatedType(type.items, graph);
+      const map = isMapEntry(type.items) ? entryStructToMapType(items) : undefined;
       return map ?? { kind: "list", items, areItemsRequired: !isNullable(type.items) };
     }
     case "map": {
-      const values = typeOfAvro(type.values, graph);
+      const values = avroToAnnotatedType(type.values, graph);
       return { kind: "map", keys: { kind: "string" }, values, areValuesRequired: !isNullable(type.values) };
     }
     case "record":
@@ -82,7 +82,7 @@ function fieldOf(field: AvroField, graph: Graph): AnnotatedField {
   const value = avroFieldDefaultValue(field);
   return {
     name: field.name,
-    type: typeOfAvro(field.type, graph),
+    type: avroToAnnotatedType(field.type, graph),
     isRequired: value === undefined && !isNullable(field.type),
     isNullable: isNullable(field.type),
     ...(value === undefined || isNullable(field.type) ? {} : { hasPresence: false }),
@@ -98,15 +98,15 @@ function isNullable(type: AvroType): boolean {
 function unionOf(union: AvroUnionType, graph: Graph): AnnotatedType {
   const types = union.branches.filter(({ kind }) => kind !== "null");
   const [first, second] = types;
-  if (first === undefined) return inlineJsonType;
-  if (second === undefined) return typeOfAvro(first, graph);
+  if (first === undefined) return fallbackJsonType;
+  if (second === undefined) return avroToAnnotatedType(first, graph);
   const shortNames = types.map((type) => (isAvroNamedType(type) ? type.name : type.kind));
   const areUnique = new Set(shortNames).size === types.length;
   const branches = graph.limited(
     types.map((type, index) => ({
       name: (areUnique ? shortNames[index] : undefined) ?? unionBranchName(type),
       property: unionBranchName(type),
-      type: typeOfAvro(type, graph),
+      type: avroToAnnotatedType(type, graph),
     })),
   );
   return { kind: "union", branches, encoding: isUnionWrapped(union) ? "named" : undefined };

@@ -1,5 +1,5 @@
 /** Reads Kafka Connect's annotations, which all three formats have under the same names, and applies them. */
-import { type DecimalType, decimalDigitsMax, typeOfConnectName } from "@samsa/values";
+import { type DecimalType, decimalDigitsMax, typeOfConnectLogicalName } from "@samsa/values";
 import { isJsonNumber, isJsonObject } from "../schemas/json-text.ts";
 import type { AnnotatedType, ConnectAnnotations } from "./annotated-type.ts";
 
@@ -28,7 +28,7 @@ export function applyConnectAnnotations(base: AnnotatedType, connect: ConnectAnn
   if (Object.values(connect).every((value) => value === undefined)) return base;
   const isNarrow = base.kind === "int32" && (connect.type === "int8" || connect.type === "int16");
   const plain: AnnotatedType = isNarrow ? { kind: connect.type as "int8", encoding: base.encoding } : base;
-  const named = connect.name === undefined ? undefined : typeOfConnectName(connect.name, connect.parameters);
+  const named = connect.name === undefined ? undefined : typeOfConnectLogicalName(connect.name, connect.parameters);
   if (named === undefined || !canRepresent(plain, named)) return { ...plain, connect };
   return { ...named, connect, base: { ...plain, connect } };
 }

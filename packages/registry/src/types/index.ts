@@ -4,9 +4,9 @@ import { parseJsonSchema } from "../schemas/json/index.ts";
 import { messageTypeAtIndexes, messageTypeByName, parseProtobuf } from "../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import type { AnnotatedType } from "./annotated-type.ts";
-import { typeOfAvro } from "./avro-types.ts";
+import { avroToAnnotatedType } from "./avro-types.ts";
 import { JsonSchemaTypeMapper } from "./json-types.ts";
-import { typeOfProtobufMessage } from "./protobuf-types.ts";
+import { protobufToAnnotatedType } from "./protobuf-types.ts";
 
 export type { AnnotatedField, AnnotatedType } from "./annotated-type.ts";
 export { createNullFieldRemover } from "./omit-nulls.ts";
@@ -18,14 +18,14 @@ export { generateSchemaText } from "./text/schema-text.ts";
  * message by its indexes or its name; the default is the first one. Throws if the schema is invalid or has no such
  * message.
  */
-export function typeOfSchema(source: SchemaSource, message?: readonly number[] | string): AnnotatedType {
-  if (source.schemaType === "AVRO") return typeOfAvro(parseAvro(source, { isStored: true }).type);
+export function schemaToAnnotatedType(source: SchemaSource, message?: readonly number[] | string): AnnotatedType {
+  if (source.schemaType === "AVRO") return avroToAnnotatedType(parseAvro(source, { isStored: true }).type);
   if (source.schemaType === "JSON") {
     const { root, documents } = parseJsonSchema(source);
     return new JsonSchemaTypeMapper(documents).typeOf(root);
   }
   const schema = parseProtobuf(source);
-  return typeOfProtobufMessage(
+  return protobufToAnnotatedType(
     typeof message === "object" ? messageTypeAtIndexes(schema, message) : messageTypeByName(schema, message),
   );
 }

@@ -4,7 +4,7 @@ import {
   type JsonSchemaObject,
   type JsonSchemaRefResolver,
 } from "../schemas/json/json-documents.ts";
-import { type AnnotatedField, type AnnotatedType, inlineJsonType, mapTypeOfEntryStruct } from "./annotated-type.ts";
+import { type AnnotatedField, type AnnotatedType, entryStructToMapType, fallbackJsonType } from "./annotated-type.ts";
 import {
   applyConnectAnnotations,
   readConnectAnnotations,
@@ -40,7 +40,7 @@ export class JsonSchemaTypeMapper {
   }
 
   typeOf(schema: unknown): AnnotatedType {
-    return isJsonSchemaObject(schema) ? this.#graph.typeOf(schema, () => this.#build(schema)) : inlineJsonType;
+    return isJsonSchemaObject(schema) ? this.#graph.typeOf(schema, () => this.#build(schema)) : fallbackJsonType;
   }
 
   #build(schema: JsonSchemaObject): AnnotatedType {
@@ -68,23 +68,23 @@ export class JsonSchemaTypeMapper {
     alternatives: readonly unknown[],
     type: AnnotatedType,
   ): AnnotatedType {
-    if (!this.#mayCopy([type, ...alternatives.map((each) => this.typeOf(each))])) return inlineJsonType;
+    if (!this.#mayCopy([type, ...alternatives.map((each) => this.typeOf(each))])) return fallbackJsonType;
     const all = new Map(fields.map((field) => [field.name, field]));
     for (const alternative of alternatives.map((each) => this.typeOf(each)))
       for (const { name } of alternative.kind === "struct" ? alternative.fields : [])
-        if (!all.has(name)) all.set(name, { name, type: inlineJsonType, isNullable: false });
+        if (!all.has(name)) all.set(name, { name, type: fallbackJsonType, isNullable: false });
     return { kind: "struct", fields: [...all.values()], connect: type.connect };
   }
 
   /** A value matches all the types, so any of them describes it. Structs contribute their fields. */
   #intersection(types: readonly AnnotatedType[]): AnnotatedType {
-    const typed = types.filter((type) => type !== inlineJsonType);
+    const typed = types.filter((type) => type !== fallbackJsonType);
     const structs = typed.filter((type) => type.kind === "struct");
-    if (structs.length < 2) return structs[0] ?? typed[0] ?? inlineJsonType;
-    if (!this.#mayCopy(structs)) return inlineJsonType;
+    if (structs.length < 2) return structs[0] ?? typed[0] ?? fallbackJsonType;
+    if (!this.#mayCopy(structs)) return fallbackJsonType;
     const fields = new Map<string, AnnotatedField>();
     for (const field of structs.flatMap((struct) => struct.fields))
-      if ((fields.get(field.name)?.type ?? inlineJsonType) === inlineJsonType) fields.set(field.name, field);
+      if ((fields.get(field.name)?.type ?? fallbackJsonType) === fallbackJsonType) fields.set(field.name, field);
     return { kind: "struct", fields: this.#graph.limited([...fields.values()]), connect: structs[0]?.connect };
   }
 
@@ -101,24 +101,26 @@ export class JsonSchemaTypeMapper {
   #ofNames(schema: JsonSchemaObject, names: readonly string[]): AnnotatedType {
     const connect = readConnectAnnotations({ ...schema, "connect.name": schema.title });
     const types = names.filter((name) => name !== "null").map((name) => this.#ofName(schema, name));
-    return this.#union(types.map((type) => (type === inlineJsonType ? type : applyConnectAnnotations(type, connect))));
+    return this.#union(
+      types.map((type) => (type === fallbackJsonType ? type : applyConnectAnnotations(type, connect))),
+    );
   }
 
   /** Branches must differ in JSON's own types, because a value does not name its branch. */
   #union(types: readonly AnnotatedType[]): AnnotatedType {
     const [first] = types;
-    if (first === undefined || types.includes(inlineJsonType)) return inlineJsonType;
+    if (first === undefined || types.includes(fallbackJsonType)) return fallbackJsonType;
     if (types.length === 1) return first;
     const byName = Map.groupBy(
       types.flatMap((type) => (type.kind === "union" ? type.branches.map((branch) => branch.type) : [type])),
       jsonNameOf,
     );
-    const branches = Array.from(byName, ([name, [type = inlineJsonType, ...more]]) => ({
+    const branches = Array.from(byName, ([name, [type = fallbackJsonType, ...more]]) => ({
       name,
-      type: more.length === 0 ? type : (widestTypes[name] ?? inlineJsonType),
+      type: more.length === 0 ? type : (widestTypes[name] ?? fallbackJsonType),
     }));
-    if (branches.some(({ type }) => type === inlineJsonType)) return inlineJsonType;
-    if (branches.length === 1) return branches[0]?.type ?? inlineJsonType;
+    if (branches.some(({ type }) => type === fallbackJsonType)) return fallbackJsonType;
+    if (branches.length === 1) return branches[0]?.type ?? fallbackJsonType;
     // An integer also fits a number.
     const isNumber = ({ name }: AnnotatedField) => Number(name === "number" && byName.has("integer"));
     return { kind: "union", branches: this.#graph.limited(branches.toSorted((a, b) => isNumber(a) - isNumber(b))) };
@@ -144,23 +146,23 @@ export class JsonSchemaTypeMapper {
       case "object":
         return this.#ofObject(schema);
       default:
-        return inlineJsonType;
+        return fallbackJsonType;
     }
   }
 
   #ofArray(schema: JsonSchemaObject): AnnotatedType {
-    if (Array.isArray(schema.items) || schema.prefixItems !== undefined) return inlineJsonType;
+    if (Array.isArray(schema.items) || schema.prefixItems !== undefined) return fallbackJsonType;
     const items = this.typeOf(schema.items);
-    const map = schema["connect.type"] === "map" ? mapTypeOfEntryStruct(items) : undefined;
+    const map = schema["connect.type"] === "map" ? entryStructToMapType(items) : undefined;
     return map ?? { kind: "list", items, areItemsRequired: this.#notNull.has(schema.items) };
   }
 
   #ofObject(schema: JsonSchemaObject): AnnotatedType {
     const { properties, additionalProperties, patternProperties, required } = schema;
     const entries = Object.entries(isJsonSchemaObject(properties) ? properties : {});
-    if (entries.length === 0 && patternProperties !== undefined) return inlineJsonType;
+    if (entries.length === 0 && patternProperties !== undefined) return fallbackJsonType;
     if (entries.length === 0 && additionalProperties !== false) {
-      if (!isJsonSchemaObject(additionalProperties)) return inlineJsonType;
+      if (!isJsonSchemaObject(additionalProperties)) return fallbackJsonType;
       const values = this.typeOf(additionalProperties);
       const areValuesRequired = this.#notNull.has(additionalProperties);
       return { kind: "map", keys: { kind: "string" }, values, areValuesRequired };
@@ -175,7 +177,7 @@ export class JsonSchemaTypeMapper {
         type,
         isRequired: requiredNames.has(name) && !isNullable,
         // Nothing may be known of a recursive type yet, so null is only written if the property is required.
-        isNullable: isNullable && (type !== inlineJsonType || requiredNames.has(name)),
+        isNullable: isNullable && (type !== fallbackJsonType || requiredNames.has(name)),
         default: value,
         doc: typeof description === "string" ? description : undefined,
       };
@@ -218,7 +220,7 @@ function decimalIn(schema: JsonSchemaObject, name: "number" | "string"): Annotat
   const { parameters = {} } = readConnectAnnotations(schema);
   const precision = toSafeInteger(parameters["connect.decimal.precision"]) ?? defaultPrecision;
   const decimal = toDecimalType(precision, toSafeInteger(parameters.scale));
-  return decimal === undefined ? inlineJsonType : { ...decimal, encoding: name === "number" ? "number" : "bytes" };
+  return decimal === undefined ? fallbackJsonType : { ...decimal, encoding: name === "number" ? "number" : "bytes" };
 }
 
 /** Restores the order of the fields in Connect, because not all programs keep the order of JSON properties. */

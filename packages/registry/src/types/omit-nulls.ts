@@ -1,6 +1,6 @@
 /** Removes nulls that a schema forbids from plain values: an Avro field gets its default, a JSON property is absent. */
 import { isPlainObject } from "@samsa/values";
-import { type AnnotatedField, type AnnotatedType, mapEntryFieldsOf } from "./annotated-type.ts";
+import { type AnnotatedField, type AnnotatedType, mapTypeToEntryStruct } from "./annotated-type.ts";
 
 type Change = (plain: unknown) => unknown;
 
@@ -18,7 +18,7 @@ function changeOf(type: AnnotatedType): Change | undefined {
     return changes.length === 0 ? undefined : (plain) => changes.reduce((value, change) => change(value), plain);
   }
   if (type.kind !== "map") return undefined;
-  if (type.encoding === "entries") return ofItems(changeOf(mapEntryFieldsOf(type)));
+  if (type.encoding === "entries") return ofItems(changeOf(mapTypeToEntryStruct(type)));
   const change = changeOf(type.values);
   if (change === undefined) return undefined;
   return (plain) =>

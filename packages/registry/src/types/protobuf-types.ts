@@ -6,8 +6,8 @@ import {
   type AnnotatedField,
   type AnnotatedType,
   type ConnectAnnotations,
-  inlineJsonType,
-  mapTypeOfEntryStruct,
+  entryStructToMapType,
+  fallbackJsonType,
 } from "./annotated-type.ts";
 import {
   applyConnectAnnotations,
@@ -38,8 +38,8 @@ const kinds: Readonly<Record<string, SimpleType["kind"] | "bytes">> = {
 };
 
 const jsonMessageType = (...names: string[]): AnnotatedType => ({
-  ...inlineJsonType,
-  expand: () => ({ kind: "struct", fields: names.map((name) => ({ name, type: inlineJsonType })) }),
+  ...fallbackJsonType,
+  expand: () => ({ kind: "struct", fields: names.map((name) => ({ name, type: fallbackJsonType })) }),
 });
 
 /** Messages that represent a single value. */
@@ -71,7 +71,7 @@ const wellKnown: Readonly<Record<string, AnnotatedType>> = {
 /** The message name that Connect's converters use if the schema has none. */
 const namelessMessage = /^ConnectDefault\d*$/;
 
-export function typeOfProtobufMessage(message: Type, cache: Graph = new SchemaTypeCache()): AnnotatedType {
+export function protobufToAnnotatedType(message: Type, cache: Graph = new SchemaTypeCache()): AnnotatedType {
   return cache.expandableTypeOf(message, (graph) => {
     const connect = annotationsOf(metaOf(message, "message_meta"));
     const name = connect.name ?? (namelessMessage.test(message.name) ? undefined : message.fullName.slice(1));
@@ -102,7 +102,7 @@ function typeOfField(field: Field, graph: Graph): AnnotatedType {
     return { kind: "map", keys, values: single, areValuesRequired: true };
   }
   if (!field.repeated) return single;
-  const map = field.resolvedType?.name.endsWith("Entry") ? mapTypeOfEntryStruct(single) : undefined;
+  const map = field.resolvedType?.name.endsWith("Entry") ? entryStructToMapType(single) : undefined;
   const list: AnnotatedType = { kind: "list", items: single, areItemsRequired: true };
   return map === undefined ? list : { ...map, base: list };
 }
@@ -125,7 +125,7 @@ function singleTypeOf(field: Field, graph: Graph): AnnotatedType {
   }
   const known = wellKnown[resolvedType.fullName];
   return known === undefined
-    ? typeOfProtobufMessage(resolvedType, graph)
+    ? protobufToAnnotatedType(resolvedType, graph)
     : applyConnectAnnotations(known, annotationsOf(meta));
 }
 

@@ -2,7 +2,7 @@
  * Builds the type of each node of a schema once. The result is finite and small even if it is expanded: a repetition,
  * and whatever exceeds a limit, is JSON.
  */
-import { type AnnotatedField, type AnnotatedType, inlineJsonType } from "./annotated-type.ts";
+import { type AnnotatedField, type AnnotatedType, fallbackJsonType } from "./annotated-type.ts";
 
 const depthMax = 50;
 /** The maximum number of nested fields, if shared types are counted at each use. */
@@ -20,9 +20,9 @@ export class SchemaTypeCache<Node> {
 
   typeOf(node: Node, build: () => AnnotatedType): AnnotatedType {
     const known = this.#types.get(node);
-    if (known !== undefined) return this.#depth + this.#extentOf(known).depth > depthMax ? inlineJsonType : known;
-    if (this.#depth >= depthMax) return inlineJsonType;
-    this.#types.set(node, inlineJsonType);
+    if (known !== undefined) return this.#depth + this.#extentOf(known).depth > depthMax ? fallbackJsonType : known;
+    if (this.#depth >= depthMax) return fallbackJsonType;
+    this.#types.set(node, fallbackJsonType);
     this.#depth++;
     const type = build();
     this.#depth--;
@@ -33,7 +33,7 @@ export class SchemaTypeCache<Node> {
   /** Like `typeOf`, but a type that becomes JSON can be expanded. `build` must use the cache that it gets. */
   expandableTypeOf(node: Node, build: (cache: SchemaTypeCache<Node>) => AnnotatedType): AnnotatedType {
     const type = this.typeOf(node, () => build(this));
-    return type === inlineJsonType ? { ...type, expand: () => build(new SchemaTypeCache()) } : type;
+    return type === fallbackJsonType ? { ...type, expand: () => build(new SchemaTypeCache()) } : type;
   }
 
   /** Returns the fields of a struct or the branches of a union. Nested types beyond the limit become JSON. */
@@ -42,7 +42,7 @@ export class SchemaTypeCache<Node> {
     return fields.map((field) => {
       const nested = this.#extentOf(field.type).fields;
       if (nested > 0 && count + nested > fieldsMax)
-        return { ...field, type: { ...inlineJsonType, expand: () => field.type } };
+        return { ...field, type: { ...fallbackJsonType, expand: () => field.type } };
       count += nested;
       return field;
     });

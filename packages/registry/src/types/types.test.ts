@@ -14,7 +14,7 @@ import {
 import { boundaryValueSets } from "@samsa/values/testing";
 import type { SchemaSource, SchemaType } from "../schemas/index.ts";
 import { avroDecoder, createSchemaWriter, protobufDecoders, SlabAllocator } from "../values/index.ts";
-import { type AnnotatedType, createNullFieldRemover, generateSchemaText, typeOfSchema } from "./index.ts";
+import { type AnnotatedType, createNullFieldRemover, generateSchemaText, schemaToAnnotatedType } from "./index.ts";
 
 function sourceOf(schemaType: SchemaType, schema: unknown): SchemaSource {
   const text = schemaType === "PROTOBUF" ? String(schema) : JSON.stringify(schema);
@@ -32,13 +32,13 @@ const proto = (body: string) =>
   );
 
 function firstField(source: SchemaSource): AnnotatedType {
-  const type = typeOfSchema(source);
+  const type = schemaToAnnotatedType(source);
   assert(type.kind === "struct" && type.fields[0] !== undefined);
   return type.fields[0].type;
 }
 
 function roundTrip(source: SchemaSource, value: Value): Value {
-  const type = typeOfSchema(source);
+  const type = schemaToAnnotatedType(source);
   const plain = createNullFieldRemover(type)(createEncoder(type)(value));
   const bytes = createSchemaWriter({ id: 1, guid: undefined, source }).encoder.encode(
     plain,
@@ -161,7 +161,7 @@ for (const schemaType of ["AVRO", "JSON", "PROTOBUF"] as const)
         continue;
       }
       const source = { ...sourceOf(schemaType, ""), schema: write() };
-      const written = typeOfSchema(source);
+      const written = schemaToAnnotatedType(source);
       for (const value of values) {
         const run = (): unknown =>
           createConverter(
@@ -190,7 +190,7 @@ test("the registry's codec writes the default for null in a non-nullable field, 
 test("a Protobuf message is selected by its indexes or its name", () => {
   const source = proto("message A {} message B { string unit_price = 1; }");
   for (const message of [[0, 1], "p.M.B", "M.B"])
-    assert.partialDeepStrictEqual(typeOfSchema(source, message), {
+    assert.partialDeepStrictEqual(schemaToAnnotatedType(source, message), {
       connect: { name: "p.M.B" },
       fields: [{ name: "unit_price", property: "unitPrice" }],
     });
@@ -202,9 +202,9 @@ test("converting deeply nested or exponentially expanding schemas to types stays
   const doubling = proto(
     `L0 a = 1; int32 n = 2; ${levels(40, (next) => `${next} a = 1; ${next} b = 2;`)} message L40 {}`,
   );
-  assert.match(printType(typeOfSchema(doubling)), /^struct<a .{1,200000},n int32>$/);
+  assert.match(printType(schemaToAnnotatedType(doubling)), /^struct<a .{1,200000},n int32>$/);
   const chain = proto(`L0 a = 1; ${levels(500, (next) => `${next} a = 1;`)} message L500 {}`);
-  assert.match(printType(typeOfSchema(chain)), /^(struct<a ){50}json as inline>+$/);
+  assert.match(printType(schemaToAnnotatedType(chain)), /^(struct<a ){50}json as inline>+$/);
 });
 
 test("generated schemas have unique names, and full names, map entries and wrappers as in ksqlDB", () => {

@@ -1,8 +1,8 @@
 /** Encodes and decodes the values of one schema. Each format has its own file. */
-import { isExactNumber, isMap } from "@samsa/values";
+import { isMap, isRawJsonNumber } from "@samsa/values";
 import type { SlabAllocator } from "./slab.ts";
 
-export interface Encoder {
+export interface SchemaValueEncoder {
   /**
    * Returns `prefix` followed by the encoded value. Throws if the value does not match the schema; the message contains
    * the position.
@@ -11,7 +11,7 @@ export interface Encoder {
 }
 
 /** Decodes values that were written with one schema. */
-export interface Decoder {
+export interface SchemaValueDecoder {
   /** `start` is the position of the data. Throws if they are corrupt. */
   decode(bytes: Buffer, start: number): unknown;
 }
@@ -33,7 +33,7 @@ export function describeValue(value: unknown): string {
   if (Number.isInteger(value) && !Number.isSafeInteger(value) && Math.abs(value as number) <= 2 ** 64)
     return `${value}, which may be rounded (a bigint is exact)`;
   if (typeof value !== "object" || value === null) return String(value);
-  if (isExactNumber(value)) return value.rawJSON;
+  if (isRawJsonNumber(value)) return value.rawJSON;
   if (Array.isArray(value)) return "a list";
   const { name = "Object" } = value.constructor ?? {};
   return name === "Object" ? "an object" : `an object of the class ${name}`;
@@ -47,7 +47,7 @@ const tagOf = (value: unknown): string => Object.prototype.toString.call(value);
 export function isObjectWithFields(value: unknown): value is Properties {
   if (typeof value !== "object" || value === null) return false;
   if (value.constructor === Object) return true;
-  return !isExactNumber(value) && !/^\[object (\w*Array|Date|Map|Set|Promise|RegExp)]$/.test(tagOf(value));
+  return !isRawJsonNumber(value) && !/^\[object (\w*Array|Date|Map|Set|Promise|RegExp)]$/.test(tagOf(value));
 }
 
 /** The entries of a Map or an object. Undefined for other values. */

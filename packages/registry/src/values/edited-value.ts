@@ -1,5 +1,5 @@
 /** Keeps what the JSON of a stored value does not show, when that JSON is edited and encoded again. */
-import { bufferOf, isPlainObject, isUtf8, parseJson, printJson } from "@samsa/values";
+import { isPlainObject, isUtf8, parseJson, printJson, toBufferView } from "@samsa/values";
 import protobuf from "protobufjs";
 import { messageTypeAtIndexes, messageTypeByName, parseProtobuf } from "../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
@@ -15,14 +15,14 @@ import { decodeMessageIndexes } from "./wire-format.ts";
 const hint = "Edit it as hex, or write a new record.";
 
 /** The JSON that users see. Here and below, `bytes` begin after the schema's id. */
-export function storedJson(source: SchemaSource, bytes: Buffer): string {
+export function decodeValueToJsonText(source: SchemaSource, bytes: Buffer): string {
   return printJson(decodedValue(source, bytes));
 }
 
 /** Throws if the unedited JSON of the value would be encoded as another value. */
 export function requireLosslessJson(source: SchemaSource, bytes: Buffer): void {
   if (source.schemaType === "JSON") {
-    if (countStrings(bytes.toString()) === countStrings(storedJson(source, bytes))) return;
+    if (countStrings(bytes.toString()) === countStrings(decodeValueToJsonText(source, bytes))) return;
     throw new Error(`the original value has a member twice, and only the last one is shown. ${hint}`);
   }
   const type = source.schemaType === "PROTOBUF" ? messageTypeOf(source, bytes) : undefined;
@@ -87,7 +87,7 @@ interface Edit {
 }
 
 /** Throws if the edit leaves a string or bytes as they are shown, but other data would be stored. */
-export function requireSameTexts(source: SchemaSource, bytes: Buffer, edit: Edit): void {
+export function requireEditPreservesStrings(source: SchemaSource, bytes: Buffer, edit: Edit): void {
   const isJson = source.schemaType === "JSON";
   const original = isJson ? undefined : decodedValue(source, bytes);
   const hasInvalidUtf8 = isJson ? !isUtf8(bytes) : lastInvalidUtf8Text() !== undefined;
@@ -108,7 +108,7 @@ export function requireSameTexts(source: SchemaSource, bytes: Buffer, edit: Edit
 }
 
 /** A Struct has two forms in JSON. One entry in the plain form makes the parser read all others as plain JSON, too. */
-export function requireSameStructs(source: SchemaSource, bytes: Buffer, edit: Edit): void {
+export function requireEditPreservesStructs(source: SchemaSource, bytes: Buffer, edit: Edit): void {
   if (source.schemaType !== "PROTOBUF" || edit.source.schemaType !== "PROTOBUF") return;
   const [typed, parsed] = [new Set(fieldPathsOf(parseJson(edit.text))), new Set(fieldPathsOf(edit.value))];
   const moved = fieldPathsOf(decodedValue(source, bytes)).find((path) => typed.has(path) && !parsed.has(path));
@@ -138,7 +138,7 @@ function forEachText(
   visit: (path: string, text: string, isBase64: boolean) => void,
 ): void {
   if (typeof value === "string") visit(path, value, false);
-  else if (isBytes(value)) visit(path, bufferOf(value).toString("base64"), true);
+  else if (isBytes(value)) visit(path, toBufferView(value).toString("base64"), true);
   else if (typeof value === "object" && value !== null)
     for (const [name, item] of Object.entries(value))
       forEachText(item, Array.isArray(value) ? path : `${path}.${name}`, visit);
@@ -148,7 +148,11 @@ function forEachText(
  * The Protobuf message of `target` for an edited value of `source`; undefined for the first one. The first message of
  * a file stands for its subject, so it may have another name in another subject.
  */
-export function editedMessageName(source: SchemaSource, bytes: Buffer, target: SchemaSource): string | undefined {
+export function protobufMessageNameForEdit(
+  source: SchemaSource,
+  bytes: Buffer,
+  target: SchemaSource,
+): string | undefined {
   if (source.schemaType !== "PROTOBUF" || target.schemaType !== "PROTOBUF") return undefined;
   const schema = parseProtobuf(source);
   const type = messageTypeAtIndexes(schema, decodeMessageIndexes(bytes).indexes);

@@ -2,13 +2,13 @@
  * Values of JSON Schemas. Integers beyond 2^53 are bigints, because numbers would lose digits. The validator does not
  * support bigints, so it gets them rounded.
  */
-import { bufferOf, exactNumber, isMap, parseExactJson, parseJson } from "@samsa/values";
+import { isMap, parseExactJson, parseJson, toBufferView, toRawJsonNumber } from "@samsa/values";
 import type { SchemaSource } from "../schemas/schema.ts";
-import { type Decoder, type Encoder, isBytes } from "./codec.ts";
+import { isBytes, type SchemaValueDecoder, type SchemaValueEncoder } from "./codec.ts";
 import { recordInvalidUtf8Text, resetInvalidUtf8Text } from "./invalid-utf8.ts";
 import { createJsonValidator } from "./json-validator.ts";
 
-export function jsonEncoder(source: SchemaSource): Encoder {
+export function jsonEncoder(source: SchemaSource): SchemaValueEncoder {
   const check = checkOf(source);
   return {
     encode(value, prefix, slab) {
@@ -28,10 +28,12 @@ export function jsonEncoder(source: SchemaSource): Encoder {
 
 const longNumber = /\d{16}/;
 
-export const exactJsonDecoder: Decoder = { decode: (bytes, start) => parseExactJson(decodeText(bytes, start)) };
+export const exactJsonDecoder: SchemaValueDecoder = {
+  decode: (bytes, start) => parseExactJson(decodeText(bytes, start)),
+};
 
 /** If `reader` is undefined, values are not validated. */
-export function jsonDecoder(reader: SchemaSource | undefined): Decoder {
+export function jsonDecoder(reader: SchemaSource | undefined): SchemaValueDecoder {
   const check = reader === undefined ? undefined : checkOf(reader);
   return {
     decode(bytes, start) {
@@ -68,17 +70,17 @@ function textOf(value: unknown): { readonly text: string; readonly isPlain: bool
 function jsonNumber(number: number, name: string): unknown {
   if (!Number.isFinite(number))
     throw new Error(`${name || "the value"} is ${number}, which cannot be represented in JSON`);
-  if (Object.is(number, -0)) return exactNumber("-0");
+  if (Object.is(number, -0)) return toRawJsonNumber("-0");
   // JavaScript pads such a number with zeros, and other parsers would take them for its digits.
   const isPadded = Math.abs(number) > Number.MAX_SAFE_INTEGER && Math.abs(number) < 1e21;
-  return isPadded ? exactNumber(String(BigInt(number))) : number;
+  return isPadded ? toRawJsonNumber(String(BigInt(number))) : number;
 }
 
 /** `converted` is the result of `toJSON`, if the original has it. */
 function jsonForm(original: unknown, converted: unknown): unknown {
-  if (typeof converted === "bigint") return exactNumber(String(converted));
+  if (typeof converted === "bigint") return toRawJsonNumber(String(converted));
   if (original?.constructor === Object || Array.isArray(original)) return converted;
-  if (isBytes(original)) return bufferOf(original).toString("base64");
+  if (isBytes(original)) return toBufferView(original).toString("base64");
   return isMap(converted) ? Object.fromEntries(converted as Map<string, unknown>) : converted;
 }
 

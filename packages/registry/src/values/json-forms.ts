@@ -1,7 +1,7 @@
 /** The forms of bytes and numbers in JSON that users write. Other values are returned unchanged. */
-import { decodeTextToBytes, isExactNumber, type PlainObject, parseFloatExactly } from "@samsa/values";
+import { decodeTextToBytes, isRawJsonNumber, type PlainObject, parseFloatExactly } from "@samsa/values";
 
-export function bytesOfJson(json: unknown): unknown {
+export function jsonToBytes(json: unknown): unknown {
   if (typeof json !== "string") return json;
   const bytes = decodeTextToBytes(json, "base64");
   if (bytes !== undefined) return bytes;
@@ -9,8 +9,8 @@ export function bytesOfJson(json: unknown): unknown {
 }
 
 /** Fractions are rounded. Doubles below 10^21 are printed as integers, which the parser returns as bigints. */
-export function floatOfJson(json: unknown): unknown {
-  if (isExactNumber(json)) return Number.isFinite(Number(json.rawJSON)) ? Number(json.rawJSON) : json;
+export function jsonToFloat(json: unknown): unknown {
+  if (isRawJsonNumber(json)) return Number.isFinite(Number(json.rawJSON)) ? Number(json.rawJSON) : json;
   const isSpecial = json === "NaN" || json === "Infinity" || json === "-Infinity";
   const isDouble = typeof json === "bigint" && parseFloatExactly(String(json), "float64") !== undefined;
   return isSpecial || isDouble ? Number(json) : json;
@@ -19,6 +19,6 @@ export function floatOfJson(json: unknown): unknown {
 /** Protobuf's JSON mapping and `samsa consume --json` have integers of 64 bits as strings. */
 export const isIntegerText = (json: unknown): json is string => typeof json === "string" && /^-?\d{1,20}$/.test(json);
 
-export function mapProperties(json: PlainObject, convert: (name: string, item: unknown) => unknown): PlainObject {
+export function mapObjectValues(json: PlainObject, convert: (name: string, item: unknown) => unknown): PlainObject {
   return Object.fromEntries(Object.entries(json).map(([name, item]) => [name, convert(name, item)]));
 }

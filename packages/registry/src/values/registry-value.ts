@@ -5,8 +5,8 @@ import { type Logger, messageOf } from "@samsa/env";
 import type { SchemaIdOrGuid, SchemaStore } from "../client/schema-store.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { avroDecoder } from "./avro/avro-codec.ts";
-import { withNamedBranches } from "./avro/avro-json.ts";
-import type { Decoder, Encoder } from "./codec.ts";
+import { withNamedUnionBranches } from "./avro/avro-json.ts";
+import type { SchemaValueDecoder, SchemaValueEncoder } from "./codec.ts";
 import { lastInvalidUtf8Text } from "./invalid-utf8.ts";
 import { exactJsonDecoder, jsonDecoder } from "./json-codec.ts";
 import { type ProtobufReader, protobufDecoders } from "./protobuf/protobuf-codec.ts";
@@ -14,7 +14,7 @@ import { SlabAllocator } from "./slab.ts";
 import { decodeMessageIndexes, readSchemaPrefix, schemaIdHeaderName, schemaIdPrefixBytes } from "./wire-format.ts";
 
 export interface SchemaWriter {
-  readonly encoder: Encoder;
+  readonly encoder: SchemaValueEncoder;
   /** The bytes before each value. */
   readonly prefix: Buffer;
   /** The header with the schema's GUID; undefined if the prefix contains the id. */
@@ -98,7 +98,7 @@ export function createRegistryValueType<T>(
   };
 
   /** The most frequent case, without additional objects. */
-  function decodeAt(decoder: Decoder, bytes: Buffer): T {
+  function decodeAt(decoder: SchemaValueDecoder, bytes: Buffer): T {
     try {
       return decoder.decode(bytes, schemaIdPrefixBytes) as T;
     } catch (error) {
@@ -108,9 +108,9 @@ export function createRegistryValueType<T>(
 }
 
 interface MessageReaders {
-  ofMessage(indexes: readonly number[]): Decoder;
+  ofMessage(indexes: readonly number[]): SchemaValueDecoder;
 }
-type Readers = Decoder | MessageReaders;
+type Readers = SchemaValueDecoder | MessageReaders;
 
 /** `loss` completes the sentence "A record has …". */
 type Warn = (loss: string) => void;
@@ -124,7 +124,7 @@ function lossWarner(key: SchemaIdOrGuid, logger: Logger | undefined): Warn | und
   };
 }
 
-function withUtf8Warning(decoder: Decoder, warn: Warn | undefined): Decoder {
+function withUtf8Warning(decoder: SchemaValueDecoder, warn: Warn | undefined): SchemaValueDecoder {
   if (warn === undefined) return decoder;
   return {
     decode(bytes, start) {
@@ -141,7 +141,7 @@ function readersFor(source: SchemaSource, reading: SchemaReaderOptions, warn: Wa
   if (expected !== source.schemaType) throw new Error(`it is of the type ${source.schemaType}, not ${expected}`);
   if (source.schemaType === "AVRO") {
     const decoder = avroDecoder(source, reader?.source);
-    return withUtf8Warning(namesBranches ? withNamedBranches(decoder, source) : decoder, warn);
+    return withUtf8Warning(namesBranches ? withNamedUnionBranches(decoder, source) : decoder, warn);
   }
   if (source.schemaType === "JSON")
     return withUtf8Warning(exactNumbers ? exactJsonDecoder : jsonDecoder(reader?.source), warn);
@@ -151,7 +151,7 @@ function readersFor(source: SchemaSource, reading: SchemaReaderOptions, warn: Wa
     else if (reader === undefined) warn?.("fields that the schema lacks, which are skipped");
   };
   const decoderOf = protobufDecoders(source, reader, warn && onSkipped);
-  const known = new Map<string, Decoder>();
+  const known = new Map<string, SchemaValueDecoder>();
   return {
     ofMessage(indexes) {
       const name = indexes.join();

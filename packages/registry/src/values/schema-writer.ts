@@ -1,7 +1,7 @@
 /** The encoder of a schema, and how its values name the schema. */
 import type { StoredSchema } from "../client/schema-store.ts";
 import { avroEncoder } from "./avro/avro-codec.ts";
-import type { Encoder } from "./codec.ts";
+import type { SchemaValueEncoder } from "./codec.ts";
 import { jsonEncoder } from "./json-codec.ts";
 import { protobufEncoder } from "./protobuf/protobuf-codec.ts";
 import type { SchemaWriter } from "./registry-value.ts";
@@ -20,7 +20,7 @@ export function createSchemaWriter(
   { guid, message }: SchemaWriterOptions = {},
 ): SchemaWriter {
   const start = guid === undefined ? encodeSchemaIdPrefix(id) : encodeSchemaGuidPrefix(guid);
-  let encoder: Encoder;
+  let encoder: SchemaValueEncoder;
   let name = start;
   if (source.schemaType === "PROTOBUF") {
     const ofMessage = protobufEncoder(source, message);

@@ -6,12 +6,12 @@ import { resolve } from "node:path";
 import { resolveFromCallerDirectory, StartError } from "@samsa/commands/calling";
 import { type BufferPool, createBufferPool, createRealWorld, FileSystemError, silentLogger } from "@samsa/env";
 import {
+  LogVerificationReport,
   logSuffix,
   offsetIndexSuffix,
   snapshotSuffix,
   timeIndexSuffix,
   transactionIndexSuffix,
-  VerificationReport,
   verifyLogFilesAtPath,
 } from "@samsa/log/inspect";
 import { groupRecords, shareRecords, transactionRecords } from "@samsa/protocol/coordinator-records";
@@ -67,7 +67,7 @@ export async function verifyLogs(paths: readonly string[]): Promise<number> {
   const writer = new LineWriter();
   const world = createRealWorld({ logger: silentLogger });
   try {
-    const found = new VerificationReport();
+    const found = new LogVerificationReport();
     for (const path of paths) {
       const report = await verifyLogFilesAtPath({ world, pool: newPool() }, resolve(resolveFromCallerDirectory(path)));
       if (report === undefined) found.wrongFile(path, "found nothing to check");

@@ -8,7 +8,7 @@ export interface SecurityCertificateOptions {
 }
 
 /** Rejects with `StartError`. */
-export async function runSecurityCertificate(
+export async function runCertificateCommand(
   name: string,
   { directory, host = [] }: SecurityCertificateOptions,
 ): Promise<void> {

@@ -8,7 +8,10 @@ export interface SecurityInitOptions {
 }
 
 /** Rejects with `StartError`. */
-export async function runSecurityInit(directory: string, { host = [], port }: SecurityInitOptions): Promise<void> {
+export async function runSecurityInitCommand(
+  directory: string,
+  { host = [], port }: SecurityInitOptions,
+): Promise<void> {
   await writeSecurityFiles({ directory: resolve(directory), hosts: host, port });
   const shown = relative("", resolve(directory)) || ".";
   const address = `${host[0] ?? "127.0.0.1"}:${port}`;

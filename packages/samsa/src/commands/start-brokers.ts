@@ -4,7 +4,7 @@
  */
 
 import { dirname, join, resolve } from "node:path";
-import { commandPrefix, StartError } from "@samsa/commands/calling";
+import { commandLinePrefix, StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
 import {
   formatServerFlags,
@@ -22,7 +22,7 @@ import { rejectPerNodeKeys } from "../local-cluster/node-settings.ts";
 import { openLocalCluster } from "../local-cluster/open-cluster.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
 import { joinBrokersToCluster } from "../start/join-brokers.ts";
-import { finishJoining, type JoinRequest } from "../start/join-cluster.ts";
+import { finishJoiningCluster, type JoinRequest } from "../start/join-cluster.ts";
 import type { StartOptions } from "./start.ts";
 import { joinRequestFromOptions } from "./start-join.ts";
 
@@ -69,7 +69,7 @@ async function prepareOwnCluster(
     allReady() {
       world.logger.info("All nodes are ready", { "bootstrap.servers": bootstrap, data: resolve(directory) });
       if (added.length === 0) return;
-      const command = `${commandPrefix()} reassign --balance --bootstrap-server ${bootstrap}`;
+      const command = `${commandLinePrefix()} reassign --balance --bootstrap-server ${bootstrap}`;
       world.logger.info(`New nodes have no partitions yet (${added.join(", ")}). To move some to them now: ${command}`);
     },
   };
@@ -84,13 +84,13 @@ async function prepareJoiningNodes(world: World, joining: JoinRequest, count: nu
     tablesLocation: new Map(joining.overrides).get(tablesLocationKey),
     allReady() {
       world.logger.info("All nodes are ready", { ids: [...files.keys()] });
-      void finishJoining(world, joining, joining.isController ? firstFile : undefined);
+      void finishJoiningCluster(world, joining, joining.isController ? firstFile : undefined);
     },
   };
 }
 
 /** Resolves with the exit code. Throws `StartError`. */
-export async function runBrokers(
+export async function runLocalBrokers(
   file: string | undefined,
   options: BrokersOptions,
   request: RequestedServers,

@@ -4,7 +4,7 @@
  */
 
 import { dirname, resolve } from "node:path";
-import type { Node } from "@samsa/broker";
+import type { KafkaNode } from "@samsa/broker";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
@@ -18,9 +18,9 @@ import { sendReadyToParent, stopOnSignals } from "@samsa/servers/stop-on-signals
 import type { DisklessNode } from "../diskless/run-diskless.ts";
 import { growDescriptorTable } from "../process/descriptor-table.ts";
 import { setV8FlagsForServer } from "../process/engine-flags.ts";
-import { keepHeapHeadroom } from "../process/heap-headroom.ts";
+import { startHeapHeadroomTuning } from "../process/heap-headroom.ts";
 import { buildNodeConfig } from "../settings/node-config.ts";
-import { openAccessWarnings } from "../settings/open-access.ts";
+import { unauthenticatedPortWarnings } from "../settings/open-access.ts";
 import { remoteStorageSettings } from "../settings/remote-storage.ts";
 import { auditLogLevelOf, disklessEnableKey, isDiskless } from "../settings/samsa-keys.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
@@ -74,7 +74,7 @@ export async function runStartCommand(file: string | undefined, given: StartOpti
         `--diskless cannot be combined with ${join === undefined ? "--brokers" : "--join"}: a diskless node runs alone.`,
       );
     if (brokers !== undefined) {
-      const { runBrokers } = await import("./start-brokers.ts");
+      const { runLocalBrokers: runBrokers } = await import("./start-brokers.ts");
       return await runBrokers(file, { ...options, brokers }, request, logger);
     }
     if (join === undefined) return await runNode(file, options, run);
@@ -116,7 +116,7 @@ async function runNode(
     javaOptions: process.env.KAFKA_OPTS,
   });
   nameProcess(config);
-  for (const warning of [...warnings, ...openAccessWarnings(config, requested)]) logger.warn(warning);
+  for (const warning of [...warnings, ...unauthenticatedPortWarnings(config, requested)]) logger.warn(warning);
   if (prepare.configFile === undefined && !options.fromEnvironment) logDefaults(logger, config);
   logUnexpected(logger);
   const auditLevel = options.auditLevel ?? auditLogLevelOf(config.layers.fixed) ?? options.logLevel;
@@ -166,11 +166,11 @@ async function serveUntilStopped(world: World, config: BrokerConfig, serving: Se
   sendReadyToParent();
   if (options.join !== undefined) {
     const cluster = { bootstrap: options.join, commandConfig: options.commandConfig };
-    const { finishJoining } = await import("../start/join-cluster.ts");
+    const { finishJoiningCluster: finishJoining } = await import("../start/join-cluster.ts");
     void finishJoining(world, cluster, options.controller === true ? file : undefined);
   }
   setV8FlagsForServer();
-  keepHeapHeadroom();
+  startHeapHeadroomTuning();
   // The console's port loads the metrics only for the first scrape, which would measure that work alone.
   idleRatioOfProcess();
   void growDescriptorTable();
@@ -190,7 +190,12 @@ function withRemoteStorage(options: StartOptions): StartOptions {
 }
 
 /** Opens the metrics port. If that fails, the node keeps running without it. */
-async function openWatch(node: Node, servers: SidecarServers, config: BrokerConfig, logger: Logger): Promise<void> {
+async function openWatch(
+  node: KafkaNode,
+  servers: SidecarServers,
+  config: BrokerConfig,
+  logger: Logger,
+): Promise<void> {
   const settings = metricsSettingsOf(config.layers.fixed);
   try {
     const port = await openMonitoringPort(settings, { node: servers.watched(node), config });
@@ -222,7 +227,7 @@ async function startedNode(
   world: World,
   config: BrokerConfig,
   { prepare, servers, diskless }: NodeStart,
-): Promise<Node | undefined> {
+): Promise<KafkaNode | undefined> {
   // The broker's modules load while the directories are being read.
   const [{ createNode }, machineName] = await Promise.all([
     import("@samsa/broker"),

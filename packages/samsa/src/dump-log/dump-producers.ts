@@ -1,5 +1,5 @@
 /** Dumps `.snapshot` files: the state of a partition's producers at an offset. */
-import { decodeProducerSnapshot, firstSequenceOf } from "@samsa/log/inspect";
+import { computeBaseSequence, decodeProducerSnapshot } from "@samsa/log/inspect";
 import { formatOptionalLong } from "./batch-text.ts";
 import type { DumpContext } from "./dump-options.ts";
 
@@ -13,7 +13,7 @@ export async function dumpProducerSnapshot(path: string, { files, print }: DumpC
       ` currentTxnFirstOffset: ${formatOptionalLong(first < 0 ? undefined : first)} lastTimestamp: ${producer.lastTimestamp}`;
     if (producer.lastBatch !== undefined) {
       const { lastSequence, lastOffset, offsetDelta } = producer.lastBatch;
-      const firstSequence = firstSequenceOf(lastSequence, offsetDelta);
+      const firstSequence = computeBaseSequence(lastSequence, offsetDelta);
       line += ` firstSequence: ${firstSequence} lastSequence: ${lastSequence} lastOffset: ${lastOffset} offsetDelta: ${offsetDelta} timestamp: ${producer.lastTimestamp}`;
     }
     print(line);

@@ -1,7 +1,7 @@
 /** Formats the report of `dump-log --verify`: one line for each finding, then how much was checked. */
-import type { VerificationFinding, VerificationReport } from "@samsa/log/inspect";
+import type { LogVerificationFinding, LogVerificationReport } from "@samsa/log/inspect";
 
-export function formatVerificationReport(found: VerificationReport): string[] {
+export function formatVerificationReport(found: LogVerificationReport): string[] {
   const { problems, notes, untold } = found;
   const lines = [
     ...notes.map((finding) => `note: ${findingText(finding)}`),
@@ -16,7 +16,7 @@ export function formatVerificationReport(found: VerificationReport): string[] {
   return lines;
 }
 
-function findingText({ file, position, offset, what }: VerificationFinding): string {
+function findingText({ file, position, offset, what }: LogVerificationFinding): string {
   const locations = [...(position < 0 ? [] : [`position ${position}`]), ...(offset < 0 ? [] : [`offset ${offset}`])];
   return `${file}: ${locations.length === 0 ? "" : `${locations.join(", ")}: `}${what}`;
 }

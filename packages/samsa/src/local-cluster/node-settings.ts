@@ -31,14 +31,14 @@ export function localClusterNodeSettings(
     ["controller.listener.names", common.controllerListener],
     ["controller.quorum.bootstrap.servers", controllers.join()],
     ["log.dirs", directory],
-    ...replicationSettings(brokers),
+    ...replicationSettingsForBrokers(brokers),
   ]);
 }
 
 /**
  * Returns settings for as many replicas as there are brokers, up to three. With two or more brokers, one may be down.
  */
-export function replicationSettings(brokers: number): [string, string][] {
+export function replicationSettingsForBrokers(brokers: number): [string, string][] {
   const factor = String(Math.min(targetReplicationFactor, brokers));
   const inSync = String(Math.min(targetReplicationFactor - 1, Math.max(1, brokers - 1)));
   return [

@@ -1,11 +1,11 @@
 /** Reads the public keys that verify tokens, from a file or a server. */
 import { readFile } from "node:fs/promises";
-import { sendWebRequest } from "@samsa/commands/logins";
+import { sendLoginHttpRequest } from "@samsa/commands/logins";
 import type { JwksEndpoint } from "@samsa/metadata/configuration";
 
 const timeoutMs = 10_000;
 
 export function readJwks({ url, tls }: JwksEndpoint): Promise<string> {
   if (url.toLowerCase().startsWith("file:")) return readFile(new URL(url), "utf8");
-  return sendWebRequest({ url, tls, timeoutMs, headers: { accept: "application/json" } });
+  return sendLoginHttpRequest({ url, tls, timeoutMs, headers: { accept: "application/json" } });
 }

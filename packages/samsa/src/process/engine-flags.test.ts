@@ -24,7 +24,7 @@ test("V8 accepts all flags that setV8FlagsForServer sets", () => {
 });
 
 test("V8 accepts the flag that sets heap growth", () => {
-  assert.equal(stderrOf("./heap-headroom.ts", "keepHeapHeadroom()"), "");
+  assert.equal(stderrOf("./heap-headroom.ts", "startHeapHeadroomTuning()"), "");
 });
 
 /**

@@ -23,7 +23,7 @@ const sampleCount = 60;
 const stepPercent = 25;
 
 /** Adjusts the heap until the process exits; the timer does not keep the process alive. */
-export function keepHeapHeadroom(): void {
+export function startHeapHeadroomTuning(): void {
   const growth = new HeapGrowthCalculator();
   const sample = (): void => {
     const percent = growth.update(getHeapStatistics().used_heap_size);

@@ -10,7 +10,7 @@ const openFilesMaxDefault = 4096;
 const openFilesMaxHighest = 100_000;
 
 /** Returns three quarters of the process's limit. */
-export function openFilesBudget(limits = ownLimits()): number {
+export function openFilesMaxForNode(limits = ownLimits()): number {
   const limit = processOpenFilesLimit(limits);
   if (limit === undefined) return openFilesMaxDefault;
   return Math.max(1, Math.min(openFilesMaxHighest, Math.floor(limit * 0.75)));

@@ -12,7 +12,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { describeValidation } from "@samsa/connect";
+import { buildConfigValidationResult } from "@samsa/connect";
 import { openTestWorker, waitUntil } from "@samsa/connect/testing";
 import { createRealWorld } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
@@ -56,7 +56,7 @@ async function plant(context: TestContext, seed: number): Promise<void> {
     for (const setting of Object.keys((await worker.validate(config)).configuration.definitions)) {
       if (setting === "connector.class") continue;
       const { configuration, errors } = await worker.validate({ ...config, [setting]: "${env:SECRET}" });
-      search.mustNotBeIn(`${setting} of ${name}`, JSON.stringify(describeValidation(configuration, errors)));
+      search.mustNotBeIn(`${setting} of ${name}`, JSON.stringify(buildConfigValidationResult(configuration, errors)));
     }
   }
 

@@ -11,7 +11,7 @@ import { StartError } from "@samsa/commands/calling";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { loginModuleClassNames } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
-import { oneNodeSettingsForPort, oneReplicaSettings } from "../settings/one-node-defaults.ts";
+import { oneNodeSettingsForPort, replicationFactorOneSettings } from "../settings/one-node-defaults.ts";
 import { validateServerProperties } from "../settings/server-properties.ts";
 import { formatProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
@@ -139,7 +139,7 @@ function nodeSettings({ directory, hosts, port }: SecurityFilesOptions): Readonl
   return new Map([
     ...oneNodeSettingsForPort(port),
     // Apache Kafka can start with this file, too; its defaults require three brokers.
-    ...oneReplicaSettings,
+    ...replicationFactorOneSettings,
     ["listeners", listenersAt(host === undefined ? "127.0.0.1" : "")],
     // The controller is advertised, too, because nodes on other machines may join.
     ...(host === undefined ? [] : [["advertised.listeners", listenersAt(host)] as const]),

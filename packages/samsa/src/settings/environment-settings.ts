@@ -7,7 +7,7 @@
  */
 
 import { parseProperties } from "@samsa/commands/properties";
-import { oneReplicaSettings } from "./one-node-defaults.ts";
+import { replicationFactorOneSettings } from "./one-node-defaults.ts";
 import { isSecretFileVariable } from "./secret-files.ts";
 
 const prefix = "KAFKA_";
@@ -72,7 +72,7 @@ const oneNodeForOthers: Settings = new Map([
   ["process.roles", "broker,controller"],
   ["controller.listener.names", "CONTROLLER"],
   ["controller.quorum.bootstrap.servers", "localhost:9093"],
-  ...oneReplicaSettings,
+  ...replicationFactorOneSettings,
 ]);
 
 /** `file`: the settings of the configuration file, if there is one. */

@@ -20,7 +20,7 @@ import {
 import { tablesLocationKey } from "@samsa/servers";
 import { isWildcardAddress } from "@samsa/servers/machine-name";
 import { readJwks } from "../logins/token-keys.ts";
-import { openFilesBudget } from "../process/open-files.ts";
+import { openFilesMaxForNode } from "../process/open-files.ts";
 import { parseRemoteStorageConfig } from "./remote-storage.ts";
 import { diskReserveBytesOf, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./samsa-keys.ts";
 
@@ -142,7 +142,7 @@ function quorumSettings(config: BrokerConfig): Pick<NodeConfig, "quorum" | "meta
 function logSettings(config: BrokerConfig): Pick<NodeConfig, "logs" | "topics"> {
   return {
     logs: {
-      openFilesMax: openFilesBudget(),
+      openFilesMax: openFilesMaxForNode(),
       flushCheckIntervalMs: unlimited(config.number("log.flush.scheduler.interval.ms")),
       recoveryPointCheckpointIntervalMs: config.number("log.flush.offset.checkpoint.interval.ms"),
       logStartOffsetCheckpointIntervalMs: config.number("log.flush.start.offset.checkpoint.interval.ms"),

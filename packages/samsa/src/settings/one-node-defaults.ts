@@ -16,7 +16,7 @@ export const autoReplicationFactorSetting: readonly [string, string] = [
 ];
 
 /** Kafka's defaults require three replicas, which a single node cannot provide. */
-export const oneReplicaSettings: ReadonlyMap<string, string> = new Map([
+export const replicationFactorOneSettings: ReadonlyMap<string, string> = new Map([
   ["offsets.topic.replication.factor", "1"],
   ["transaction.state.log.replication.factor", "1"],
   ["transaction.state.log.min.isr", "1"],
@@ -37,7 +37,7 @@ export function oneNodeSettingsForPort(port: number): ReadonlyMap<string, string
     [tablesLocationKey, "tables"],
     autoReplicationFactorSetting,
     // The replication factor of internal topics is not set: it is the number of brokers when they are created.
-    ...[...oneReplicaSettings].filter(([key]) => key.endsWith(".min.isr")),
+    ...[...replicationFactorOneSettings].filter(([key]) => key.endsWith(".min.isr")),
   ]);
 }
 

@@ -8,20 +8,23 @@ import { readListeners } from "@samsa/metadata/configuration";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { settingsFromEnvironment } from "./environment-settings.ts";
 import { oneNodeSettings, oneNodeSettingsForPort } from "./one-node-defaults.ts";
-import { openAccessWarnings } from "./open-access.ts";
+import { unauthenticatedPortWarnings } from "./open-access.ts";
 import { validateServerProperties } from "./server-properties.ts";
 
 /** Returns the part of the warning that lists what is open. */
 function openAt(
   settings: Iterable<readonly [string, string]>,
-  requested?: Parameters<typeof openAccessWarnings>[1],
+  requested?: Parameters<typeof unauthenticatedPortWarnings>[1],
 ): string | undefined {
-  const [warning, ...others] = openAccessWarnings(validateServerProperties(new Map(settings)).config, requested);
+  const [warning, ...others] = unauthenticatedPortWarnings(
+    validateServerProperties(new Map(settings)).config,
+    requested,
+  );
   assert.deepEqual(others, []);
   if (warning !== undefined) assert.match(warning, / security init configures a secured node \(docs\//);
   return /reach (.+) without authentication/.exec(warning ?? "")?.[1];
 }
-const openWith = (settings: Record<string, string>, requested?: Parameters<typeof openAccessWarnings>[1]) =>
+const openWith = (settings: Record<string, string>, requested?: Parameters<typeof unauthenticatedPortWarnings>[1]) =>
   openAt([...oneNodeSettings, ...Object.entries(settings)], requested);
 
 test("by default, the listeners and the sidecar servers bind to loopback", () => {

@@ -4,13 +4,13 @@ import type { NodeClientOptions } from "./node-client-options.ts";
 const days = 30;
 const hosts = ["localhost", "127.0.0.1", "::1"];
 
-export interface InitialCertificate {
+export interface GeneratedNodeCertificate {
   readonly settings: readonly [string, string][];
   /** Contains the node's own certificate as the client certificate, in case `ssl.client.auth` requires one. */
   readonly clientOptions: Pick<NodeClientOptions, "tls">;
 }
 
-export async function makeInitialCertificate(): Promise<InitialCertificate> {
+export async function generateNodeCertificate(): Promise<GeneratedNodeCertificate> {
   const { makeCertificate } = await import("../security/make-certificate.ts");
   const { cert, key } = await makeCertificate({ name: "localhost", days, hosts, isAuthority: true });
   return {

@@ -1,5 +1,5 @@
 /** Creates the initial topics of an embedded node. */
-import type { Node } from "@samsa/broker";
+import type { KafkaNode } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { errorByCode, errorCode } from "@samsa/protocol";
 
@@ -10,7 +10,7 @@ const timeoutMs = 30_000;
  * Creates the topics, given by name and number of partitions. Topics that already exist in a kept directory are not
  * changed. Throws `StartError`.
  */
-export async function createInitialTopics(node: Node, topics: Readonly<Record<string, number>>): Promise<void> {
+export async function createInitialTopics(node: KafkaNode, topics: Readonly<Record<string, number>>): Promise<void> {
   const requested = Object.entries(topics).map(([name, numPartitions]) => ({
     name,
     numPartitions,

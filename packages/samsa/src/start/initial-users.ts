@@ -13,7 +13,7 @@ const mechanisms = Object.keys(loginModuleClassNames).filter(isPasswordMechanism
 const nodeUser = "samsa-node";
 
 /** Both listeners require a login, and use TLS if there is a certificate. Throws `StartError` if `users` is empty. */
-export function settingsForUsers(
+export function loginSettingsForUsers(
   users: Users,
   { port, isEncrypted }: { readonly port: number; readonly isEncrypted: boolean },
 ): [string, string][] {

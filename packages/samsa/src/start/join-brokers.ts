@@ -33,7 +33,7 @@ export async function joinBrokersToCluster(
       directories: request.directories.map((directory) => `${directory}/broker-${index + 1}`),
       isController: request.isController && index === 0,
       port: index === 0 ? request.port : undefined,
-      overrides: overridesOfBroker(request.overrides, index, count),
+      overrides: overridesWithShiftedPorts(request.overrides, index, count),
       siblings: { ids: [...files.keys()], ports: usedPorts },
     });
     const settings = readProperties(file);
@@ -48,7 +48,7 @@ function portsOf(listeners: string): number[] {
 }
 
 /** Raises the ports of overridden listeners for each broker, by the smallest step at which none is used twice. */
-export function overridesOfBroker(
+export function overridesWithShiftedPorts(
   overrides: JoinRequest["overrides"],
   index: number,
   count: number,

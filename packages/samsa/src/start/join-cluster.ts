@@ -5,7 +5,7 @@
  */
 import { dirname, resolve } from "node:path";
 import type { Admin } from "@samsa/client";
-import { commandPrefix, isUserFacingError, StartError, shellQuote } from "@samsa/commands/calling";
+import { commandLinePrefix, isUserFacingError, StartError, shellQuote } from "@samsa/commands/calling";
 import { type ClusterOptions, withKafka } from "@samsa/commands/connection";
 import { readProperties } from "@samsa/commands/properties";
 import { describeServers } from "@samsa/commands/servers";
@@ -14,7 +14,7 @@ import { BrokerConfig } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { findFreePort } from "@samsa/servers/free-ports";
 import { isLoopback } from "@samsa/servers/open-listener";
-import { replicationSettings } from "../local-cluster/node-settings.ts";
+import { replicationSettingsForBrokers } from "../local-cluster/node-settings.ts";
 import { autoReplicationFactorSetting } from "../settings/one-node-defaults.ts";
 import { resolveServerProperties } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
@@ -137,7 +137,7 @@ async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) 
     ["controller.quorum.bootstrap.servers", controllers.map(({ address }) => address).join()],
     ["log.dirs", request.directories.join()],
     autoReplicationFactorSetting,
-    ...replicationSettings(
+    ...replicationSettingsForBrokers(
       new Set([...brokers.map(({ id }) => id), ...(request.siblings?.ids ?? []), nodeId]).size,
     ).filter(([key]) => key !== defaultFactorKey),
   ]);
@@ -171,7 +171,11 @@ async function listenersFor(
 /**
  * Completes the joining of a running node, and logs a failure. `voterFile`: its settings, if it is to become a voter.
  */
-export async function finishJoining(world: World, cluster: Connection, voterFile: string | undefined): Promise<void> {
+export async function finishJoiningCluster(
+  world: World,
+  cluster: Connection,
+  voterFile: string | undefined,
+): Promise<void> {
   try {
     if (voterFile !== undefined) await joinControllers(world, cluster, voterFile);
     await logUnreplicatedTopics(world, cluster);
@@ -190,7 +194,7 @@ async function joinControllers({ logger, files }: World, cluster: Connection, fi
     if ((await admin.cluster.quorum()).voters.some(({ id }) => id === voter.id)) return;
     if ((await files.status(mark)) !== undefined)
       return logger.warn(
-        `This node was removed from the voters. To add it again: ${commandPrefix()} quorum add-controller ${shellQuote(file)} --bootstrap-server ${cluster.bootstrap}`,
+        `This node was removed from the voters. To add it again: ${commandLinePrefix()} quorum add-controller ${shellQuote(file)} --bootstrap-server ${cluster.bootstrap}`,
       );
     await admin.cluster.addVoter(voter);
     const { voters } = await admin.cluster.quorum();
@@ -214,7 +218,7 @@ async function logUnreplicatedTopics({ logger, random }: World, cluster: Connect
     if (single.length > 0) {
       const login = cluster.commandConfig === undefined ? "" : ` --command-config ${shellQuote(cluster.commandConfig)}`;
       const factor = Math.min(3, brokers.length);
-      const command = `${commandPrefix()} reassign --replication-factor ${factor} --internal --bootstrap-server ${cluster.bootstrap}${login}`;
+      const command = `${commandLinePrefix()} reassign --replication-factor ${factor} --internal --bootstrap-server ${cluster.bootstrap}${login}`;
       const some = single.length === 1 ? "One topic has" : `${single.length} topics have`;
       logger.info(`${some} only one replica and would be unavailable without its broker. To add replicas: ${command}`);
     }
@@ -234,7 +238,7 @@ async function logOldDefault(
   const [tried] = await admin.topics.create([{ name }], { validateOnly: true });
   if (tried?.replicationFactor !== 1) return;
   const { leaderId } = await admin.cluster.quorum();
-  const overrides = replicationSettings(brokers)
+  const overrides = replicationSettingsForBrokers(brokers)
     .filter(([key]) => !key.startsWith("share."))
     .map(([key, value]) => `--override ${key}=${value}`);
   logger.info(

@@ -22,15 +22,15 @@ import { resolveMachineName } from "@samsa/servers/machine-name";
 import { openMonitoringPort } from "@samsa/servers/open-watch-port";
 import { functions } from "../generated/calls.ts";
 import { buildNodeConfig } from "../settings/node-config.ts";
-import { oneReplicaSettings } from "../settings/one-node-defaults.ts";
-import { openAccessWarnings } from "../settings/open-access.ts";
+import { replicationFactorOneSettings } from "../settings/one-node-defaults.ts";
+import { unauthenticatedPortWarnings } from "../settings/open-access.ts";
 import { resolveServerProperties } from "../settings/read-server-properties.ts";
 import { validateServerProperties } from "../settings/server-properties.ts";
 import { prepareLogDirectories } from "../storage/prepare-directories.ts";
 import { makeTemporaryDirectory } from "../storage/temporary-directory.ts";
-import { type InitialCertificate, makeInitialCertificate, tlsListenerSettings } from "./initial-certificate.ts";
+import { type GeneratedNodeCertificate, generateNodeCertificate, tlsListenerSettings } from "./initial-certificate.ts";
 import { createInitialTopics } from "./initial-topics.ts";
-import { addScramUsers, firstUserLoginOptions, settingsForUsers } from "./initial-users.ts";
+import { addScramUsers, firstUserLoginOptions, loginSettingsForUsers } from "./initial-users.ts";
 import type { NodeClientOptions } from "./node-client-options.ts";
 import { explainStartFailures } from "./start-failure.ts";
 
@@ -117,7 +117,7 @@ function requestedServers(options: StartNodeOptions): readonly string[] {
 function settingsOf(
   options: StartNodeOptions,
   directory: string,
-  certificate: InitialCertificate | undefined,
+  certificate: GeneratedNodeCertificate | undefined,
 ): ReadonlyMap<string, string> {
   const { properties = {}, port = 0, consolePort, metricsPort = -1, users } = options;
   const requested = requestedServers(options);
@@ -145,9 +145,9 @@ function settingsOf(
     ...serverDefinitions.map((server) => [serverAddressKeys(server).port, hasPort(server.name) ? "0" : "-1"] as const),
     ...(consolePort === undefined ? [] : [[serverAddressKeys({ name: "console" }).port, String(consolePort)] as const]),
     [metricsSettingKeys.port, String(metricsPort)],
-    ...oneReplicaSettings,
+    ...replicationFactorOneSettings,
     ...(certificate === undefined ? [] : [...tlsListenerSettings(port), ...certificate.settings]),
-    ...(users === undefined ? [] : settingsForUsers(users, { port, isEncrypted: certificate !== undefined })),
+    ...(users === undefined ? [] : loginSettingsForUsers(users, { port, isEncrypted: certificate !== undefined })),
     ...Object.entries(properties),
   ]);
 }
@@ -185,12 +185,12 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
   const temporary = named === undefined ? await makeTemporaryDirectory() : undefined;
   const directory = named ?? temporary?.path ?? "";
   try {
-    const certificate = options.tls === true ? await makeInitialCertificate() : undefined;
+    const certificate = options.tls === true ? await generateNodeCertificate() : undefined;
     const requested = settingsOf(options, directory, certificate);
     const { config, warnings } = await resolveServerProperties(requested, (settings) =>
       validateServerProperties(settings, { unknownKeys: "refused" }),
     );
-    for (const warning of [...warnings, ...openAccessWarnings(config)]) logger.warn(warning);
+    for (const warning of [...warnings, ...unauthenticatedPortWarnings(config)]) logger.warn(warning);
     const world = worldFor(requested, logger);
     const servers = new SidecarServers({
       ...{ world, config, log: undefined },

@@ -4,7 +4,7 @@ import { hostname } from "node:os";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { validateServerProperties } from "../settings/server-properties.ts";
-import { refuseOtherControllers } from "./first-quorum.ts";
+import { requireNoOtherControllers } from "./first-quorum.ts";
 import { parseStorageFormatOptions } from "./format-request.ts";
 import { prepareLogDirectories } from "./prepare-directories.ts";
 
@@ -24,7 +24,7 @@ const configFor = (settings: Record<string, string>) =>
 
 const names: Readonly<Record<string, string[]>> = { "kafka-1": ["127.0.0.1"], "kafka-2": ["203.0.113.77"] };
 const check = (servers: string, settings: Record<string, string> = {}) =>
-  refuseOtherControllers(configFor({ "controller.quorum.bootstrap.servers": servers, ...settings }), (host) =>
+  requireNoOtherControllers(configFor({ "controller.quorum.bootstrap.servers": servers, ...settings }), (host) =>
     Promise.resolve(names[host] ?? [host]),
   );
 

@@ -24,7 +24,7 @@ export async function findOtherController(
 }
 
 /** Throws `StartError` if `controller.quorum.bootstrap.servers` names other nodes. */
-export async function refuseOtherControllers(config: BrokerConfig, addressesOf = resolvedAddresses): Promise<void> {
+export async function requireNoOtherControllers(config: BrokerConfig, addressesOf = resolvedAddresses): Promise<void> {
   const server = await findOtherController(config, addressesOf);
   if (server !== undefined) {
     throw new StartError(

@@ -5,8 +5,8 @@ import type { World } from "@samsa/env";
 import { lowestMetadataVersion } from "@samsa/metadata";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import {
+  featureLevelsForRelease,
   kafkaReleases,
-  levelsOfRelease,
   metadataVersionFeatureName,
   metadataVersionName,
 } from "@samsa/metadata/releases";
@@ -99,7 +99,7 @@ function votersOf(
 /** kraft.version depends on the quorum, not on the release. */
 function levelsOf(release: string | undefined): Iterable<readonly [feature: string, level: number]> {
   if (release === undefined) return [];
-  const levels = levelsOfRelease(release);
+  const levels = featureLevelsForRelease(release);
   if (levels === undefined)
     throw new StartError(`Unknown release ${release}; expected one of: ${writtenReleases().join(", ")}.`);
   checkMetadataVersion(`--release-version ${release}`, levels.get(metadataVersionFeatureName) ?? 0);
@@ -115,7 +115,7 @@ function checkMetadataVersion(option: string, level: number): void {
 
 function writtenReleases(): string[] {
   return kafkaReleases.filter(
-    (release) => (levelsOfRelease(release)?.get(metadataVersionFeatureName) ?? 0) >= lowestMetadataVersion,
+    (release) => (featureLevelsForRelease(release)?.get(metadataVersionFeatureName) ?? 0) >= lowestMetadataVersion,
   );
 }
 

@@ -5,7 +5,7 @@
  * directories are formatted.
  */
 import { resolve } from "node:path";
-import { commandPrefix, StartError, shellQuote } from "@samsa/commands/calling";
+import { commandLinePrefix, StartError, shellQuote } from "@samsa/commands/calling";
 import { disklessCacheMarkerFile, type World } from "@samsa/env";
 import {
   bootstrapCheckpointFileName,
@@ -17,7 +17,7 @@ import { type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/con
 import { randomUuid } from "@samsa/protocol";
 import { metadataLogDirectory } from "../settings/node-config.ts";
 import { disklessEnableKey, isDiskless } from "../settings/samsa-keys.ts";
-import { findOtherController, refuseOtherControllers } from "./first-quorum.ts";
+import { findOtherController, requireNoOtherControllers } from "./first-quorum.ts";
 import { buildStorageFormatRequest, type StorageFormatOptions } from "./format-request.ts";
 import { formatStorage } from "./format-storage.ts";
 import {
@@ -86,7 +86,7 @@ async function refuseDiskless(
   for (const { path, exists, failure } of found) {
     if (!exists || failure !== undefined || !(await world.files.status(`${path}/${disklessCacheMarkerFile}`))) continue;
     throw new StartError(
-      `${path} is the cache of a diskless node. Start with --diskless, or make it an ordinary directory: ${commandPrefix()} remote-storage restore STORE ${shellQuote(path)}`,
+      `${path} is the cache of a diskless node. Start with --diskless, or make it an ordinary directory: ${commandLinePrefix()} remote-storage restore STORE ${shellQuote(path)}`,
     );
   }
 }
@@ -167,7 +167,7 @@ function mayVoteAlone(config: BrokerConfig): boolean {
 async function formatFresh(world: World, config: BrokerConfig, options: PrepareDirectoriesOptions): Promise<void> {
   const clusterId = options.clusterId ?? randomUuid(world.random.bytes(16));
   const isAlone = options.format === undefined && mayVoteAlone(config);
-  if (isAlone) await refuseOtherControllers(config);
+  if (isAlone) await requireNoOtherControllers(config);
   const request = buildStorageFormatRequest(
     world,
     { config, clusterId },
@@ -189,7 +189,7 @@ async function formatHint(
   const hasOthers = mayVoteAlone(config) && (await findOtherController(config)) !== undefined;
   const standalone = hasOthers ? " --no-initial-controllers" : mayVoteAlone(config) ? " --standalone" : "";
   const file = shellQuote(configFile ?? "server.properties");
-  const samsa = commandPrefix();
+  const samsa = commandLinePrefix();
   const format = `${samsa} storage format --config ${file} --cluster-id`;
   if (clusterId !== undefined)
     return (

@@ -18,14 +18,14 @@ export const noContentResponse: RestResponse = { status: 204, body: null };
 export const acceptedResponse: RestResponse = { status: 202, body: null };
 
 /** Queries all other workers. Returns the responses of those that respond soon. */
-export type QueryOtherWorkers = <Found>(path: string) => Promise<readonly Found[]>;
+export type PeerWorkerQuery = <Found>(path: string) => Promise<readonly Found[]>;
 
 export class ConnectRestRequest {
   readonly worker: Worker;
-  readonly look: QueryOtherWorkers;
+  readonly look: PeerWorkerQuery;
   readonly #request: FastifyRequest;
 
-  constructor(request: FastifyRequest, worker: Worker, look: QueryOtherWorkers) {
+  constructor(request: FastifyRequest, worker: Worker, look: PeerWorkerQuery) {
     this.worker = worker;
     this.look = look;
     this.#request = request;
@@ -71,10 +71,10 @@ export function parseJsonBody(text: string): unknown {
 }
 
 export type HttpMethod = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
-export type AddRoute = (
+export type AddConnectRoute = (
   method: HttpMethod,
   path: string,
   respond: (call: ConnectRestRequest) => Promise<RestResponse>,
 ) => void;
 /** Adds the routes of one subject. */
-export type RegisterRoutes = (route: AddRoute) => void;
+export type ConnectRouteRegistration = (route: AddConnectRoute) => void;

@@ -7,7 +7,7 @@ export interface ErrorResponse {
   readonly failure: { readonly error_code: number; readonly message: string };
 }
 
-export function errorResponseOf(error: unknown): ErrorResponse {
+export function toConnectErrorResponse(error: unknown): ErrorResponse {
   // Errors of fastify have a status of their own, and do not pass `Error.isError`.
   const { message = String(error), statusCode = 500 } = (error ?? {}) as Partial<ConnectError>;
   if (KafkaError.is(error)) return response(500, `The cluster does not respond: ${message}`);

@@ -2,12 +2,12 @@
 import type { MachineAccess } from "@samsa/connect/connector";
 import { ConfigurationRefused } from "@samsa/connect/connector";
 import { messageOf, type World } from "@samsa/env";
-import { type Environment, parseStoreLocation } from "@samsa/stores";
+import { type EnvironmentVariables, parseStoreLocation } from "@samsa/stores";
 
 export function createObjectStoreOpener(
   world: World,
   allowedPath: MachineAccess["allowedPath"],
-  environment: Environment = process.env,
+  environment: EnvironmentVariables = process.env,
 ): MachineAccess["openObjectStore"] {
   return async (location) => {
     if ("folder" in location)

@@ -5,7 +5,7 @@ import { formatAddress } from "@samsa/commands/terminal";
 import { builtInConnectors, ConnectError, PluginRegistry, type StringMap, Worker } from "@samsa/connect";
 import type { Logger } from "@samsa/env";
 import packageJson from "../../package.json" with { type: "json" };
-import { listenAt } from "../http-security/api-server.ts";
+import { listenOnAddress } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
 import type { OpenedServer, ServerContext, SiblingServer } from "../server-setup/setup.ts";
 import { resolveAdvertisedHost } from "../settings/machine-name.ts";
@@ -44,7 +44,7 @@ export async function openServer(
   const server = createConnectServer({ ...http, worker, authenticate: createAuthenticator(sessions), version });
   outliveConnectors(world.logger);
   return {
-    listen: (address) => listenAt(server, address),
+    listen: (address) => listenOnAddress(server, address),
     async ready(bound) {
       const workerId = endpoint ?? formatAddress({ host: await resolveAdvertisedHost(host), port: bound });
       worker.join({ workerId, url: `${certificate === undefined ? "http" : "https"}://${workerId}` });

@@ -11,7 +11,7 @@ import { silentLogger } from "@samsa/env";
 import { openSqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { allClusterCommands } from "samsa/cluster-commands";
-import { createConnectUpstream } from "../console/upstream/connect-worker.ts";
+import { createConsoleConnectClient } from "../console/upstream/connect-worker.ts";
 import { createConnectClientFactory } from "../sql-server/connect-requester.ts";
 import { createAuthenticator } from "./login.ts";
 import { createConnectServer } from "./server.ts";
@@ -60,7 +60,7 @@ test("a connector has the same configuration whether created by console, SQL, RE
     // The deprecated name of `sendToConnect` keeps working.
     askConnect: requester(),
   });
-  const { connect: page } = createConnectUpstream({ url }, false);
+  const { connect: page } = createConsoleConnectClient({ url }, false);
   assert.ok(page !== undefined);
 
   const waysOf = (plugin: string, topic: string) => ({

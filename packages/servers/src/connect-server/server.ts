@@ -2,13 +2,13 @@
 
 import { ConnectError, NotOwnerError, type Worker } from "@samsa/connect";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
+import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
 import {
-  type AddRoute,
+  type AddConnectRoute,
   ConnectRestRequest,
   okResponse,
+  type PeerWorkerQuery,
   parseJsonBody,
-  type QueryOtherWorkers,
   type RestResponse,
 } from "./call.ts";
 import { serveConnectors } from "./endpoints/connectors.ts";
@@ -16,13 +16,13 @@ import { serveLoggers } from "./endpoints/loggers.ts";
 import { serveConnectorOffsets } from "./endpoints/offsets.ts";
 import { servePlugins } from "./endpoints/plugins.ts";
 import { serveConnectorStates } from "./endpoints/states.ts";
-import { errorResponseOf } from "./failure.ts";
+import { toConnectErrorResponse } from "./failure.ts";
 import { type ConnectLimits, defaultConnectLimits } from "./limits.ts";
 import type { Authenticator } from "./login.ts";
 import { connectForwardedHeader, jsonMediaType, PeerWorkerClient } from "./other-workers.ts";
 import { redactSecretsForViewer } from "./viewer-responses.ts";
 
-export interface ConnectServerOptions extends HttpOptions {
+export interface ConnectServerOptions extends HttpSecurityOptions {
   /** Not closed together with the server. */
   readonly worker: Worker;
   readonly authenticate: Authenticator;
@@ -46,7 +46,7 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     contentType: jsonMediaType,
     parseBody: (text) => (text.trim() === "" ? undefined : parseJsonBody(text)),
     errorResponse(error) {
-      const { status, failure } = errorResponseOf(error);
+      const { status, failure } = toConnectErrorResponse(error);
       return { status, body: JSON.stringify(failure) };
     },
     notFound: () => "HTTP 404 Not Found",
@@ -71,7 +71,7 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     if (location !== null) reply.header("location", locationAt(request, location.pathname));
     return body === "" ? reply.send() : reply.header("content-type", jsonMediaType).send(Buffer.from(body));
   };
-  const route: AddRoute = (method, url, respond) => {
+  const route: AddConnectRoute = (method, url, respond) => {
     server.route({
       method,
       url,
@@ -79,7 +79,7 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
         // To check a configuration the worker connects to what it names, with its own secrets.
         const session = sessionOf(request);
         await session.permissions(method === "GET" ? "DESCRIBE" : "ALTER");
-        const look: QueryOtherWorkers = (path) => {
+        const look: PeerWorkerQuery = (path) => {
           const isForwarded = request.headers[connectForwardedHeader] !== undefined;
           const workers = worker.group.workers.filter(({ url: each }) => each !== worker.group.own?.url);
           return others.look(path, isForwarded ? [] : workers, request, session.user);

@@ -16,7 +16,7 @@ import {
 } from "@samsa/commands/connection";
 import { splitCommaList } from "@samsa/commands/properties";
 import { formatAddress, type Terminal } from "@samsa/commands/terminal";
-import { buildOfflineIntroduction } from "@samsa/console/server";
+import { buildOfflineTutorialHtml } from "@samsa/console/server";
 import { createRealWorld } from "@samsa/env";
 import type { Command } from "commander";
 import { loadCertificateFromProperties } from "../http-security/certificate-of-file.ts";
@@ -72,7 +72,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
   command.action(async (options: ConsoleOptions) => {
     if (options.introduction !== undefined) {
-      writeFileSync(options.introduction, buildOfflineIntroduction(consolePagesDirectory(terminal.writeMessage)));
+      writeFileSync(options.introduction, buildOfflineTutorialHtml(consolePagesDirectory(terminal.writeMessage)));
       terminal.writeMessage(`The introduction is in ${options.introduction}. Open it in a browser.`);
       return;
     }

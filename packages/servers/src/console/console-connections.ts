@@ -3,10 +3,10 @@
  * knows. The first connection starts the process, and it is stopped when it has been idle for a while.
  */
 import type { Socket } from "node:net";
-import type { Node } from "@samsa/broker";
+import type { KafkaNode } from "@samsa/broker";
 import type { Timer, World } from "@samsa/env";
-import type { AttachedServer } from "../definition/define-server.ts";
-import type { MessageToConsole, MessageToNode, PartitionSegments } from "./console-messages.ts";
+import type { SidecarHookContext } from "../definition/define-server.ts";
+import type { ConsoleToNodeMessage, NodeToConsoleMessage, PartitionSegments } from "./console-messages.ts";
 
 export const consoleIdleTimeoutMs = 5 * 60_000;
 /** Browsers retry constantly, and a start that has just failed would mostly fail again. */
@@ -14,8 +14,8 @@ const pauseAfterFailureMs = 5000;
 /** The maximum number of connections that wait while the process starts. */
 const waitingMax = 100;
 
-interface ConsoleProcess extends Pick<AttachedServer<unknown>, "start" | "stop" | "send"> {
-  readonly node: Pick<Node, "inspectAcquired" | "inspectSegments" | "inspectStored">;
+interface ConsoleProcess extends Pick<SidecarHookContext<unknown>, "start" | "stop" | "send"> {
+  readonly node: Pick<KafkaNode, "inspectAcquired" | "inspectSegments" | "inspectStored">;
   readonly world: Pick<World, "clock" | "logger">;
 }
 
@@ -67,14 +67,14 @@ export class ConsoleConnections {
     this.ended();
   }
 
-  async receive(message: MessageToNode): Promise<void> {
+  async receive(message: ConsoleToNodeMessage): Promise<void> {
     if (message.kind !== "idle") this.#server.send(await this.#responseTo(message));
     else if (message.taken === this.#sent) this.#stopLater();
   }
 
   #send(connection: Socket, head: Buffer): void {
     this.#sent++;
-    this.#server.send({ kind: "connection", head: head.toString("base64") } satisfies MessageToConsole, connection);
+    this.#server.send({ kind: "connection", head: head.toString("base64") } satisfies NodeToConsoleMessage, connection);
   }
 
   #stopLater(): void {
@@ -84,7 +84,7 @@ export class ConsoleConnections {
     });
   }
 
-  async #responseTo(message: Extract<MessageToNode, { readonly topic: string }>): Promise<MessageToConsole> {
+  async #responseTo(message: Extract<ConsoleToNodeMessage, { readonly topic: string }>): Promise<NodeToConsoleMessage> {
     const { id, topic } = message;
     const { node } = this.#server;
     if (message.kind === "segments") return { kind: "segments", id, partitions: await this.#segmentsOf(topic) };

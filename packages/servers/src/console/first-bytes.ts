@@ -9,14 +9,14 @@ import type { ServerOpts, Socket } from "node:net";
 import { monitoringPaths } from "../watching/monitoring-paths.ts";
 import type { MonitoringOptions } from "../watching/monitoring-server.ts";
 
-/** Options for a server whose connections are passed to `readFirstBytes`. */
-export const firstBytesServerOptions: ServerOpts = { pauseOnConnect: true, highWaterMark: 0 };
+/** Options for a server whose connections are passed to `peekConnectionFirstBytes`. */
+export const protocolSniffingServerOptions: ServerOpts = { pauseOnConnect: true, highWaterMark: 0 };
 
 /** Long, because browsers open connections before they need them. */
 const silenceMs = 60_000;
 
 /** Calls back once with the first bytes, unless the connection closes or stays silent. */
-export function readFirstBytes(connection: Socket, then: (head: Buffer) => void): void {
+export function peekConnectionFirstBytes(connection: Socket, then: (head: Buffer) => void): void {
   const giveUp = () => connection.destroy();
   const read = () => {
     const head: Buffer | null = connection.read();

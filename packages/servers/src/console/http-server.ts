@@ -3,7 +3,7 @@
  * user.
  */
 import type { Kafka } from "@samsa/client";
-import { createConsoleServer, type NodeInternals, type SharedConsoleContext } from "@samsa/console/server";
+import { type BrokerStorageInspector, createConsoleServer, type SharedConsoleContext } from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import type { ClusterLoginFunction } from "../http-security/cluster-login.ts";
 import { createHttpsServer } from "../http-security/https-server.ts";
@@ -23,7 +23,7 @@ export interface ConsoleHttpServerOptions {
   readonly bootstrapServers: string;
   /** The certificate for HTTPS; undefined for HTTP. */
   readonly certificate: ServerCertificate | undefined;
-  readonly inside: NodeInternals | undefined;
+  readonly inside: BrokerStorageInspector | undefined;
   readonly isReadOnly: boolean;
   /** Undefined without a schema registry. */
   readonly registry?: ConsoleRegistryOptions | undefined;
@@ -47,11 +47,12 @@ export async function createConsoleHttpServer(
   const { clock } = createRealWorld({ logger: silentLogger });
   const signsIn = typeof login === "function";
   const schemas =
-    registry && (await import("./upstream/schema-reader.ts")).createSchemaReaderUpstream(registry, signsIn);
-  const workers = connect && (await import("./upstream/connect-worker.ts")).createConnectUpstream(connect, signsIn);
-  const catalogs = tables && (await import("./upstream/tables-catalog.ts")).createTablesUpstream(tables, signsIn);
-  const registries = registry && (await import("./upstream/schema-registry.ts")).createRegistryUpstream(registry);
-  const sqlServers = sql && (await import("./upstream/sql-server.ts")).createSqlUpstream(sql);
+    registry && (await import("./upstream/schema-reader.ts")).createConsoleSchemaReader(registry, signsIn);
+  const workers =
+    connect && (await import("./upstream/connect-worker.ts")).createConsoleConnectClient(connect, signsIn);
+  const catalogs = tables && (await import("./upstream/tables-catalog.ts")).createConsoleCatalogClient(tables, signsIn);
+  const registries = registry && (await import("./upstream/schema-registry.ts")).createConsoleRegistryClient(registry);
+  const sqlServers = sql && (await import("./upstream/sql-server.ts")).createConsoleSqlClient(sql);
   const surroundings = {
     ...{ clock, bootstrapServers, inside, isReadOnly, clusters, loginFile },
     ...{ ...schemas, ...workers, ...catalogs, ...registries, ...sqlServers },

@@ -1,22 +1,22 @@
 /** The console's port in the node's process, which serves metrics and health itself and passes other connections on. */
 import { createServer } from "node:net";
-import type { AttachedServer, NodeAttachment } from "../definition/define-server.ts";
+import type { SidecarHookContext, SidecarNodeHooks } from "../definition/define-server.ts";
 import { metricsRequireToken } from "../http-security/open-listener.ts";
 import { metricsSettingsOf } from "../settings/metrics-settings.ts";
 import { ConsoleConnections } from "./console-connections.ts";
-import type { MessageToNode } from "./console-messages.ts";
+import type { ConsoleToNodeMessage } from "./console-messages.ts";
 import {
   createMonitoringHandler,
-  firstBytesServerOptions,
   isMonitoringRequest,
   isTlsHandshake,
-  readFirstBytes,
+  peekConnectionFirstBytes,
+  protocolSniffingServerOptions,
   redirectToHttps,
   refuseWhileStarting,
 } from "./first-bytes.ts";
 
 /** Rejects with `StartError`, or with the system's error if the port cannot be opened. */
-export async function openConsole(attached: AttachedServer<unknown>): Promise<NodeAttachment> {
+export async function openConsole(attached: SidecarHookContext<unknown>): Promise<SidecarNodeHooks> {
   const { config, watched, address } = attached;
   const { host, hosts } = address;
   const { isHttps } = attached.access();
@@ -26,8 +26,8 @@ export async function openConsole(attached: AttachedServer<unknown>): Promise<No
     access: { token, isSecured: metricsRequireToken(config, host), names: hosts },
   });
   const connections = new ConsoleConnections(attached);
-  const server = createServer(firstBytesServerOptions, (connection) =>
-    readFirstBytes(connection, (head) => {
+  const server = createServer(protocolSniffingServerOptions, (connection) =>
+    peekConnectionFirstBytes(connection, (head) => {
       if (isMonitoringRequest(head)) watch(connection, head);
       else if (attached.node.listeners.length === 0) refuseWhileStarting(connection, head);
       else if (isHttps && !isTlsHandshake(head)) redirectToHttps(connection, head);
@@ -43,7 +43,7 @@ export async function openConsole(attached: AttachedServer<unknown>): Promise<No
   return {
     isOnDemand: true,
     port: typeof bound === "object" && bound !== null ? bound.port : address.port,
-    receive: (message: MessageToNode) => void connections.receive(message),
+    receive: (message: ConsoleToNodeMessage) => void connections.receive(message),
     ready: () => connections.ready(),
     ended: () => connections.ended(),
     close() {

@@ -1,11 +1,11 @@
 /** Opens the console of a node. The node accepts the connections and passes them to this process. */
 import type { Socket } from "node:net";
 import { Kafka, type KafkaOptions } from "@samsa/client";
-import type { NodeInternals } from "@samsa/console/server";
+import type { BrokerStorageInspector } from "@samsa/console/server";
 import { createClusterLogin } from "../http-security/cluster-login.ts";
 import type { NodeIpcChannel, OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import { monitoringPaths } from "../watching/monitoring-paths.ts";
-import type { MessageToConsole, MessageToNode } from "./console-messages.ts";
+import type { ConsoleToNodeMessage, NodeToConsoleMessage } from "./console-messages.ts";
 import type { ConsoleSettings } from "./definition.ts";
 import { createConsoleHttpServer } from "./http-server.ts";
 import { consolePagesDirectory } from "./pages-directory.ts";
@@ -45,10 +45,10 @@ export async function openServer(context: ServerContext, { isReadOnly }: Console
   await server.ready();
   let taken = 0;
   let openCount = 0;
-  node.onMessage((message: MessageToConsole, socket?: Socket) => {
+  node.onMessage((message: NodeToConsoleMessage, socket?: Socket) => {
     if (message.kind !== "connection") return;
     taken++;
-    const reportIfIdle = () => openCount === 0 && node.send({ kind: "idle", taken } satisfies MessageToNode);
+    const reportIfIdle = () => openCount === 0 && node.send({ kind: "idle", taken } satisfies ConsoleToNodeMessage);
     if (socket === undefined) return void reportIfIdle();
     openCount++;
     socket.on("error", () => socket.destroy());
@@ -66,15 +66,15 @@ export async function openServer(context: ServerContext, { isReadOnly }: Console
   return { close: async () => {} };
 }
 
-function insideOf(node: NodeIpcChannel): NodeInternals {
+function insideOf(node: NodeIpcChannel): BrokerStorageInspector {
   const pending = new Map<number, (partitions: Iterable<readonly [number, never]>) => void>();
   let lastId = 0;
-  node.onMessage((message: MessageToConsole) => {
+  node.onMessage((message: NodeToConsoleMessage) => {
     if (!("partitions" in message)) return;
     pending.get(message.id)?.(message.partitions as never);
     pending.delete(message.id);
   });
-  const request = <Value>(messageOf: (id: number) => MessageToNode) =>
+  const request = <Value>(messageOf: (id: number) => ConsoleToNodeMessage) =>
     new Promise<ReadonlyMap<number, Value>>((resolve) => {
       pending.set(++lastId, (partitions) => resolve(new Map(partitions)));
       node.send(messageOf(lastId));

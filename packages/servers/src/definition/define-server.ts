@@ -3,7 +3,7 @@
  * start of a node loads all definitions, so they import nothing heavy: the server itself is in `open.ts` of its folder.
  */
 import type { Socket } from "node:net";
-import type { Node } from "@samsa/broker";
+import type { KafkaNode } from "@samsa/broker";
 import type { World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import type { LoginListener } from "../http-security/login-listener.ts";
@@ -39,9 +39,9 @@ export interface ServerDefinition<Settings = unknown> {
   /** Throws `StartError` if users could not log in safely. */
   access(config: BrokerConfig, address: ServerAddress, settings: Settings): ServerAccess;
   /** Returns a warning if the cluster has data of this server. It is only called if the server does not run. */
-  missing?(node: Node): string | undefined;
+  missing?(node: KafkaNode): string | undefined;
   /** The part of the server that runs in the node's process. Rejects with `StartError` or a system error. */
-  attach?(server: AttachedServer<Settings>): NodeAttachment | Promise<NodeAttachment>;
+  attach?(server: SidecarHookContext<Settings>): SidecarNodeHooks | Promise<SidecarNodeHooks>;
 }
 
 export interface ServerStartOption extends SettingDefinition {
@@ -78,8 +78,8 @@ export interface ServerAccess {
 }
 
 /** A server as its attachment sees it. */
-export interface AttachedServer<Settings> {
-  readonly node: Node;
+export interface SidecarHookContext<Settings> {
+  readonly node: KafkaNode;
   /** The node with the metrics and the readiness of its servers. */
   readonly watched: MonitoringOptions["node"];
   readonly config: BrokerConfig;
@@ -97,7 +97,7 @@ export interface AttachedServer<Settings> {
   send(message: object, connection?: Socket): void;
 }
 
-export interface NodeAttachment {
+export interface SidecarNodeHooks {
   /** If true, the process does not run until the attachment calls `start`. */
   readonly isOnDemand?: boolean;
   /** The port, if the node listens for the server and passes the connections on. */
@@ -123,6 +123,6 @@ export function serverAddressKeys({ name }: Pick<ServerDefinition, "name">): Rec
 }
 
 /** Returns `missing` for a server that stores its data in this topic. */
-export function createMissingServerWarning(topic: string, warning: string): (node: Node) => string | undefined {
+export function createMissingServerWarning(topic: string, warning: string): (node: KafkaNode) => string | undefined {
   return (node) => (node.inspect()?.image.topics.topic(topic) === undefined ? undefined : warning);
 }

@@ -10,7 +10,7 @@ import { HttpError } from "./http-error.ts";
 import { createHttpsServer } from "./https-server.ts";
 import type { ServerCertificate } from "./server-certificate.ts";
 
-export interface HttpOptions {
+export interface HttpSecurityOptions {
   /** If set, the server uses HTTPS. */
   readonly certificate?: ServerCertificate | undefined;
   /** The host names that requests may have, besides `localhost` and IP addresses; undefined for all. */
@@ -26,7 +26,7 @@ interface ApiLimits {
   readonly requestMsMax?: number;
 }
 
-export interface ApiServerOptions<Session extends Disposable> extends HttpOptions {
+export interface ApiServerOptions<Session extends Disposable> extends HttpSecurityOptions {
   /** The realm of HTTP Basic. */
   readonly realm: string;
   readonly limits: ApiLimits;
@@ -121,7 +121,7 @@ export function createApiServer<Session extends Disposable>(options: ApiServerOp
 }
 
 /** Resolves with the bound port. Rejects with the system's error. */
-export async function listenAt(
+export async function listenOnAddress(
   server: FastifyInstance,
   address: { readonly host: string; readonly port: number },
 ): Promise<number> {

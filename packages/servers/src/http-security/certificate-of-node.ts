@@ -1,6 +1,6 @@
 /** Sends a node's certificate to its child processes over their IPC channel, and again whenever it is renewed. */
 import type { ChildProcess } from "node:child_process";
-import type { Node } from "@samsa/broker";
+import type { KafkaNode } from "@samsa/broker";
 import type { TlsListenerOptions } from "@samsa/env";
 import { type CertificatePems, ServerCertificate, toCertificatePems } from "./server-certificate.ts";
 
@@ -15,7 +15,7 @@ export class NodeCertificatePublisher {
   #message: CertificateMessage | undefined;
 
   /** The certificate of one listener; undefined if the listener does not use TLS. */
-  static of(node: Pick<Node, "shareCertificate">, listener: string): NodeCertificatePublisher | undefined {
+  static of(node: Pick<KafkaNode, "shareCertificate">, listener: string): NodeCertificatePublisher | undefined {
     const shared = new NodeCertificatePublisher();
     const certificate = node.shareCertificate(listener, (renewed) => shared.#renew(renewed));
     if (certificate === undefined) return undefined;

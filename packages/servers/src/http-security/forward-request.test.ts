@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
-import { makeInitialCertificate } from "samsa/initial-certificate";
+import { generateNodeCertificate } from "samsa/initial-certificate";
 import { type ForwardOptions, forwardRequest } from "./forward-request.ts";
 import { createHttpsServer } from "./https-server.ts";
 import { ServerCertificate, toCertificatePems } from "./server-certificate.ts";
@@ -33,7 +33,7 @@ async function serve(context: TestContext, make: (response: RequestListener) => 
 }
 
 test("a forwarded request's login, address and path are sent only to a server with a trusted certificate", async (context) => {
-  const { tls } = (await makeInitialCertificate()).clientOptions;
+  const { tls } = (await generateNodeCertificate()).clientOptions;
   assert(tls !== undefined);
   const certificate = new ServerCertificate(toCertificatePems(tls));
   const { asked: requested, port } = await serve(context, (response) => createHttpsServer(certificate, response));

@@ -8,7 +8,7 @@ import { isLoopback } from "./open-listener.ts";
  * A login in the address is for all users. Otherwise users who have logged in have their own, but their
  * passwords are not sent unencrypted to other machines.
  */
-export function createUpstreamAccessResolver(
+export function createServerAccessResolver(
   { username, password, protocol, hostname }: URL,
   tls: TlsOptions | undefined,
 ): (user?: Pick<Credentials, "name" | "password">) => ServerAccess {

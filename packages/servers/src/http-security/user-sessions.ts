@@ -15,7 +15,7 @@ import type { Clock } from "@samsa/env";
 import type { ClusterLoginFunction, Credentials } from "./cluster-login.ts";
 import { FailedLoginLimiter } from "./failed-logins.ts";
 import { LoginError } from "./login-error.ts";
-import { LoggedInUser, type User } from "./user.ts";
+import { type ClusterUser, LoggedInUser } from "./user.ts";
 
 /** Bounded, because each user has connections to the brokers. */
 const usersMax = 200;
@@ -27,7 +27,7 @@ export interface UserSessionsOptions {
 
 /** The user's client stays open at least until the session is disposed. */
 export interface UserSession extends Disposable {
-  readonly user: User;
+  readonly user: ClusterUser;
 }
 
 export class UserSessions {

@@ -12,7 +12,7 @@ const checkMs = 60_000;
  */
 const emptyChecksMax = 5;
 
-export interface User {
+export interface ClusterUser {
   readonly name: string;
   /** Logged in as the user. */
   readonly kafka: Kafka;
@@ -22,7 +22,7 @@ export interface User {
   readonly ended: AbortSignal;
 }
 
-export interface UserOptions {
+export interface LoggedInUserOptions {
   readonly clock: Clock;
   readonly logIn: ClusterLoginFunction;
   readonly credentials: Credentials;
@@ -31,16 +31,16 @@ export interface UserOptions {
   readonly left: () => void;
 }
 
-export class LoggedInUser implements User {
+export class LoggedInUser implements ClusterUser {
   readonly name: string;
   readonly kafka: Kafka;
   readonly options: KafkaOptions;
-  readonly #options: UserOptions;
+  readonly #options: LoggedInUserOptions;
   readonly #ending = new AbortController();
   #sessions = 0;
   #emptyChecks = 0;
 
-  constructor(options: UserOptions) {
+  constructor(options: LoggedInUserOptions) {
     this.#options = options;
     this.name = options.loggedIn.name;
     this.kafka = options.loggedIn.kafka;
@@ -52,7 +52,7 @@ export class LoggedInUser implements User {
     return this.#ending.signal;
   }
 
-  visit(): Disposable & { readonly user: User } {
+  visit(): Disposable & { readonly user: ClusterUser } {
     this.#sessions++;
     let isOver = false;
     return {

@@ -4,12 +4,12 @@
  */
 
 import type { Socket } from "node:net";
-import type { Node } from "@samsa/broker";
+import type { KafkaNode } from "@samsa/broker";
 import type { ServerDescription, ServerState } from "@samsa/client/connections";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { sleep, type World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { type NodeAttachment, type ServerAccess, serverAddressKeys } from "../definition/define-server.ts";
+import { type ServerAccess, type SidecarNodeHooks, serverAddressKeys } from "../definition/define-server.ts";
 import type {
   ServerFailureMessage,
   ServerListeningMessage,
@@ -26,7 +26,7 @@ import type { PlannedServer } from "./server-plan.ts";
 import { ServerProcess } from "./server-process.ts";
 
 export interface SidecarEnvironment {
-  readonly node: Node;
+  readonly node: KafkaNode;
   readonly watched: MonitoringOptions["node"];
   readonly config: BrokerConfig;
   readonly world: World;
@@ -45,7 +45,7 @@ const portWait = { msMax: 2000, pollMs: 100 };
 export class SidecarServer {
   readonly #planned: PlannedServer;
   readonly #environment: SidecarEnvironment;
-  #attachment: NodeAttachment = {};
+  #attachment: SidecarNodeHooks = {};
   #process: ServerProcess | undefined;
   /** Settles when the first start of the current process has ended. */
   #starting: Promise<void> = Promise.resolve();

@@ -4,7 +4,7 @@
  * Invariant: when `start` resolves, each required server accepts requests.
  */
 
-import type { Node } from "@samsa/broker";
+import type { KafkaNode } from "@samsa/broker";
 import type { ServerDescription } from "@samsa/client/connections";
 import { sleep } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
@@ -44,12 +44,12 @@ export class SidecarServers {
    * Opens the console's port before the node starts, so that `/healthz` responds while the node waits for its quorum. If
    * that fails, `start` tries again and reports it. The caller must call `stop` if the node does not start.
    */
-  async openHealthPort(node: Node): Promise<void> {
+  async openHealthPort(node: KafkaNode): Promise<void> {
     this.#createServers(node);
     await this.#servers.get(consoleServer.name)?.attachIfPossible();
   }
 
-  #createServers(node: Node): void {
+  #createServers(node: KafkaNode): void {
     if (this.#servers.size > 0) return;
     const { world } = this.#options;
     const environment: SidecarEnvironment = {
@@ -64,7 +64,7 @@ export class SidecarServers {
   }
 
   /** Rejects with `StartError` if a required server cannot start; the caller must then call `stop`. */
-  async start(node: Node): Promise<void> {
+  async start(node: KafkaNode): Promise<void> {
     this.#createServers(node);
     for (const { warning } of this.#planned) if (warning !== undefined) this.#options.world.logger.warn(warning);
     const servers = [...this.#servers.values()];
@@ -77,7 +77,7 @@ export class SidecarServers {
   }
 
   /** Warns at the start, and when the cluster gets its first table, which can be after this node has joined. */
-  #warnOfMissing(node: Node): void {
+  #warnOfMissing(node: KafkaNode): void {
     const { world, config } = this.#options;
     if (!config.list("process.roles").includes("broker")) return;
     const warned = new Set<string>();
@@ -133,7 +133,7 @@ export class SidecarServers {
    * Returns the node with the metrics and the readiness of its servers. A server that restarts later does not make the
    * node unready, because a load balancer would then remove a working broker.
    */
-  watched(node: Node): MonitoringOptions["node"] {
+  watched(node: KafkaNode): MonitoringOptions["node"] {
     const servers = this.#servers;
     async function* withServers(pieces: AsyncIterable<string>): AsyncIterable<string> {
       yield* pieces;
@@ -152,7 +152,7 @@ export class SidecarServers {
     };
   }
 
-  async #waitForBrokers(node: Node): Promise<void> {
+  async #waitForBrokers(node: KafkaNode): Promise<void> {
     const { world, config } = this.#options;
     const endMs = world.clock.monotonicMs() + otherBrokers.waitMsMax;
     const brokers = () => [...(node.inspect()?.image.cluster.aliveBrokers() ?? [])].length;
@@ -162,7 +162,7 @@ export class SidecarServers {
     }
   }
 
-  #missing(node: Node): readonly string[] {
+  #missing(node: KafkaNode): readonly string[] {
     const { config } = this.#options;
     if (this.#isStopping) return [];
     return serverDefinitions

@@ -10,7 +10,7 @@ import type { LogLevel } from "../process/log-lines.ts";
 import type { LogCommandOptions } from "../process/log-options.ts";
 import { wrapChildProcess } from "../process/node-process.ts";
 import { sidecarProgramPath } from "../process/package-paths.ts";
-import { readyMessage } from "../process/stop-on-signals.ts";
+import { nodeReadyIpcMessage } from "../process/stop-on-signals.ts";
 import { type NodeProcess, NodeProcessSupervisor } from "../process/supervisor.ts";
 
 export interface ServerProcessOptions {
@@ -85,7 +85,7 @@ export class ServerProcess {
     if (child.stderr !== null) createInterface(child.stderr).on("line", (line) => world.logger.warn(line));
     this.#child = child;
     this.#failure = undefined;
-    child.on("message", (message: MessageFromServer | typeof readyMessage) => this.#receive(child, message));
+    child.on("message", (message: MessageFromServer | typeof nodeReadyIpcMessage) => this.#receive(child, message));
     child.once("exit", () => ended());
     child.once("error", () => ended());
     const started = wrapChildProcess(child);
@@ -100,9 +100,9 @@ export class ServerProcess {
     };
   }
 
-  #receive(child: ChildProcess, message: MessageFromServer | typeof readyMessage): void {
+  #receive(child: ChildProcess, message: MessageFromServer | typeof nodeReadyIpcMessage): void {
     const { world, listening, receive, ready } = this.#options;
-    if (message === readyMessage) {
+    if (message === nodeReadyIpcMessage) {
       this.#wasReady = true;
       ready();
     } else if (message.kind === "loaded") void this.#sendSetup(child);

@@ -3,7 +3,7 @@ import { type ChildProcess, type StdioOptions, spawn } from "node:child_process"
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import type { LogFormat } from "./log-lines.ts";
-import { readyMessage } from "./stop-on-signals.ts";
+import { nodeReadyIpcMessage } from "./stop-on-signals.ts";
 import type { ExitStatus, NodeProcess } from "./supervisor.ts";
 
 /** The node's output is forwarded to this process's output, marked with the node's id. */
@@ -26,7 +26,7 @@ function spawnSamsa(args: readonly string[], stdio: StdioOptions): ChildProcess 
 /** The child must have an IPC channel. */
 export function wrapChildProcess(child: ChildProcess): NodeProcess {
   return {
-    ready: new Promise((resolve) => child.on("message", (message) => message === readyMessage && resolve())),
+    ready: new Promise((resolve) => child.on("message", (message) => message === nodeReadyIpcMessage && resolve())),
     ended: new Promise<ExitStatus>((resolve) => {
       child.on("close", (code, signal) => resolve({ code, signal }));
       child.on("error", () => resolve({ code: 1, signal: null }));

@@ -4,11 +4,11 @@ import { onNpxExit } from "./npx.ts";
 import { restoreDefaultSignalHandling } from "./pid1-signals.ts";
 
 /** A node sends this message to its parent process over the IPC channel, once it is ready. */
-export const readyMessage = "samsa: ready";
+export const nodeReadyIpcMessage = "samsa: ready";
 
 /** Errors are ignored, because the parent may have exited: then the closed channel stops this process. */
 export function sendReadyToParent(): void {
-  process.send?.(readyMessage, undefined, undefined, () => {});
+  process.send?.(nodeReadyIpcMessage, undefined, undefined, () => {});
 }
 
 /** One Ctrl-C may arrive twice: from the terminal, and forwarded by npm. */

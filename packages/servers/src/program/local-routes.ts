@@ -5,7 +5,7 @@
 import type { Network, TlsOptions, World } from "@samsa/env";
 import type { LocalListenerRoute } from "../definition/messages.ts";
 
-export function withLocalRoutes(world: World, routes: readonly LocalListenerRoute[]): World {
+export function withLocalListenerRoutes(world: World, routes: readonly LocalListenerRoute[]): World {
   const { network } = world;
   // Connections with the same options share their memory for certificates.
   const localOptions = new WeakMap<TlsOptions, TlsOptions>();

@@ -18,7 +18,7 @@ import type { LogCommandOptions } from "../process/log-options.ts";
 import { PortError, runServer } from "../server-setup/run-server.ts";
 import type { NodeIpcChannel, ServerOpener, ServerSetup } from "../server-setup/setup.ts";
 import { serverDefinitions } from "../server-table.ts";
-import { withLocalRoutes } from "./local-routes.ts";
+import { withLocalListenerRoutes } from "./local-routes.ts";
 
 interface ProgramOptions {
   readonly name: string;
@@ -84,7 +84,7 @@ function setupOf(
   certificate: ServerCertificate | undefined,
   logger: Logger,
 ): ServerSetup {
-  const world = withLocalRoutes(createRealWorld({ logger }), routes);
+  const world = withLocalListenerRoutes(createRealWorld({ logger }), routes);
   const connection = (): KafkaOptions => ({
     world,
     brokers: users?.brokers ?? "",

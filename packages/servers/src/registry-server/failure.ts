@@ -12,7 +12,7 @@ export interface ErrorResponse {
   readonly failure: RegistryErrorBody;
 }
 
-export function errorResponseOf(error: unknown): ErrorResponse {
+export function toRegistryErrorResponse(error: unknown): ErrorResponse {
   if (error instanceof RegistryError)
     return { status: error.statusCode, failure: { error_code: error.errorCode, message: error.message } };
   if (KafkaError.is(error))

@@ -15,7 +15,7 @@ interface RegistrySession extends Disposable {
 }
 
 /** Another server of the same node. It has checked what its users may do. */
-export interface SiblingServer {
+export interface SiblingServerCredentials {
   readonly token: string;
   /** The node's own login, as other registries take it; undefined if the node has none with a password. */
   readonly authorization: string | undefined;
@@ -32,7 +32,7 @@ export type Authenticator = (request: FastifyRequest) => Promise<RegistrySession
 export function createAuthenticator(
   sessions: UserSessions | undefined,
   schemasTopic: string,
-  sibling?: SiblingServer,
+  sibling?: SiblingServerCredentials,
 ): Authenticator {
   if (sessions === undefined) return async () => ({ permissions: allowAllAuthorizer, [Symbol.dispose]: () => {} });
   return async (request) => {
@@ -53,13 +53,13 @@ export function createAuthenticator(
 }
 
 /** Whether a request is from a server of this node, or was forwarded for one of another node. */
-function isNodeLogin(authorization: string, { token, peerKey, ownUrl }: SiblingServer): boolean {
+function isNodeLogin(authorization: string, { token, peerKey, ownUrl }: SiblingServerCredentials): boolean {
   const url = ownUrl();
   const tokens = peerKey === undefined || url === undefined ? [token] : [token, createPeerToken(peerKey, url)];
   return tokens.some((each) => isSame(authorization, `Bearer ${each}`));
 }
 
-function nodeAuthorizationAt(primaryUrl: string, { authorization, peerKey }: SiblingServer): string {
+function nodeAuthorizationAt(primaryUrl: string, { authorization, peerKey }: SiblingServerCredentials): string {
   if (authorization !== undefined) return authorization;
   // A registry of Samsa that requires a login uses HTTPS, unless it is on this machine.
   const isPrivate = primaryUrl.startsWith("https:") || isLoopback(URL.parse(primaryUrl)?.hostname ?? "");

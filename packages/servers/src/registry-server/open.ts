@@ -2,7 +2,7 @@
 import type { KafkaOptions } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
 import { openRegistry, RegistryError, registryUrlOf } from "@samsa/registry/server";
-import { listenAt } from "../http-security/api-server.ts";
+import { listenOnAddress } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import { resolveAdvertisedHost } from "../settings/machine-name.ts";
@@ -31,7 +31,7 @@ export async function openServer(
     authenticate: createAuthenticator(sessions, properties.topic, sibling),
   });
   return {
-    listen: (address) => listenAt(server, address),
+    listen: (address) => listenOnAddress(server, address),
     async ready(port) {
       const address = {
         scheme: certificate === undefined ? "http" : "https",

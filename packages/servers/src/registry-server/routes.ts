@@ -10,14 +10,14 @@ export class RawJsonResponse {
   }
 }
 
-export type AddRoute = (
+export type AddRegistryRoute = (
   method: "GET" | "POST" | "PUT" | "DELETE",
   path: string,
   response: (call: RegistryRestRequest) => Promise<unknown>,
 ) => void;
 
 /** Adds the routes of one subject. */
-export type RegisterRoutes = (route: AddRoute) => void;
+export type RegistryRouteRegistration = (route: AddRegistryRoute) => void;
 
 /** In bytes, because fastify would add a charset to the media type of a text. */
 export function encodeResponseBody(response: unknown): Buffer {

@@ -3,22 +3,22 @@
 import { messageOf } from "@samsa/env";
 import { NotPrimaryError, RegistryError, type RegistryService, registryUrlOf } from "@samsa/registry/server";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
+import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
 import { RegistryRestRequest } from "./call.ts";
-import { serveCompatibility } from "./endpoints/compatibility.ts";
-import { serveContexts } from "./endpoints/contexts.ts";
-import { serveSchemas } from "./endpoints/schemas.ts";
-import { serveSettings } from "./endpoints/settings.ts";
-import { serveSubjects } from "./endpoints/subjects.ts";
-import { serveVersions } from "./endpoints/versions.ts";
-import { errorResponseOf } from "./failure.ts";
+import { serveCompatibilityRoutes } from "./endpoints/compatibility.ts";
+import { serveSchemaContextRoutes } from "./endpoints/contexts.ts";
+import { serveSchemaRoutes } from "./endpoints/schemas.ts";
+import { serveConfigAndModeRoutes } from "./endpoints/settings.ts";
+import { serveSubjectRoutes } from "./endpoints/subjects.ts";
+import { serveSubjectVersionRoutes } from "./endpoints/versions.ts";
+import { toRegistryErrorResponse } from "./failure.ts";
 import { forwardToPrimary, registryForwardedHeader, schemasOffsetHeader } from "./forward.ts";
 import { defaultRegistryLimits, type RegistryLimits } from "./limits.ts";
 import type { Authenticator } from "./login.ts";
 import { registryMediaType } from "./media-type.ts";
-import { type AddRoute, encodeResponseBody } from "./routes.ts";
+import { type AddRegistryRoute, encodeResponseBody } from "./routes.ts";
 
-export interface RegistryServerOptions extends HttpOptions {
+export interface RegistryServerOptions extends HttpSecurityOptions {
   /** Not closed together with the server. */
   readonly registry: RegistryService;
   readonly authenticate: Authenticator;
@@ -26,7 +26,13 @@ export interface RegistryServerOptions extends HttpOptions {
 }
 
 /** They exist in each context, too: `/contexts/.team/subjects`. */
-const inContexts = [serveSubjects, serveVersions, serveSchemas, serveSettings, serveCompatibility];
+const inContexts = [
+  serveSubjectRoutes,
+  serveSubjectVersionRoutes,
+  serveSchemaRoutes,
+  serveConfigAndModeRoutes,
+  serveCompatibilityRoutes,
+];
 
 export function createRegistryServer(options: RegistryServerOptions): FastifyInstance {
   const { registry, authenticate, certificate, limits: ownLimits = {} } = options;
@@ -42,7 +48,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     contentType: registryMediaType,
     parseBody: (text) => (text.trim() === "" ? undefined : parsed(text)),
     errorResponse(error) {
-      const { status, failure } = errorResponseOf(error);
+      const { status, failure } = toRegistryErrorResponse(error);
       return { status, body: JSON.stringify(failure) };
     },
     notFound: () => "HTTP 404 Not Found",
@@ -64,7 +70,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     reply.code(status);
     return Buffer.from(body);
   };
-  const route: AddRoute = (method, url, response) => {
+  const route: AddRegistryRoute = (method, url, response) => {
     server.route({
       method,
       url,
@@ -86,7 +92,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     serve(route);
     serve((method, path, response) => route(method, `/contexts/:context${path}`, response));
   }
-  serveContexts(route);
+  serveSchemaContextRoutes(route);
   server.get("/", async () => encodeResponseBody({}));
   return server;
 }

@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
-import { settingsForUsers } from "samsa/initial-users";
+import { loginSettingsForUsers } from "samsa/initial-users";
 import { findFreePort } from "../process/free-ports.ts";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");
@@ -44,7 +44,7 @@ test("a node runs a schema registry and a Connect worker, which its SQL server a
   const port = await findFreePort("127.0.0.1", 20_000 + (process.pid % 10_000));
   const connectPort = await findFreePort("127.0.0.1", port + 1);
   const overrides = [
-    ...settingsForUsers({ anna: "secret" }, { port: 0, isEncrypted: false }),
+    ...loginSettingsForUsers({ anna: "secret" }, { port: 0, isEncrypted: false }),
     ["samsa.console.port", "0"],
     ["samsa.sql.port", "0"],
     ["samsa.registry.port", String(port)],

@@ -7,7 +7,7 @@ import type { TlsOptions, World } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { ServerAddress } from "../definition/define-server.ts";
 import type { SiblingServerUrls } from "../definition/messages.ts";
-import type { HttpOptions } from "../http-security/api-server.ts";
+import type { HttpSecurityOptions } from "../http-security/api-server.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import type { UserSessions } from "../http-security/user-sessions.ts";
 
@@ -52,7 +52,7 @@ export interface ServerSetup extends ServerAddress {
 export interface ServerContext extends ServerSetup {
   /** The users who have logged in; undefined if no login is required. */
   readonly sessions: UserSessions | undefined;
-  readonly http: HttpOptions;
+  readonly http: HttpSecurityOptions;
 }
 
 export interface OpenedServer {

@@ -1,10 +1,10 @@
 /** Where the tables of topics are: a folder, or a prefix in a bucket of an S3 server. */
 import { StartError } from "@samsa/commands/calling";
 import { ObjectStoreError } from "@samsa/env";
-import { type Environment, parseStoreLocation, type StoreLocation } from "@samsa/stores";
+import { type EnvironmentVariables, parseStoreLocation, type StoreLocation } from "@samsa/stores";
 
 /** `text`: a folder, or s3://BUCKET/PREFIX. Throws `StartError`. */
-export function parseTablesLocation(text: string, environment: Environment = process.env): StoreLocation {
+export function parseTablesLocation(text: string, environment: EnvironmentVariables = process.env): StoreLocation {
   try {
     return parseStoreLocation(text, { environment });
   } catch (error) {

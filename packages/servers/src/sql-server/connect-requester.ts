@@ -8,7 +8,7 @@ import type { ConnectRequestSender } from "@samsa/sql";
 import { allowAllAuthorizer, type ConnectAuthorizer } from "../connect-server/permissions.ts";
 import { redactSecretsForViewer } from "../connect-server/viewer-responses.ts";
 import type { Credentials } from "../http-security/cluster-login.ts";
-import { createUpstreamAccessResolver } from "../http-security/upstream-access.ts";
+import { createServerAccessResolver } from "../http-security/upstream-access.ts";
 import type { SiblingServer } from "../server-setup/setup.ts";
 import type { SqlServerOptions } from "./command.ts";
 
@@ -39,7 +39,7 @@ export function createConnectClientFactory(
       await permissions(method === "GET" ? "DESCRIBE" : "ALTER");
       const service = new ConnectRestClient(
         address,
-        createUpstreamAccessResolver(url, sibling?.tls())(user?.credentials),
+        createServerAccessResolver(url, sibling?.tls())(user?.credentials),
       );
       try {
         const response = await service.request(method, path, body);

@@ -8,12 +8,12 @@ export interface SqlServerContext {
   /** The server's own engine, which health checks may use without a login. */
   readonly engine: SqlEngine;
   /** Returns the authenticated user of a request, with the engine to use. */
-  readonly callerOf: (request: FastifyRequest) => SqlCaller;
+  readonly callerOf: (request: FastifyRequest) => SqlCallerContext;
   readonly limits: SqlServerLimits;
   readonly responses: StreamingResponses;
 }
 
-export interface SqlCaller {
+export interface SqlCallerContext {
   readonly engine: SqlEngine;
   /** The status of recent statements at this server, by command id. */
   readonly outcomes: Map<string, CommandStatusEntity["commandStatus"]>;

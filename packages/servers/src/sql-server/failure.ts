@@ -15,7 +15,7 @@ export interface KsqlErrorBody {
 }
 
 /** `text`: the statements of the request, if it contains any. */
-export function ksqlErrorBodyOf(error: unknown, text = ""): KsqlErrorBody {
+export function toKsqlErrorBody(error: unknown, text = ""): KsqlErrorBody {
   if (error instanceof RequestRefused)
     return { "@type": "generic_error", error_code: error.errorCode, message: error.message };
   if (error instanceof StatementFailed) {

@@ -2,7 +2,7 @@
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { loadCustomFunctions } from "@samsa/commands/custom-functions";
 import { openSqlService } from "@samsa/sql";
-import { listenAt } from "../http-security/api-server.ts";
+import { listenOnAddress } from "../http-security/api-server.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import type { SqlServerOptions } from "./command.ts";
 import { createConnectClientFactory } from "./connect-requester.ts";
@@ -36,7 +36,7 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
     authenticate: sessions && createAuthenticator(engine, sessions, { tls, connectRequesterFor }),
   });
   return {
-    listen: (address) => listenAt(server, address),
+    listen: (address) => listenOnAddress(server, address),
     ready: async () => ({ message: "The SQL server is ready", service: serviceId, signIn: sessions !== undefined }),
     async close() {
       await server.close();

@@ -1,7 +1,7 @@
 /** Parses request bodies: JSON objects with statements and session settings. */
 import { messageOf } from "@samsa/env";
 import type { Session } from "@samsa/sql";
-import { isExactNumber, isPlainObject, parseExactJson, parseLosslessJson } from "@samsa/values";
+import { isPlainObject, isRawJsonNumber, parseExactJson, parseLosslessJson } from "@samsa/values";
 import { RequestRefused } from "./request-refused.ts";
 
 export type JsonBody = Readonly<Record<string, unknown>>;
@@ -64,6 +64,6 @@ export function sessionFromRequestBody(body: JsonBody): Session {
 
 function valueText(name: string, value: unknown): string {
   if (typeof value !== "object") return String(value);
-  if (isExactNumber(value)) return value.rawJSON;
+  if (isRawJsonNumber(value)) return value.rawJSON;
   throw new RequestRefused(400, `"${name}" must be a string, a number, true or false.`);
 }

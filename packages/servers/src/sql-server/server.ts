@@ -3,8 +3,8 @@
 import { BoundedMap } from "@samsa/env";
 import type { SqlEngine } from "@samsa/sql";
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
-import type { SqlCaller, SqlServerContext } from "./context.ts";
+import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
+import type { SqlCallerContext, SqlServerContext } from "./context.ts";
 import { serveCloseQuery } from "./endpoints/close-query.ts";
 import { serveClusterStatus } from "./endpoints/cluster-status.ts";
 import { serveHealthcheck } from "./endpoints/healthcheck.ts";
@@ -16,7 +16,7 @@ import { serveQuery } from "./endpoints/query.ts";
 import { serveQueryStream } from "./endpoints/query-stream.ts";
 import { serveStatus } from "./endpoints/status.ts";
 import { serveTerminate } from "./endpoints/terminate.ts";
-import { ksqlErrorBodyOf } from "./failure.ts";
+import { toKsqlErrorBody } from "./failure.ts";
 import { createHttp1And2Server } from "./http1-and-2-server.ts";
 import { defaultSqlServerLimits, type SqlServerLimits } from "./limits.ts";
 import { jsonMediaType } from "./media-types.ts";
@@ -24,7 +24,7 @@ import { type JsonBody, parseJsonObject } from "./request-body.ts";
 import { StreamingResponses } from "./streaming-responses.ts";
 import type { Authenticator } from "./users/login.ts";
 
-interface SqlApiOptions extends HttpOptions {
+interface SqlApiOptions extends HttpSecurityOptions {
   /** Not closed together with the server. */
   readonly engine: SqlEngine;
   /** If undefined, all requests run as the server's own user. */
@@ -61,14 +61,14 @@ export function createSqlServer(options: SqlApiOptions): FastifyInstance {
     parseBody: (text) => parseJsonObject(text, "The body"),
     errorResponse(error, { body }) {
       const { ksql, sql } = (body ?? {}) as JsonBody;
-      const failure = ksqlErrorBodyOf(error, String(ksql ?? sql ?? ""));
+      const failure = toKsqlErrorBody(error, String(ksql ?? sql ?? ""));
       return { status: Math.floor(failure.error_code / 100), body: JSON.stringify(failure) };
     },
     notFound: ({ method, url }) => `${method} ${url} does not exist.`,
     createServer: (listener) => createHttp1And2Server(listener, limits, certificate),
   });
-  const callers = new WeakMap<SqlEngine, SqlCaller>();
-  const callerOf = (request: FastifyRequest): SqlCaller => {
+  const callers = new WeakMap<SqlEngine, SqlCallerContext>();
+  const callerOf = (request: FastifyRequest): SqlCallerContext => {
     const { engine: own } = sessionOf(request);
     const caller = callers.get(own) ?? { engine: own, outcomes: new BoundedMap(limits.outcomesMax) };
     callers.set(own, caller);

@@ -11,8 +11,8 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
 import { Kafka } from "@samsa/client";
-import { makeInitialCertificate } from "samsa/initial-certificate";
-import { settingsForUsers } from "samsa/initial-users";
+import { generateNodeCertificate } from "samsa/initial-certificate";
+import { loginSettingsForUsers } from "samsa/initial-users";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");
 const settings = ["samsa.console.port=-1", "samsa.sql.port=0"];
@@ -77,7 +77,7 @@ test("a node runs a SQL server, and both shut down cleanly", async (context) => 
 
 test("on a node with SASL, the SQL server requires a login and applies the ACLs of the client's address", async (context) => {
   const users = { anna: "secret", ben: "other" };
-  const secured = settingsForUsers(users, { port: 0, isEncrypted: false }).map((each) => each.join("="));
+  const secured = loginSettingsForUsers(users, { port: 0, isEncrypted: false }).map((each) => each.join("="));
   const permissions = [
     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "super.users=User:samsa-node;User:anna",
@@ -104,8 +104,8 @@ test("on a node with SASL, the SQL server requires a login and applies the ACLs 
 });
 
 test("remote clients log in to the SQL server over HTTPS, with the node's certificate", async (context) => {
-  const { settings: certificate, clientOptions } = await makeInitialCertificate();
-  const secured = settingsForUsers({ anna: "secret" }, { port: 0, isEncrypted: true });
+  const { settings: certificate, clientOptions } = await generateNodeCertificate();
+  const secured = loginSettingsForUsers({ anna: "secret" }, { port: 0, isEncrypted: true });
   const overrides = [...certificate, ...secured, ["samsa.sql.host", "0.0.0.0"]].map((each) => each.join("="));
   await withServer(context, [...overrides, ...settings], async (address) => {
     const ca = typeof clientOptions.tls === "object" ? String(clientOptions.tls.ca) : "";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { connect } from "node:net";
 import { test } from "node:test";
-import { exactNumber } from "@samsa/values";
+import { toRawJsonNumber } from "@samsa/values";
 import { startTestSqlServer } from "./testing/test-sql-server.ts";
 
 const createOrders = "CREATE STREAM orders (id BIGINT, city VARCHAR) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');";
@@ -158,7 +158,7 @@ test("the SQL server stores and acknowledges inserted rows in order, and returns
   assert.deepEqual(
     server.engine.streams.get("ORDERS")?.rows.map(({ columns }) => columns),
     [
-      [exactNumber("9007199254740993"), "Oslo"],
+      [toRawJsonNumber("9007199254740993"), "Oslo"],
       [4, null],
     ],
   );

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { parseTablesCatalogSettings } from "../settings/tables-catalog.ts";
-import { openCatalogFiles } from "./catalog-files.ts";
+import { openCatalogTableWarehouse } from "./catalog-files.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 
@@ -24,7 +24,7 @@ test("the object store uses the catalog's latest vended credentials, or else the
   const environment = { AWS_ACCESS_KEY_ID: "own", AWS_SECRET_ACCESS_KEY: "x", AWS_SESSION_TOKEN: "own-token" };
   let config: Record<string, string> = { "s3.endpoint": endpoint, "client.region": "eu-north-1" };
   const location = "s3://lake/wh/orders-1";
-  const warehouse = openCatalogFiles(location, () => config, { world, isLocal: false, environment });
+  const warehouse = openCatalogTableWarehouse(location, () => config, { world, isLocal: false, environment });
   await warehouse.write(`${location}/data/a.parquet`, Buffer.from("a"));
   config = { ...config, "s3.access-key-id": "given", "s3.secret-access-key": "y", "s3.session-token": "given-token" };
   await warehouse.write(`${location}/data/b.parquet`, Buffer.from("b"));
@@ -43,7 +43,7 @@ test("the object store uses the catalog's latest vended credentials, or else the
 });
 
 test("a remote catalog cannot select a local directory", () => {
-  const open = (location: string) => () => openCatalogFiles(location, () => ({}), { world, isLocal: false });
+  const open = (location: string) => () => openCatalogTableWarehouse(location, () => ({}), { world, isLocal: false });
   assert.throws(open("file:///etc"), /keeps the table in file:\/\/\/etc\. Only s3:/);
   assert.throws(open("gs://lake/orders"), /Only s3:/);
 });

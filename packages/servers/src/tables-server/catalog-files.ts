@@ -1,17 +1,17 @@
 /** Opens the files of a table whose place another catalog has chosen. */
 import type { World } from "@samsa/env";
 import { LakeError, type ObjectStoreConfig, Warehouse } from "@samsa/lake";
-import { type Environment, parseStoreLocation, type S3Settings } from "@samsa/stores";
+import { type EnvironmentVariables, parseStoreLocation, type S3Settings } from "@samsa/stores";
 
 export interface CatalogFilesOptions {
   readonly world: World;
   /** The catalog is on this machine, so its folders are, too. */
   readonly isLocal: boolean;
-  readonly environment?: Environment;
+  readonly environment?: EnvironmentVariables;
 }
 
 /** Opens the folder that has the table's. What the catalog does not say is in the variables of AWS's tools. Throws `LakeError` or `ObjectStoreError`. */
-export function openCatalogFiles(
+export function openCatalogTableWarehouse(
   location: string,
   config: () => ObjectStoreConfig,
   { world, isLocal, environment = process.env }: CatalogFilesOptions,

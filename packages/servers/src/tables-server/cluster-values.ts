@@ -3,7 +3,7 @@
  * a registry, and without it a record with a schema becomes a row of nulls.
  */
 import type { Kafka, KafkaOptions } from "@samsa/client";
-import { ServerNotFoundError, serverKinds, waitForServer } from "@samsa/commands/servers";
+import { ServerNotFoundError, sidecarServerKinds, waitForServer } from "@samsa/commands/servers";
 import { messageOf, silentLogger, type World } from "@samsa/env";
 import { createRegistryValueReader, LakeError, type ValueReader } from "@samsa/lake";
 import { RegistryApi, type RegistryOptions, resolveRegistryOptions } from "@samsa/registry/api";
@@ -76,7 +76,7 @@ export function clusterRegistryValueReader(kafka: Kafka, own: KafkaOptions, worl
 
 async function findRegistry(kafka: Kafka, { sasl, tls }: KafkaOptions): Promise<RegistryOptions | undefined> {
   try {
-    const search = { kind: serverKinds.registry, urlOption: "samsa.tables.registry" };
+    const search = { kind: sidecarServerKinds.registry, urlOption: "samsa.tables.registry" };
     const server = await waitForServer(kafka, search).catch(async (error: unknown) => {
       if (!(error instanceof ServerNotFoundError) || error.reason !== "none") throw error;
       await refuseFencedBrokers(kafka);

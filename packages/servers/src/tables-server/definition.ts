@@ -1,8 +1,8 @@
 /** The server that writes the tables of a node's topics and serves their catalog. It starts with the first table. */
 import { join } from "node:path";
-import type { Node, RegisteredTableTopic } from "@samsa/broker";
+import type { KafkaNode, RegisteredTableTopic } from "@samsa/broker";
 import type { CatalogSettings } from "@samsa/lake/catalog-settings";
-import { type AttachedServer, defineServer, type NodeAttachment } from "../definition/define-server.ts";
+import { defineServer, type SidecarHookContext, type SidecarNodeHooks } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
 import { readIntegerSetting, readStringSetting } from "../settings/setting-values.ts";
 import { parseTablesCatalogSettings, tablesCatalogKeys } from "../settings/tables-catalog.ts";
@@ -90,7 +90,7 @@ export const tablesServer = defineServer<TablesSettings>({
   attach,
 });
 
-function tablesOf(node: Node): readonly RegisteredTableTopic[] {
+function tablesOf(node: KafkaNode): readonly RegisteredTableTopic[] {
   let tables: readonly RegisteredTableTopic[] = [];
   node.tables.follow((changed) => {
     tables = changed;
@@ -98,7 +98,7 @@ function tablesOf(node: Node): readonly RegisteredTableTopic[] {
   return tables;
 }
 
-function attach({ node, address, isRequested, start, send }: AttachedServer<TablesSettings>): NodeAttachment {
+function attach({ node, address, isRequested, start, send }: SidecarHookContext<TablesSettings>): SidecarNodeHooks {
   let message: TableTopicsMessage = { kind: "table topics", tables: [] };
   let isAttached = false;
   node.tables.follow((tables) => {

@@ -14,7 +14,7 @@ const settings: readonly (readonly [codes: RegExp, setting: string])[] = [
   [/\bAccessDenied\b/, "The user of AWS_ACCESS_KEY_ID may not write to the bucket"],
 ];
 
-export class ErrorExplainingStore implements ObjectStore {
+export class ObjectStoreWithErrorHints implements ObjectStore {
   readonly location: string;
   readonly #store: ObjectStore;
 

@@ -21,7 +21,7 @@ export interface ErrorResponse {
   readonly body: string;
 }
 
-export function errorResponseOf(error: unknown): ErrorResponse {
+export function toCatalogErrorResponse(error: unknown): ErrorResponse {
   const { message = String(error), statusCode = 500 } = (error ?? {}) as Partial<HttpError>;
   const status =
     error instanceof LakeError

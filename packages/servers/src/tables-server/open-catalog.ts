@@ -10,7 +10,7 @@ import {
 } from "@samsa/lake";
 import { type CatalogSettings, catalogLoginEnvVariable, catalogSettingNames } from "@samsa/lake/catalog-settings";
 import { isLoopback } from "../http-security/open-listener.ts";
-import { openCatalogFiles } from "./catalog-files.ts";
+import { openCatalogTableWarehouse } from "./catalog-files.ts";
 
 export function openCatalog(settings: CatalogSettings, world: World): (table: string) => TableMetadataStore {
   const login = loginOf(settings.loginFile, process.env[catalogLoginEnvVariable]);
@@ -22,7 +22,7 @@ export function openCatalog(settings: CatalogSettings, world: World): (table: st
   return (table) =>
     new CatalogMetadataStore({
       ...{ catalog, table },
-      openFiles: (location, config) => openCatalogFiles(location, config, { world, isLocal }),
+      openFiles: (location, config) => openCatalogTableWarehouse(location, config, { world, isLocal }),
     });
 }
 

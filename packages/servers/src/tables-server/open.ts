@@ -3,7 +3,7 @@
 import { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
 import { FileMetadataStore, type TableMetadataStore, TableService } from "@samsa/lake";
-import { listenAt } from "../http-security/api-server.ts";
+import { listenOnAddress } from "../http-security/api-server.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import { clusterRegistryValueReader, configuredRegistryOptions, valueReaderForRegistry } from "./cluster-values.ts";
 import type { TablesSettings } from "./definition.ts";
@@ -41,7 +41,7 @@ export async function openServer(
     sessions === undefined ? createAnonymousAuthenticator(world) : createAuthenticator(sessions, world);
   const server = createTablesServer({ ...http, tables, world, authenticate });
   return {
-    listen: (address) => listenAt(server, address),
+    listen: (address) => listenOnAddress(server, address),
     ready: async () => ({ message: "The catalog of the tables is ready", place: location }),
     async close() {
       await server.close();

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { Warehouse } from "@samsa/lake";
 import { parseTablesLocation } from "../settings/tables-location.ts";
-import { ErrorExplainingStore } from "./error-explaining-store.ts";
+import { ObjectStoreWithErrorHints } from "./error-explaining-store.ts";
 
 /** Returns the message of the first use of a bucket on a server that always responds like this. */
 async function errorMessageOf(result: (response: ServerResponse) => void): Promise<string> {
@@ -22,7 +22,7 @@ async function errorMessageOf(result: (response: ServerResponse) => void): Promi
       AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     });
     const store = open(createRealWorld({ logger: silentLogger }));
-    const warehouse = new Warehouse({ store: new ErrorExplainingStore(store), url, prefix });
+    const warehouse = new Warehouse({ store: new ObjectStoreWithErrorHints(store), url, prefix });
     return await warehouse.check().then(
       () => "",
       (error: Error) => error.message,

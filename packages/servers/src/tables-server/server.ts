@@ -3,12 +3,12 @@
 import type { World } from "@samsa/env";
 import { type CatalogResponse, IcebergRestCatalog, type TableService } from "@samsa/lake";
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
+import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
 import { HttpError } from "../http-security/http-error.ts";
-import { errorResponseOf } from "./failure.ts";
+import { toCatalogErrorResponse } from "./failure.ts";
 import type { Authenticator } from "./login.ts";
 
-export interface TablesServerOptions extends HttpOptions {
+export interface TablesServerOptions extends HttpSecurityOptions {
   /** Not closed together with the server. */
   readonly tables: TableService;
   readonly world: Pick<World, "clock">;
@@ -33,7 +33,7 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
     logIn: authenticate.enter,
     contentType: jsonType,
     parseBody: (text) => text,
-    errorResponse: errorResponseOf,
+    errorResponse: toCatalogErrorResponse,
     notFound: ({ url }) => `There is nothing at ${url}.`,
   });
   const permissionsOf = (request: FastifyRequest) => sessionOf(request).permissions;

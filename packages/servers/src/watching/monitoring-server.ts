@@ -8,7 +8,7 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import type { Node } from "@samsa/broker";
+import type { KafkaNode } from "@samsa/broker";
 import { findDisallowedHost } from "@samsa/console/foreign-host";
 import { monitoringPaths } from "./monitoring-paths.ts";
 import { ProcessMonitor } from "./process-monitor.ts";
@@ -26,7 +26,7 @@ export interface MonitoringAccess {
 }
 
 export interface MonitoringOptions {
-  readonly node: Pick<Node, "metrics" | "clientMetrics" | "reasonsAgainstReadiness">;
+  readonly node: Pick<KafkaNode, "metrics" | "clientMetrics" | "reasonsAgainstReadiness">;
   readonly access: MonitoringAccess;
 }
 

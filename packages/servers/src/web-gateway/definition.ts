@@ -1,8 +1,8 @@
 /** The gateway for browser clients of a node. */
-import type { Node } from "@samsa/broker";
+import type { KafkaNode } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { splitCommaList } from "@samsa/commands/properties";
-import { type AttachedServer, defineServer, type NodeAttachment } from "../definition/define-server.ts";
+import { defineServer, type SidecarHookContext, type SidecarNodeHooks } from "../definition/define-server.ts";
 import { anyOrigin, parseAllowedOrigins } from "../http-security/allowed-origins.ts";
 import { findListenerForBrowsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
@@ -108,7 +108,7 @@ export function checkGatewayAccess(
     throw new StartError(`Passwords of users would be sent unencrypted. ${remedy}.`);
 }
 
-function attach({ node, access, send }: AttachedServer<WebGatewaySettings>): NodeAttachment {
+function attach({ node, access, send }: SidecarHookContext<WebGatewaySettings>): SidecarNodeHooks {
   let metrics: string | undefined;
   return {
     receive(message: MessageFromGateway) {
@@ -123,7 +123,7 @@ function attach({ node, access, send }: AttachedServer<WebGatewaySettings>): Nod
 }
 
 /** The addresses of the running brokers for the clients of this listener. */
-function brokersAt(node: Node, listener: string | undefined): ReadonlyMap<number, BrokerAddress> {
+function brokersAt(node: KafkaNode, listener: string | undefined): ReadonlyMap<number, BrokerAddress> {
   const addresses = new Map<number, BrokerAddress>();
   for (const { id, endPoints } of node.inspect()?.image.cluster.aliveBrokers() ?? []) {
     const address = endPoints.find(({ name }) => name === listener);

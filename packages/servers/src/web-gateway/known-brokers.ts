@@ -12,7 +12,7 @@ export interface BrokerAddress {
 }
 
 /** The addresses of the running brokers by id. */
-export type FindBrokers = () => Promise<ReadonlyMap<number, BrokerAddress>>;
+export type BrokerAddressLookup = () => Promise<ReadonlyMap<number, BrokerAddress>>;
 
 const pauseMs = 1000;
 /** Brokers rarely move, and one that cannot be reached is looked up again at once. */
@@ -20,14 +20,14 @@ const ageMsMax = 60_000;
 
 export class KnownBrokers {
   readonly #clock: Pick<Clock, "monotonicMs">;
-  readonly #find: FindBrokers;
+  readonly #find: BrokerAddressLookup;
   #addresses: ReadonlyMap<number, BrokerAddress> = new Map();
   #refreshedMs = Number.NEGATIVE_INFINITY;
   #pending: Promise<void> | undefined;
   #isOutdated = false;
   #turn = 0;
 
-  constructor(clock: Pick<Clock, "monotonicMs">, find: FindBrokers) {
+  constructor(clock: Pick<Clock, "monotonicMs">, find: BrokerAddressLookup) {
     this.#clock = clock;
     this.#find = find;
   }

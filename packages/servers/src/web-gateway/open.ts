@@ -4,11 +4,11 @@ import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import type { NodeIpcChannel, OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import type { WebGatewaySettings } from "./definition.ts";
 import type { MessageFromGateway, MessageToGateway } from "./gateway-messages.ts";
-import { type BrokerAddress, type FindBrokers, KnownBrokers } from "./known-brokers.ts";
+import { type BrokerAddress, type BrokerAddressLookup, KnownBrokers } from "./known-brokers.ts";
 import { WebGateway } from "./web-gateway.ts";
 
 export interface GatewayBrokers {
-  readonly findBrokers: FindBrokers;
+  readonly findBrokers: BrokerAddressLookup;
   /** For the connections to the brokers; undefined if the listener has no TLS. */
   readonly tls: (() => TlsOptions) | undefined;
 }
@@ -49,7 +49,7 @@ export function openGateway(
   };
 }
 
-function brokersOfNode(node: NodeIpcChannel): FindBrokers {
+function brokersOfNode(node: NodeIpcChannel): BrokerAddressLookup {
   let response = Promise.withResolvers<ReadonlyMap<number, BrokerAddress>>();
   node.onMessage((message: MessageToGateway) => {
     if (message.kind !== "brokers") return;

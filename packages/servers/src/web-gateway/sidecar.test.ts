@@ -16,7 +16,7 @@ import { encodeRequestFrame } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { saslAuthenticateRequest } from "@samsa/protocol/messages/sasl-authenticate-request";
 import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-request";
-import { settingsForUsers } from "samsa/initial-users";
+import { loginSettingsForUsers } from "samsa/initial-users";
 import { WebSocket } from "ws";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");
@@ -25,7 +25,7 @@ test("the web gateway requires the cluster's logins, and its metrics count brows
   const directory = mkdtempSync(join(tmpdir(), "samsa-web-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const overrides = [
-    ...settingsForUsers({ anna: "secret" }, { port: 0, isEncrypted: false }),
+    ...loginSettingsForUsers({ anna: "secret" }, { port: 0, isEncrypted: false }),
     ["samsa.console.port", "-1"],
     ["samsa.metrics.port", "0"],
     ["samsa.metrics.token", "token"],

@@ -8,7 +8,7 @@ import { type Clock, type ConnectionOwner, createRealWorld, silentLogger } from 
 import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "samsa";
 import { WebSocket as OtherWebSocket } from "ws";
-import { type FindBrokers, KnownBrokers } from "./known-brokers.ts";
+import { type BrokerAddressLookup, KnownBrokers } from "./known-brokers.ts";
 import { defaultGatewayLimits } from "./limits.ts";
 import { type GatewayOptions, WebGateway } from "./web-gateway.ts";
 
@@ -20,7 +20,7 @@ interface OpenGateway {
 
 async function openGateway(
   context: TestContext,
-  findBrokers: FindBrokers,
+  findBrokers: BrokerAddressLookup,
   { network, clock, ...options }: Partial<GatewayOptions> & Partial<GatewayOptions["world"]> = {},
 ): Promise<OpenGateway> {
   const lines: string[] = [];

@@ -5,7 +5,7 @@
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server, STATUS_CODES } from "node:http";
 import { type AddressInfo, isIP, type Socket } from "node:net";
-import { type NodeCredential, pendingLoginUsername, signForwardedFor } from "@samsa/client/connections";
+import { type NodeCredential, signForwardedFor, usernameBeforeLogin } from "@samsa/client/connections";
 import { findDisallowedHost } from "@samsa/console/foreign-host";
 import { messageOf, type Network, type TlsOptions, type World } from "@samsa/env";
 import { WebSocketServer } from "ws";
@@ -197,7 +197,7 @@ export class WebGateway implements AsyncDisposable {
     if (voucher === undefined) return undefined;
     const reported = isBehindProxy ? String(headers["x-forwarded-for"] ?? "").split(",") : [];
     const [address = ""] = [reported.at(-1)?.trim(), socket.remoteAddress].filter((each = "") => isIP(each) !== 0);
-    return new ClientAddressInjector(signForwardedFor(voucher, { username: pendingLoginUsername, address }));
+    return new ClientAddressInjector(signForwardedFor(voucher, { username: usernameBeforeLogin, address }));
   }
 
   async #connect(id: number | undefined): Promise<BrokerConnection | Refusal> {

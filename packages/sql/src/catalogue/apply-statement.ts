@@ -12,7 +12,7 @@ import type { InsertSelect } from "../parser/statements/insert.ts";
 import type { QueryControlStatement } from "../parser/statements/running-queries.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
-import { newestStatementVersion, type StatementVersion } from "../sources/statement-version.ts";
+import { newestSqlSemanticsVersion, type SqlSemanticsVersion } from "../sources/statement-version.ts";
 import { StatementError } from "../statement-error.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { formatSqlType } from "../values/sql-type.ts";
@@ -44,7 +44,7 @@ export interface ApplyStatementOptions {
   readonly properties: ReadonlyMap<string, string>;
   readonly starts?: StartOffsets | undefined;
   /** The newest by default. */
-  readonly version?: StatementVersion;
+  readonly version?: SqlSemanticsVersion;
 }
 
 export interface StatementOutcome {
@@ -84,7 +84,7 @@ export function isCatalogueStatement(statement: Statement): statement is Catalog
 export function createPlanContext(
   catalogue: Catalogue,
   functions: FunctionRegistry,
-  version: StatementVersion = newestStatementVersion,
+  version: SqlSemanticsVersion = newestSqlSemanticsVersion,
 ): PlanContext {
   return {
     functions,
@@ -120,7 +120,7 @@ export function applyStatement(
 }
 
 /** `number`: the offset of the statement in the service's log. */
-export function insertQueryId(number: number): string {
+export function idOfInsertIntoQuery(number: number): string {
   return `INSERTQUERY_${number}`;
 }
 
@@ -132,7 +132,7 @@ function insertSelect(
 ): StatementOutcome {
   const target = findSource(statement.into, catalogue);
   const planned = planInsert(statement, target, context);
-  const id = insertQueryId(number);
+  const id = idOfInsertIntoQuery(number);
   const query = createPersistentQuery({
     id,
     statement: printStatement(statement),

@@ -5,10 +5,10 @@
 import { parseStatements } from "../parser/read-statements.ts";
 import type { Statement } from "../parser/statement.ts";
 import { StatementError } from "../statement-error.ts";
-import { insertQueryId } from "./apply-statement.ts";
+import { idOfInsertIntoQuery } from "./apply-statement.ts";
 import type { Catalogue } from "./catalogue.ts";
 
-export class OutdatedSources {
+export class UnavailableSources {
   /** The reason, by the name of the stream or table. */
   readonly #reasons = new Map<string, string>();
   /** The reason, by the id of an INSERT INTO query that only other servers know. */
@@ -35,7 +35,7 @@ export class OutdatedSources {
     const statement = statementOf(text);
     this.#forgetTerminated(statement);
     if (statement?.type === "insert select") {
-      const id = insertQueryId(number);
+      const id = idOfInsertIntoQuery(number);
       this.#unknownInserts.set(id, `It may be used by ${id}, which this server cannot execute: ${error.message}`);
     }
     if (statement?.type !== "create source" && statement?.type !== "drop source" && statement?.type !== "alter source")

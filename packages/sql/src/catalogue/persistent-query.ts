@@ -2,7 +2,7 @@
 
 import type { PlannedQuery } from "../plan/plan-select.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
-import type { StatementVersion } from "../sources/statement-version.ts";
+import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
 import type { StatementAuthor } from "../users/user.ts";
 
 export type StartOffsets = ReadonlyMap<string, readonly number[]>;
@@ -30,7 +30,7 @@ export interface PersistentQuery {
   /** Set if this server cannot execute a statement that the query depends on. The query does not run here then. */
   readonly outdatedBecause?: string;
   /** That of the statement that created the query, also after CREATE OR REPLACE. */
-  readonly version: StatementVersion;
+  readonly version: SqlSemanticsVersion;
   /** The query only materializes the rows of the table `into` for lookups, and writes nothing. */
   readonly isKeeper?: true;
   /** The query runs only while its author has the permissions for it. Undefined if authentication is off. */

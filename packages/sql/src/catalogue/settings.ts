@@ -83,7 +83,7 @@ export function settingValueOf(properties: ReadonlyMap<string, string>, name: st
 }
 
 /** Where a query starts to read a stream. Tables are always read from the beginning. */
-export function offsetResetOf(properties: ReadonlyMap<string, string>): "earliest" | "latest" {
+export function autoOffsetResetSetting(properties: ReadonlyMap<string, string>): "earliest" | "latest" {
   return settingValueOf(properties, "auto.offset.reset") === "earliest" ? "earliest" : "latest";
 }
 

@@ -157,7 +157,7 @@ function decimal(node: InfixExpression, precision: number, scale: number): SqlTy
   return { kind: "DECIMAL", precision, scale };
 }
 
-export function compileSign(node: PrefixExpression, value: CompiledExpression): CompiledExpression {
+export function compileUnarySign(node: PrefixExpression, value: CompiledExpression): CompiledExpression {
   if (value.type === null || !isNumericType(value.type)) {
     throw new StatementError(
       node,

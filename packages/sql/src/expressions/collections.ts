@@ -10,7 +10,7 @@ import type {
 import { findClosestName } from "../parser/nearest-name.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import { StatementError } from "../statement-error.ts";
-import { findEqualMapKey, mapOfEntries } from "../values/maps.ts";
+import { createSqlMap, findEqualMapKey } from "../values/maps.ts";
 import { bigintType, formatSqlType, type SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { reportValueLoss } from "../values/value-losses.ts";
@@ -63,7 +63,7 @@ export function compileMap(
     return "null";
   };
   return composeExpression({ kind: "MAP", keys: key.type, values: item.type }, [...key.values, ...item.values], (row) =>
-    mapOfEntries(
+    createSqlMap(
       key.values.map(({ evaluate }, index) => [evaluate(row) ?? nullKey(), item.values[index]?.evaluate(row) ?? null]),
     ),
   );
@@ -80,7 +80,7 @@ export function compileStruct(node: StructConstructor, values: readonly Compiled
   return composeExpression({ kind: "STRUCT", fields }, values, (row) => values.map(({ evaluate }) => evaluate(row)));
 }
 
-export function compileField(node: StructFieldAccess, struct: CompiledExpression): CompiledExpression {
+export function compileStructFieldAccess(node: StructFieldAccess, struct: CompiledExpression): CompiledExpression {
   const { type, evaluate } = struct;
   if (type?.kind !== "STRUCT") {
     throw new StatementError(

@@ -18,7 +18,7 @@ import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 type Operator = "=" | "<>" | "<" | "<=" | ">" | ">=";
 
 /** An operand and its node, for errors. */
-export interface Operand {
+export interface ComparisonOperand {
   readonly node: Expression;
   readonly value: CompiledExpression;
 }
@@ -45,8 +45,8 @@ const plainTests: Readonly<Record<Operator, (left: never, right: never) => boole
 export function compileComparison(
   node: SyntaxNode,
   operator: Operator,
-  one: Operand,
-  other: Operand,
+  one: ComparisonOperand,
+  other: ComparisonOperand,
 ): CompiledExpression {
   const { left, right, type } = aligned(node, one, other);
   const test = testOf(node, operator, type);
@@ -70,7 +70,11 @@ function testOf(node: SyntaxNode, operator: Operator, type: SqlType): (left: nev
   return type.kind === "BYTES" ? (left, right) => orders[operator](compareValues(left, right)) : plainTests[operator];
 }
 
-export function compileIsDistinct(node: SyntaxNode, one: Operand, other: Operand): CompiledExpression {
+export function compileIsDistinct(
+  node: SyntaxNode,
+  one: ComparisonOperand,
+  other: ComparisonOperand,
+): CompiledExpression {
   const { left, right } = aligned(node, one, other, "NULL too");
   return { type: booleanType, evaluate: (row) => !isSameValue(left.evaluate(row), right.evaluate(row)) };
 }
@@ -78,8 +82,8 @@ export function compileIsDistinct(node: SyntaxNode, one: Operand, other: Operand
 /** Converts both sides to one type. */
 function aligned(
   node: SyntaxNode,
-  left: Operand,
-  right: Operand,
+  left: ComparisonOperand,
+  right: ComparisonOperand,
   allowed?: "NULL too",
 ): { readonly left: CompiledExpression; readonly right: CompiledExpression; readonly type: SqlType } {
   const type = comparedType(left, right);
@@ -93,7 +97,7 @@ function aligned(
   return { left: left.value, right: right.value, type: known ?? booleanType };
 }
 
-function as({ node, value }: Operand, type: SqlType): CompiledExpression {
+function as({ node, value }: ComparisonOperand, type: SqlType): CompiledExpression {
   if (value.type?.kind === "VARCHAR" && type.kind === "BIGINT") return momentOf(node, value);
   const cast = value.type !== null && isMoment(type) && !value.isLiteral ? findCast(value.type, type) : undefined;
   return cast === undefined ? coerceToType(value, type, node) : withConversion(value, type, cast);
@@ -103,7 +107,7 @@ function isMoment(type: SqlType): boolean {
   return type.kind === "DATE" || type.kind === "TIME" || type.kind === "TIMESTAMP";
 }
 
-function comparedType(left: Operand, right: Operand): SqlType | undefined {
+function comparedType(left: ComparisonOperand, right: ComparisonOperand): SqlType | undefined {
   const [one, other] = [left.value.type, right.value.type];
   if (one === null || other === null) return undefined;
   if (isMoment(one) && other.kind === "VARCHAR") return one;
@@ -121,7 +125,7 @@ function isSystemTime(node: Expression): boolean {
   return node.type === "column" && systemTimes.has(node.name.name);
 }
 
-function isTextLiteral({ node }: Operand): boolean {
+function isTextLiteral({ node }: ComparisonOperand): boolean {
   return node.type === "text";
 }
 

@@ -7,13 +7,19 @@ import type { ColumnReference, Expression, InfixExpression, PrefixExpression } f
 import { StatementError } from "../statement-error.ts";
 import { findCast } from "../values/casts.ts";
 import { formatSqlType, varcharType } from "../values/sql-type.ts";
-import { compileArithmetic, compileSign } from "./arithmetic.ts";
+import { compileArithmetic, compileUnarySign } from "./arithmetic.ts";
 import { compileCall } from "./calls/compile-call.ts";
 import { compileCase } from "./cases.ts";
 import { withConversion } from "./coerce.ts";
-import { compileArray, compileField, compileMap, compileStruct, compileSubscript } from "./collections.ts";
+import { compileArray, compileMap, compileStruct, compileStructFieldAccess, compileSubscript } from "./collections.ts";
 import { referencesColumn } from "./column-references.ts";
-import { compileBetween, compileComparison, compileIn, compileIsDistinct, type Operand } from "./comparisons.ts";
+import {
+  type ComparisonOperand,
+  compileBetween,
+  compileComparison,
+  compileIn,
+  compileIsDistinct,
+} from "./comparisons.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "./compiler.ts";
 import { compileLike } from "./like.ts";
@@ -83,7 +89,7 @@ class ScopedCompiler implements ExpressionCompiler {
       case "in":
         return compileIn(node, this.compile(node.value), this.#compileAll(node.list).map(withNullOperandReporting));
       case "field":
-        return compileField(node, this.compile(node.of));
+        return compileStructFieldAccess(node, this.compile(node.of));
       case "subscript":
         return compileSubscript(node, this.compile(node.of), this.compile(node.index));
       case "call":
@@ -123,7 +129,7 @@ class ScopedCompiler implements ExpressionCompiler {
     return nodes.map((node) => this.compile(node));
   }
 
-  #operand(node: Expression): Operand {
+  #operand(node: Expression): ComparisonOperand {
     return { node, value: this.compile(node) };
   }
 
@@ -138,7 +144,7 @@ class ScopedCompiler implements ExpressionCompiler {
     const { operator, operand } = node;
     if (operator === "NOT") return compileNot(compileCondition(operand, this.compile(operand), "NOT"));
     if (operator === "-" && operand.type === "number") return compileNumber(operand, "-");
-    return compileSign(node, this.compile(operand));
+    return compileUnarySign(node, this.compile(operand));
   }
 
   #compileInfix(node: InfixExpression): CompiledExpression {

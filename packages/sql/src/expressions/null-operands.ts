@@ -6,7 +6,7 @@ import type { Expression } from "../parser/expression-tree.ts";
 import { reportValueLoss } from "../values/value-losses.ts";
 import { type CompiledExpression, nullOperandError } from "./compiled.ts";
 
-export const nullOperandMessage =
+export const nullOperandWarning =
   "Arithmetic or || with NULL makes the whole expression NULL. Use IFNULL on the operand itself.";
 
 const typesThatTakeNull: ReadonlySet<Expression["type"]> = new Set([
@@ -30,7 +30,7 @@ export function withNullOperandReporting(compiled: CompiledExpression): Compiled
       try {
         return evaluate(row);
       } catch (error) {
-        if (error === nullOperandError) reportValueLoss(nullOperandMessage);
+        if (error === nullOperandError) reportValueLoss(nullOperandWarning);
         throw error;
       }
     },

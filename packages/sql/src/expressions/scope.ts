@@ -3,17 +3,17 @@ import type { ColumnReference, Expression } from "../parser/expression-tree.ts";
 import type { SqlType } from "../values/sql-type.ts";
 
 /** A column's index in the row, and its type. */
-export interface ColumnSlot {
+export interface ColumnIndexAndType {
   readonly index: number;
   readonly type: SqlType;
 }
 
 export interface ColumnScope {
   /** Throws StatementError if there is no such column, or if the name is ambiguous. */
-  column(node: ColumnReference): ColumnSlot;
+  column(node: ColumnReference): ColumnIndexAndType;
   /**
    * Returns where the row already has the value of a whole expression, such as one in GROUP BY or an aggregate. Called
    * before the expression is compiled.
    */
-  known(expression: Expression): ColumnSlot | undefined;
+  known(expression: Expression): ColumnIndexAndType | undefined;
 }

@@ -17,7 +17,7 @@ import { protobufNosrFormat } from "./typed/protobuf-nosr.ts";
 
 export type RecordPart = "key" | "value";
 
-export const nullValueSkippedMessage =
+export const nullValueSkippedWarning =
   "The only value column is NULL. The format writes that as a record without a value, which queries skip.";
 
 /** Throws an Error with the reason if the format does not support the columns. */

@@ -16,14 +16,14 @@ import {
 } from "@samsa/values";
 import type { ChangeEnvelopeKind } from "../sources/source.ts";
 import { createRowFormat } from "./create-format.ts";
-import { createJsonDocumentParser, type DecodedDocument, documentReader } from "./documents.ts";
+import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument } from "./documents.ts";
 import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
 
 /** The column that gets the operation of Debezium's envelope. */
 export const operationColumnName = "__OP";
 
-export const mongoDocumentStringsMessage =
+export const mongoDocumentStringsErrorText =
   "The topic has MongoDB's documents as JSON strings, which SQL does not apply as rows. Write it with document.format=row in Samsa's connector, or list the column AFTER VARCHAR in a stream without ENVELOPE.";
 
 /** Whether it is the envelope of Debezium's connector for MongoDB, in which `before` and `after` are not rows. */
@@ -33,7 +33,7 @@ export function hasMongoDocumentStrings(plain: unknown): boolean {
 }
 
 /** The metadata of a record, in addition to its row. */
-export interface RecordMetadata {
+export interface ChangeEventMetadata {
   operation: ChangeOperation | undefined;
   /** The indexes of the value columns that have Debezium's placeholder. They are NULL in the row. */
   readonly unchanged: number[];
@@ -45,7 +45,7 @@ type Decode = RowFormat["decode"];
 
 interface ReaderOptions {
   readonly types: RecordTypes | undefined;
-  readonly notes: RecordMetadata;
+  readonly notes: ChangeEventMetadata;
 }
 
 /** Undefined if the format has no structs. */
@@ -70,7 +70,10 @@ export function changeEventKeyReader(
     check: { part: isPrimary ? "primaryKey" : "key", hasAllFields: true },
   };
   if (documentOf === undefined) return createRowFormat(settings, columns, "key", options).decode;
-  const [readStruct, readBare] = [documentReader(columns, true, options), documentReader(columns, false, options)];
+  const [readStruct, readBare] = [
+    createDocumentRowReader(columns, true, options),
+    createDocumentRowReader(columns, false, options),
+  ];
   return (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
     (columns.length > 1 || isPlainObject(document.plain) ? readStruct : readBare)(document, row, from);
@@ -89,7 +92,12 @@ export function changeEventValueReader(
   const report = (misfit: string): void => void notes.misfits.add(misfit);
   const ignored = [operationColumnName, ...keys.map(({ name }) => name.toUpperCase())];
   const check = { part: "value", ignored, hasAllFields: true } as const;
-  const read = documentReader(columns, true, { written: types?.value, guard: guardOf(types, notes), report, check });
+  const read = createDocumentRowReader(columns, true, {
+    written: types?.value,
+    guard: guardOf(types, notes),
+    report,
+    check,
+  });
   if (envelope === "UNWRAPPED") return (bytes, row, from, origin) => read(documentOf(bytes, origin), row, from);
   const operationAt = columns.findIndex(({ name }) => name === operationColumnName);
   return (bytes, row, from, origin) => {
@@ -98,7 +106,7 @@ export function changeEventValueReader(
       throw new Error("The value is not a change event in Debezium's envelope.");
     notes.operation = plain.op;
     const data = (plain.op === "d" ? plain.before : plain.after) ?? null;
-    if (data !== null && hasMongoDocumentStrings(plain)) throw new Error(mongoDocumentStringsMessage);
+    if (data !== null && hasMongoDocumentStrings(plain)) throw new Error(mongoDocumentStringsErrorText);
     if (data !== null) read({ plain: data, type: type && rowTypeOfEnvelope(type), isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t")
       throw new Error(`The change event with op '${plain.op}' has no row in its field 'after'.`);
@@ -106,7 +114,7 @@ export function changeEventValueReader(
   };
 }
 
-function guardOf(types: RecordTypes | undefined, notes: RecordMetadata): ColumnReaderWrapper {
+function guardOf(types: RecordTypes | undefined, notes: ChangeEventMetadata): ColumnReaderWrapper {
   const isPlaceholder = placeholderPredicate(types?.placeholder);
   return (read, index) => (plain) => {
     if (isPlaceholder(plain)) {

@@ -1,7 +1,7 @@
 /** A key or a value as a plain value, with the type of its schema, and its conversion to columns. */
 import { BoundedMap } from "@samsa/env";
 import type { AnnotatedType } from "@samsa/registry/types";
-import { isPlainObject, parseExactJson, type Type, typeOfConnectName, withDeclaredTypes } from "@samsa/values";
+import { isPlainObject, parseExactJson, type Type, typeOfConnectLogicalName, withDeclaredTypes } from "@samsa/values";
 import type { SqlValue } from "../values/sql-value.ts";
 import { runWithExactNumbers } from "./json-digits.ts";
 import { type JsonReaderOptions, jsonFieldsReader, jsonValueReader } from "./json-readers.ts";
@@ -9,7 +9,7 @@ import type { FormatColumn } from "./row-format.ts";
 import { createValueLossCheck } from "./typed/typed-check.ts";
 import { type ColumnsReader, typedColumnsReader, typedValueReader } from "./typed/typed-readers.ts";
 import { joinFieldPath } from "./typed/unread-fields.ts";
-import { invalidUtf8Message } from "./utf8-text.ts";
+import { invalidUtf8Warning } from "./utf8-text.ts";
 
 export interface DecodedDocument {
   /** Numbers of JSON have all their digits. */
@@ -40,7 +40,7 @@ export function withHeaderTypes(schema: Type | undefined, declared: Type | undef
 }
 
 /** `options.written` is the type in the header. The returned function throws if a value does not fit. */
-export function documentReader(
+export function createDocumentRowReader(
   columns: readonly FormatColumn[],
   isWrapped: boolean,
   options: JsonReaderOptions,
@@ -69,7 +69,7 @@ export function documentReader(
     };
   });
   return ({ plain, type, isJson, replacedText }, row, from) => {
-    if (replacedText !== undefined) options.report?.(invalidUtf8Message(replacedText));
+    if (replacedText !== undefined) options.report?.(invalidUtf8Warning(replacedText));
     (isJson ? ofJson : ofSchema)(type)(plain, row, from);
   };
 }
@@ -111,7 +111,7 @@ const connectTypes: ReadonlyMap<unknown, Type> = new Map<string, Type>([
 function typeOfConnectSchema(schema: unknown): Type {
   if (!isPlainObject(schema)) return anyJson;
   const { type, name, parameters, fields } = schema;
-  const logical = typeOfConnectName(String(name), isPlainObject(parameters) ? (parameters as never) : undefined);
+  const logical = typeOfConnectLogicalName(String(name), isPlainObject(parameters) ? (parameters as never) : undefined);
   if (logical !== undefined) return logical;
   if (type === "array") return { kind: "list", items: typeOfConnectSchema(schema.items) };
   if (type === "map") {

@@ -7,7 +7,7 @@ import { parseExactJson } from "@samsa/values";
 let isComplete = false;
 let areMissed = false;
 
-/** Whether each number that a double would change is an ExactNumber now. */
+/** Whether each number that a double would change is an RawJsonNumber now. */
 export function isReadingExactNumbers(): boolean {
   return isComplete;
 }
@@ -46,7 +46,7 @@ const nearlyWhole = /\d(?:\.(?:000000|999999|(?<=\d{9}\.))|[eE][+-]?\d+(?![\w"-]
 const tinyNumber = /\d[eE]-\d\d\d+(?![\w"-])/;
 
 /** Whether the text may have a fraction that becomes a whole double, such as 0.99999999999999999999. */
-export function hidesFraction(text: string): boolean {
+export function mayLoseFractionAsDouble(text: string): boolean {
   if (!nearlyWhole.test(text)) return false;
   const numbers = text.match(longNumbers) ?? [];
   return tinyNumber.test(text) || numbers.some((number) => /[.-]/.test(number) && Number.isInteger(Number(number)));

@@ -3,9 +3,9 @@
  * mismatch throws an Error that names the column.
  */
 
-import { bufferOf, isExactNumber, isPlainObject, printJson, printUnquotedJson, type Type } from "@samsa/values";
+import { isPlainObject, isRawJsonNumber, printJson, printUnquotedJson, type Type, toBufferView } from "@samsa/values";
 import { parseDecimal, rescaleDecimal } from "../values/decimals.ts";
-import { droppedFieldMessage, lossyTextWarnings } from "../values/insert-losses.ts";
+import { droppedFieldWarning, lossyTextWarnings } from "../values/insert-losses.ts";
 import { formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isDate, isTimeOfDay } from "../values/time-text.ts";
@@ -13,7 +13,7 @@ import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatReadOptions } from "./row-format.ts";
 import { textValueParser } from "./text-values.ts";
-import { fieldsOfColumns } from "./typed/aligned-types.ts";
+import { matchFieldsToColumns } from "./typed/aligned-types.ts";
 import { createValueLossCheck } from "./typed/typed-check.ts";
 import {
   type ColumnReaderWrapper,
@@ -56,7 +56,7 @@ export function jsonValueReader(type: SqlType, path: string, options: JsonReader
 /** Programs also insert Dates and bytes, which are texts in JSON. */
 function toJson(value: NonNullable<unknown>): NonNullable<unknown> {
   if (isDate(value)) return value.toISOString();
-  return ArrayBuffer.isView(value) ? bufferOf(value).toString("base64") : value;
+  return ArrayBuffer.isView(value) ? toBufferView(value).toString("base64") : value;
 }
 
 /** Whether the JSON alone would be misread: a number of microseconds, a decimal in base64, a map as a list. */
@@ -96,7 +96,7 @@ function itemsOf(written: Type | undefined): Type | undefined {
 }
 
 function typesOfFields(written: Type | undefined, fields: readonly StructField[]): (Type | undefined)[] {
-  return written?.kind === "struct" ? fieldsOfColumns(written.fields, fields).map((field) => field?.type) : [];
+  return written?.kind === "struct" ? matchFieldsToColumns(written.fields, fields).map((field) => field?.type) : [];
 }
 
 /** Marks a field of the row that the JSON has not had yet. */
@@ -145,13 +145,13 @@ export function jsonFieldsReader(
       if (name === lastNames[count++]) sameNames++;
       const matching = spellings.get(name) ?? indexesOf(name);
       if (matching.length === 0 && options.isInserted === true && json[name] !== null)
-        options.report?.(droppedFieldMessage(columnPath, name));
+        options.report?.(droppedFieldWarning(columnPath, name));
       for (const index of matching) {
         const own = fields[index]?.name ?? name;
         if (own === name || (row[from + index] === unread && !Object.hasOwn(json, own)))
           row[from + index] = readers[index]?.(json[name]) ?? null;
         else if (options.isInserted === true && json[name] !== null)
-          options.report?.(droppedFieldMessage(columnPath, name));
+          options.report?.(droppedFieldWarning(columnPath, name));
       }
     }
     if (detectRenames !== undefined && (sameNames < count || count < lastNames.length)) {
@@ -283,7 +283,7 @@ function otherReader(type: SqlType, path: string, { report, isInserted, check }:
   };
   return (json) => {
     if (typeof json === "number" && !isReadingExactNumbers()) return requestExactNumbers();
-    const digits = isExactNumber(json)
+    const digits = isRawJsonNumber(json)
       ? json.rawJSON
       : typeof json === "number" || typeof json === "bigint"
         ? `${json}`

@@ -2,7 +2,7 @@
 
 import { formatSqlType, type SqlType } from "../values/sql-type.ts";
 import { fastJsonRowReader } from "./fast-json-reader.ts";
-import { hidesFraction, readJsonWithExactRetry } from "./json-digits.ts";
+import { mayLoseFractionAsDouble, readJsonWithExactRetry } from "./json-digits.ts";
 import { jsonFieldsReader, jsonValueReader, needsWriterSchemaType } from "./json-readers.ts";
 import { jsonFieldsWriter, jsonValueWriter } from "./json-writers.ts";
 import { createFieldRenameDetector } from "./renamed-fields.ts";
@@ -25,7 +25,8 @@ export function jsonFormat(
   const options = isTyped || isChecked || given.written?.kind !== "struct" ? given : { report: given.report };
   const hasDecimals = columns.some(({ type }) => formatSqlType(type).includes("DECIMAL("));
   // A double does not show that it has lost decimal places.
-  const needsDigits = (text: string) => isTyped || (hasDecimals && /[\d.]{16}/.test(text)) || hidesFraction(text);
+  const needsDigits = (text: string) =>
+    isTyped || (hasDecimals && /[\d.]{16}/.test(text)) || mayLoseFractionAsDouble(text);
   if (single !== undefined) return bareValue(single, needsDigits, options);
   const detectRenames = createFieldRenameDetector(columns, "", options);
   const readPlain = isTyped || isChecked ? undefined : fastJsonRowReader(columns, detectRenames);

@@ -4,7 +4,7 @@ import type { Type } from "@samsa/values";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { RegistrySubject } from "./registry/subject.ts";
-import type { NullableRepresentation } from "./typed/generated-schema.ts";
+import type { ProtobufNullRepresentation } from "./typed/generated-schema.ts";
 import type { FieldMismatchOptions } from "./typed/unread-fields.ts";
 
 export interface FormatColumn {
@@ -45,7 +45,7 @@ export interface FormatSettings {
   readonly schemaId?: number | undefined;
   /** The name of the Avro record or the Protobuf message. */
   readonly fullName?: string | undefined;
-  readonly nullable?: NullableRepresentation | undefined;
+  readonly nullable?: ProtobufNullRepresentation | undefined;
   /** Set if the schemas are in a registry. */
   readonly schemas?: RegistrySubject;
 }

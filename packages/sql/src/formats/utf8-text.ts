@@ -12,11 +12,11 @@ const byteOrderMark = 0xfeff;
 
 export function decodeUtf8(bytes: Buffer, report: FormatReadOptions["report"]): string {
   const text = bytes.toString("utf8");
-  if (text.includes("\ufffd") && !isUtf8(bytes)) report?.(invalidUtf8Message(text));
+  if (text.includes("\ufffd") && !isUtf8(bytes)) report?.(invalidUtf8Warning(text));
   return text;
 }
 
-export function invalidUtf8Message(text: string): string {
+export function invalidUtf8Warning(text: string): string {
   const at = text.indexOf("\ufffd");
   return `Bytes that are not valid UTF-8 have become U+FFFD in '${text.slice(Math.max(at - 30, 0), at + 20)}'.`;
 }

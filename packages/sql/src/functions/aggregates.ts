@@ -1,6 +1,6 @@
 /** The aggregate functions. */
 import type { World } from "@samsa/env";
-import { byOffsetFunctions } from "./aggregates/by-offset.ts";
+import { latestAndEarliestFunctions } from "./aggregates/by-offset.ts";
 import { collectionAggregateFunctions } from "./aggregates/collections.ts";
 import { countDistinct } from "./aggregates/count-distinct.ts";
 import { minMaxFunctions } from "./aggregates/min-max.ts";
@@ -14,7 +14,7 @@ export function aggregateFunctions(world: Pick<World, "clock">): readonly SqlFun
     ...statisticFunctions,
     ...collectionAggregateFunctions,
     ...minMaxFunctions,
-    ...byOffsetFunctions(world),
+    ...latestAndEarliestFunctions(world),
     countDistinct,
   ];
 }

@@ -1,7 +1,7 @@
 /** Functions of numbers: signs, rounding, powers, trigonometry, distances. */
 import type { World } from "@samsa/env";
 import { type BigintValue, bigintOperators, toIntReportingOverflow } from "../values/bigints.ts";
-import { truncateDouble } from "../values/casts.ts";
+import { castDoubleToInteger } from "../values/casts.ts";
 import { compareValues } from "../values/comparing.ts";
 import { decimalOfDouble, doubleOfDecimal, type RoundingMode, rescaleDecimal } from "../values/decimals.ts";
 import { type DecimalSqlType, doubleType, type SqlType } from "../values/sql-type.ts";
@@ -114,7 +114,7 @@ function toDigits(name: string, rounding: RoundingMode, description: string): Sq
     ),
     typedScalar(name, ["DECIMAL", "INT"], sameAsFirst, ({ arguments: [type] }) => roundDecimal(type, rounding)),
     scalar(name, ["DOUBLE"], "BIGINT", (value: number) =>
-      truncateDouble(rounding === "down" ? value : Math.round(value), 64),
+      castDoubleToInteger(rounding === "down" ? value : Math.round(value), 64),
     ),
     scalar(name, ["DOUBLE", "INT"], "DOUBLE", (value: number, places: number) => roundDouble(value, places, rounding)),
   ];

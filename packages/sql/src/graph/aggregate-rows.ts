@@ -4,7 +4,7 @@ import { rowValueType } from "../formats/row-bytes.ts";
 import type { AggregateStep, AggregationWindow } from "../plan/steps.ts";
 import type { KeyWindow } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
-import type { KeyLayout, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "./flow.ts";
+import type { KeyFormatAndColumns, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "./flow.ts";
 import { evaluateOrLog, type ProcessingLog, type TopologyContext } from "./graph-context.ts";
 import { createGroupAggregator, type GroupAggregator, nullGroupKeyReason } from "./group-aggregator.ts";
 import { createKeyReader, createKeyWriter } from "./key-writer.ts";
@@ -33,7 +33,7 @@ export function aggregateRows(step: AggregateStep, flow: RowStreamOrTable, conte
 /** The group key of a row, and the arguments of the aggregate functions. A null key excludes the row. */
 function grouping(
   { groupBy, calls }: AggregateStep,
-  key: KeyLayout,
+  key: KeyFormatAndColumns,
   log: ProcessingLog,
 ): { readonly keyOf: (row: Row) => Uint8Array | null; readonly valuesOf: (row: Row) => Row } {
   const doing = `grouping by ${groupBy.map(({ text }) => text).join(", ")}`;
@@ -55,7 +55,7 @@ type StoredTotals = Table<SerializedKey, Row>;
 function ofStream(
   step: AggregateStep,
   { stream }: RowStream,
-  key: KeyLayout,
+  key: KeyFormatAndColumns,
   { initial, add, merge }: GroupAggregator,
   { log, nameOf }: TopologyContext,
 ): StoredTotals {
@@ -100,7 +100,7 @@ function ofStream(
 function ofTable(
   step: AggregateStep,
   { table }: RowTable,
-  key: KeyLayout,
+  key: KeyFormatAndColumns,
   { initial, add, subtract }: GroupAggregator,
   { log, nameOf }: TopologyContext,
 ): StoredTotals {
@@ -116,7 +116,7 @@ function ofTable(
 }
 
 /** A row has the GROUP BY values, the results of the aggregate functions, and the window. */
-function rowMaker({ results }: GroupAggregator, key: KeyLayout): (key: SerializedKey, states: Row) => Row {
+function rowMaker({ results }: GroupAggregator, key: KeyFormatAndColumns): (key: SerializedKey, states: Row) => Row {
   const read = createKeyReader(key);
   return (recordKey, states) => {
     const row = [...read(keyWithoutWindow(recordKey)), ...results(states)];

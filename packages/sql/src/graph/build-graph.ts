@@ -1,5 +1,5 @@
 /** Builds a streams graph from the steps of a query. */
-import { onLateRecord } from "@samsa/streams/internals";
+import { addLateRecordListener } from "@samsa/streams/internals";
 import type { PlanStep } from "../plan/steps.ts";
 import { aggregateRows } from "./aggregate-rows.ts";
 import type { RowStream, RowStreamOrTable } from "./flow.ts";
@@ -9,7 +9,9 @@ import { readRows } from "./read-rows.ts";
 import { explodeRows, filterRows, projectRows, rekeyRows } from "./row-steps.ts";
 
 export function buildTopologyOfStep(step: PlanStep, context: TopologyContext): RowStreamOrTable {
-  onLateRecord(context.builder, (reason) => context.log({ doing: "processing a row after the GRACE PERIOD", reason }));
+  addLateRecordListener(context.builder, (reason) =>
+    context.log({ doing: "processing a row after the GRACE PERIOD", reason }),
+  );
   return flowOf(step, context);
 }
 

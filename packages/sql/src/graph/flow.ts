@@ -11,13 +11,13 @@ import type { Row } from "../values/sql-value.ts";
 export type SerializedKey = Uint8Array | Windowed<Uint8Array>;
 
 /** The format and the columns of serialized keys. */
-export interface KeyLayout {
+export interface KeyFormatAndColumns {
   readonly format: FormatSettings;
   readonly columns: readonly FormatColumn[];
 }
 
 interface Keyed {
-  readonly key: KeyLayout;
+  readonly key: KeyFormatAndColumns;
   readonly window: KeyWindow | undefined;
 }
 

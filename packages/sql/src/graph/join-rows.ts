@@ -4,11 +4,11 @@ import { delayJoinUntilTableCatchesUp } from "@samsa/streams/internals";
 import { rowValueType } from "../formats/row-bytes.ts";
 import type { JoinSide, JoinStep } from "../plan/steps.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import type { KeyLayout, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "./flow.ts";
+import type { KeyFormatAndColumns, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "./flow.ts";
 import { evaluateOrLog, type ProcessingLog, type TopologyContext } from "./graph-context.ts";
 import { createKeyConverter, createKeyWriter, isSameFormat } from "./key-writer.ts";
 import { rekeyStream } from "./row-steps.ts";
-import { hasOpaqueKeyBytes } from "./source-keys.ts";
+import { hasIrreproducibleKeyBytes } from "./source-keys.ts";
 
 type Joiner = (left: Row | null, right: Row | null) => Row;
 
@@ -23,7 +23,8 @@ export function joinRows(
   if (left.kind === "table") throw new Error("the query plan joins a table with a stream, which is not supported");
   const key = sharedKey(step, left, right, context);
   const { step: read, isTable } = step.right;
-  const repartitioned = isTable && read.type === "read" && hasOpaqueKeyBytes(read.source) ? read.source : undefined;
+  const repartitioned =
+    isTable && read.type === "read" && hasIrreproducibleKeyBytes(read.source) ? read.source : undefined;
   // The table has lost the partitions of its producer, which those of the stream may match.
   const isKey = step.left.isKey && (repartitioned === undefined || left.window !== undefined);
   const leftStream = keyedAs(key, { ...step.left, isKey }, left, context.log);
@@ -61,19 +62,24 @@ function sharedKey(
   leftFlow: RowStreamOrTable,
   rightFlow: RowStreamOrTable,
   { keyFormat }: TopologyContext,
-): KeyLayout {
+): KeyFormatAndColumns {
   if (right.isTable) return rightFlow.key;
   if (left.isKey) return leftFlow.key;
   if (right.isKey) return rightFlow.key;
   return { format: keyFormat, columns: [{ name: "KEY", type: left.on.type }] };
 }
 
-function keyedAs(key: KeyLayout, { on, isKey }: JoinSide, flow: RowStreamOrTable, log: ProcessingLog): RowStream {
+function keyedAs(
+  key: KeyFormatAndColumns,
+  { on, isKey }: JoinSide,
+  flow: RowStreamOrTable,
+  log: ProcessingLog,
+): RowStream {
   if (flow.kind === "table") throw new Error("the query plan repartitions a table for a join, which is not supported");
   return isKey && isSameFormat(flow.key.format, key.format) ? flow : rekeyStream([on], key, flow, log);
 }
 
-function tableKeyedAs(key: KeyLayout, flow: RowTable, { nameOf }: TopologyContext): RowTable {
+function tableKeyedAs(key: KeyFormatAndColumns, flow: RowTable, { nameOf }: TopologyContext): RowTable {
   const translate = createKeyConverter(flow.key, key);
   if (translate === undefined) return flow;
   const stream = flow.table
@@ -136,7 +142,11 @@ function joinTables(
   return { ...left, table, rows: rowsOf(table) };
 }
 
-function foreignKey({ on }: JoinSide, key: KeyLayout, log: ProcessingLog): (row: Row) => SerializedKey | null {
+function foreignKey(
+  { on }: JoinSide,
+  key: KeyFormatAndColumns,
+  log: ProcessingLog,
+): (row: Row) => SerializedKey | null {
   const write = createKeyWriter(key);
   return (row) => write([evaluateOrLog(on, row, log)]);
 }

@@ -1,5 +1,5 @@
 /** Serializes keys, and converts them between formats. */
-import { bufferOf } from "@samsa/values";
+import { toBufferView } from "@samsa/values";
 import { createRowFormat } from "../formats/create-format.ts";
 import type { FormatReadOptions, FormatSettings } from "../formats/row-format.ts";
 import { identityConversion } from "../values/casts.ts";
@@ -7,13 +7,16 @@ import { lossyInsertWarnings } from "../values/insert-losses.ts";
 import { isSameType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningConversion } from "../values/widening.ts";
-import type { KeyLayout, SerializedKey } from "./flow.ts";
+import type { KeyFormatAndColumns, SerializedKey } from "./flow.ts";
 
 /** Gets the values that the format does not keep. */
 type Report = (misfit: string) => void;
 
 /** The returned function returns null if there is no key. */
-export function createKeyWriter({ format, columns }: KeyLayout, report?: Report): (values: Row) => Uint8Array | null {
+export function createKeyWriter(
+  { format, columns }: KeyFormatAndColumns,
+  report?: Report,
+): (values: Row) => Uint8Array | null {
   const writer = createRowFormat(format, columns, "key");
   return (values) => {
     const written = writer.encode(values, 0, report);
@@ -22,21 +25,21 @@ export function createKeyWriter({ format, columns }: KeyLayout, report?: Report)
 }
 
 export function createKeyReader(
-  { format, columns }: KeyLayout,
+  { format, columns }: KeyFormatAndColumns,
   options?: FormatReadOptions,
 ): (key: Uint8Array) => SqlValue[] {
   const reader = createRowFormat(format, columns, "key", options);
   return (key) => {
     const values = new Array<SqlValue>(columns.length).fill(null);
-    reader.decode(bufferOf(key), values, 0);
+    reader.decode(toBufferView(key), values, 0);
     return values;
   };
 }
 
 /** Converts keys to another format or to wider types. Returns undefined if the bytes are the same. */
 export function createKeyConverter(
-  from: KeyLayout,
-  to: KeyLayout,
+  from: KeyFormatAndColumns,
+  to: KeyFormatAndColumns,
   report?: Report,
 ): ((key: SerializedKey) => SerializedKey | null) | undefined {
   if (areSameBytes(from, to)) return undefined;
@@ -58,7 +61,7 @@ export function createKeyConverter(
 }
 
 /** The name of a single key column is not part of the bytes. */
-function areSameBytes(one: KeyLayout, other: KeyLayout): boolean {
+function areSameBytes(one: KeyFormatAndColumns, other: KeyFormatAndColumns): boolean {
   if (!isSameFormat(one.format, other.format)) return false;
   if (!one.columns.every(({ type }, index) => isSameType(type, other.columns[index]?.type ?? type))) return false;
   return one.columns.length === 1 || one.columns.every(({ name }, index) => name === other.columns[index]?.name);

@@ -2,7 +2,7 @@
 import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
 import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { isTypesHeaderEnabled, offsetResetOf } from "../catalogue/settings.ts";
+import { autoOffsetResetSetting, isTypesHeaderEnabled } from "../catalogue/settings.ts";
 import { formatHasSchema } from "../formats/create-format.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
@@ -10,7 +10,7 @@ import { buildTopologyOfStep } from "./build-graph.ts";
 import type { MaterializedStore, RowTable, SerializedKey } from "./flow.ts";
 import { type ProcessingLog, processorNameGenerator, type TopologyContext } from "./graph-context.ts";
 import { createKeyReader, createKeyWriter } from "./key-writer.ts";
-import { resultTypesHeaderOf } from "./result-types.ts";
+import { buildResultTypesHeader } from "./result-types.ts";
 import { keyWithoutWindow } from "./row-reader.ts";
 import { writeRows } from "./write-rows.ts";
 
@@ -45,13 +45,14 @@ export function buildQueryTopology(query: PersistentQuery, target: DataSource, l
     builder,
     keyFormat: innerKeyFormat(target, isOfFirstRelease),
     hasRawKeys: isOfFirstRelease,
-    from: (topic) => (firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? offsetResetOf(properties))),
+    from: (topic) =>
+      firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? autoOffsetResetSetting(properties)),
     firstOffsets,
     log,
     nameOf: processorNameGenerator(),
   };
   const flow = buildTopologyOfStep(isKeeper ? plan.step.from : plan.step, context);
-  const header = version > 2 && isTypesHeaderEnabled(properties) ? resultTypesHeaderOf(target) : undefined;
+  const header = version > 2 && isTypesHeaderEnabled(properties) ? buildResultTypesHeader(target) : undefined;
   if (!isKeeper) writeRows(target, flow, { time, header }, context);
   return { builder, rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined };
 }

@@ -8,9 +8,9 @@ import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import { type RowStreamOrTable, type SerializedKey, tombstoneRow } from "./flow.ts";
 import type { TopologyContext } from "./graph-context.ts";
-import { createRowReader, keyValueType, type RecordHeader, undecodedValueType } from "./row-reader.ts";
-import { isRowTruncated, SourceChangeDecoder, type SourceRecord } from "./source-changes.ts";
-import { hasOpaqueKeyBytes, keyLayoutOf, sourceKeyValueType } from "./source-keys.ts";
+import { createRowReader, type RecordHeader, rawBytesValueType, serializedKeyType } from "./row-reader.ts";
+import { isRowDeletedByTruncate, SourceChangeDecoder, type SourceRecord } from "./source-changes.ts";
+import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns, sourceKeyValueType } from "./source-keys.ts";
 
 type Records = Stream<SerializedKey, Uint8Array>;
 type ChangeOf = SourceChangeDecoder["changeOf"];
@@ -20,12 +20,12 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
   const { builder, from, log, nameOf } = context;
   const changes = new SourceChangeDecoder(step, log);
   const records = builder.stream<SerializedKey, Uint8Array>(source.topic, {
-    key: context.hasRawKeys ? keyValueType(source.window) : sourceKeyValueType(source, log),
-    value: undecodedValueType(source.valueFormat),
+    key: context.hasRawKeys ? serializedKeyType(source.window) : sourceKeyValueType(source, log),
+    value: rawBytesValueType(source.valueFormat),
     from: source.kind === "TABLE" ? "earliest" : from(source.topic),
     ...(time === undefined ? {} : { timestamp: (record: SourceRecord) => changes.timeOf(record) }),
   });
-  const hasOwnKeys = hasOpaqueKeyBytes(source);
+  const hasOwnKeys = hasIrreproducibleKeyBytes(source);
   const firstOffsets = source.kind === "STREAM" ? context.firstOffsets?.get(source.topic) : undefined;
   const changeOf: ChangeOf = (record, origin, previous) =>
     (origin?.offset ?? 0) < (firstOffsets?.[origin?.partition ?? 0] ?? 0)
@@ -33,7 +33,7 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
       : changes.changeOf(record, origin, previous);
   const stream = hasOwnKeys ? rekeyedRows(records, source, changeOf, context) : rowsOf(records, changeOf);
   const { window } = source;
-  const key = keyLayoutOf(source);
+  const key = sourceKeyFormatAndColumns(source);
   if (source.kind === "STREAM") {
     const reader = createRowReader({ ...source, keyFormat: key.format, envelope: undefined });
     return { kind: "stream", stream, key, window, rowOfKey: (recordKey) => reader.read(recordKey, undefined) };
@@ -68,7 +68,7 @@ function rekeyedRows(
   changeOf: ChangeOf,
   { builder, nameOf, log }: TopologyContext,
 ): Stream<SerializedKey, Row> {
-  const types = { key: keyValueType(source.window), value: rowValueType };
+  const types = { key: serializedKeyType(source.window), value: rowValueType };
   const isStored = source.envelope !== undefined && source.kind === "TABLE";
   const handle = isStored ? builder.store(nameOf(`previous-${source.name}`), keyValueStore(types)) : undefined;
   const areLarge = columnsWithRole(source, "value").map(({ type }) => !smallKinds.includes(type.kind));
@@ -92,7 +92,7 @@ function rekeyedRows(
         if (change !== "truncate" || store === undefined) return;
         // The store of a push query has the rows of all partitions.
         for (const [key, { value, timestamp }] of Array.from(store.range()))
-          if (isRowTruncated({ partition: Number(value[0]), timestamp }, position)) emit(key, null);
+          if (isRowDeletedByTruncate({ partition: Number(value[0]), timestamp }, position)) emit(key, null);
         const reason = `The table was truncated. If the topic has other partitions than ${position.partition}, their rows may remain.`;
         log({ doing: `reading a record of ${source.topic}`, reason });
       },

@@ -9,7 +9,7 @@ import type { RecordHeader } from "./row-reader.ts";
 const describedKeyFormats: readonly FormatName[] = ["KAFKA", "JSON", "AVRO", "JSON_SR", "PROTOBUF"];
 
 /** Undefined if the header would add nothing to the records. */
-export function resultTypesHeaderOf(target: DataSource): RecordHeader | undefined {
+export function buildResultTypesHeader(target: DataSource): RecordHeader | undefined {
   const { topic, keyFormat, valueFormat, window } = target;
   const [keys, values] = [columnsWithRole(target, "key"), columnsWithRole(target, "value")];
   const hasKey = keys.length > 0 && describedKeyFormats.includes(keyFormat.name);

@@ -1,9 +1,15 @@
 /** Decodes a record into a row, laid out as in `ReadStep`. */
 import type { RecordOrigin } from "@samsa/client";
 import { bytes, sessionWindowed, timeWindowed, type ValueType } from "@samsa/streams";
-import { bufferOf, debeziumEnvelopeType, type RecordTypes, TypesHeaderReader, typesHeaderName } from "@samsa/values";
+import {
+  debeziumEnvelopeType,
+  type RecordTypes,
+  TypesHeaderReader,
+  toBufferView,
+  typesHeaderName,
+} from "@samsa/values";
 import { createRowFormat, formatHasSchema, hasWrappedColumns, type RecordPart } from "../formats/create-format.ts";
-import { changeEventKeyReader, changeEventValueReader, type RecordMetadata } from "../formats/database-format.ts";
+import { type ChangeEventMetadata, changeEventKeyReader, changeEventValueReader } from "../formats/database-format.ts";
 import type { FormatReadOptions, FormatSettings, RowFormat } from "../formats/row-format.ts";
 import { columnsWithRole, type DataSource, type KeyWindow, type SourceColumnRole } from "../sources/source.ts";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -26,7 +32,7 @@ export interface RowReader {
   /** Without a value only the key columns are set. Throws an Error if the bytes are invalid. */
   read(key: SerializedKey | null, value: Uint8Array | undefined, headers?: readonly RecordHeader[]): SqlValue[];
   /** Those of the record that was read last. */
-  readonly notes: RecordMetadata;
+  readonly notes: ChangeEventMetadata;
   /** Sets the columns for the timestamp, headers, partition and offset. */
   complete(row: SqlValue[], position: RecordPosition): void;
   /** The index of the first key column. */
@@ -38,7 +44,7 @@ export interface RowReader {
 
 export function createRowReader(source: DataSource): RowReader {
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
-  const notes: RecordMetadata = { operation: undefined, unchanged: [], misfits: new Set() };
+  const notes: ChangeEventMetadata = { operation: undefined, unchanged: [], misfits: new Set() };
   const decodersFor = decodersByHeader(source, notes);
   const headersAt = columnsWithRole(source, "value").length;
   const timeAt = headersAt + headerColumns.length;
@@ -55,9 +61,9 @@ export function createRowReader(source: DataSource): RowReader {
       if (notes.misfits.size > 0) notes.misfits.clear();
       const decoders = decodersFor(headers);
       const row = new Array<SqlValue>(width).fill(null);
-      if (value !== undefined) decoders.value(bufferOf(value), row, 0, recordOriginOf("value", headers));
+      if (value !== undefined) decoders.value(toBufferView(value), row, 0, recordOriginFromHeaders("value", headers));
       if (key === null) return row;
-      decoders.key?.(bufferOf(keyWithoutWindow(key)), row, keysAt, recordOriginOf("key", headers));
+      decoders.key?.(toBufferView(keyWithoutWindow(key)), row, keysAt, recordOriginFromHeaders("key", headers));
       if ("startMs" in key) {
         row[width - 2] = key.startMs;
         row[width - 1] = key.endMs;
@@ -82,7 +88,10 @@ interface Decoders {
 }
 
 /** Compiles the decoders once for each header `samsa.types`. */
-function decodersByHeader(source: DataSource, notes: RecordMetadata): (headers: readonly RecordHeader[]) => Decoders {
+function decodersByHeader(
+  source: DataSource,
+  notes: ChangeEventMetadata,
+): (headers: readonly RecordHeader[]) => Decoders {
   const untyped = decodersOf(source, undefined, notes);
   const typed = new WeakMap<RecordTypes, Decoders>();
   const reader = new TypesHeaderReader();
@@ -98,7 +107,7 @@ function decodersByHeader(source: DataSource, notes: RecordMetadata): (headers: 
   };
 }
 
-function decodersOf(source: DataSource, types: RecordTypes | undefined, notes: RecordMetadata): Decoders {
+function decodersOf(source: DataSource, types: RecordTypes | undefined, notes: ChangeEventMetadata): Decoders {
   const { keyFormat, valueFormat, envelope } = source;
   const [keys, values] = [columnsWithRole(source, "key"), columnsWithRole(source, "value")];
   if (envelope !== undefined)
@@ -130,7 +139,7 @@ function decodersOf(source: DataSource, types: RecordTypes | undefined, notes: R
 }
 
 /** Undefined for records without headers, as most are. */
-export function recordOriginOf(part: RecordPart, headers: readonly RecordHeader[]): RecordOrigin | undefined {
+export function recordOriginFromHeaders(part: RecordPart, headers: readonly RecordHeader[]): RecordOrigin | undefined {
   return headers.length === 0 ? undefined : { part, header: (name) => lastHeaderValue(headers, name) };
 }
 
@@ -146,11 +155,11 @@ function headerValue(headers: readonly RecordHeader[], role: SourceColumnRole): 
 
 function bytesOf(value: string | Uint8Array | null | undefined): Buffer | null {
   if (value === null || value === undefined) return null;
-  return typeof value === "string" ? Buffer.from(value) : bufferOf(value);
+  return typeof value === "string" ? Buffer.from(value) : toBufferView(value);
 }
 
 /** The type of keys with or without a window; `inner` is that of the key itself. */
-export function keyValueType(
+export function serializedKeyType(
   window: KeyWindow | undefined,
   inner: ValueType<Uint8Array> = bytes,
 ): ValueType<SerializedKey> {
@@ -160,7 +169,7 @@ export function keyValueType(
 }
 
 /** The type of keys or values that are not decoded yet. Their schema may have to be fetched first. */
-export function undecodedValueType({ schemas }: FormatSettings): ValueType<Uint8Array> {
+export function rawBytesValueType({ schemas }: FormatSettings): ValueType<Uint8Array> {
   return schemas === undefined ? bytes : { ...bytes, prepare: (value, origin) => schemas.prepare(value, origin) };
 }
 
@@ -176,9 +185,10 @@ export function loadRecordSchemas(
   { key, value, headers }: UndecodedRecord,
 ): Promise<unknown> | undefined {
   // The schema id is at the start, so a window at the end does not matter.
-  const ofKey = key === null ? undefined : source.keyFormat.schemas?.prepare(key, recordOriginOf("key", headers));
+  const ofKey =
+    key === null ? undefined : source.keyFormat.schemas?.prepare(key, recordOriginFromHeaders("key", headers));
   const ofValue =
-    value === null ? undefined : source.valueFormat.schemas?.prepare(value, recordOriginOf("value", headers));
+    value === null ? undefined : source.valueFormat.schemas?.prepare(value, recordOriginFromHeaders("value", headers));
   return ofKey === undefined ? ofValue : Promise.all([ofKey, ofValue]);
 }
 

@@ -14,7 +14,7 @@ import type {
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { takeValueLosses } from "../values/value-losses.ts";
 import {
-  type KeyLayout,
+  type KeyFormatAndColumns,
   type MaterializedStore,
   type RowStream,
   type RowStreamOrTable,
@@ -97,7 +97,7 @@ export function rekeyRows({ by }: RekeyStep, flow: RowStream, context: TopologyC
 
 export function rekeyStream(
   by: readonly PlannedExpression[],
-  key: KeyLayout,
+  key: KeyFormatAndColumns,
   flow: RowStream,
   log: ProcessingLog,
 ): RowStream {

@@ -13,12 +13,12 @@ import type { SerializedKey } from "./flow.ts";
 import { logValueLosses, type ProcessingLog } from "./graph-context.ts";
 import { createKeyWriter } from "./key-writer.ts";
 import { createRowReader, type RecordHeader, type RecordPosition, type RowReader } from "./row-reader.ts";
-import { hasOpaqueKeyBytes, keyLayoutOf } from "./source-keys.ts";
+import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "./source-keys.ts";
 
 /** The transform `unwrap` marks a truncate record with this header. */
 const truncateHeader = "__samsa.truncate";
 
-export const keylessRowMessage = "The record has no key, so it is not a row of the table.";
+export const keylessRowWarning = "The record has no key, so it is not a row of the table.";
 
 export interface SourceRecord {
   readonly key: SerializedKey | null;
@@ -29,7 +29,7 @@ export interface SourceRecord {
 
 export type RowChange =
   | {
-      /** In the format of `keyLayoutOf`. */
+      /** In the format of `sourceKeyFormatAndColumns`. */
       readonly key: SerializedKey | null;
       /** Null for a deletion, and for a record of a stream without a value. */
       readonly row: Row | null;
@@ -46,7 +46,7 @@ export interface PartitionAndTimestamp {
  * Whether a truncate record deletes a row that was read before it. Only timestamps order the records of different
  * partitions, so a row with the same one may be newer, and remains.
  */
-export function isRowTruncated(row: PartitionAndTimestamp, truncate: PartitionAndTimestamp): boolean {
+export function isRowDeletedByTruncate(row: PartitionAndTimestamp, truncate: PartitionAndTimestamp): boolean {
   return row.partition === truncate.partition || row.timestamp < truncate.timestamp;
 }
 
@@ -70,8 +70,8 @@ export class SourceChangeDecoder {
     this.#timeReader = time === undefined ? this.#reader : createRowReader(source);
     this.#columns = columnsWithRole(source, "value");
     this.#keyCount = columnsWithRole(source, "key").length;
-    if (hasOpaqueKeyBytes(source))
-      this.#writeKey = this.#keyCount === 0 ? () => null : createKeyWriter(keyLayoutOf(source));
+    if (hasIrreproducibleKeyBytes(source))
+      this.#writeKey = this.#keyCount === 0 ? () => null : createKeyWriter(sourceKeyFormatAndColumns(source));
   }
 
   /** The time of the record's row; negative if the record is skipped. */
@@ -111,7 +111,7 @@ export class SourceChangeDecoder {
       if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
       this.#reportMisfits();
       const ownKey = this.#keyOf(key, row);
-      if (ownKey === null && value !== null && this.#source.kind === "TABLE") this.#report(keylessRowMessage);
+      if (ownKey === null && value !== null && this.#source.kind === "TABLE") this.#report(keylessRowWarning);
       return { key: ownKey, row: value === null ? null : row };
     } catch (error) {
       this.#reportMisfits();

@@ -3,19 +3,19 @@
  * example as `"caf\u00e9"` or `1.50`, while groups, joins and stores compare keys by their bytes.
  */
 import { bytes, type ValueType } from "@samsa/streams";
-import { bufferOf } from "@samsa/values";
+import { toBufferView } from "@samsa/values";
 import { formatHasSchema } from "../formats/create-format.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
-import type { KeyLayout, SerializedKey } from "./flow.ts";
+import type { KeyFormatAndColumns, SerializedKey } from "./flow.ts";
 import type { ProcessingLog } from "./graph-context.ts";
 import { createKeyReader, createKeyWriter } from "./key-writer.ts";
-import { keyValueType, undecodedValueType } from "./row-reader.ts";
+import { rawBytesValueType, serializedKeyType } from "./row-reader.ts";
 
 /**
  * Whether SQL cannot reproduce the bytes of the keys, and so their partitions: they depend on a schema id, or on a
  * connector. Such keys are converted to JSON when they are read.
  */
-export function hasOpaqueKeyBytes(source: DataSource): boolean {
+export function hasIrreproducibleKeyBytes(source: DataSource): boolean {
   return (
     source.envelope !== undefined ||
     (formatHasSchema(source.keyFormat.name) && columnsWithRole(source, "key").length > 0)
@@ -23,9 +23,9 @@ export function hasOpaqueKeyBytes(source: DataSource): boolean {
 }
 
 /** The keys of the source's rows inside a query. */
-export function keyLayoutOf(source: DataSource): KeyLayout {
+export function sourceKeyFormatAndColumns(source: DataSource): KeyFormatAndColumns {
   return {
-    format: hasOpaqueKeyBytes(source) ? { name: "JSON" } : source.keyFormat,
+    format: hasIrreproducibleKeyBytes(source) ? { name: "JSON" } : source.keyFormat,
     columns: columnsWithRole(source, "key"),
   };
 }
@@ -33,8 +33,8 @@ export function keyLayoutOf(source: DataSource): KeyLayout {
 export function sourceKeyValueType(source: DataSource, log: ProcessingLog): ValueType<SerializedKey> {
   const { keyFormat: format, window } = source;
   const columns = columnsWithRole(source, "key");
-  if (columns.length === 0 || format.name === "KAFKA") return keyValueType(window);
-  if (hasOpaqueKeyBytes(source)) return keyValueType(window, undecodedValueType(format));
+  if (columns.length === 0 || format.name === "KAFKA") return serializedKeyType(window);
+  if (hasIrreproducibleKeyBytes(source)) return serializedKeyType(window, rawBytesValueType(format));
   const read = createKeyReader({ format, columns });
   const write = createKeyWriter({ format, columns });
   const misfits = new Set<string>();
@@ -45,12 +45,12 @@ export function sourceKeyValueType(source: DataSource, log: ProcessingLog): Valu
       check: { part: source.kind === "TABLE" ? "primaryKey" : "key" },
     },
   );
-  return keyValueType(window, {
+  return serializedKeyType(window, {
     encode: bytes.encode,
     decode(key) {
       try {
         const normalized = write(read(key)) ?? key;
-        if (bufferOf(key).equals(normalized)) return normalized;
+        if (toBufferView(key).equals(normalized)) return normalized;
         misfits.clear();
         readChecked(key);
         for (const reason of misfits) log({ doing: `reading a record of ${source.topic}`, reason });

@@ -2,16 +2,16 @@
 
 import { messageOf } from "@samsa/env";
 import { bytes } from "@samsa/streams";
-import { createRowFormat, nullValueSkippedMessage } from "../formats/create-format.ts";
+import { createRowFormat, nullValueSkippedWarning } from "../formats/create-format.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
 import type { DataSource } from "../sources/source.ts";
 import { columnsWithRole } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import { takeValueLosses } from "../values/value-losses.ts";
-import type { KeyLayout, RowStreamOrTable, SerializedKey } from "./flow.ts";
+import type { KeyFormatAndColumns, RowStreamOrTable, SerializedKey } from "./flow.ts";
 import { logValueLosses, type TopologyContext } from "./graph-context.ts";
 import { createKeyConverter, createKeyReader } from "./key-writer.ts";
-import { keyValueType, keyWithoutWindow, type RecordHeader } from "./row-reader.ts";
+import { keyWithoutWindow, type RecordHeader, serializedKeyType } from "./row-reader.ts";
 
 interface WriteOptions {
   /** The column with the timestamp of the record; by default it is that of the row. */
@@ -31,7 +31,7 @@ export function writeRows(
   const own = header === undefined ? [] : [header];
   const stream = flow.kind === "stream" ? flow.stream : flow.table.toStream();
   const keys = columnsWithRole(target, "key");
-  const shape: KeyLayout = { format: target.keyFormat, columns: keys };
+  const shape: KeyFormatAndColumns = { format: target.keyFormat, columns: keys };
   const report = (reason: string): void => log({ doing: `writing a row to ${target.topic}`, reason });
   const translate = keys.length === 0 ? () => null : createKeyConverter(flow.key, shape, report);
   const columns = columnsWithRole(target, "value");
@@ -40,7 +40,7 @@ export function writeRows(
     if (row === null) return null;
     const written = values.encode(row, 0, report);
     if (written === null && (target.kind === "TABLE" || columns.length > 0))
-      report(target.kind === "TABLE" ? deletedByNull : nullValueSkippedMessage);
+      report(target.kind === "TABLE" ? deletedByNull : nullValueSkippedWarning);
     return typeof written === "string" ? Buffer.from(written) : written;
   };
   const read = time === undefined || keys.length === 0 ? () => [] : createKeyReader(flow.key);
@@ -65,5 +65,5 @@ export function writeRows(
       }
     },
   }));
-  written.to(target.topic, { key: keyValueType(flow.window) as never, value: bytes as never });
+  written.to(target.topic, { key: serializedKeyType(flow.window) as never, value: bytes as never });
 }

@@ -1,7 +1,7 @@
 /** A syntax tree in a few lines, for transcripts: without positions, and without empty or false properties. */
 
 /** Prints the type and the plain properties on one line, and below it a line for each property with child nodes. */
-export function printCompactTree(statement: object): string[] {
+export function printSyntaxTreeOutline(statement: object): string[] {
   const properties = Object.entries(statement).filter(([key, value]) => key !== "type" && isPrinted(key, value));
   const plain = properties.filter(([, value]) => !isObject(value) || "name" in value);
   const others = properties.filter(([, value]) => isObject(value) && !("name" in value));

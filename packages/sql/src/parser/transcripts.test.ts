@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { printCompactTree } from "./compact-tree.ts";
+import { printSyntaxTreeOutline } from "./compact-tree.ts";
 import { printStatement } from "./print-statement.ts";
 import { parseStatements } from "./read-statements.ts";
 import { SqlError } from "./sql-error.ts";
@@ -41,7 +41,10 @@ function outcomeOf(text: string): string[] {
 
 function resultLines(text: string): string[] {
   try {
-    return parseStatements(text).flatMap((statement) => [printStatement(statement), ...printCompactTree(statement)]);
+    return parseStatements(text).flatMap((statement) => [
+      printStatement(statement),
+      ...printSyntaxTreeOutline(statement),
+    ]);
   } catch (error) {
     if (error instanceof SqlError) return [error.message];
     throw error;

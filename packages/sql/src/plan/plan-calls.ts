@@ -3,7 +3,7 @@ import { messageOf } from "@samsa/env";
 import { resolveCall } from "../expressions/calls/compile-call.ts";
 import { createExpressionCompiler } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
-import type { ColumnScope, ColumnSlot } from "../expressions/scope.ts";
+import type { ColumnIndexAndType, ColumnScope } from "../expressions/scope.ts";
 import type { SqlFunction } from "../functions/sql-function.ts";
 import type { Expression, FunctionCall } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
@@ -44,12 +44,12 @@ function refuseInner(call: FunctionCall, kind: SqlFunction["kind"], functions: P
 }
 
 /** The columns that have the results, in the order of the calls. */
-export function resultColumnSlots(
+export function callResultColumns(
   texts: Iterable<string>,
-  types: readonly { readonly type: ColumnSlot["type"] }[],
+  types: readonly { readonly type: ColumnIndexAndType["type"] }[],
   first: number,
-): Map<string, ColumnSlot> {
-  const slots = new Map<string, ColumnSlot>();
+): Map<string, ColumnIndexAndType> {
+  const slots = new Map<string, ColumnIndexAndType>();
   for (const [index, text] of [...texts].entries()) {
     const type = types[index]?.type;
     if (type !== undefined) slots.set(text, { index: first + index, type });

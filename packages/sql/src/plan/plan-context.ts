@@ -8,7 +8,7 @@ import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { Identifier } from "../parser/tree.ts";
 import type { DataSource } from "../sources/source.ts";
-import type { StatementVersion } from "../sources/statement-version.ts";
+import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
 import { StatementError } from "../statement-error.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { PlannedExpression } from "./steps.ts";
@@ -18,7 +18,7 @@ export interface PlanContext {
   readonly source: (name: Identifier) => DataSource;
   readonly functions: FunctionRegistry;
   readonly resolveType: (type: DataType) => SqlType;
-  readonly version: StatementVersion;
+  readonly version: SqlSemanticsVersion;
   /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];
 }

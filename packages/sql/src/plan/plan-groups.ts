@@ -1,6 +1,6 @@
 /** GROUP BY, its windows, and the aggregate functions of a query. */
 
-import type { ColumnSlot } from "../expressions/scope.ts";
+import type { ColumnIndexAndType } from "../expressions/scope.ts";
 import type { Expression, FunctionCall } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { SelectStatement } from "../parser/select.ts";
@@ -10,7 +10,7 @@ import { durationToMs } from "../values/durations.ts";
 import { bigintType } from "../values/sql-type.ts";
 import { defaultColumnName } from "./default-name.ts";
 import { canonicalExpressionText } from "./expression-text.ts";
-import { planAggregateCall, resultColumnSlots } from "./plan-calls.ts";
+import { callResultColumns, planAggregateCall } from "./plan-calls.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
 import { windowColumnNames } from "./read-source.ts";
 import type { KeyColumn, Relation, RelationColumn } from "./relation.ts";
@@ -64,10 +64,10 @@ export function planGroupBy(
     window: keyWindowOf(step.window),
   };
   const windowTexts = windowed.map(({ name }) => canonicalExpressionText(columnNamed(name), named));
-  const known = new Map<string, ColumnSlot>([
-    ...resultColumnSlots(texts, by, 0),
-    ...resultColumnSlots(calls.keys(), aggregates, by.length),
-    ...resultColumnSlots(windowTexts, windowed, by.length + aggregates.length),
+  const known = new Map<string, ColumnIndexAndType>([
+    ...callResultColumns(texts, by, 0),
+    ...callResultColumns(calls.keys(), aggregates, by.length),
+    ...callResultColumns(windowTexts, windowed, by.length + aggregates.length),
   ]);
   return {
     step,

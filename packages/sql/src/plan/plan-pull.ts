@@ -3,7 +3,7 @@ import type { Expression } from "../parser/expression-tree.ts";
 import type { SelectStatement } from "../parser/select.ts";
 import { StatementError } from "../statement-error.ts";
 import type { PlanContext } from "./plan-context.ts";
-import { type PlannedQuery, planProjection, planSelectClauses, projectionItemsOf } from "./plan-select.ts";
+import { type PlannedQuery, planProjection, planProjectionItems, planSelectClauses } from "./plan-select.ts";
 import type { ProjectionItem } from "./select-items.ts";
 
 export interface PlannedPullQuery extends PlannedQuery {
@@ -23,7 +23,7 @@ export function planPullQuery(select: SelectStatement, context: PlanContext): Pl
   if (within !== undefined)
     throw new StatementError(within, "Two streams cannot be joined in a pull query: add EMIT CHANGES.");
   const stage = planSelectClauses(select, context, undefined);
-  const items = projectionItemsOf(select, stage, context, undefined);
+  const items = planProjectionItems(select, stage, context, undefined);
   const orders = orderBy.map(({ by }, index) => ({ name: `ORDER_${index}`, expression: ordered(by, items) }));
   const plan = planProjection(select, stage, [...items, ...orders], context, undefined);
   return {

@@ -10,7 +10,7 @@ import { StatementError } from "../statement-error.ts";
 import { type SqlType, varcharType } from "../values/sql-type.ts";
 import { defaultColumnName } from "./default-name.ts";
 import { canonicalColumnText, canonicalExpressionText } from "./expression-text.ts";
-import { findFunctionCalls, planTableFunctionCall, resultColumnSlots } from "./plan-calls.ts";
+import { callResultColumns, findFunctionCalls, planTableFunctionCall } from "./plan-calls.ts";
 import { type PlanContext, planCondition, planExpression } from "./plan-context.ts";
 import { planGroupBy } from "./plan-groups.ts";
 import { planFromClause } from "./plan-joins.ts";
@@ -46,10 +46,10 @@ export interface PlannedQuery {
 /** `into` is the stream or table that gets the result; undefined if the query only returns rows. */
 export function planSelect(select: SelectStatement, context: PlanContext, into: string | undefined): PlannedQuery {
   const stage = planSelectClauses(select, context, into);
-  return planProjection(select, stage, projectionItemsOf(select, stage, context, into), context, into);
+  return planProjection(select, stage, planProjectionItems(select, stage, context, into), context, into);
 }
 
-export function projectionItemsOf(
+export function planProjectionItems(
   select: SelectStatement,
   stage: PlanStage,
   context: PlanContext,
@@ -173,7 +173,7 @@ function exploded(stage: PlanStage, found: ReturnType<typeof findFunctionCalls>,
     );
   }
   const calls = [...found.values()].map((call) => planTableFunctionCall(call, scope, context));
-  const known = resultColumnSlots(found.keys(), calls, relation.columns.length);
+  const known = callResultColumns(found.keys(), calls, relation.columns.length);
   return { step: { type: "explode", from: stage.step, calls }, relation, scope: scopeOfRelation(relation, known) };
 }
 

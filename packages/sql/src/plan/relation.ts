@@ -3,7 +3,7 @@
  * returns one for the next.
  */
 
-import type { ColumnSlot } from "../expressions/scope.ts";
+import type { ColumnIndexAndType } from "../expressions/scope.ts";
 import type { ColumnReference, Expression } from "../parser/expression-tree.ts";
 import { findClosestName } from "../parser/nearest-name.ts";
 import type { SourceKind } from "../parser/statements/create-source.ts";
@@ -98,10 +98,10 @@ export function requireColumnIndex({ columns }: Pick<Relation, "columns">, node:
     if (source !== undefined && !columns.some(sourceColumnFilter(columns, source.name)))
       throw new StatementError(
         node,
-        `${source.name} is not a stream or table of this query.${didYouMean(source.name, sources)}`,
+        `${source.name} is not a stream or table of this query.${formatDidYouMeanHint(source.name, sources)}`,
       );
     const names = columns.map((column) => column.name);
-    throw new StatementError(node, `Column ${written} does not exist.${didYouMean(name.name, names)}`);
+    throw new StatementError(node, `Column ${written} does not exist.${formatDidYouMeanHint(name.name, names)}`);
   }
   if (second !== undefined) {
     const all = found.map((index) => `${columns[index]?.source}.${written}`);
@@ -110,12 +110,12 @@ export function requireColumnIndex({ columns }: Pick<Relation, "columns">, node:
   return first;
 }
 
-export function didYouMean(written: string, names: Iterable<string>): string {
+export function formatDidYouMeanHint(written: string, names: Iterable<string>): string {
   const nearest = findClosestName(written, names);
   return nearest === undefined ? "" : ` Did you mean ${nearest}?`;
 }
 
-export function columnSlotOf(relation: Pick<Relation, "columns">, node: ColumnReference): ColumnSlot {
+export function resolveColumnReference(relation: Pick<Relation, "columns">, node: ColumnReference): ColumnIndexAndType {
   const index = requireColumnIndex(relation, node);
   const column = relation.columns[index];
   if (column === undefined) throw new StatementError(node, `Column ${node.name.name} does not exist.`);

@@ -6,7 +6,7 @@ import type { TimestampColumn } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import { formatSqlType } from "../values/sql-type.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
-import { columnSlotOf, type Relation } from "./relation.ts";
+import { type Relation, resolveColumnReference } from "./relation.ts";
 import { scopeOfRelation } from "./stage.ts";
 import type { PlannedExpression } from "./steps.ts";
 
@@ -21,7 +21,7 @@ export function planTimestampColumn(
 ): PlannedExpression {
   const { at } = node;
   const name: Expression = { type: "column", name: { name: column, at }, at };
-  const { kind } = columnSlotOf(relation, name).type;
+  const { kind } = resolveColumnReference(relation, name).type;
   if (format !== undefined && kind !== "VARCHAR")
     throw new StatementError(node, `TIMESTAMP_FORMAT requires a VARCHAR column, but ${column} is ${kind}.`);
   const expression = kind === "VARCHAR" ? timeOfText(name, format) : name;

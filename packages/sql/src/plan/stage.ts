@@ -1,7 +1,7 @@
 /** An intermediate result of the planner: the last step, its columns, and the scope of expressions. */
-import type { ColumnScope, ColumnSlot } from "../expressions/scope.ts";
+import type { ColumnIndexAndType, ColumnScope } from "../expressions/scope.ts";
 import { canonicalExpressionText } from "./expression-text.ts";
-import { columnSlotOf, type Relation } from "./relation.ts";
+import { type Relation, resolveColumnReference } from "./relation.ts";
 import type { PlanStep } from "./steps.ts";
 
 export interface PlanStage {
@@ -11,9 +11,12 @@ export interface PlanStage {
 }
 
 /** `known` has the expressions whose value is already in the row, by their canonical text. */
-export function scopeOfRelation(relation: Relation, known: ReadonlyMap<string, ColumnSlot> = new Map()): ColumnScope {
+export function scopeOfRelation(
+  relation: Relation,
+  known: ReadonlyMap<string, ColumnIndexAndType> = new Map(),
+): ColumnScope {
   return {
-    column: (node) => columnSlotOf(relation, node),
+    column: (node) => resolveColumnReference(relation, node),
     known: (expression) => (known.size === 0 ? undefined : known.get(canonicalExpressionText(expression, relation))),
   };
 }

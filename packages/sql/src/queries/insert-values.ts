@@ -4,14 +4,14 @@ import { messageOf } from "@samsa/env";
 import { decodeTextToBytes } from "@samsa/values";
 import { coerceToType } from "../expressions/coerce.ts";
 import { compileExpression } from "../expressions/compile.ts";
-import { createRowFormat, nullValueSkippedMessage } from "../formats/create-format.ts";
+import { createRowFormat, nullValueSkippedWarning } from "../formats/create-format.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { didYouMean } from "../plan/relation.ts";
+import { formatDidYouMeanHint } from "../plan/relation.ts";
 import { scopeOfRelation } from "../plan/stage.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
@@ -33,7 +33,11 @@ export interface RecordToInsert {
 export const rowTimeColumn: SourceColumn = { name: "ROWTIME", type: bigintType, role: "value" };
 
 /** Throws StatementError if the values do not match the columns. */
-export function recordOfInsert(insert: InsertValues, source: DataSource, context: PlanContext): RecordToInsert {
+export function insertStatementToRecord(
+  insert: InsertValues,
+  source: DataSource,
+  context: PlanContext,
+): RecordToInsert {
   checkSourceWritable(source, insert);
   const { columns: names, values } = insert;
   const own = source.columns.filter(({ role }) => role === "key" || role === "value");
@@ -48,7 +52,7 @@ export function recordOfInsert(insert: InsertValues, source: DataSource, context
     if (value !== undefined) given.set(column.name, evaluateForColumn(value, column, context, losses));
   }
   try {
-    const record = recordOfValues(given, source, insert);
+    const record = columnValuesToRecord(given, source, insert);
     return { ...record, misfits: [...losses, ...record.misfits] };
   } catch (error) {
     if (error instanceof StatementError || error instanceof SchemaNotReady) throw error;
@@ -62,7 +66,7 @@ function columnCalled(name: Named, source: DataSource, own: readonly SourceColum
   const column = [rowTimeColumn, ...own].find((each) => each.name === name.name);
   if (column !== undefined) return column;
   const names = own.map((each) => each.name);
-  throw new StatementError(name, `${source.name} has no column ${name.name}.${didYouMean(name.name, names)}`);
+  throw new StatementError(name, `${source.name} has no column ${name.name}.${formatDidYouMeanHint(name.name, names)}`);
 }
 
 /** Evaluates an expression without columns, and converts it to the type of the column. Adds to `losses`. */
@@ -110,7 +114,7 @@ export function checkSourceWritable(
 }
 
 /** Missing columns are NULL. */
-export function recordOfValues(
+export function columnValuesToRecord(
   given: ReadonlyMap<string, SqlValue>,
   source: DataSource,
   node: SyntaxNode,
@@ -132,7 +136,7 @@ export function recordOfValues(
       node,
       `INSERT cannot delete rows, but ${source.valueFormat.name} encodes a single NULL column as a tombstone.`,
     );
-  if (value === null && values.length > 0) report(nullValueSkippedMessage);
+  if (value === null && values.length > 0) report(nullValueSkippedWarning);
   return {
     key:
       keys.length === 0 ? null : bytesOf(createRowFormat(source.keyFormat, keys, "key").encode(keyValues, 0, report)),

@@ -7,7 +7,7 @@ import { printJson } from "@samsa/values";
 import type { RecordPart } from "../formats/create-format.ts";
 import { tryDecodeWithRegistry } from "../formats/registry/schema-documents.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
-import { recordOriginOf } from "../graph/row-reader.ts";
+import { recordOriginFromHeaders } from "../graph/row-reader.ts";
 import { findClosestName } from "../parser/nearest-name.ts";
 import type { PrintStatement } from "../parser/statements/print-topic.ts";
 import { StatementError } from "../statement-error.ts";
@@ -66,7 +66,7 @@ async function* printedLines(
       for (const part of ["key", "value"] as const) {
         const bytes = record[part];
         if (bytes === null) continue;
-        const origin = recordOriginOf(part, record.headers?.headers ?? []);
+        const origin = recordOriginFromHeaders(part, record.headers?.headers ?? []);
         const document =
           registry && failures[part] < failuresMax ? await tryDecodeWithRegistry(registry, bytes, origin) : undefined;
         formats[part].see(bytes, document?.format);

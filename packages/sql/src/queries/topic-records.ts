@@ -1,7 +1,7 @@
 /** Reads whole topics, with the records of all partitions merged by timestamp. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import type { PartitionState, RawRecord } from "@samsa/client/internals";
-import { TimeSlice } from "./pull/time-slices.ts";
+import type { ConsumedPartitionState, RawRecord } from "@samsa/client/internals";
+import { EventLoopYielder } from "./pull/time-slices.ts";
 
 export interface TopicRecord extends RawRecord {
   readonly topic: string;
@@ -23,7 +23,7 @@ export interface TopicReadOptions {
 const batchMax = 500;
 
 interface Partition {
-  readonly state: PartitionState;
+  readonly state: ConsumedPartitionState;
   /** The end offset when reading started. Records before it are merged by timestamp, so they are waited for. */
   readonly endOffset: number;
   head: TopicRecord | undefined;
@@ -51,7 +51,7 @@ export async function* readTopicRecords(
       failed: fail,
     },
   );
-  const seekFirst = async (state: PartitionState): Promise<void> => {
+  const seekFirst = async (state: ConsumedPartitionState): Promise<void> => {
     state.seek(await firstOffset(kafka, state));
     reader.wake();
   };
@@ -63,7 +63,7 @@ export async function* readTopicRecords(
         return { state: reader.add({ ...position, offset: startOffset }), endOffset, head: undefined, isOver: false };
       },
     );
-    const timeSlice = new TimeSlice(kafka.cluster.world.clock);
+    const timeSlice = new EventLoopYielder(kafka.cluster.world.clock);
     while (!signal.aborted) {
       if (timeSlice.isOver) await timeSlice.next();
       const arrival = Promise.withResolvers<void>();
@@ -156,7 +156,7 @@ async function partitionRangesOf(kafka: Kafka, topics: StartPositions): Promise<
   });
 }
 
-async function firstOffset(kafka: Kafka, { topic, partition }: PartitionState): Promise<number> {
+async function firstOffset(kafka: Kafka, { topic, partition }: ConsumedPartitionState): Promise<number> {
   const [first] = await kafka.admin().records.offsets([{ topic, partition }], "earliest");
   if (first === undefined) throw new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", `${topic} has no partition ${partition}`);
   if (first.error !== undefined) throw first.error;

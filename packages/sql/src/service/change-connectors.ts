@@ -2,7 +2,7 @@
 import type { CreateConnector, DropConnector } from "../parser/statements/connectors.ts";
 import type { Literal, WithClauseProperty } from "../parser/tree.ts";
 import { StatementError } from "../statement-error.ts";
-import { ConnectApi, type ConnectRequestSender, missingConnectorMessage } from "./connect-api.ts";
+import { ConnectApi, type ConnectRequestSender, missingConnectorErrorText } from "./connect-api.ts";
 import type { CreatedConnector, DroppedConnector, WarningEntity } from "./entities.ts";
 
 export async function createConnector(
@@ -24,7 +24,7 @@ export async function dropConnector(
   const api = new ConnectApi(statement, send);
   const names = await api.names();
   if (!names.includes(name.name)) {
-    const message = missingConnectorMessage(name.name, names);
+    const message = missingConnectorErrorText(name.name, names);
     if (!isIfExists) throw new StatementError(name, message);
     return { "@type": "warning_entity", message };
   }

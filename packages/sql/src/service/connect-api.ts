@@ -63,7 +63,7 @@ function pathOf(name: string): string {
 }
 
 /** The error message for a missing connector. Names without quotes are in upper case, as everywhere in SQL. */
-export function missingConnectorMessage(name: string, names: readonly string[]): string {
+export function missingConnectorErrorText(name: string, names: readonly string[]): string {
   const meant = names.find((each) => each.toLowerCase() === name.toLowerCase());
   return `There is no connector ${name}.${meant === undefined ? "" : ` Quote the name to keep its lower case: \`${meant}\`.`}`;
 }

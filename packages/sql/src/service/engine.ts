@@ -40,11 +40,11 @@ export interface QueryResult {
   /** The number of rows after which the query ends. */
   readonly limit?: number | undefined;
   readonly rows: AsyncIterable<ResultRow>;
-  readonly problems?: ResultErrors;
+  readonly problems?: QueryProcessingErrors;
 }
 
 /** The records that a query has skipped, and the values that became NULL because of an error. */
-export interface ResultErrors {
+export interface QueryProcessingErrors {
   readonly count: number;
   /** Their number and the last reasons so far; undefined if there were none. */
   readonly summary: string | undefined;

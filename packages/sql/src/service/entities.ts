@@ -7,9 +7,9 @@ interface EntityBase {
   readonly warnings: readonly { readonly message: string }[];
 }
 
-export type Entity = EntityBase & EntityBody;
+export type Entity = EntityBase & KsqlEntityBody;
 
-export type EntityBody =
+export type KsqlEntityBody =
   | CommandStatusEntity
   | SourcesEntity
   | SourceDescriptions

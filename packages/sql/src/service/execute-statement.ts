@@ -13,14 +13,14 @@ import { SchemaNotReady } from "../formats/registry/subject.ts";
 import { printStatement } from "../parser/print-statement.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
-import { recordOfInsert } from "../queries/insert-values.ts";
+import { insertStatementToRecord } from "../queries/insert-values.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import type { RecordProducer } from "../users/user-producer.ts";
-import type { StatementState } from "../users/visible-state.ts";
+import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import { assertTopic } from "./assert-topic.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
-import type { CommandStatusEntity, Entity, EntityBody } from "./entities.ts";
+import type { CommandStatusEntity, Entity, KsqlEntityBody } from "./entities.ts";
 import { executeIntrospection, isIntrospectionStatement } from "./introspection/introspect.ts";
 import type { IntrospectionContext } from "./introspection/introspection-context.ts";
 import { assertSchema } from "./schemas/assert-schema.ts";
@@ -31,7 +31,7 @@ import { findStatementWarnings } from "./warnings.ts";
 
 export interface StatementContext extends IntrospectionContext {
   readonly producer: RecordProducer;
-  readonly state: StatementState;
+  readonly state: CatalogueAndQueries;
   readonly shown: TransientQueries;
   /** The text that the statements were parsed from. */
   readonly written: string;
@@ -62,7 +62,7 @@ export function validateStatements(
 
 function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: FunctionRegistry): void {
   try {
-    recordOfInsert(statement, findSource(statement.into, catalogue), createPlanContext(catalogue, functions));
+    insertStatementToRecord(statement, findSource(statement.into, catalogue), createPlanContext(catalogue, functions));
   } catch (error) {
     // The values are right, and only their schema is missing yet.
     if (!(error instanceof SchemaNotReady)) throw error;
@@ -87,7 +87,7 @@ export async function executeStatement(statement: Statement, context: StatementC
 }
 
 /** `misfits` are the inserted values that the formats do not keep. */
-type Body = EntityBody & { readonly misfits?: readonly string[] };
+type Body = KsqlEntityBody & { readonly misfits?: readonly string[] };
 
 async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
   const { state, session, shown } = context;
@@ -137,7 +137,7 @@ function settingText(name: string, value: string): string {
 async function insertValues(statement: InsertValues, { producer, state, functions }: StatementContext): Promise<Body> {
   const source = findSource(statement.into, state.catalogue);
   await fetchWriterSchemas(source);
-  const { key, value, timestamp, misfits } = recordOfInsert(
+  const { key, value, timestamp, misfits } = insertStatementToRecord(
     statement,
     source,
     createPlanContext(state.catalogue, functions),

@@ -5,11 +5,11 @@ import { jsonValueReader } from "../formats/json-readers.ts";
 import type { ProcessingLog } from "../graph/graph-context.ts";
 import { findClosestName } from "../parser/nearest-name.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
-import { checkSourceWritable, recordOfValues, rowTimeColumn } from "../queries/insert-values.ts";
+import { checkSourceWritable, columnValuesToRecord, rowTimeColumn } from "../queries/insert-values.ts";
 import type { DataSource } from "../sources/source.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import type { RecordProducer } from "../users/user-producer.ts";
-import type { StatementState } from "../users/visible-state.ts";
+import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { RowInserter } from "./engine.ts";
 
@@ -22,7 +22,7 @@ export function createRowInserter(
     state,
     producer,
     log,
-  }: { readonly state: StatementState; readonly producer: RecordProducer; readonly log: ProcessingLog },
+  }: { readonly state: CatalogueAndQueries; readonly producer: RecordProducer; readonly log: ProcessingLog },
 ): RowInserter {
   const { sources } = state.catalogue;
   const name = sources.has(target) ? target : target.toUpperCase();
@@ -35,7 +35,7 @@ export function createRowInserter(
     async insert(row) {
       readying ??= fetchWriterSchemas(source);
       await readying;
-      const { key, value, timestamp, misfits } = recordOfValues(valuesOf(row), source, nowhere);
+      const { key, value, timestamp, misfits } = columnValuesToRecord(valuesOf(row), source, nowhere);
       for (const reason of misfits) report(reason);
       await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
     },

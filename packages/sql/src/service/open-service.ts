@@ -5,7 +5,7 @@ import { createRealWorld } from "@samsa/env";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
 import type { SqlOptions } from "./options.ts";
-import { ServiceState } from "./service-state.ts";
+import { SqlServiceState } from "./service-state.ts";
 import { SqlService } from "./sql-service.ts";
 
 /** Resolves when all statements of the service are replayed, and its queries are starting. */
@@ -22,7 +22,7 @@ export async function openSqlService(options: SqlOptions): Promise<SqlService> {
   try {
     const { clusterId } = await kafka.admin().cluster.describe();
     const registry = new RemoteRegistry(registryOptions, { world, logger });
-    const state = new ServiceState({
+    const state = new SqlServiceState({
       kafka,
       registry,
       logger,

@@ -5,10 +5,10 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { StatementOutcome } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { DataSource } from "../sources/source.ts";
-import { topicAccessOf, topicsOfOtherAuthors } from "../users/authorship.ts";
+import { topicsAccessedByQuery, topicsOfOtherAuthors } from "../users/authorship.ts";
 import { hasAllPermissions, requirePermissions } from "../users/require-permissions.ts";
 import type { AclLoader, AuthenticatedUser, StatementAuthor, TopicAccess } from "../users/user.ts";
-import type { NewStatement } from "./log/statement-log.ts";
+import type { StatementToLog } from "./log/statement-log.ts";
 import { registerSchemas } from "./schemas/register-schemas.ts";
 import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets } from "./source-topics.ts";
 
@@ -25,14 +25,15 @@ export interface PrepareStatementContext {
 export async function prepareStatement(
   { catalogue, queryId, topic, deletedTopic }: StatementOutcome,
   { kafka: own, readRules, user, before }: PrepareStatementContext,
-): Promise<Pick<NewStatement, "starts" | "author">> {
+): Promise<Pick<StatementToLog, "starts" | "author">> {
   const kafka = user?.kafka ?? own;
   const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal);
   if (user !== undefined)
     await requirePermissions(user, { writes, deletes: deletedTopic === undefined ? [] : [deletedTopic] });
   const query = [...catalogue.queries.values()].find(({ id, plan }) => before.queries.get(id)?.plan !== plan);
   const target = query === undefined ? undefined : catalogue.sources.get(query.into);
-  const use = query === undefined || target === undefined ? { reads: [], writes: [] } : topicAccessOf(query, target);
+  const use =
+    query === undefined || target === undefined ? { reads: [], writes: [] } : topicsAccessedByQuery(query, target);
   if (user !== undefined) await requirePermissions(user, { reads: use.reads });
   const isShared = query !== undefined && query.id === queryId;
   if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);

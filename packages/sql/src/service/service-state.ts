@@ -12,7 +12,7 @@ import {
   type StatementOutcome,
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
-import { OutdatedSources } from "../catalogue/outdated-sources.ts";
+import { UnavailableSources } from "../catalogue/outdated-sources.ts";
 import { defaultFormats } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
@@ -21,13 +21,13 @@ import { parseStatements } from "../parser/read-statements.ts";
 import { PermissionWatcher } from "../queries/running/permission-watcher.ts";
 import { QueryCleanup } from "../queries/running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../queries/running/running-query.ts";
-import { withAuthor } from "../users/authorship.ts";
+import { withStatementAuthor } from "../users/authorship.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
 import { createStatementTopic } from "./log/statement-topic.ts";
 import { prepareStatement } from "./prepare-statement.ts";
 
-export interface ServiceStateOptions {
+export interface SqlServiceStateOptions {
   readonly kafka: Kafka;
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
@@ -45,8 +45,8 @@ export interface ExecutedStatement extends StatementOutcome {
 /** How long DELETE TOPIC waits for the queries that write to the topic to stop, also on other servers. */
 const endingMsMax = 10_000;
 
-export class ServiceState {
-  readonly #options: ServiceStateOptions;
+export class SqlServiceState {
+  readonly #options: SqlServiceStateOptions;
   readonly #log: StatementLog<StatementOutcome | Error>;
   readonly #running = new Map<string, RunningQuery>();
   readonly #endings = new Set<Promise<void>>();
@@ -54,11 +54,11 @@ export class ServiceState {
   readonly #permissionWatcher: PermissionWatcher | undefined;
   /** Queries that ended before this server started. */
   readonly #endedBefore = new Set<string>();
-  readonly #outdated = new OutdatedSources();
+  readonly #outdated = new UnavailableSources();
   #catalogue: Catalogue = emptyCatalogue;
   #isReplayed = false;
 
-  constructor(options: ServiceStateOptions) {
+  constructor(options: SqlServiceStateOptions) {
     const { kafka, topic, logger, environment } = options;
     const { world } = environment;
     this.#options = options;
@@ -181,7 +181,7 @@ export class ServiceState {
     if (!this.#isReplayed)
       for (const id of this.#catalogue.queries.keys())
         if (!outcome.catalogue.queries.has(id)) this.#endedBefore.add(id);
-    const changed = withAuthor(author, this.#catalogue, outcome.catalogue);
+    const changed = withStatementAuthor(author, this.#catalogue, outcome.catalogue);
     this.#catalogue = this.#outdated.afterSuccess(this.#catalogue, changed, text);
     if (this.#isReplayed) this.#follow();
     return outcome;

@@ -4,7 +4,7 @@ import { checkTopics } from "@samsa/streams";
 import type { SourceTopic } from "../catalogue/apply-statement.ts";
 import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { offsetResetOf } from "../catalogue/settings.ts";
+import { autoOffsetResetSetting } from "../catalogue/settings.ts";
 import { buildQueryTopology } from "../graph/query-graph.ts";
 import type { DataSource } from "../sources/source.ts";
 
@@ -74,7 +74,7 @@ export async function fetchQueryStartOffsets(
   kafka: Kafka,
   { plan, properties }: PersistentQuery,
 ): Promise<Record<string, number[]> | undefined> {
-  if (offsetResetOf(properties) === "earliest") return undefined;
+  if (autoOffsetResetSetting(properties) === "earliest") return undefined;
   const admin = kafka.admin();
   const topics = sourcesReadByStep(plan.step).flatMap(({ kind, topic }) => (kind === "STREAM" ? [topic] : []));
   const found = await admin.topics.describe([...new Set(topics)]);

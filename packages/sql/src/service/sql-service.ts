@@ -3,7 +3,7 @@ import type { Kafka } from "@samsa/client";
 import type { Logger, World } from "@samsa/env";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
-import { isTableScanEnabled, isVariableSubstitutionEnabled, offsetResetOf } from "../catalogue/settings.ts";
+import { autoOffsetResetSetting, isTableScanEnabled, isVariableSubstitutionEnabled } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { printStatement } from "../parser/print-statement.ts";
 import { parseStatements } from "../parser/read-statements.ts";
@@ -19,14 +19,14 @@ import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward
 import { requireKeyLookup } from "../queries/pull/key-lookup.ts";
 import { runPullQuery } from "../queries/pull/pull-query.ts";
 import { createSourceReader } from "../queries/pull/source-rows.ts";
-import { withTimeSlices } from "../queries/pull/time-slices.ts";
+import { withEventLoopYields } from "../queries/pull/time-slices.ts";
 import { runPushQuery } from "../queries/push-query.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
-import { producerOfUser, type RecordProducer } from "../users/user-producer.ts";
-import { type StatementState, stateVisibleToUser } from "../users/visible-state.ts";
+import { createUserProducer, type RecordProducer } from "../users/user-producer.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { ConnectRequestSender } from "./connect-api.ts";
 import type { PrintResult, QueryResult, ResultRow, RowInserter, Session, SqlEngine } from "./engine.ts";
@@ -35,7 +35,7 @@ import { executeStatement, type StatementContext, validateStatements } from "./e
 import { createRowInserter } from "./inserter.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
 import { fetchNewestRecords } from "./schemas/newest-records.ts";
-import type { ServiceState } from "./service-state.ts";
+import type { SqlServiceState } from "./service-state.ts";
 import { TransientQueries, type TransientQuery } from "./transient-queries.ts";
 import { substituteVariables } from "./variables.ts";
 
@@ -45,7 +45,7 @@ export interface SqlServiceDependencies {
   readonly world: World;
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
-  readonly state: ServiceState;
+  readonly state: SqlServiceState;
   readonly serviceId: string;
   readonly clusterId: string;
   readonly forwardQuery: QueryForwarder | undefined;
@@ -121,7 +121,14 @@ export class SqlService implements SqlEngine {
    */
   as(user: AuthenticatedUser, forwardQuery: QueryForwarder, sendToConnect?: ConnectRequestSender): SqlService {
     const { kafka } = user;
-    return new SqlService({ ...this.#parts, kafka, producer: producerOfUser(user), forwardQuery, sendToConnect, user });
+    return new SqlService({
+      ...this.#parts,
+      kafka,
+      producer: createUserProducer(user),
+      forwardQuery,
+      sendToConnect,
+      user,
+    });
   }
 
   closeQuery(queryId: string): boolean {
@@ -147,7 +154,7 @@ export class SqlService implements SqlEngine {
   }
 
   /** A SET before a statement applies to it. */
-  async #inferred(given: readonly Statement[], state: StatementState, session: Session): Promise<Statement[]> {
+  async #inferred(given: readonly Statement[], state: CatalogueAndQueries, session: Session): Promise<Statement[]> {
     const properties = new Map(session.properties);
     const recordsOf = (topic: string) => fetchNewestRecords(this.#parts.kafka, topic);
     const statements: Statement[] = [];
@@ -160,7 +167,7 @@ export class SqlService implements SqlEngine {
     return statements;
   }
 
-  async #state(): Promise<StatementState> {
+  async #state(): Promise<CatalogueAndQueries> {
     const { state, user } = this.#parts;
     return user === undefined ? state : stateVisibleToUser(state, user);
   }
@@ -179,18 +186,23 @@ export class SqlService implements SqlEngine {
       const forwardQuery = isForwardedRequest(session.properties) ? undefined : this.#parts.forwardQuery;
       const reading = { kafka, signal: until, log, queries: state.queries, forwardQuery };
       const source = createSourceReader(select, context, reading);
-      const read = (step: ReadStep) => withTimeSlices(source(step), world.clock);
+      const read = (step: ReadStep) => withEventLoopYields(source(step), world.clock);
       const rows = this.#shown.follow(query, asResults(runPullQuery(plan, read, log)));
       return { type: "rows", kind: "pull", queryId, ...resultOf(plan, select), rows, problems };
     }
     const plan = planSelect(select, context, undefined);
-    const from = offsetResetOf(session.properties);
+    const from = autoOffsetResetSetting(session.properties);
     const rows = runPushQuery(plan, { kafka, from, limit: rowLimitOf(select), signal: until, log });
     const followed = this.#shown.follow(query, rows);
     return { type: "rows", kind: "push", queryId, ...resultOf(plan, select), rows: followed, problems };
   }
 
-  #print(print: PrintStatement, topics: readonly string[], state: StatementState, signal: AbortSignal): PrintResult {
+  #print(
+    print: PrintStatement,
+    topics: readonly string[],
+    state: CatalogueAndQueries,
+    signal: AbortSignal,
+  ): PrintResult {
     const query = this.#newQuery(print, "print");
     const until = AbortSignal.any([signal, query.ending.signal]);
     const { kafka } = this.#parts;
@@ -210,7 +222,7 @@ export class SqlService implements SqlEngine {
 }
 
 interface Selecting {
-  readonly state: StatementState;
+  readonly state: CatalogueAndQueries;
   readonly session: Session;
   readonly signal: AbortSignal;
 }

@@ -1,7 +1,7 @@
 /** The WITH properties of streams and tables. */
 import { parseFormatName } from "../formats/create-format.ts";
 import type { FormatName } from "../formats/row-format.ts";
-import type { NullableRepresentation } from "../formats/typed/generated-schema.ts";
+import type { ProtobufNullRepresentation } from "../formats/typed/generated-schema.ts";
 import { printLiteral } from "../parser/names.ts";
 import { findClosestName } from "../parser/nearest-name.ts";
 import type { WithClauseProperty } from "../parser/tree.ts";
@@ -24,8 +24,8 @@ export interface SourceProperties {
   readonly valueSchemaId?: number;
   readonly keyFullName?: string;
   readonly valueFullName?: string;
-  readonly keyNullable?: NullableRepresentation;
-  readonly valueNullable?: NullableRepresentation;
+  readonly keyNullable?: ProtobufNullRepresentation;
+  readonly valueNullable?: ProtobufNullRepresentation;
   readonly envelope?: ChangeEnvelopeKind;
   readonly timestampColumn?: string;
   readonly timestampFormat?: string;

@@ -6,6 +6,6 @@
  * - Before version 3, queries write no header `samsa.types`, PARTITION BY NULL keeps the key format, and
  *   `ksql.persistence.wrap.single.values` applies only to JSON.
  */
-export type StatementVersion = 1 | 2 | 3;
+export type SqlSemanticsVersion = 1 | 2 | 3;
 
-export const newestStatementVersion: StatementVersion = 3;
+export const newestSqlSemanticsVersion: SqlSemanticsVersion = 3;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { defaultUnavailablePlaceholder, typesHeaderName } from "@samsa/values";
 import { buildQueryTopology } from "../graph/query-graph.ts";
-import { rowsOfRecords } from "../queries/pull/record-rows.ts";
+import { decodeRecordsToRows } from "../queries/pull/record-rows.ts";
 import { findColumnWarnings } from "../service/schemas/column-warnings.ts";
 import { printSourceDefinition } from "../sources/print-source.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
@@ -195,7 +195,7 @@ test("a SQL table keeps and reports rows of other partitions that have the same 
   }));
   const reasons: string[] = [];
   const ids: unknown[] = [];
-  for await (const rows of rowsOfRecords({ source } as never, [records], ({ reason }) => reasons.push(reason)))
+  for await (const rows of decodeRecordsToRows({ source } as never, [records], ({ reason }) => reasons.push(reason)))
     ids.push(...rows.map((row) => row.at(-1)));
   assert.deepEqual(ids, [2]);
   assert.match(reasons.join(), /same timestamp remain: 1/);

@@ -1,7 +1,7 @@
 /** The extremes of each type, through each format into SQL and out again: equal, or reported. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type AnnotatedType, generateSchemaText, typeOfSchema } from "@samsa/registry/types";
+import { type AnnotatedType, generateSchemaText, schemaToAnnotatedType } from "@samsa/registry/types";
 import {
   createConverter,
   createEncoder,
@@ -40,7 +40,7 @@ async function inputOf(service: TestService, format: string, type: Type): Promis
     return undefined;
   }
   const serialize = await registerTestSerializer(service, "in-value", schemaType, schema);
-  const written: AnnotatedType = typeOfSchema({ schemaType, schema, references: [], dependencies: new Map() });
+  const written: AnnotatedType = schemaToAnnotatedType({ schemaType, schema, references: [], dependencies: new Map() });
   return (value) => {
     const converted = createConverter(struct, written)([value]);
     if (converted instanceof UnconvertibleValue) throw new Error(converted.message);

@@ -11,7 +11,7 @@ import { parseStatements } from "../parser/read-statements.ts";
 import type { Statement } from "../parser/statement.ts";
 import { planPullQuery } from "../plan/plan-pull.ts";
 import { planSelect } from "../plan/plan-select.ts";
-import { recordOfInsert } from "../queries/insert-values.ts";
+import { insertStatementToRecord } from "../queries/insert-values.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 import { createSourceStatements, validStatements } from "./valid-statements.ts";
@@ -50,7 +50,8 @@ function planned(statement: Statement, catalogue: Catalogue, number: number): Ca
     if (statement.emit === undefined) planPullQuery(statement, context);
     else planSelect(statement, context, undefined);
   }
-  if (statement.type === "insert values") recordOfInsert(statement, findSource(statement.into, catalogue), context);
+  if (statement.type === "insert values")
+    insertStatementToRecord(statement, findSource(statement.into, catalogue), context);
   if (statement.type === "set") {
     const fault = settingValueError(statement.name.value, statement.value.value);
     if (fault !== undefined) throw new StatementError(statement, fault);

@@ -4,6 +4,11 @@ export { formatSqlValue } from "../values/value-text.ts";
 export { queryFinalRows } from "./final-rows.ts";
 export { randomFuzzedStatement } from "./fuzzed-statements.ts";
 export { openTestService, runStatements } from "./open-test-service.ts";
-export { PlanningEngine } from "./planning-engine.ts";
-export { type RecordedQuery, randomRecordedQuery, runRecordedQuery, sqlOfRecordedQuery } from "./recorded-queries.ts";
+export { PlanOnlyTestEngine } from "./planning-engine.ts";
+export {
+  type KafkaStreamsReferenceCase,
+  randomReferenceCase,
+  referenceCaseToSql,
+  runReferenceCase,
+} from "./recorded-queries.ts";
 export type { TestService } from "./test-service.ts";

@@ -1,11 +1,11 @@
 /** An engine for tests of requests: it parses and plans everything, and executes nothing. */
 import type { QueryResult, RowInserter, Session, SqlEngine } from "../service/engine.ts";
 import { createRowInserter } from "../service/inserter.ts";
-import type { ServiceState } from "../service/service-state.ts";
+import type { SqlServiceState } from "../service/service-state.ts";
 import { substituteVariables } from "../service/variables.ts";
 import { fuzzCatalogue, planStatements } from "./fuzzed-statements.ts";
 
-export class PlanningEngine implements SqlEngine {
+export class PlanOnlyTestEngine implements SqlEngine {
   readonly serviceId = "default_";
   readonly clusterId = "none";
 
@@ -24,7 +24,7 @@ export class PlanningEngine implements SqlEngine {
   }
 
   async inserter(target: string): Promise<RowInserter> {
-    const state = { catalogue: fuzzCatalogue } as ServiceState;
+    const state = { catalogue: fuzzCatalogue } as SqlServiceState;
     return createRowInserter(target, { log: () => {}, state, producer: { send: async () => {} } });
   }
 

@@ -6,14 +6,14 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type RecordedQuery, runRecordedQuery, sqlOfRecordedQuery } from "./recorded-queries.ts";
+import { type KafkaStreamsReferenceCase, referenceCaseToSql, runReferenceCase } from "./recorded-queries.ts";
 
 test("queries produce the same records as the equivalent Kafka Streams topologies", async () => {
   const lines = readFileSync(join(import.meta.dirname, "testdata", "kafka-streams.jsonl"), "utf8")
     .trimEnd()
     .split("\n");
   for (const line of lines) {
-    const recorded = JSON.parse(line) as RecordedQuery;
-    assert.deepEqual(await runRecordedQuery(recorded), recorded.output, sqlOfRecordedQuery(recorded.query));
+    const recorded = JSON.parse(line) as KafkaStreamsReferenceCase;
+    assert.deepEqual(await runReferenceCase(recorded), recorded.output, referenceCaseToSql(recorded.query));
   }
 });

@@ -5,7 +5,7 @@
 import type { Random } from "@samsa/env";
 import { openTestService, runStatements } from "./open-test-service.ts";
 
-export interface RecordedQuery {
+export interface KafkaStreamsReferenceCase {
   readonly query: WindowQuery | JoinQuery | { readonly groupTable: true };
   readonly input: readonly InputRecord[];
   /** Key, start and end of the window if any, value, timestamp. */
@@ -33,12 +33,12 @@ interface JoinQuery {
 }
 
 /** Runs the query as SQL, and returns its output. */
-export async function runRecordedQuery({
+export async function runReferenceCase({
   query,
   input,
-}: Omit<RecordedQuery, "output">): Promise<RecordedQuery["output"]> {
+}: Omit<KafkaStreamsReferenceCase, "output">): Promise<KafkaStreamsReferenceCase["output"]> {
   const service = openTestService();
-  runStatements(service, sqlOfRecordedQuery(query));
+  runStatements(service, referenceCaseToSql(query));
   for (const [topic, key, value, timestamp] of input)
     service.write(topic, { key: longBytes(key), value: value === null ? null : longBytes(value), timestamp });
   const rows = service.records("out").map(({ key, value, timestamp }) => {
@@ -52,7 +52,7 @@ export async function runRecordedQuery({
   return rows;
 }
 
-export function sqlOfRecordedQuery(query: RecordedQuery["query"]): string {
+export function referenceCaseToSql(query: KafkaStreamsReferenceCase["query"]): string {
   const [left, right] = "sources" in query ? query.sources.toUpperCase().split("-") : [];
   const leftKind = left ?? ("groupTable" in query ? "TABLE" : "STREAM");
   const create = (name: string, kind: string) =>
@@ -66,7 +66,7 @@ const spanOf = (ms: number): string => `${ms} MILLISECONDS`;
 const graceOf = (graceMs: number | undefined): string =>
   graceMs === undefined ? "" : `GRACE PERIOD ${spanOf(graceMs)}`;
 
-function selectOf(query: RecordedQuery["query"]): string {
+function selectOf(query: KafkaStreamsReferenceCase["query"]): string {
   if ("join" in query) return joinOf(query);
   if ("groupTable" in query) return "SELECT v % 3 AS third, SUM(v) AS total FROM a GROUP BY v % 3 EMIT CHANGES";
   const { window, isByKey, isFinal } = query;
@@ -103,7 +103,7 @@ function numberAt(bytes: Buffer, at: number): number {
 }
 
 /** The serialized key of a session has its end before its start; that of other windows only the start. */
-function keyOf(bytes: Buffer, query: RecordedQuery["query"]): number[] {
+function keyOf(bytes: Buffer, query: KafkaStreamsReferenceCase["query"]): number[] {
   const key = numberAt(bytes, 0);
   if (!("window" in query)) return [key];
   if ("gapMs" in query.window) return [key, numberAt(bytes, 16), numberAt(bytes, 8)];
@@ -116,7 +116,7 @@ const dayMs = 86_400_000;
 const recordCount = 40;
 
 /** A random query with its input, without the output. */
-export function randomRecordedQuery(random: Random): Omit<RecordedQuery, "output"> {
+export function randomReferenceCase(random: Random): Omit<KafkaStreamsReferenceCase, "output"> {
   const query = randomQuery(random);
   const isForeign = "join" in query && query.isForeign;
   const isTable = (source: "a" | "b") =>
@@ -136,7 +136,7 @@ export function randomRecordedQuery(random: Random): Omit<RecordedQuery, "output
   return { query, input };
 }
 
-function randomQuery(random: Random): RecordedQuery["query"] {
+function randomQuery(random: Random): KafkaStreamsReferenceCase["query"] {
   const grace = random.integer(2) === 0 ? {} : { graceMs: 2 * random.integer(10) };
   const kind = random.integer(10);
   if (kind === 0) return { groupTable: true };

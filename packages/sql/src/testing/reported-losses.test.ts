@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { createRowInserter } from "../service/inserter.ts";
-import type { StatementState } from "../users/visible-state.ts";
+import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
@@ -48,7 +48,7 @@ test("an insert of JavaScript objects reports the fractions, digits and fields t
   const service = open(context);
   await executeStatements(service, createStream);
   const inserter = createRowInserter("s", {
-    state: { catalogue: service.catalogue } as StatementState,
+    state: { catalogue: service.catalogue } as CatalogueAndQueries,
     producer: { send: async () => {} },
     log: (problem) => void service.problems.push(problem),
   });

@@ -5,7 +5,7 @@ import { createPlanContext } from "../catalogue/apply-statement.ts";
 import { findSource } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { formatHasSchema } from "../formats/create-format.ts";
-import { createRowReader, keyValueType } from "../graph/row-reader.ts";
+import { createRowReader, serializedKeyType } from "../graph/row-reader.ts";
 import type { ColumnDefinition } from "../parser/columns.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import { parseStatements } from "../parser/read-statements.ts";
@@ -128,7 +128,7 @@ function columnsOfAssertion({ columns, isDeletion }: AssertValuesStatement, sour
 
 function valuesOf({ key, value, timestamp, headers = [] }: TestTopicRecord, source: DataSource): Map<string, SqlValue> {
   const reader = createRowReader(source);
-  const keyOfRow = key === null ? null : keyValueType(source.window).decode(Buffer.from(key));
+  const keyOfRow = key === null ? null : serializedKeyType(source.window).decode(Buffer.from(key));
   const row = reader.read(keyOfRow, value ?? undefined, headers);
   reader.complete(row, { timestamp, headers, partition: 0, offset: undefined });
   const named = [

@@ -1,6 +1,6 @@
 /** Runs statements and their queries without a broker: when `write` returns, all queries have processed the record. */
 import { bytes, type TestDriver, test, type ValueType } from "@samsa/streams";
-import { bufferOf } from "@samsa/values";
+import { toBufferView } from "@samsa/values";
 import {
   type ApplyStatementOptions,
   applyStatement,
@@ -17,11 +17,11 @@ import type { ProcessingError } from "../graph/graph-context.ts";
 import { buildQueryTopology } from "../graph/query-graph.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { type RecordToInsert, recordOfInsert } from "../queries/insert-values.ts";
+import { insertStatementToRecord, type RecordToInsert } from "../queries/insert-values.ts";
 import { inferSourceColumns } from "../service/schemas/infer-source.ts";
 import type { SampleRecord } from "../service/schemas/newest-records.ts";
 import { registerSchemas } from "../service/schemas/register-schemas.ts";
-import { newestStatementVersion, type StatementVersion } from "../sources/statement-version.ts";
+import { newestSqlSemanticsVersion, type SqlSemanticsVersion } from "../sources/statement-version.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError } from "../statement-error.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
@@ -44,7 +44,7 @@ export class TestService {
   /** Rows that could not be read or written. */
   readonly problems: ProcessingError[] = [];
   /** The version of further statements. */
-  version: StatementVersion = newestStatementVersion;
+  version: SqlSemanticsVersion = newestSqlSemanticsVersion;
   readonly registry: MemoryRegistry = new MemoryRegistry();
   readonly #functions: FunctionRegistry;
   readonly #queries = new Map<string, RunningQuery>();
@@ -89,7 +89,7 @@ export class TestService {
     else if (statement.type === "unset") this.#properties.delete(statement.name.value);
     else if (statement.type === "insert values") {
       const source = findSource(statement.into, this.catalogue);
-      const { misfits, ...record } = recordOfInsert(statement, source, this.context);
+      const { misfits, ...record } = insertStatementToRecord(statement, source, this.context);
       for (const reason of misfits) this.problems.push({ doing: `writing a row to ${source.topic}`, reason });
       this.write(source.topic, { ...record, timestamp: record.timestamp ?? 0 });
     } else throw new StatementError(statement, "This statement is not allowed in a test.");
@@ -122,7 +122,7 @@ export class TestService {
 
   #newestRecords(topic: string): SampleRecord[] {
     const samples = this.records(topic).flatMap(({ key, value, headers = [] }) =>
-      value === null ? [] : [{ key: key && bufferOf(key), value: bufferOf(value), headers }],
+      value === null ? [] : [{ key: key && toBufferView(key), value: toBufferView(value), headers }],
     );
     return samples.reverse();
   }

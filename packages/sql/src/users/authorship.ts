@@ -6,7 +6,11 @@ import type { DataSource } from "../sources/source.ts";
 import type { StatementAuthor, TopicAccess } from "./user.ts";
 
 /** Sets the author of what the statement has created. Changed streams and tables keep their original author. */
-export function withAuthor(author: StatementAuthor | undefined, before: Catalogue, after: Catalogue): Catalogue {
+export function withStatementAuthor(
+  author: StatementAuthor | undefined,
+  before: Catalogue,
+  after: Catalogue,
+): Catalogue {
   if (author === undefined) return after;
   const sources = new Map(after.sources);
   for (const [name, source] of after.sources) {
@@ -33,7 +37,7 @@ export function topicsOfOtherAuthors(before: Catalogue, after: Catalogue, princi
   return [...new Set([...sources, ...targets].map(({ topic }) => topic))];
 }
 
-export function topicAccessOf({ plan, isKeeper }: PersistentQuery, target: DataSource): TopicAccess {
+export function topicsAccessedByQuery({ plan, isKeeper }: PersistentQuery, target: DataSource): TopicAccess {
   const reads = [...new Set(sourcesReadByStep(plan.step).map(({ topic }) => topic))];
   return { reads, writes: isKeeper === true ? [] : [target.topic] };
 }

@@ -13,7 +13,7 @@ export interface RecordProducer {
  */
 const refusals: ReadonlySet<string> = new Set(["TOPIC_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED"]);
 
-export function producerOfUser({ principal, kafka }: AuthenticatedUser): RecordProducer {
+export function createUserProducer({ principal, kafka }: AuthenticatedUser): RecordProducer {
   const producer = kafka.producer<Uint8Array | null, Uint8Array | null>();
   return {
     async send(topic, row) {

@@ -3,17 +3,20 @@
  * describe, and without their schemas.
  */
 import type { Catalogue } from "../catalogue/catalogue.ts";
-import type { ServiceState } from "../service/service-state.ts";
+import type { SqlServiceState } from "../service/service-state.ts";
 import { withSchemaAuthorization } from "./readable-schemas.ts";
 import type { AuthenticatedUser } from "./user.ts";
 
 /** The parts of the state that statements use. */
-export type StatementState = Pick<ServiceState, "catalogue" | "queries" | "applyOptions" | "change"> & {
+export type CatalogueAndQueries = Pick<SqlServiceState, "catalogue" | "queries" | "applyOptions" | "change"> & {
   readonly mayReadInputOf?: (queryId: string) => boolean;
 };
 
 /** Streams and tables over deleted topics stay visible. */
-export async function stateVisibleToUser(state: ServiceState, user: AuthenticatedUser): Promise<StatementState> {
+export async function stateVisibleToUser(
+  state: SqlServiceState,
+  user: AuthenticatedUser,
+): Promise<CatalogueAndQueries> {
   const visible = new Set((await user.kafka.admin().topics.list()).map(({ name }) => name));
   const unseen = Array.from(state.catalogue.sources.values(), ({ topic }) => topic).filter(
     (name) => !visible.has(name),
@@ -44,7 +47,7 @@ export async function stateVisibleToUser(state: ServiceState, user: Authenticate
 
 /** Checks only the input of queries with row errors, so most statements need no request for it. */
 async function readableTopics(
-  { catalogue, queries }: ServiceState,
+  { catalogue, queries }: SqlServiceState,
   user: AuthenticatedUser,
 ): Promise<ReadonlySet<string>> {
   const topics = [...catalogue.queries.values()]

@@ -3,7 +3,7 @@
 import { type Decimal, normalizeInteger } from "@samsa/values";
 import { type BigintValue, toBigintReportingOverflow, toIntReportingOverflow } from "./bigints.ts";
 import { decimalOfDouble, doubleOfDecimal, parseDecimal, rescaleDecimal, toDecimalType } from "./decimals.ts";
-import { mapOfEntries } from "./maps.ts";
+import { createSqlMap } from "./maps.ts";
 import type { SqlType, StructSqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 import { parseDate, parseTime, parseTimestamp } from "./time-text.ts";
@@ -33,7 +33,7 @@ export function findCast(
     if (castKey === undefined || castValue === undefined) return undefined;
     return unlessUnchanged([castKey, castValue], (value) => {
       const entries = [...(value as ReadonlyMap<SqlValue, SqlValue>)];
-      return mapOfEntries(entries.map(([key, item]) => [orNull(castKey, key), orNull(castValue, item)]));
+      return createSqlMap(entries.map(([key, item]) => [orNull(castKey, key), orNull(castValue, item)]));
     });
   }
   if (from.kind === "STRUCT" && to.kind === "STRUCT") return castOfStruct(from, to, castPlain);
@@ -145,8 +145,8 @@ function castOfNumber(from: SqlType, to: SqlType): ValueConversion | undefined {
     case "BIGINT":
       return castOfWhole(from.kind, to);
     case "DOUBLE":
-      if (to.kind === "INT") return (value) => truncateDouble(value as number, 32) as number;
-      if (to.kind === "BIGINT") return (value) => truncateDouble(value as number, 64);
+      if (to.kind === "INT") return (value) => castDoubleToInteger(value as number, 32) as number;
+      if (to.kind === "BIGINT") return (value) => castDoubleToInteger(value as number, 64);
       return to.kind === "DECIMAL" ? (value) => toDecimalType(decimalOfDouble(value as number), to) : undefined;
     case "DECIMAL": {
       const { scale } = from;
@@ -180,7 +180,7 @@ function castOfWhole(from: "INT" | "BIGINT", to: SqlType): ValueConversion | und
 }
 
 /** Like Java's cast: drops the fraction, clamps to the range, and returns 0 for NaN. The last two are reported. */
-export function truncateDouble(value: number, bits: 32 | 64): BigintValue {
+export function castDoubleToInteger(value: number, bits: 32 | 64): BigintValue {
   const type = bits === 32 ? "INT" : "BIGINT";
   if (Number.isNaN(value)) return reportOverflow(value, type, 0);
   const limit = 2 ** (bits - 1);

@@ -19,11 +19,11 @@ export function* lossyInsertWarnings(value: SqlValue, from: SqlType, to: SqlType
       const field = to.fields.find((each) => each.name === name);
       const item = (value as Row)[index] ?? null;
       if (field !== undefined) yield* lossyInsertWarnings(item, type, field.type, `${path}->${name}`);
-      else if (item !== null) yield droppedFieldMessage(path, name);
+      else if (item !== null) yield droppedFieldWarning(path, name);
     }
 }
 
-export const droppedFieldMessage = (path: string, name: string): string =>
+export const droppedFieldWarning = (path: string, name: string): string =>
   `${path} has no field ${name}, so that value is not written.`;
 
 export function* lossyTextWarnings(text: string, to: SqlType, path: string): Generator<string> {

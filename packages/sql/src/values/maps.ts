@@ -12,7 +12,7 @@ export function hasNullMapKey(value: SqlValue): boolean {
 }
 
 /** The last of several entries with the same key wins. Reports lost entries, and NULL keys, which formats lack. */
-export function mapOfEntries(entries: Iterable<readonly [SqlValue, SqlValue]>): Map<SqlValue, SqlValue> {
+export function createSqlMap(entries: Iterable<readonly [SqlValue, SqlValue]>): Map<SqlValue, SqlValue> {
   const map = new Map<SqlValue, SqlValue>();
   for (const [given, value] of entries) {
     if (given === null) reportValueLoss(nullMapKeyMessage);

@@ -1,6 +1,11 @@
 /** A running instance of an application. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import { Deadline, type HeartbeatMembership, type PartitionReader, type PartitionState } from "@samsa/client/internals";
+import {
+  type ConsumedPartitionState,
+  Deadline,
+  type HeartbeatMembership,
+  type PartitionReader,
+} from "@samsa/client/internals";
 import { type Logger, messageOf } from "@samsa/env";
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { CommandSender, type CommandTarget, type SendOptions } from "../event-sourcing/command-sender.ts";
@@ -15,7 +20,7 @@ import type { OutgoingRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
 import { InteractiveQueries, type Reader, type View } from "../runtime/queries.ts";
 import type { StepError } from "../runtime/step-error.ts";
-import { MemoryRows } from "../stores/memory/memory-rows.ts";
+import { InMemoryStoreRows } from "../stores/memory/memory-rows.ts";
 import type { StateStorage } from "../stores/task-state.ts";
 import { type ApplicationState, ApplicationStateTracker } from "./application-state.ts";
 import { AssignmentCompletenessCheck } from "./assignment-completeness-check.ts";
@@ -89,11 +94,11 @@ export class Application implements AsyncDisposable {
       ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs })
       : createAtLeastOnceProducer(kafka);
     const startOffsets = new StartOffsets(kafka, logger, topology, applicationId);
-    const outOfRange = (input: PartitionState): void =>
+    const outOfRange = (input: ConsumedPartitionState): void =>
       void startOffsets.skipGap(input).then(() => this.#reader.wake(), failed);
     this.#reader = kafka.partitionReader({ isolation: "read_committed" }, { arrived: wake, outOfRange, failed });
     this.#followers = new PartitionTailers(kafka, logger, failed);
-    this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new MemoryRows(groupBytes));
+    this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));
     const refused = new RejectedOutputRecords();
     const handleFailure = (error: StepError): void => handleBadRecord(error, settings.onBadRecord, { logger, send });
     const opener = new TaskOpener({

@@ -7,7 +7,7 @@ import { functions } from "../generated/calls.ts";
 import { checkCoPartitioning } from "../graph/co-partitioning.ts";
 import { findMissingTopics } from "../graph/missing-topics.ts";
 import { checkStoresNotRenumbered } from "../graph/renumbered-stores.ts";
-import { subTopologiesOf } from "../graph/sub-topologies.ts";
+import { splitIntoSubTopologies } from "../graph/sub-topologies.ts";
 import type { Topology } from "../graph/topology.ts";
 import { updateGroupTopology } from "../group/changed-topology.ts";
 import { topologyForHeartbeat } from "../group/heartbeat-topology.ts";
@@ -26,11 +26,15 @@ const lookAgainMs = 500;
  */
 export async function run(builder: Builder, options: RunOptions): Promise<Application> {
   checkCall(functions.run, [builder, options]);
-  return runWithWorld(builder, options);
+  return runWithStateStorage(builder, options);
 }
 
 /** `kept` stores the state instead of the options' directory. */
-export async function runWithWorld(builder: Builder, options: RunOptions, kept?: StateStorage): Promise<Application> {
+export async function runWithStateStorage(
+  builder: Builder,
+  options: RunOptions,
+  kept?: StateStorage,
+): Promise<Application> {
   const settings = resolveRunSettings(options);
   const { topology } = builder;
   const [decider] = topology.exactlyOnceSteps;
@@ -102,7 +106,7 @@ async function checkTopics(
 
 /** The name of a task begins with the number of its sub-topology. */
 function storesWithoutChangelogOf({ steps, stores }: Topology, task: string): string[] {
-  const own = subTopologiesOf(steps)[Number.parseInt(task, 10)] ?? [];
+  const own = splitIntoSubTopologies(steps)[Number.parseInt(task, 10)] ?? [];
   return own
     .flatMap((step) => (step.kind === "processor" ? step.stores : []))
     .filter((name) => stores.get(name)?.changelog === false);

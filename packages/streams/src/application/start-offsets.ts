@@ -2,12 +2,12 @@
 import type { Kafka } from "@samsa/client";
 import {
   type CommittedOffset,
+  type ConsumedPartitionState,
   Deadline,
   fetchCommittedOffsets,
   listOffsetsForTimestamp,
   listOffsetsTimestamps,
   type OffsetToCommit,
-  type PartitionState,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import type { Topology } from "../graph/topology.ts";
@@ -83,7 +83,7 @@ export class StartOffsets {
    * The next records have already been deleted, for example after a long stop. Continues with the first one that still
    * exists, as Kafka Streams does.
    */
-  async skipGap(input: PartitionState): Promise<void> {
+  async skipGap(input: ConsumedPartitionState): Promise<void> {
     const next = input.fetchOffset;
     input.fetchOffset = undefined;
     const { offset } = await this.#begin(input, new Deadline(this.#kafka.cluster.world.clock, taskOpenTimeoutMs));

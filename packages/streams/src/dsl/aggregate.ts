@@ -6,7 +6,7 @@ import type { Decider } from "../event-sourcing/decider.ts";
 import { deciderTopicNames, deciderTopicsToCreate } from "../event-sourcing/topics.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { passThroughOperator } from "../operators/stateless.ts";
-import { materializedTableRows } from "../operators/tables/table-rows.ts";
+import { materializedValueGetter } from "../operators/tables/table-rows.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import { windowStore } from "./custom-stores.ts";
 import type { Stream } from "./stream.ts";
@@ -59,7 +59,7 @@ export function addCommandHandlerStep<Id, Command, Event, State>(
   topology.addSink(names.events, name, topics.events, { key: id, value: event });
   topology.addSink(names.responses, name, topics.responses, { key: text, value: bytes });
   topology.addProcessor(names.states, [name], passThroughOperator());
-  const rows = materializedTableRows<Id, State>(names.stateStore);
+  const rows = materializedValueGetter<Id, State>(names.stateStore);
   return new Table(topology, {
     name: names.states,
     key: id,

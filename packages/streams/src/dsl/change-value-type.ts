@@ -1,12 +1,12 @@
 /** The type of a row's change in the repartition topic of a grouped table. */
 import type { ValueType } from "@samsa/client";
 import { decodeChange, encodeChange } from "../formats/index.ts";
-import { prepareNestedType, serializeWithOriginalError } from "../records/record-bytes.ts";
+import { delegatePrepareToInnerType, serializeWithoutWrappingError } from "../records/record-bytes.ts";
 import type { RowChange } from "../records/stream-record.ts";
 
-export function changeValueType<Value>(type: ValueType<Value>): ValueType<RowChange<Value>> {
+export function rowChangeValueType<Value>(type: ValueType<Value>): ValueType<RowChange<Value>> {
   const bytesOf = (value: Value | null): Buffer | null =>
-    value === null ? null : serializeWithOriginalError(type, value);
+    value === null ? null : serializeWithoutWrappingError(type, value);
   const fromBytes = (bytes: Buffer | null): Value | null => (bytes === null ? null : type.decode(bytes));
   return {
     encode: ({ value, old }) => encodeChange({ newValue: bytesOf(value), oldValue: bytesOf(old) }),
@@ -14,7 +14,7 @@ export function changeValueType<Value>(type: ValueType<Value>): ValueType<RowCha
       const { newValue, oldValue } = decodeChange(bytes);
       return { value: fromBytes(newValue), old: fromBytes(oldValue) };
     },
-    ...prepareNestedType(type as never, (bytes) => {
+    ...delegatePrepareToInnerType(type as never, (bytes) => {
       const { newValue, oldValue } = decodeChange(bytes);
       return [newValue, oldValue];
     }),

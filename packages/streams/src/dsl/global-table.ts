@@ -1,5 +1,5 @@
 /** A table that every instance has completely. Streams can look up any of its rows, whatever their own keys are. */
-import { materializedTableRows, type TableRows } from "../operators/tables/table-rows.ts";
+import { materializedValueGetter, type TableValueGetter } from "../operators/tables/table-rows.ts";
 import type { View } from "../runtime/queries.ts";
 import type { Typed } from "./options.ts";
 
@@ -13,9 +13,9 @@ export class GlobalTable<Key, Value> {
   }
 
   /** @internal */
-  get rows(): TableRows<Key, Value> {
+  get rows(): TableValueGetter<Key, Value> {
     // All tasks can use it without being connected to it.
-    return { ...materializedTableRows<Key, Value>(this.view.store), stores: [] };
+    return { ...materializedValueGetter<Key, Value>(this.view.store), stores: [] };
   }
 }
 

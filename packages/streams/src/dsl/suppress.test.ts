@@ -8,10 +8,10 @@ import { KafkaError, text } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { Builder, test as drive, type Table, tumbling, type Windowed } from "../index.ts";
 import type { OutgoingRecord } from "../records/topic-record.ts";
-import { Task } from "../runtime/task.ts";
-import { MemoryRows } from "../stores/memory/memory-rows.ts";
+import { StreamTask } from "../runtime/task.ts";
+import { InMemoryStoreRows } from "../stores/memory/memory-rows.ts";
 import type { StoreRows } from "../stores/rows.ts";
-import { restoreRow } from "../stores/store-definition.ts";
+import { restoreRowFromChangelog } from "../stores/store-definition.ts";
 import { TestClock } from "../testing/test-clock.ts";
 
 const texts = { key: text, value: text };
@@ -28,14 +28,14 @@ function restarting(build: (builder: Builder) => void): (times: readonly number[
   return (times) => {
     const rows = new Map<string, StoreRows>();
     for (const [name, definition] of topology.stores) {
-      const restored = new MemoryRows(definition.groupBytes);
-      const restore = definition.restore ?? restoreRow;
+      const restored = new InMemoryStoreRows(definition.groupBytes);
+      const restore = definition.restore ?? restoreRowFromChangelog;
       for (const record of changelogs)
         if (record.topic === `app-${name}-changelog`) restore(restored, record as Parameters<typeof restore>[1]);
       rows.set(name, restored);
     }
     const out: string[] = [];
-    const task = new Task(topology, topology.steps, {
+    const task = new StreamTask(topology, topology.steps, {
       applicationId: "app",
       partition: 0,
       logger: silentLogger,
@@ -139,6 +139,6 @@ test("a suppress changelog written by Kafka Streams before 2.5.1 is rejected", (
   const definition = builder.topology.stores.get("calm-store");
   const headers = [{ key: "v", value: Buffer.of(2) }];
   const record = { key: Buffer.from("a"), value: Buffer.from("x"), timestamp: 0, headers };
-  const rows = new MemoryRows((key) => key.length);
+  const rows = new InMemoryStoreRows((key) => key.length);
   assert.throws(() => definition?.restore?.(rows, record), /Kafka Streams before 2.5.1/);
 });

@@ -3,7 +3,7 @@ import { KafkaError } from "@samsa/client";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { windowGraceMs } from "../graph/window-grace.ts";
-import { lastEmittedRows, type SuppressOperatorOptions, suppressOperator } from "../operators/suppress.ts";
+import { type SuppressOperatorOptions, suppressedValueGetter, suppressOperator } from "../operators/suppress.ts";
 import { defineSuppressBuffer } from "../stores/suppress-buffer.ts";
 import type { Windowed } from "../stores/window-store.ts";
 import { type Materialized, type Named, withDefaultTypes } from "./options.ts";
@@ -56,7 +56,7 @@ export function addSuppression<Key, Value>(
     ...types,
     name,
     enableSendingOldValues: (mustKeep) => table.enableSendingOldValues(mustKeep),
-    rows: () => lastEmittedRows(store, table.rows()),
+    rows: () => suppressedValueGetter(store, table.rows()),
   };
 }
 

@@ -5,7 +5,7 @@
 
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { StoreSettings, TopologyBuilder } from "../graph/topology-builder.ts";
-import { materializedTableRows, versionedTableRows } from "../operators/tables/table-rows.ts";
+import { materializedValueGetter, versionedValueGetter } from "../operators/tables/table-rows.ts";
 import { tableSourceOperator, versionedTableSourceOperator } from "../operators/tables/table-source.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import { versionedStore } from "../stores/versioned-store.ts";
@@ -52,7 +52,7 @@ export function addTableSource<Key, Value>(
     },
     rows() {
       keep();
-      return isVersioned ? versionedTableRows(store) : materializedTableRows(store);
+      return isVersioned ? versionedValueGetter(store) : materializedValueGetter(store);
     },
   };
 }

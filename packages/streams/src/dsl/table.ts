@@ -4,9 +4,9 @@ import { requireSynchronous, type Synchronous } from "../checks/synchronous.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { type TableMapOptions, tableMapOperator } from "../operators/tables/table-map.ts";
 import { tableRegroupOperator } from "../operators/tables/table-regroup.ts";
-import { mappedTableRows, materializedTableRows, type TableRows } from "../operators/tables/table-rows.ts";
+import { mappedValueGetter, materializedValueGetter, type TableValueGetter } from "../operators/tables/table-rows.ts";
 import { tableToStreamOperator } from "../operators/tables/table-to-stream.ts";
-import { serializeWithOriginalError } from "../records/record-bytes.ts";
+import { serializeWithoutWrappingError } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { View } from "../runtime/queries.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
@@ -28,7 +28,7 @@ export interface TableStep<Key, Value> extends KnownRecordTypes<Key, Value> {
    */
   readonly enableSendingOldValues: (mustKeep: boolean) => boolean;
   /** Returns access to the rows, for steps that look them up. The rows are stored from then on. */
-  readonly rows: () => TableRows<Key, Value>;
+  readonly rows: () => TableValueGetter<Key, Value>;
 }
 
 type OuterJoiner<Value, Other, Result> = (value: Value | null, other: Other | null) => Synchronous<Result>;
@@ -128,7 +128,7 @@ export class Table<Key, Value> {
   ): GroupedTable<NewKey, Result> {
     const name = this.#topology.names.step("KTABLE-SELECT-", given);
     const isSameKey = (one: NewKey, other: NewKey): boolean =>
-      serializeWithOriginalError(key, one).equals(serializeWithOriginalError(key, other));
+      serializeWithoutWrappingError(key, one).equals(serializeWithoutWrappingError(key, other));
     this.#step.enableSendingOldValues(true);
     this.#topology.addProcessor(name, [this.#step.name], tableRegroupOperator({ map, isSameKey }));
     return new GroupedTable(this.#topology, { name, key, value, repartitionName: given });
@@ -203,8 +203,8 @@ export class Table<Key, Value> {
       if (store !== undefined || this.#step.enableSendingOldValues(mustKeep)) mapping.old.isSent = true;
       return mapping.old.isSent;
     };
-    const rows = (): TableRows<Key, Result> =>
-      store === undefined ? mappedTableRows(this.#step.rows(), mapping.map) : materializedTableRows(store);
+    const rows = (): TableValueGetter<Key, Result> =>
+      store === undefined ? mappedValueGetter(this.#step.rows(), mapping.map) : materializedValueGetter(store);
     const isVersioned = store === undefined && this.#step.isVersioned === true;
     return new Table(this.#topology, { ...types, name, isVersioned, enableSendingOldValues, rows });
   }

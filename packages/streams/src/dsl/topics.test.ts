@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KafkaError, text } from "@samsa/client";
-import { partitionOfKey } from "@samsa/client/internals";
+import { murmur2PartitionForKey } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import type { BuilderOptions } from "../dsl/builder.ts";
-import { internalTopicsOf } from "../graph/internal-topics.ts";
+import { listInternalTopics } from "../graph/internal-topics.ts";
 import type { Topology } from "../graph/topology.ts";
 import { Builder, test as drive, session, tumbling } from "../index.ts";
 import type { OutgoingRecord } from "../records/topic-record.ts";
-import { Task } from "../runtime/task.ts";
-import { MemoryRows } from "../stores/memory/memory-rows.ts";
+import { StreamTask } from "../runtime/task.ts";
+import { InMemoryStoreRows } from "../stores/memory/memory-rows.ts";
 import { TestClock } from "../testing/test-clock.ts";
 
 const texts = { key: text, value: text };
@@ -19,13 +19,13 @@ const partitionCount = 100;
 /** The partition of each record that follows from this one, by topic. */
 function placesOf(topology: Topology, key: string, value: string): Record<string, number | undefined> {
   const sent: OutgoingRecord[] = [];
-  const task = new Task(topology, topology.steps, {
+  const task = new StreamTask(topology, topology.steps, {
     applicationId: "app",
     partition: 0,
     logger: silentLogger,
     clock: new TestClock(),
     send: (record) => sent.push(record),
-    openRows: (_store, { groupBytes }) => new MemoryRows(groupBytes),
+    openRows: (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes),
     wake: () => {},
     requestCommit: () => {},
   });
@@ -44,7 +44,7 @@ test("a sink writes all windows of a key to the partition of that key", () => {
   times.toStream().to("times");
   const sessions = byKey.window(session({ gapMs: 10, graceMs: 0 })).count({ changelog: false });
   sessions.toStream().to("sessions");
-  const place = partitionOfKey(Buffer.from("some key"), partitionCount);
+  const place = murmur2PartitionForKey(Buffer.from("some key"), partitionCount);
   assert.deepEqual(placesOf(builder.topology, "some key", "x"), { times: place, sessions: place });
 });
 
@@ -56,7 +56,7 @@ test("a sink can use a custom partitioner and choose the topic for each record",
   stream.repartition({ name: "mine", partitions: 7, partitioner: () => 3 });
   const places = placesOf(builder.topology, "abc", "x");
   assert.deepEqual(places, { "of-x": partitionCount - 4, "by-key": undefined, "app-mine-repartition": 3 });
-  const [own] = internalTopicsOf(builder.topology, "app", builder.topology.steps).repartition;
+  const [own] = listInternalTopics(builder.topology, "app", builder.topology.steps).repartition;
   assert.equal(own?.partitions, 7);
   const driver = drive(builder);
   driver.topic("in").send({ key: "abc", value: "x" });

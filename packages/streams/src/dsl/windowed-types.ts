@@ -1,7 +1,7 @@
 /** The types of windowed keys: in topics, and in stores and their changelogs. */
 
 import type { ValueType } from "@samsa/client";
-import { checkCall, partitionOfKey } from "@samsa/client/internals";
+import { checkCall, murmur2PartitionForKey } from "@samsa/client/internals";
 import {
   decodeSessionKey,
   decodeWindowedKey,
@@ -12,7 +12,7 @@ import {
 } from "../formats/index.ts";
 import { functions } from "../generated/calls.ts";
 import type { RecordPartitioner } from "../graph/topology.ts";
-import { prepareNestedType, serializeWithOriginalError } from "../records/record-bytes.ts";
+import { delegatePrepareToInnerType, serializeWithoutWrappingError } from "../records/record-bytes.ts";
 import type { Windowed } from "../stores/window-store.ts";
 
 interface WindowedType<Key> extends ValueType<Windowed<Key>> {
@@ -25,12 +25,12 @@ export function timeWindowed<Key>(type: ValueType<Key>, sizeMs: number): Windowe
   checkCall(functions.timeWindowed, [type, sizeMs]);
   return {
     keyType: type,
-    encode: ({ key, startMs }) => encodeWindowedKey({ key: serializeWithOriginalError(type, key), startMs }),
+    encode: ({ key, startMs }) => encodeWindowedKey({ key: serializeWithoutWrappingError(type, key), startMs }),
     decode(bytes) {
       const { key, startMs } = decodeWindowedKey(bytes);
       return { key: type.decode(key), startMs, endMs: startMs + sizeMs };
     },
-    ...prepareNestedType(type as never, (bytes) => [decodeWindowedKey(bytes).key]),
+    ...delegatePrepareToInnerType(type as never, (bytes) => [decodeWindowedKey(bytes).key]),
   };
 }
 
@@ -40,19 +40,19 @@ export function sessionWindowed<Key>(type: ValueType<Key>): WindowedType<Key> {
   return {
     keyType: type,
     encode: ({ key, startMs, endMs }) =>
-      encodeSessionKey({ key: serializeWithOriginalError(type, key), startMs, endMs }),
+      encodeSessionKey({ key: serializeWithoutWrappingError(type, key), startMs, endMs }),
     decode(bytes) {
       const { key, startMs, endMs } = decodeSessionKey(bytes);
       return { key: type.decode(key), startMs, endMs };
     },
-    ...prepareNestedType(type as never, (bytes) => [decodeSessionKey(bytes).key]),
+    ...delegatePrepareToInnerType(type as never, (bytes) => [decodeSessionKey(bytes).key]),
   };
 }
 
 export function windowStoreKeyType<Key>(type: ValueType<Key>, sizeMs: number): ValueType<Windowed<Key>> {
   return {
     encode: ({ key, startMs }) =>
-      encodeWindowStoreKey({ key: serializeWithOriginalError(type, key), startMs, sequence: 0 }),
+      encodeWindowStoreKey({ key: serializeWithoutWrappingError(type, key), startMs, sequence: 0 }),
     decode(bytes) {
       const { key, startMs } = decodeWindowStoreKey(bytes);
       return { key: type.decode(key), startMs, endMs: startMs + sizeMs };
@@ -67,5 +67,5 @@ export function partitionWithoutWindow<Key, Value>(type: ValueType<Key>): Record
   return ({ key }, partitionCount) =>
     key === null
       ? null
-      : partitionOfKey(serializeWithOriginalError(keyType, (key as Windowed<unknown>).key), partitionCount);
+      : murmur2PartitionForKey(serializeWithoutWrappingError(keyType, (key as Windowed<unknown>).key), partitionCount);
 }

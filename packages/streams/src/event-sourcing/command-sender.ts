@@ -11,7 +11,7 @@ import {
   Deadline,
   listOffsetsForTimestamp,
   listOffsetsTimestamps,
-  partitionOfKey,
+  murmur2PartitionForKey,
 } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
 import { type CommandResponse, decodeCommandResponse } from "./command-response.ts";
@@ -109,7 +109,7 @@ export class CommandSender<Id, Command, Event> {
           `no application processes the commands, because the topic ${topic} does not exist`,
         );
       const key = this.#newId();
-      const partition = partitionOfKey(Buffer.from(key), found.partitions.length);
+      const partition = murmur2PartitionForKey(Buffer.from(key), found.partitions.length);
       const how = { isReadCommitted: true, deadline };
       const partitions = await listOffsetsForTimestamp(
         cluster,

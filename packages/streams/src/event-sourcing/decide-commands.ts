@@ -7,7 +7,7 @@
 import type { ValueType } from "@samsa/client";
 import { requireSynchronous } from "../checks/synchronous.ts";
 import type { OperatorFactory } from "../operators/operator.ts";
-import { serializeWithOriginalError } from "../records/record-bytes.ts";
+import { serializeWithoutWrappingError } from "../records/record-bytes.ts";
 import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import type { KeyValueStore } from "../stores/key-value-store.ts";
 import type { WindowStore } from "../stores/window-store.ts";
@@ -50,7 +50,7 @@ export function commandDeciderOperator<Id, Command, Event, State>(
         if (id === null || command === null) return skip("a command needs a key and a value");
         const commandId = headerOf(record, commandIdHeader);
         const responseKey =
-          commandId === undefined ? undefined : commandKey(serializeWithOriginalError(types.id, id), commandId);
+          commandId === undefined ? undefined : commandKey(serializeWithoutWrappingError(types.id, id), commandId);
         let response = responseKey === undefined ? undefined : earlierResponse(responseKey);
         if (response === undefined) {
           response = encodeCommandResponse(execute({ ...record, key: id, value: command }));
@@ -78,7 +78,7 @@ export function commandDeciderOperator<Id, Command, Event, State>(
       if ("refusal" in outcome) return outcome;
       const { events, state } = outcome;
       const response: CommandResponse = {
-        events: events.map((event) => serializeWithOriginalError(types.event, event)),
+        events: events.map((event) => serializeWithoutWrappingError(types.event, event)),
       };
       if (events.length === 0) return response;
       // Read the state again, because `evolve` may have changed it in place.

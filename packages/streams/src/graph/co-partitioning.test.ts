@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { text } from "@samsa/client";
 import { Builder } from "../dsl/builder.ts";
 import { checkCoPartitioning, coPartitionGroups } from "./co-partitioning.ts";
-import { subTopologiesOf } from "./sub-topologies.ts";
+import { splitIntoSubTopologies } from "./sub-topologies.ts";
 
 const texts = { key: text, value: text };
 const join = (value: string, row: string): string => value + row;
@@ -19,7 +19,7 @@ test("each sub-topology has the co-partition groups of its own topics", () => {
   byValue.join(builder.table("prices", texts), join).to("out", texts);
   builder.stream("alone", texts).to("out");
   const { topology } = builder;
-  const groups = subTopologiesOf(topology.steps).map((steps) => coPartitionGroups(topology, steps));
+  const groups = splitIntoSubTopologies(topology.steps).map((steps) => coPartitionGroups(topology, steps));
   assert.deepEqual(groups, [[["orders", "customers"]], [["KSTREAM-KEY-SELECT-0000000005-repartition", "prices"]], []]);
 });
 
@@ -59,7 +59,7 @@ test("co-partition groups include the topics that are joined after suppress or b
     .cogroup(add)
     .cogroup(others, add)
     .aggregate(() => "", { value: text });
-  const groups = subTopologiesOf(builder.topology.steps).flatMap((steps) =>
+  const groups = splitIntoSubTopologies(builder.topology.steps).flatMap((steps) =>
     coPartitionGroups(builder.topology, steps).map((group) => group.sort()),
   );
   assert.deepEqual(groups.sort(), [

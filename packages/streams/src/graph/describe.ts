@@ -1,7 +1,7 @@
 /** Returns exactly the text of `Topology.describe()` in Kafka Streams, because people compare it and tools draw it. */
 import { sortInJavaHashOrder } from "../java-order/hash-order.ts";
 import { TreeSet } from "../java-order/tree-set.ts";
-import { hasTasks, subTopologiesOf } from "./sub-topologies.ts";
+import { splitIntoSubTopologies, subTopologyHasTasks } from "./sub-topologies.ts";
 import { parentStepNames, type TopicNameExtractor, type TopologyStep } from "./topology.ts";
 
 interface Node {
@@ -13,9 +13,9 @@ interface Node {
 }
 
 export function describeTopology(steps: readonly TopologyStep[]): string {
-  const parts = subTopologiesOf(steps).map((group, number) => {
+  const parts = splitIntoSubTopologies(steps).map((group, number) => {
     const lines = nodesOf(group).map((node) => `    ${describeNode(node)}\n`);
-    return hasTasks(group)
+    return subTopologyHasTasks(group)
       ? `  Sub-topology: ${number}\n${lines.join("")}\n`
       : `  Sub-topology: ${number} for global store (will not generate tasks)\n${lines.join("")}`;
   });

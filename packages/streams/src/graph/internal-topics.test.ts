@@ -6,8 +6,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { Builder, test as drive, tumbling } from "../index.ts";
-import { internalTopicsOf } from "./internal-topics.ts";
-import { subTopologiesOf } from "./sub-topologies.ts";
+import { listInternalTopics } from "./internal-topics.ts";
+import { splitIntoSubTopologies } from "./sub-topologies.ts";
 
 const texts = { key: text, value: text };
 const timestamps = { "message.timestamp.type": "CreateTime" };
@@ -18,8 +18,8 @@ test("each sub-topology has its own internal topics, with configs sorted by name
   byValue.count({ store: "counts", changelog: { "segment.ms": "1000", "cleanup.policy": "delete" } });
   byValue.window(tumbling({ sizeMs: 10, graceMs: 5 })).count({ store: "in-time" });
   byValue.count({ store: "lost", changelog: false });
-  const topics = subTopologiesOf(builder.topology.steps).map((steps) =>
-    internalTopicsOf(builder.topology, "app", steps),
+  const topics = splitIntoSubTopologies(builder.topology.steps).map((steps) =>
+    listInternalTopics(builder.topology, "app", steps),
   );
   const repartition = (name: string) => ({
     name: `app-${name}-repartition`,

@@ -38,7 +38,7 @@ export function resolveTopicName(topology: Topology, applicationId: string, topi
  * `steps` are those of a sub-topology. Topics and settings are sorted by name, because brokers compare what the members
  * of a group send, including members in Java.
  */
-export function internalTopicsOf(
+export function listInternalTopics(
   topology: Topology,
   applicationId: string,
   steps: readonly TopologyStep[],

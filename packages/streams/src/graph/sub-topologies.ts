@@ -6,7 +6,7 @@
 import { parentStepNames, type TopologyStep } from "./topology.ts";
 
 /** The index in the result is the number of the sub-topology. */
-export function subTopologiesOf(steps: readonly TopologyStep[]): TopologyStep[][] {
+export function splitIntoSubTopologies(steps: readonly TopologyStep[]): TopologyStep[][] {
   /** The sub-topology of each step and store so far, by name. Names of stores begin with `store `. */
   const sets = new Map<string, symbol>();
   for (const step of steps) {
@@ -20,7 +20,7 @@ export function subTopologiesOf(steps: readonly TopologyStep[]): TopologyStep[][
 }
 
 /** Returns false for a global table, which has no tasks. */
-export function hasTasks(steps: readonly TopologyStep[]): boolean {
+export function subTopologyHasTasks(steps: readonly TopologyStep[]): boolean {
   return steps.some((step) => step.kind !== "global");
 }
 

@@ -4,8 +4,8 @@
  */
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { coPartitionGroups } from "../graph/co-partitioning.ts";
-import { type InternalTopic, internalTopicsOf, resolveTopicName } from "../graph/internal-topics.ts";
-import { hasTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
+import { type InternalTopic, listInternalTopics, resolveTopicName } from "../graph/internal-topics.ts";
+import { splitIntoSubTopologies, subTopologyHasTasks } from "../graph/sub-topologies.ts";
 import type { Topology, TopologyStep } from "../graph/topology.ts";
 
 /** Stands for the default of the group or the broker. */
@@ -19,8 +19,10 @@ export function topologyForHeartbeat(
   topology: Topology,
   applicationId: string,
 ): StreamsGroupHeartbeatRequestSubtopology[] {
-  return subTopologiesOf(topology.steps)
-    .flatMap((steps, number) => (hasTasks(steps) ? [subtopology(topology, applicationId, steps, String(number))] : []))
+  return splitIntoSubTopologies(topology.steps)
+    .flatMap((steps, number) =>
+      subTopologyHasTasks(steps) ? [subtopology(topology, applicationId, steps, String(number))] : [],
+    )
     .sort((one, other) => (one.subtopologyId < other.subtopologyId ? -1 : 1));
 }
 
@@ -34,7 +36,7 @@ function subtopology(
   const isInternal = (topic: string): boolean => topology.repartitionTopics.has(topic);
   const read = steps.flatMap((step) => (step.kind === "source" ? step.topics : []));
   const written = steps.flatMap((step) => (step.kind === "sink" && typeof step.topic === "string" ? [step.topic] : []));
-  const { repartition, changelogs } = internalTopicsOf(topology, applicationId, steps);
+  const { repartition, changelogs } = listInternalTopics(topology, applicationId, steps);
   const sourceTopics = read.filter((topic) => !isInternal(topic)).sort();
   const indexesOf = (topics: readonly string[], all: readonly string[]): number[] =>
     topics.map((topic) => all.indexOf(topic)).filter((index) => index >= 0);

@@ -3,7 +3,7 @@
  * all members together with their partitions.
  */
 import { KafkaError } from "@samsa/client";
-import { type Cluster, partitionOfKey } from "@samsa/client/internals";
+import { type Cluster, murmur2PartitionForKey } from "@samsa/client/internals";
 import type { StreamsGroupHeartbeatResponseEndpointToPartitions } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { resolveTopicName } from "../graph/internal-topics.ts";
 import { parentStepNames, type Topology } from "../graph/topology.ts";
@@ -47,7 +47,7 @@ export class KeyLocator {
     if (key === undefined || partitions.length === 0) return [...partitions.keys()];
     const bytes = serializeValue(definition.key, key, () => `a key of the store ${view.store}`);
     // All windows of a key are in the same partition.
-    return [partitionOfKey(bytes.subarray(0, definition.groupBytes(bytes)), partitions.length)];
+    return [murmur2PartitionForKey(bytes.subarray(0, definition.groupBytes(bytes)), partitions.length)];
   }
 
   #origin({ store }: View<unknown, unknown>) {

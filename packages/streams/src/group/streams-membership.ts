@@ -3,7 +3,7 @@
  * partitions.
  */
 import { KafkaError } from "@samsa/client";
-import { type Cluster, type Deadline, HeartbeatMembership, type MemberState } from "@samsa/client/internals";
+import { type Cluster, type Deadline, type HeartbeatMemberState, HeartbeatMembership } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import {
@@ -111,7 +111,7 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
 
 function message(
   { applicationId, processId, rebalanceTimeoutMs, graph, endpoint, mustStopAll }: StreamsMembershipOptions,
-  { memberId, epoch, isJoining, owned }: MemberState<AssignedTask>,
+  { memberId, epoch, isJoining, owned }: HeartbeatMemberState<AssignedTask>,
   endpointsEpoch: number,
 ) {
   const ownedAs = (role: TaskRole): StreamsGroupHeartbeatRequestTaskIds[] | null => {

@@ -4,7 +4,7 @@ import type { RowChange } from "../records/stream-record.ts";
 import type { KeyValueStore } from "../stores/key-value-store.ts";
 import type { OperatorFactory } from "./operator.ts";
 
-export interface Aggregation<Key, Value, Total> {
+export interface AggregationDefinition<Key, Value, Total> {
   readonly store: string;
   /** Returns the initial total of a key, or null for none. */
   readonly initial: () => Total | null;
@@ -12,7 +12,7 @@ export interface Aggregation<Key, Value, Total> {
 }
 
 /** An aggregation whose store is chosen later. */
-export type Aggregator<Key, Value, Total> = Omit<Aggregation<Key, Value, Total>, "store">;
+export type Aggregator<Key, Value, Total> = Omit<AggregationDefinition<Key, Value, Total>, "store">;
 
 export const countAggregator: Aggregator<unknown, unknown, number> = {
   initial: () => 0,
@@ -38,7 +38,7 @@ export function customAggregator<Key, Value, Total>(
 }
 
 export function aggregateOperator<Key, Value, Total>(
-  aggregation: Aggregation<Key, Value, Total>,
+  aggregation: AggregationDefinition<Key, Value, Total>,
 ): OperatorFactory<Key | null, Value | null> {
   return ({ forward, skip, store }) => {
     const totals = store<KeyValueStore<Key, Total>>(aggregation.store);

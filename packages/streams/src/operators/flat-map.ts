@@ -2,14 +2,14 @@
 import { requireSynchronousItems } from "../checks/synchronous.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
 import type { OperatorFactory } from "./operator.ts";
-import { SuspendedStepCalls } from "./suspended-step-calls.ts";
+import { BlockingAsyncCallQueue } from "./suspended-step-calls.ts";
 
 export function flatMapOperator<Key, Value, Item>(
   map: (value: Value, key: Key) => Iterable<Item>,
   resultOf: (record: StreamRecord<Key, Value>, item: Item) => StreamRecord,
 ): OperatorFactory<Key, Value> {
   return (context) => {
-    const calls = new SuspendedStepCalls(context);
+    const calls = new BlockingAsyncCallQueue(context);
     const forwardAll = (record: StreamRecord<Key, Value>, items: Iterator<Item>): void => {
       for (let next = items.next(); next.done !== true; next = items.next()) {
         try {

@@ -5,7 +5,7 @@ interface WaitingCall {
   readonly call: (controller: AbortController) => Promise<void>;
 }
 
-export class KeyOrderedCalls {
+export class KeyOrderedCallQueue {
   readonly #concurrency: number;
   readonly #waiting: WaitingCall[] = [];
   /** One for each running call. */

@@ -10,7 +10,7 @@ import { type Random, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { Builder } from "../index.ts";
 import { StepError } from "../runtime/step-error.ts";
-import { Task } from "../runtime/task.ts";
+import { StreamTask } from "../runtime/task.ts";
 import { TestClock } from "../testing/test-clock.ts";
 
 const texts = { key: text, value: text };
@@ -90,7 +90,7 @@ async function runSeed(seed: number): Promise<void> {
     clock.advance(timeoutMs);
     clock.runTimers();
   };
-  const task = new Task(builder.topology, builder.topology.steps, {
+  const task = new StreamTask(builder.topology, builder.topology.steps, {
     applicationId: "app",
     partition: 0,
     logger: silentLogger,

@@ -1,8 +1,8 @@
 /** Maps the values of a stream with an asynchronous function, such as a call of another service. */
 import type { ValueType } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
-import { serializeWithOriginalError } from "../records/record-bytes.ts";
-import { KeyOrderedCalls } from "./key-ordered-calls.ts";
+import { serializeWithoutWrappingError } from "../records/record-bytes.ts";
+import { KeyOrderedCallQueue } from "./key-ordered-calls.ts";
 import type { OperatorFactory } from "./operator.ts";
 
 export interface MapAsyncOperatorOptions<Key, Value, Result> {
@@ -26,14 +26,14 @@ export function mapAsyncOperator<Key, Value, Result>({
 }: MapAsyncOperatorOptions<Key, Value, Result>): OperatorFactory<Key, Value> {
   return ({ forward, hold, bindRecord, clock, callMsMax }) => {
     const limit = timeoutMs > callMsMax ? "transactionTimeoutMs" : "timeoutMs";
-    const calls = new KeyOrderedCalls(concurrency);
+    const calls = new KeyOrderedCallQueue(concurrency);
     return {
       get isFull() {
         return calls.count >= takenPerCall * concurrency;
       },
       process(record) {
         const { key, value } = record;
-        const id = key === null ? null : serializeWithOriginalError(keyType, key).toString("latin1");
+        const id = key === null ? null : serializeWithoutWrappingError(keyType, key).toString("latin1");
         const resume = hold();
         // A call that had to wait starts in the asynchronous context of another record.
         const inRecord = bindRecord();

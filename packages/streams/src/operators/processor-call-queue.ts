@@ -4,7 +4,7 @@ import { isPromise } from "../checks/synchronous.ts";
 import { floorTimestamp } from "../checks/timestamps.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
 import type { OperatorContext, Origin } from "./operator.ts";
-import { SuspendedStepCalls } from "./suspended-step-calls.ts";
+import { BlockingAsyncCallQueue } from "./suspended-step-calls.ts";
 
 /** The defaults for the fields of a forwarded record. */
 type Given = Pick<StreamRecord, "timestamp" | "headers"> & { readonly key?: unknown };
@@ -12,7 +12,7 @@ export type ForwardedRecord = Partial<Given> & { readonly value: unknown };
 
 export class ProcessorCallQueue {
   readonly #context: OperatorContext;
-  readonly #calls: SuspendedStepCalls;
+  readonly #calls: BlockingAsyncCallQueue;
   /** Undefined between two calls. */
   #given: Given | undefined;
   /** Set while a promise of the processor is awaited, because the task continues with other work meanwhile. */
@@ -20,7 +20,7 @@ export class ProcessorCallQueue {
 
   constructor(context: OperatorContext) {
     this.#context = context;
-    this.#calls = new SuspendedStepCalls(context);
+    this.#calls = new BlockingAsyncCallQueue(context);
   }
 
   get isBlocked(): boolean {

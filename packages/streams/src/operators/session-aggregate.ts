@@ -2,10 +2,10 @@
 
 import type { RowChange } from "../records/stream-record.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
-import type { Aggregation } from "./aggregate.ts";
+import type { AggregationDefinition } from "./aggregate.ts";
 import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { OperatorFactory } from "./operator.ts";
-import { sessionTableRows } from "./tables/table-rows.ts";
+import { sessionValueGetter } from "./tables/table-rows.ts";
 import { createWindowResultEmitter, type EmitStrategy } from "./window-output.ts";
 
 export interface SessionWindows {
@@ -14,7 +14,7 @@ export interface SessionWindows {
   readonly graceMs: number;
 }
 
-export interface SessionAggregation<Key, Value, Total> extends Aggregation<Key, Value, Total> {
+export interface SessionAggregation<Key, Value, Total> extends AggregationDefinition<Key, Value, Total> {
   /**
    * Merges the totals when a record closes the gap between sessions. `total` is null if there is none before the first
    * session.
@@ -32,7 +32,7 @@ export function sessionAggregateOperator<Key, Value, Total>(
     const totals = store<WindowStore<Key, Total>>(storeName);
     const output = createWindowResultEmitter(emit, context, {
       store: storeName,
-      rows: sessionTableRows(storeName),
+      rows: sessionValueGetter(storeName),
       includesEnd: true,
     });
     const observed = new ObservedStreamTime(context, storeName);

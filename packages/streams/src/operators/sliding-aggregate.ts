@@ -7,10 +7,10 @@
 import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
-import type { Aggregation } from "./aggregate.ts";
+import type { AggregationDefinition } from "./aggregate.ts";
 import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { Operator, OperatorContext, OperatorFactory } from "./operator.ts";
-import { windowTableRows } from "./tables/table-rows.ts";
+import { windowedValueGetter } from "./tables/table-rows.ts";
 import { createWindowResultEmitter, type EmitStrategy, type WindowResultEmitter } from "./window-output.ts";
 
 export interface SlidingWindows {
@@ -22,11 +22,11 @@ export interface SlidingWindows {
 
 export function slidingAggregateOperator<Key, Value, Total>(
   windows: SlidingWindows,
-  aggregation: Aggregation<Key, Value, Total>,
+  aggregation: AggregationDefinition<Key, Value, Total>,
   emit: EmitStrategy,
 ): OperatorFactory<Key | null, Value | null> {
   return (context) => {
-    const rows = windowTableRows<Key, Total>(aggregation.store);
+    const rows = windowedValueGetter<Key, Total>(aggregation.store);
     const output = createWindowResultEmitter(emit, context, { store: aggregation.store, rows, includesEnd: true });
     return new SlidingAggregate(windows, aggregation, context, output);
   };
@@ -34,7 +34,7 @@ export function slidingAggregateOperator<Key, Value, Total>(
 
 class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value | null> {
   readonly #windows: SlidingWindows;
-  readonly #aggregation: Aggregation<Key, Value, Total>;
+  readonly #aggregation: AggregationDefinition<Key, Value, Total>;
   readonly #context: OperatorContext;
   readonly #aggregates: WindowStore<Key, Total>;
   readonly #output: WindowResultEmitter<Key, Total>;
@@ -42,7 +42,7 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
 
   constructor(
     windows: SlidingWindows,
-    aggregation: Aggregation<Key, Value, Total>,
+    aggregation: AggregationDefinition<Key, Value, Total>,
     context: OperatorContext,
     output: WindowResultEmitter<Key, Total>,
   ) {

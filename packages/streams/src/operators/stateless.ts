@@ -2,7 +2,7 @@
 import { isPromise, requireSynchronous } from "../checks/synchronous.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
 import type { OperatorFactory } from "./operator.ts";
-import { SuspendedStepCalls } from "./suspended-step-calls.ts";
+import { BlockingAsyncCallQueue } from "./suspended-step-calls.ts";
 
 export function filterOperator<Key, Value>(test: (value: Value, key: Key) => boolean): OperatorFactory<Key, Value> {
   return ({ forward }) => ({
@@ -49,7 +49,7 @@ export function recordWithValue(record: StreamRecord, value: unknown): StreamRec
 /** Forwards the record when `look` has ended. `forEach` is the same step without children. */
 export function peekOperator<Key, Value>(look: (value: Value, key: Key) => unknown): OperatorFactory<Key, Value> {
   return (context) => {
-    const calls = new SuspendedStepCalls(context);
+    const calls = new BlockingAsyncCallQueue(context);
     const process = (record: StreamRecord<Key, Value>): void => {
       const result = look(record.value, record.key);
       if (isPromise(result)) calls.wait(calls.limited(result), () => context.forward(record));

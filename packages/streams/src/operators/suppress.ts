@@ -4,7 +4,7 @@ import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import type { SuppressBuffer, SuppressedChange } from "../stores/suppress-buffer.ts";
 import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { OperatorFactory, Origin } from "./operator.ts";
-import type { RowLookup, TableRows } from "./tables/table-rows.ts";
+import type { RowLookup, TableValueGetter } from "./tables/table-rows.ts";
 
 export interface SuppressOperatorOptions<Key> {
   readonly store: string;
@@ -58,7 +58,10 @@ export function suppressOperator<Key, Value>(
 }
 
 /** The rows as last emitted, without the buffered changes. */
-export function lastEmittedRows<Key, Value>(storeName: string, rows: TableRows<Key, Value>): TableRows<Key, Value> {
+export function suppressedValueGetter<Key, Value>(
+  storeName: string,
+  rows: TableValueGetter<Key, Value>,
+): TableValueGetter<Key, Value> {
   return {
     stores: [storeName, ...rows.stores],
     open(context): RowLookup<Key, Value> {

@@ -10,7 +10,7 @@ import type { OperatorContext } from "./operator.ts";
 /** The default of Kafka's `max.poll.interval.ms`. */
 export const asyncCallTimeoutMs = 300_000;
 
-export class SuspendedStepCalls {
+export class BlockingAsyncCallQueue {
   readonly #context: OperatorContext;
   /** Each one starts a call that arrived while the step was blocked. */
   readonly #queued: (() => void)[] = [];

@@ -2,10 +2,10 @@
 
 import type { RowChange } from "../records/stream-record.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
-import type { Aggregation } from "./aggregate.ts";
+import type { AggregationDefinition } from "./aggregate.ts";
 import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { OperatorFactory } from "./operator.ts";
-import { windowTableRows } from "./tables/table-rows.ts";
+import { windowedValueGetter } from "./tables/table-rows.ts";
 import { createWindowResultEmitter, type EmitStrategy } from "./window-output.ts";
 
 /** The end of a window that never closes. */
@@ -23,13 +23,13 @@ export interface TimeWindows {
 
 export function windowAggregateOperator<Key, Value, Total>(
   { startMs: beginMs = 0, sizeMs, advanceMs, graceMs }: TimeWindows,
-  aggregation: Aggregation<Key, Value, Total>,
+  aggregation: AggregationDefinition<Key, Value, Total>,
   emit: EmitStrategy,
 ): OperatorFactory<Key | null, Value> {
   return (context) => {
     const { skip, store } = context;
     const totals = store<WindowStore<Key, Total>>(aggregation.store);
-    const rows = windowTableRows<Key, Total>(aggregation.store);
+    const rows = windowedValueGetter<Key, Total>(aggregation.store);
     const output = createWindowResultEmitter(emit, context, { store: aggregation.store, rows, includesEnd: false });
     const observed = new ObservedStreamTime(context, aggregation.store);
     return {

@@ -1,10 +1,10 @@
 /** Decides when the totals of windows are emitted. */
 import { PriorityQueue } from "../java-order/priority-queue.ts";
 import type { RowChange, StreamRecord } from "../records/stream-record.ts";
-import { isEarlierKey, type TimestampedKey } from "../stores/timed-key.ts";
+import { isEarlierTimestampedKey, type TimestampedKey } from "../stores/timed-key.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { OperatorContext } from "./operator.ts";
-import type { RowLookup, TableRows } from "./tables/table-rows.ts";
+import type { RowLookup, TableValueGetter } from "./tables/table-rows.ts";
 
 /** `update` emits a total after each record, `close` only once, when the window closes. */
 export type EmitStrategy = "update" | "close";
@@ -17,9 +17,9 @@ export interface WindowResultEmitter<Key, Total> {
   update(record: StreamRecord<Windowed<Key>, RowChange<Total>>, isNew: boolean): void;
 }
 
-export interface StoredWindows<Key, Total> {
+export interface WindowEmitterOptions<Key, Total> {
   readonly store: string;
-  readonly rows: TableRows<Windowed<Key>, Total>;
+  readonly rows: TableValueGetter<Windowed<Key>, Total>;
   /** Whether the end of a window belongs to it. */
   readonly includesEnd: boolean;
 }
@@ -27,7 +27,7 @@ export interface StoredWindows<Key, Total> {
 export function createWindowResultEmitter<Key, Total>(
   emit: EmitStrategy,
   context: OperatorContext,
-  windows: StoredWindows<Key, Total>,
+  windows: WindowEmitterOptions<Key, Total>,
 ): WindowResultEmitter<Key, Total> {
   if (emit === "close") return new ClosingWindows(context, windows);
   return { start() {}, close() {}, update: (record) => context.forward(record) };
@@ -44,12 +44,12 @@ interface OpenWindow<Key> extends TimestampedKey {
  */
 class ClosingWindows<Key, Total> implements WindowResultEmitter<Key, Total> {
   readonly #context: OperatorContext;
-  readonly #windows: StoredWindows<Key, Total>;
+  readonly #windows: WindowEmitterOptions<Key, Total>;
   readonly #store: WindowStore<Key, Total>;
   readonly #find: RowLookup<Windowed<Key>, Total>;
-  readonly #open = new PriorityQueue<OpenWindow<Key>>(isEarlierKey);
+  readonly #open = new PriorityQueue<OpenWindow<Key>>(isEarlierTimestampedKey);
 
-  constructor(context: OperatorContext, windows: StoredWindows<Key, Total>) {
+  constructor(context: OperatorContext, windows: WindowEmitterOptions<Key, Total>) {
     this.#context = context;
     this.#windows = windows;
     this.#store = context.store(windows.store);

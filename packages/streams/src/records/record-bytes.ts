@@ -10,14 +10,14 @@ import { requireSynchronous } from "../checks/synchronous.ts";
 /** Throws KafkaError BAD_VALUE. `what` returns the name of the key or value for the message. */
 export function serializeValue<Value>(type: ValueType<Value>, value: Value, what: () => string): Buffer {
   try {
-    return serializeWithOriginalError(type, value);
+    return serializeWithoutWrappingError(type, value);
   } catch (cause) {
     throw new KafkaError("BAD_VALUE", `${what()} cannot be serialized: ${reasonOf(cause)}`, { cause });
   }
 }
 
 /** Like `serializeValue`, but throws the original error of the type. */
-export function serializeWithOriginalError<Value>(type: ValueType<Value>, value: Value): Buffer {
+export function serializeWithoutWrappingError<Value>(type: ValueType<Value>, value: Value): Buffer {
   const result = requireSynchronous(type.encode(requireSynchronous(value)));
   if (typeof result === "string") return Buffer.from(result);
   if (Buffer.isBuffer(result)) return result;
@@ -42,7 +42,7 @@ export function deserializeValue<Value>(
  * For a type whose bytes contain those of another one: obtains what the other one needs. `within` returns its bytes.
  * Returns nothing if the other type never needs anything.
  */
-export function prepareNestedType(
+export function delegatePrepareToInnerType(
   { prepare }: Pick<ValueType<never>, "prepare">,
   within: (bytes: Buffer) => readonly (Buffer | null)[],
 ): Pick<ValueType<never>, "prepare"> {

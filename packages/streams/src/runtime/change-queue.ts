@@ -9,7 +9,7 @@ interface WatchedStore<Key, Value> {
   readonly watchers: StoreWatchers<Key, Value>;
 }
 
-export interface ChangeQueueOptions<Key, Value> {
+export interface StoreChangeQueueOptions<Key, Value> {
   /** The name of the watched store. */
   readonly name: string;
   /** Returns the store of each open task. */
@@ -18,15 +18,15 @@ export interface ChangeQueueOptions<Key, Value> {
   readonly ended: () => void;
 }
 
-export class ChangeQueue<Key, Value> {
-  readonly #options: ChangeQueueOptions<Key, Value>;
+export class StoreChangeQueue<Key, Value> {
+  readonly #options: StoreChangeQueueOptions<Key, Value>;
   #stores: readonly WatchedStore<Key, Value>[] = [];
   #waiting: StoreChange<Key, Value>[] = [];
   #wake = (): void => {};
   /** The reason why no more changes are added; undefined while the queue is open. */
   #end: "too slow" | "closed" | undefined;
 
-  constructor(options: ChangeQueueOptions<Key, Value>) {
+  constructor(options: StoreChangeQueueOptions<Key, Value>) {
     this.#options = options;
     this.refresh();
   }

@@ -3,7 +3,7 @@
  * starts, and then new records as they arrive.
  */
 
-import { prepareDeserialization, recordOriginOf } from "@samsa/client/internals";
+import { createRecordOrigin, prepareDeserialization } from "@samsa/client/internals";
 import type { GlobalSourceStep, Topology } from "../graph/topology.ts";
 import { deserializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
@@ -54,9 +54,9 @@ export class GlobalTables {
     if (table === undefined) throw new Error(`no global table reads the topic ${topic}`);
     if (key === null) return;
     const { types, store } = table;
-    const ofKey = recordOriginOf(types.key as never, "key", { headers });
+    const ofKey = createRecordOrigin(types.key as never, "key", { headers });
     const rowKey = deserializeValue(types.key, key, () => `a key of the topic ${topic}`, ofKey);
-    const ofValue = recordOriginOf(types.value as never, "value", { headers });
+    const ofValue = createRecordOrigin(types.value as never, "value", { headers });
     const row =
       value === null ? null : deserializeValue(types.value, value, () => `a value of the topic ${topic}`, ofValue);
     store.put(rowKey, row, timestamp);

@@ -1,10 +1,10 @@
 /** The order in which a task processes the records of several partitions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { PartitionQueues } from "./partition-queues.ts";
+import { TaskInputQueues } from "./partition-queues.ts";
 
 test("partition queues return the record with the lowest timestamp next, and keep each partition's order", () => {
-  const queues = new PartitionQueues();
+  const queues = new TaskInputQueues();
   const add = (topic: string, timestamp: number) =>
     queues.add({ topic, partition: 0, offset: 0, timestamp, key: null, value: null, headers: [] });
   const take = () => {
@@ -20,7 +20,7 @@ test("partition queues return the record with the lowest timestamp next, and kee
 });
 
 test("a partition queue that never becomes empty returns its records in order", () => {
-  const queues = new PartitionQueues();
+  const queues = new TaskInputQueues();
   let added = 0;
   const add = () =>
     queues.add({ topic: "a", partition: 0, offset: 0, timestamp: added++, key: null, value: null, headers: [] });

@@ -14,7 +14,7 @@ interface Queue {
   next: number;
 }
 
-export class PartitionQueues {
+export class TaskInputQueues {
   readonly #queues = new Map<string, Queue>();
   /** The queues that are not empty. */
   readonly #waiting = new PriorityQueue<Queue>((one, other) => timeOf(one) < timeOf(other));

@@ -6,7 +6,7 @@ import type { KeyValueStore, StoreRange, ValueAndTimestamp } from "../stores/key
 import { VersionedStore } from "../stores/versioned-store.ts";
 import type { StoreChange } from "../stores/watchers.ts";
 import { type Windowed, WindowStore, type WindowTimes } from "../stores/window-store.ts";
-import { ChangeQueue } from "./change-queue.ts";
+import { StoreChangeQueue } from "./change-queue.ts";
 
 /** Identifies the store of a table and its types: `table.view`. */
 export interface View<Key, Value> {
@@ -49,8 +49,8 @@ export class InteractiveQueries {
 
   read<Key, Value>(view: View<Key, Value>): Reader<Key, Value> {
     const name = view.store;
-    const newQueue = (): ChangeQueue<Key, Value> => {
-      const queue: ChangeQueue<Key, Value> = new ChangeQueue({
+    const newQueue = (): StoreChangeQueue<Key, Value> => {
+      const queue: StoreChangeQueue<Key, Value> = new StoreChangeQueue({
         name,
         stores: () => storesOf(name, this.#context.tasks()),
         ended: () => void this.#changes.delete(queue),
@@ -78,7 +78,7 @@ export class InteractiveQueries {
 export class Reader<Key, Value> {
   readonly #view: View<Key, Value>;
   readonly #context: InteractiveQueriesContext;
-  readonly #newQueue: () => ChangeQueue<Key, Value>;
+  readonly #newQueue: () => StoreChangeQueue<Key, Value>;
   /** Converts a row to the reader's result. */
   readonly #valueOf: (row: Row) => Value;
 
@@ -86,7 +86,7 @@ export class Reader<Key, Value> {
   constructor(
     view: View<Key, Value>,
     context: InteractiveQueriesContext,
-    newQueue: () => ChangeQueue<Key, Value>,
+    newQueue: () => StoreChangeQueue<Key, Value>,
     shown: (row: Row) => Value,
   ) {
     this.#view = view;

@@ -3,7 +3,7 @@
  *
  * An error is kept until the record is processed, so that it can be skipped like any other.
  */
-import { recordOriginOf } from "@samsa/client/internals";
+import { createRecordOrigin } from "@samsa/client/internals";
 import { requireSynchronous } from "../checks/synchronous.ts";
 import { floorTimestamp } from "../checks/timestamps.ts";
 import type { TimestampExtractor } from "../graph/topology.ts";
@@ -31,8 +31,8 @@ export class RecordTimestampExtractor {
     const { topic, key, value, headers } = record;
     const types = this.#types;
     try {
-      const ofKey = recordOriginOf(types.key as never, "key", record);
-      const ofValue = recordOriginOf(types.value as never, "value", record);
+      const ofKey = createRecordOrigin(types.key as never, "key", record);
+      const ofValue = createRecordOrigin(types.value as never, "value", record);
       const content = {
         key: key === null ? null : deserializeValue(types.key, key, () => `a key of the topic ${topic}`, ofKey),
         value:

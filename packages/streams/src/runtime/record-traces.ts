@@ -3,7 +3,7 @@ import type { ProcessTraceEvent } from "@samsa/client";
 import { processTracingChannel } from "@samsa/client/internals";
 import type { TopicRecord } from "../records/topic-record.ts";
 
-export class RecordTraces {
+export class RecordProcessingTracer {
   readonly #applicationId: string;
   /** Empty unless the channel has subscribers. */
   readonly #open = new Map<TopicRecord, { readonly event: ProcessTraceEvent; holds: number }>();

@@ -1,6 +1,6 @@
 /** The connected steps of one task, and the context that they use. An error names the step that has thrown it. */
 import { KafkaError } from "@samsa/client";
-import { createTypeHeaderAppender, Deadline, recordOriginOf } from "@samsa/client/internals";
+import { createRecordOrigin, createTypeHeaderAppender, Deadline } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { requireSynchronous } from "../checks/synchronous.ts";
 import { resolveTopicName } from "../graph/internal-topics.ts";
@@ -12,7 +12,7 @@ import type { TopicRecord } from "../records/topic-record.ts";
 import { StepError } from "./step-error.ts";
 import { TaskStores, type TaskStoresContext } from "./task-stores.ts";
 
-export interface TaskStepsContext extends TaskStoresContext {
+export interface TaskTopologyContext extends TaskStoresContext {
   readonly logger: Logger;
   readonly clock: Clock;
   /** The upper limit for asynchronous calls, whatever a step's own timeout is. */
@@ -26,7 +26,7 @@ export interface TaskStepsContext extends TaskStoresContext {
 }
 
 /** The parts of the task that its steps can see. */
-export interface StepTaskAccess {
+export interface OperatorTaskContext {
   /** The current record; undefined while a timer runs. */
   readonly record: TopicRecord | undefined;
   readonly streamTimeMs: number;
@@ -44,8 +44,8 @@ const closeMsMax = 30_000;
 
 export class TaskTopology {
   readonly #topology: Topology;
-  readonly #context: TaskStepsContext;
-  readonly #task: StepTaskAccess;
+  readonly #context: TaskTopologyContext;
+  readonly #task: OperatorTaskContext;
   readonly #stores: TaskStores;
   readonly #storeNames: ReadonlySet<string>;
   /** The function that processes the records of each step, by the step's name. */
@@ -59,7 +59,12 @@ export class TaskTopology {
   readonly #flushing: readonly { readonly name: string; readonly operator: Operator }[];
 
   /** In `steps`, each step comes after its parents. */
-  constructor(topology: Topology, steps: readonly TopologyStep[], context: TaskStepsContext, task: StepTaskAccess) {
+  constructor(
+    topology: Topology,
+    steps: readonly TopologyStep[],
+    context: TaskTopologyContext,
+    task: OperatorTaskContext,
+  ) {
     this.#topology = topology;
     this.#context = context;
     this.#task = task;
@@ -119,8 +124,8 @@ export class TaskTopology {
     const types = this.typesOf(source);
     return ({ topic, key, value, timestamp, headers }) => {
       try {
-        const ofKey = recordOriginOf(types.key as never, "key", { headers });
-        const ofValue = recordOriginOf(types.value as never, "value", { headers });
+        const ofKey = createRecordOrigin(types.key as never, "key", { headers });
+        const ofValue = createRecordOrigin(types.value as never, "value", { headers });
         process({
           key: key === null ? null : deserializeValue(types.key, key, () => `a key of the topic ${topic}`, ofKey),
           value:

@@ -7,24 +7,24 @@ import { type Logger, silentLogger } from "@samsa/env";
 import { Builder } from "../index.ts";
 import { TestClock } from "../testing/test-clock.ts";
 import { StepError } from "./step-error.ts";
-import { Task, type TaskContext } from "./task.ts";
+import { StreamTask, type StreamTaskContext } from "./task.ts";
 
 const texts = { key: text, value: text };
 
 interface Driven {
-  readonly task: Task;
+  readonly task: StreamTask;
   readonly sent: string[];
   /** How often the task has woken its runtime. */
   readonly wakes: { count: number };
   readonly add: (topic: string, offset: number, value: string, timestamp?: number) => void;
 }
 
-function drive(build: (builder: Builder) => void, options: Partial<TaskContext> = {}): Driven {
+function drive(build: (builder: Builder) => void, options: Partial<StreamTaskContext> = {}): Driven {
   const builder = new Builder();
   build(builder);
   const sent: string[] = [];
   const wakes = { count: 0 };
-  const task = new Task(builder.topology, builder.topology.steps, {
+  const task = new StreamTask(builder.topology, builder.topology.steps, {
     applicationId: "app",
     partition: 3,
     logger: silentLogger,

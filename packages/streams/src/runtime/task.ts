@@ -14,28 +14,28 @@ import type { Topology, TopologyStep } from "../graph/topology.ts";
 import type { TimerOptions } from "../operators/operator.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
-import { PartitionQueues } from "./partition-queues.ts";
+import { TaskInputQueues } from "./partition-queues.ts";
 import { PendingAsyncCalls } from "./pending-async-calls.ts";
 import { TaskProgress, type TopicProgress } from "./progress.ts";
 import { RecordTimestampExtractor } from "./record-timestamp-extractor.ts";
-import { RecordTraces } from "./record-traces.ts";
+import { RecordProcessingTracer } from "./record-traces.ts";
 import { StepError } from "./step-error.ts";
-import { type TaskStepsContext, TaskTopology } from "./task-topology.ts";
+import { TaskTopology, type TaskTopologyContext } from "./task-topology.ts";
 import { ProcessorTimers } from "./timers.ts";
 
-export interface TaskContext extends TaskStepsContext {
+export interface StreamTaskContext extends TaskTopologyContext {
   /** Called when an asynchronous step has ended, so that `processNext` has something to do again. */
   readonly wake: () => void;
   /** How far ahead of the clock a timestamp may be without a warning; undefined if the clock is that of a test. */
   readonly aheadMsMax?: number;
 }
 
-export class Task {
+export class StreamTask {
   /** Committed with the offsets, and restored before the first record. */
   readonly processorTimesMs: Map<string, number> = new Map();
-  readonly #context: TaskContext;
+  readonly #context: StreamTaskContext;
   readonly #steps: TaskTopology;
-  readonly #queues = new PartitionQueues();
+  readonly #queues = new TaskInputQueues();
   /** The function that processes the records of each topic. */
   readonly #sources = new Map<string, (record: TopicRecord) => void>();
   /** Extracts timestamps for the topics with an extractor of the application. */
@@ -43,7 +43,7 @@ export class Task {
   /** The types of the topics whose records may need something before they can be read, such as a schema. */
   readonly #preparing = new Map<string, RecordTypes>();
   readonly #progress: TaskProgress;
-  readonly #traces: RecordTraces;
+  readonly #traces: RecordProcessingTracer;
   readonly #streamTimers = new ProcessorTimers();
   readonly #clockTimers = new ProcessorTimers();
   readonly #pendingWork = new PendingAsyncCalls();
@@ -57,10 +57,10 @@ export class Task {
   #failure: StepError | undefined;
 
   /** `steps` is the sub-topology, with each step after its parents. */
-  constructor(topology: Topology, steps: readonly TopologyStep[], context: TaskContext) {
+  constructor(topology: Topology, steps: readonly TopologyStep[], context: StreamTaskContext) {
     const task = this;
     this.#context = context;
-    this.#traces = new RecordTraces(context.applicationId);
+    this.#traces = new RecordProcessingTracer(context.applicationId);
     this.#steps = new TaskTopology(topology, steps, context, {
       get record() {
         return task.#record;

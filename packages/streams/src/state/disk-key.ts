@@ -45,13 +45,13 @@ export function diskKeyUpperBound(key: Buffer | undefined): Buffer {
 }
 
 /** Appends the key to `timeAndValue`. */
-export function appendLongKey(timeAndValue: Buffer, key: Buffer): Buffer {
+export function appendLongKeyToValue(timeAndValue: Buffer, key: Buffer): Buffer {
   const length = Buffer.allocUnsafe(lengthBytes);
   length.writeUInt32LE(key.length);
   return Buffer.concat([timeAndValue, key, length]);
 }
 
-export function splitLongKey(bytes: Buffer): { readonly key: Buffer; readonly timeAndValue: Buffer } {
+export function splitLongKeyFromValue(bytes: Buffer): { readonly key: Buffer; readonly timeAndValue: Buffer } {
   const keyEnd = bytes.length - lengthBytes;
   const valueEnd = keyEnd - bytes.readUInt32LE(keyEnd);
   return { key: bytes.subarray(valueEnd, keyEnd), timeAndValue: bytes.subarray(0, valueEnd) };

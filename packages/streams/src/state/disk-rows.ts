@@ -3,8 +3,8 @@
  * they are written together, so that a row that has changed many times is written once.
  */
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
-import type { KeyPrefixLength, KeyRange, StoreRow, StoreRows } from "../stores/rows.ts";
-import type { DiskTable } from "./disk-table.ts";
+import type { KeyPrefixLengthFunction, KeyRange, StoreRow, StoreRows } from "../stores/rows.ts";
+import type { LmdbStoreTable } from "./disk-table.ts";
 import type { KeyHashFunction } from "./key-hash.ts";
 import { SortedKeyIndex } from "./key-order.ts";
 import { RowHashTable } from "./row-table.ts";
@@ -13,14 +13,14 @@ import { RowHashTable } from "./row-table.ts";
 const readBytesMax = 8 * 1024 * 1024;
 
 /** The parts that all stores share. */
-export interface DiskRowsContext {
+export interface DiskStoreRowsContext {
   readonly hash: KeyHashFunction;
   /** Counts the changed bytes. */
   readonly pace: { changedBytes: number };
 }
 
 /** Committed changes that are being written to disk. */
-export interface FlushingRows {
+export interface RowsBeingFlushed {
   readonly table: RowHashTable;
   /** The number of entries to write. */
   readonly count: number;
@@ -30,11 +30,11 @@ export interface FlushingRows {
   readonly clearsDisk: boolean;
 }
 
-export class DiskRows implements StoreRows {
-  readonly disk: DiskTable;
-  readonly #groupBytes: KeyPrefixLength;
+export class DiskStoreRows implements StoreRows {
+  readonly disk: LmdbStoreTable;
+  readonly #groupBytes: KeyPrefixLengthFunction;
   readonly #hash: KeyHashFunction;
-  readonly #pace: DiskRowsContext["pace"];
+  readonly #pace: DiskStoreRowsContext["pace"];
   #changes: RowHashTable;
   #order: SortedKeyIndex;
   /**
@@ -49,7 +49,7 @@ export class DiskRows implements StoreRows {
   /** Returns whether a row has expired. Expired rows are removed from disk later. */
   isGone: ((key: Buffer) => boolean) | undefined;
 
-  constructor(disk: DiskTable, groupBytes: KeyPrefixLength, { hash, pace }: DiskRowsContext) {
+  constructor(disk: LmdbStoreTable, groupBytes: KeyPrefixLengthFunction, { hash, pace }: DiskStoreRowsContext) {
     this.disk = disk;
     this.#groupBytes = groupBytes;
     this.#hash = hash;
@@ -121,7 +121,7 @@ export class DiskRows implements StoreRows {
   }
 
   /** Seals the changes for writing. They must be committed, and those sealed before must be on disk. */
-  seal(): FlushingRows {
+  seal(): RowsBeingFlushed {
     const table = this.#changes;
     this.#sealed = table;
     this.#sealedOrder = this.#order;
@@ -132,7 +132,7 @@ export class DiskRows implements StoreRows {
   }
 
   /** Called when the sealed changes are on disk. */
-  arrived({ clears }: FlushingRows): void {
+  arrived({ clears }: RowsBeingFlushed): void {
     this.#clearsOnDisk = clears;
     this.#isSealedOnDisk = true;
   }

@@ -7,23 +7,23 @@
 import { KafkaError } from "@samsa/client";
 import type { Clock, FileSystem, Logger } from "@samsa/env";
 import type { Database, RootDatabase } from "lmdb";
-import { MemoryState } from "../stores/memory/memory-storage.ts";
+import { InMemoryTaskState } from "../stores/memory/memory-storage.ts";
 import type { StoreRows } from "../stores/rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import type { TaskState } from "../stores/task-state.ts";
-import { DiskRows, type FlushingRows } from "./disk-rows.ts";
-import { DiskTable } from "./disk-table.ts";
+import { DiskStoreRows, type RowsBeingFlushed } from "./disk-rows.ts";
+import { LmdbStoreTable } from "./disk-table.ts";
 import type { KeyHashFunction } from "./key-hash.ts";
-import type { MergeScheduler } from "./merge-scheduler.ts";
+import type { StateFlushScheduler } from "./merge-scheduler.ts";
 
-export interface DiskStateOptions {
+export interface DiskTaskStateOptions {
   readonly directory: string;
   readonly environment: RootDatabase<Buffer, Buffer>;
   readonly clock: Clock;
   readonly files: FileSystem;
   readonly logger: Logger;
   readonly hash: KeyHashFunction;
-  readonly pace: MergeScheduler;
+  readonly pace: StateFlushScheduler;
   readonly mergeIntervalMs: number;
   /** When changes in memory take more than this, they are merged at the next commit. */
   readonly changedBytesMax: () => number;
@@ -41,12 +41,12 @@ export const cleanShutdownMarkerFile = "closed";
 const copiedPart = 4;
 const positionsKey = Buffer.from("positions");
 
-export class DiskState implements TaskState {
-  readonly #options: DiskStateOptions;
+export class DiskTaskState implements TaskState {
+  readonly #options: DiskTaskStateOptions;
   readonly #about: Database<Buffer, Buffer>;
-  readonly #stores = new Map<string, DiskRows>();
+  readonly #stores = new Map<string, DiskStoreRows>();
   /** The stores that are kept in memory. */
-  readonly #memory = new MemoryState();
+  readonly #memory = new InMemoryTaskState();
   #positions: Map<string, number>;
   #nextMergeMs: number;
   #changedBytesMax = Number.POSITIVE_INFINITY;
@@ -54,7 +54,7 @@ export class DiskState implements TaskState {
   #failure: unknown;
   #closing: Promise<void> | undefined;
 
-  constructor(options: DiskStateOptions) {
+  constructor(options: DiskTaskStateOptions) {
     const { environment, clock, mergeIntervalMs } = options;
     this.#options = options;
     this.#about = environment.openDB<Buffer, Buffer>({ name: "about", encoding: "binary", keyEncoding: "binary" });
@@ -67,7 +67,7 @@ export class DiskState implements TaskState {
     if (definition.kind === "memory") return this.#memory.openRows(store, definition);
     const open = this.#stores.get(store);
     if (open !== undefined) return open;
-    const rows = new DiskRows(this.#tableOf(store), definition.groupBytes, this.#options);
+    const rows = new DiskStoreRows(this.#tableOf(store), definition.groupBytes, this.#options);
     this.#stores.set(store, rows);
     return rows;
   }
@@ -122,8 +122,8 @@ export class DiskState implements TaskState {
     });
   }
 
-  #tableOf(store: string): DiskTable {
-    return new DiskTable(this.#options.environment, `rows of ${store}`);
+  #tableOf(store: string): LmdbStoreTable {
+    return new LmdbStoreTable(this.#options.environment, `rows of ${store}`);
   }
 
   close(): Promise<void> {
@@ -184,7 +184,7 @@ export class DiskState implements TaskState {
   }
 
   async #write(
-    sealed: readonly { readonly rows: DiskRows; readonly changes: FlushingRows }[],
+    sealed: readonly { readonly rows: DiskStoreRows; readonly changes: RowsBeingFlushed }[],
     positions: Buffer,
   ): Promise<void> {
     const turn = this.#options.pace.startTurns();

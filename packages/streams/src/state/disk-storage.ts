@@ -10,13 +10,13 @@ import type { RootDatabase } from "lmdb";
 import type { StateStorage } from "../stores/task-state.ts";
 import {
   cleanShutdownMarkerFile,
-  DiskState,
-  type DiskStateOptions,
+  DiskTaskState,
+  type DiskTaskStateOptions,
   damagedStateMarkerFile,
   fileFingerprint,
 } from "./disk-state.ts";
 import { createKeyHashFunction } from "./key-hash.ts";
-import { MergeScheduler } from "./merge-scheduler.ts";
+import { StateFlushScheduler } from "./merge-scheduler.ts";
 import { isStateFileValid } from "./state-file.ts";
 
 export interface DiskStorageOptions {
@@ -135,18 +135,18 @@ class DiskStorage implements StateStorage {
   readonly #options: DiskStorageOptions;
   readonly #lock: FileLock;
   readonly #openAt: (path: string) => RootDatabase<Buffer, Buffer>;
-  readonly #pace: MergeScheduler;
+  readonly #pace: StateFlushScheduler;
   /** The open states, by the path of the task's directory. */
-  readonly #open = new Map<string, DiskState>();
+  readonly #open = new Map<string, DiskTaskState>();
 
   constructor(options: DiskStorageOptions, lock: FileLock, openAt: (path: string) => RootDatabase<Buffer, Buffer>) {
     this.#options = options;
     this.#lock = lock;
     this.#openAt = openAt;
-    this.#pace = new MergeScheduler(options.clock);
+    this.#pace = new StateFlushScheduler(options.clock);
   }
 
-  async openTask(name: string): Promise<DiskState> {
+  async openTask(name: string): Promise<DiskTaskState> {
     const path = `${this.#options.directory}/${name}`;
     // The task may be assigned again before its old state is closed.
     await this.#open.get(path)?.close();
@@ -195,10 +195,10 @@ class DiskStorage implements StateStorage {
   }
 
   /** With `kept`, all other stores are cleared. */
-  async #opened(path: string, kept?: readonly string[]): Promise<DiskState> {
+  async #opened(path: string, kept?: readonly string[]): Promise<DiskTaskState> {
     const { mergeIntervalMs = 10_000, changedBytesMax = 64 * 1024 * 1024 } = this.#options;
     const environment = this.#openAt(path);
-    const options: DiskStateOptions = {
+    const options: DiskTaskStateOptions = {
       ...this.#options,
       directory: path,
       environment,
@@ -209,7 +209,7 @@ class DiskStorage implements StateStorage {
       closed: () => void this.#open.delete(path),
     };
     try {
-      const state = new DiskState(options);
+      const state = new DiskTaskState(options);
       if (kept !== undefined) await state.clearExcept(kept);
       this.#open.set(path, state);
       return state;

@@ -4,12 +4,12 @@ import type { Database, RootDatabase } from "lmdb";
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { KeyRange, StoreRow } from "../stores/rows.ts";
 import {
-  appendLongKey,
+  appendLongKeyToValue,
   diskKeyLowerBound,
   diskKeyUpperBound,
   isTooLongForDiskKey,
   longKeysSharePrefix,
-  splitLongKey,
+  splitLongKeyFromValue,
   toDiskKey,
   unhashedKeyBytesMax,
 } from "./disk-key.ts";
@@ -27,7 +27,7 @@ const damageCodes = [-30797, -30796, -30795];
 
 type Bytes = Database<Buffer, Buffer>;
 
-export class DiskTable {
+export class LmdbStoreTable {
   readonly #database: Bytes;
   readonly #name: string;
   isDamaged = false;
@@ -47,7 +47,7 @@ export class DiskTable {
     if (found === undefined) return undefined;
     const bytes = this.#checked(onDisk, found);
     if (key.length <= unhashedKeyBytesMax) return rowOf(bytes);
-    const long = splitLongKey(bytes);
+    const long = splitLongKeyFromValue(bytes);
     return long.key.equals(key) ? rowOf(long.timeAndValue) : undefined;
   }
 
@@ -76,7 +76,7 @@ export class DiskTable {
     const onDisk = toDiskKey(key);
     if (timeAndValue === null) this.#database.removeSync(onDisk);
     else {
-      const row = key.length <= unhashedKeyBytesMax ? timeAndValue : appendLongKey(timeAndValue, key);
+      const row = key.length <= unhashedKeyBytesMax ? timeAndValue : appendLongKeyToValue(timeAndValue, key);
       this.#database.putSync(onDisk, addRowChecksum(onDisk, row));
     }
   }
@@ -122,7 +122,7 @@ function isDamage(error: unknown): boolean {
 
 function entryRow(key: Buffer, value: Buffer): StoreRow {
   if (!isTooLongForDiskKey(key)) return [key.subarray(1), rowOf(value)];
-  const long = splitLongKey(value);
+  const long = splitLongKeyFromValue(value);
   return [long.key, rowOf(long.timeAndValue)];
 }
 

@@ -4,13 +4,13 @@
  */
 
 import { SortedKeys } from "../stores/memory/sorted-keys.ts";
-import type { KeyPrefixLength, KeyRange } from "../stores/rows.ts";
+import type { KeyPrefixLengthFunction, KeyRange } from "../stores/rows.ts";
 import type { RowHashTable } from "./row-table.ts";
 
 /** Keys are latin1 strings here. */
 export class SortedKeyIndex {
   readonly #table: RowHashTable;
-  readonly #groupBytes: KeyPrefixLength;
+  readonly #groupBytes: KeyPrefixLengthFunction;
   readonly #groups = new Map<string, SortedKeys>();
   /** The number of the table's entries that are already in `#groups`. */
   #grouped = 0;
@@ -18,7 +18,7 @@ export class SortedKeyIndex {
   /** The number of the table's entries that are already in `#all`. */
   #sorted = 0;
 
-  constructor(table: RowHashTable, groupBytes: KeyPrefixLength) {
+  constructor(table: RowHashTable, groupBytes: KeyPrefixLengthFunction) {
     this.#table = table;
     this.#groupBytes = groupBytes;
   }

@@ -7,7 +7,7 @@ import type { Clock } from "@samsa/env";
 /** About two milliseconds of work. */
 const bytesPerTurn = 64 * 1024;
 
-export class MergeScheduler {
+export class StateFlushScheduler {
   readonly #clock: Clock;
   #last: Promise<void> = Promise.resolve();
   /** The number of bytes written to the stores of all tasks so far. */

@@ -23,7 +23,7 @@ interface Page {
   readonly numbers: Int32Array;
 }
 
-export class RowLog {
+export class InMemoryRowLog {
   readonly #pages: Page[] = [];
   #page: Page = newPage(0);
   #pageEnd = 0;

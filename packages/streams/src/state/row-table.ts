@@ -6,13 +6,13 @@
  */
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { KeyHashFunction } from "./key-hash.ts";
-import { RowLog } from "./row-log.ts";
+import { InMemoryRowLog } from "./row-log.ts";
 
 const entriesMin = 64;
 
 export class RowHashTable {
   readonly #hash: KeyHashFunction;
-  readonly #log = new RowLog();
+  readonly #log = new InMemoryRowLog();
   /**
    * Open addressing: each slot has the number of an entry plus one, or 0 if it is free. At least half of the slots are
    * free.

@@ -33,4 +33,4 @@ export interface StoreRows {
 }
 
 /** Returns the length of a key's group in bytes. */
-export type KeyPrefixLength = (key: Buffer) => number;
+export type KeyPrefixLengthFunction = (key: Buffer) => number;

@@ -1,7 +1,7 @@
 /** Defines what a store contains and how it is opened. Each task opens its own stores. */
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { RecordTypes } from "../records/stream-record.ts";
-import type { KeyPrefixLength, StoreRows } from "./rows.ts";
+import type { KeyPrefixLengthFunction, StoreRows } from "./rows.ts";
 
 /** Writes a change to the changelog, from which the store is restored. It throws if the task is closed, so it comes first. */
 export type ChangelogWriter = (
@@ -33,7 +33,7 @@ export type ChangelogCleanup =
   | { readonly cleanup: "compact"; readonly historyMs?: number }
   | { readonly cleanup: "compact,delete" | "delete"; readonly retentionMs: number };
 
-export type Changelog = ChangelogCleanup & {
+export type ChangelogConfig = ChangelogCleanup & {
   /** The application's settings of the topic. They override the defaults. */
   readonly settings?: Readonly<Record<string, string>>;
 };
@@ -41,10 +41,10 @@ export type Changelog = ChangelogCleanup & {
 /** The types of the key and value are those in the changelog. */
 export interface StoreDefinition<Key = unknown, Value = unknown, Store = unknown> extends RecordTypes<Key, Value> {
   /** False if there is no changelog, so that the rows are lost with the disk. */
-  readonly changelog: Changelog | false;
+  readonly changelog: ChangelogConfig | false;
   /** Where the rows are stored; `disk` by default, if the application has a state directory. */
   readonly kind?: "disk" | "memory";
-  readonly groupBytes: KeyPrefixLength;
+  readonly groupBytes: KeyPrefixLengthFunction;
   readonly open: (context: StoreContext) => Store;
   /**
    * Restores a record that the store has written to the changelog. If undefined, the records of the changelog are the
@@ -53,6 +53,6 @@ export interface StoreDefinition<Key = unknown, Value = unknown, Store = unknown
   readonly restore?: (rows: StoreRows, record: ChangelogRecord) => void;
 }
 
-export function restoreRow(rows: StoreRows, { key, value, timestamp }: ChangelogRecord): void {
+export function restoreRowFromChangelog(rows: StoreRows, { key, value, timestamp }: ChangelogRecord): void {
   rows.set(key, value === null ? null : { value, timestamp });
 }

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bytes, text } from "@samsa/client";
-import { MemoryRows } from "./memory/memory-rows.ts";
+import { InMemoryStoreRows } from "./memory/memory-rows.ts";
 import { defineSuppressBuffer } from "./suppress-buffer.ts";
 
 test("changes in the suppress buffer keep no reference to the fetch response of their record", () => {
   const definition = defineSuppressBuffer({ key: bytes, value: text });
-  const held = definition.open({ name: "s", rows: new MemoryRows(definition.groupBytes), writeChange() {} });
+  const held = definition.open({ name: "s", rows: new InMemoryStoreRows(definition.groupBytes), writeChange() {} });
   const response = Buffer.from("..key..");
   const context = { timestamp: 1, topic: "in", partition: 0, offset: 0, headers: [] };
   held.hold({ key: response.subarray(2, 5), change: { value: "a", old: null }, context }, 1);

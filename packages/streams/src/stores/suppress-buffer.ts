@@ -13,9 +13,9 @@ import {
 import { PriorityQueue } from "../java-order/priority-queue.ts";
 import type { RecordTypes, RowChange } from "../records/stream-record.ts";
 import type { ChangelogRecord, StoreContext, StoreDefinition } from "./store-definition.ts";
-import { restoreRow } from "./store-definition.ts";
+import { restoreRowFromChangelog } from "./store-definition.ts";
 import { StoreSerde } from "./store-serde.ts";
-import { isEarlierKey, type TimestampedKey } from "./timed-key.ts";
+import { isEarlierTimestampedKey, type TimestampedKey } from "./timed-key.ts";
 
 export interface SuppressedChange<Key, Value> {
   readonly key: Key;
@@ -27,7 +27,7 @@ export interface SuppressedChange<Key, Value> {
 export class SuppressBuffer<Key, Value> {
   readonly #types: StoreSerde<Key, Value>;
   readonly #context: StoreContext;
-  readonly #order = new PriorityQueue<TimestampedKey>(isEarlierKey);
+  readonly #order = new PriorityQueue<TimestampedKey>(isEarlierTimestampedKey);
   /** Keys whose changes are not in the changelog yet. */
   readonly #unwritten = new Map<string, Buffer>();
   #count = 0;
@@ -157,7 +157,7 @@ export function defineSuppressBuffer<Key, Value>(
     open: (context) => new SuppressBuffer(types, context),
     restore(rows, record) {
       if (record.value !== null) checkVersion(record);
-      restoreRow(rows, record);
+      restoreRowFromChangelog(rows, record);
     },
   };
 }

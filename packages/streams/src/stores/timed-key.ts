@@ -8,7 +8,7 @@ export interface TimestampedKey {
 }
 
 /** Keys with the same time are ordered by their start, and then by their bytes. */
-export function isEarlierKey(one: TimestampedKey, other: TimestampedKey): boolean {
+export function isEarlierTimestampedKey(one: TimestampedKey, other: TimestampedKey): boolean {
   const difference = one.timeMs - other.timeMs || (one.startMs ?? 0) - (other.startMs ?? 0);
   return difference === 0 ? one.key.compare(other.key) < 0 : difference < 0;
 }

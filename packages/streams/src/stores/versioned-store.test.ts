@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
-import { MemoryRows } from "./memory/memory-rows.ts";
+import { InMemoryStoreRows } from "./memory/memory-rows.ts";
 import type { ChangelogRecord } from "./store-definition.ts";
 import { versionedStore } from "./versioned-store.ts";
 
@@ -16,7 +16,7 @@ interface Change {
 
 test("a versioned store returns each key's value as of any timestamp, despite late updates and deletes", () => {
   const { random } = createSimulation({ seed: 3 }).world("versions");
-  const rows = new MemoryRows(definition.groupBytes);
+  const rows = new InMemoryStoreRows(definition.groupBytes);
   const changelog: ChangelogRecord[] = [];
   const store = definition.open({
     name: "v",
@@ -53,7 +53,7 @@ test("a versioned store returns each key's value as of any timestamp, despite la
     }
   }
   assert(Array.from(rows.range()).length < 200, "what is too old for the history goes");
-  const restored = new MemoryRows(definition.groupBytes);
+  const restored = new InMemoryStoreRows(definition.groupBytes);
   for (const record of changelog) definition.restore?.(restored, record);
   const again = definition.open({ name: "v", rows: restored, writeChange() {} });
   for (const key of changes.keys())

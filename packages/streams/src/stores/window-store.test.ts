@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { windowStoreKeyType } from "../dsl/windowed-types.ts";
-import { MemoryRows } from "./memory/memory-rows.ts";
+import { InMemoryStoreRows } from "./memory/memory-rows.ts";
 import { defineWindowStore, type Windowed } from "./window-store.ts";
 
 const window = (key: string, startMs: number): Windowed<string> => ({ key, startMs, endMs: startMs + 10 });
@@ -13,7 +13,7 @@ test("a window store expires a window once the newest window is one retention pe
   const emitted: (string | null)[] = [];
   const store = definition.open({
     name: "w",
-    rows: new MemoryRows(definition.groupBytes),
+    rows: new InMemoryStoreRows(definition.groupBytes),
     writeChange: (_key, value) => emitted.push(value?.toString() ?? null),
   });
   for (const startMs of [20, 0, 10]) store.put(window("a", startMs), `a${startMs}`, startMs);

@@ -12,12 +12,12 @@ import type { Builder } from "../dsl/builder.ts";
 import {
   buildRecordedTopology,
   formatWindowLikeJava,
-  type RecordedGraph,
-  type RecordedOutputs,
+  type RecordedTopology,
+  type RecordedTopologyOutputs,
   runRecordedTopology,
 } from "./recorded-graph.ts";
 
-interface Recorded extends RecordedOutputs {
+interface Recorded extends RecordedTopologyOutputs {
   readonly name: string;
   readonly input: Parameters<typeof runRecordedTopology>[0];
 }
@@ -300,7 +300,7 @@ for (const { name, input, ...answers } of recorded) {
 
 test("randomly generated topologies have the same descriptions and output bytes as in Kafka Streams", () => {
   const files = ["random", "totals", "joins", "joins-without-grace"];
-  const all = files.flatMap((file) => linesOf<RecordedGraph>(`${file}-graphs.jsonl`));
+  const all = files.flatMap((file) => linesOf<RecordedTopology>(`${file}-graphs.jsonl`));
   assert(all.length > 0);
   for (const { graph, input, optimize, ...answers } of all) {
     const ours = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize);
@@ -311,20 +311,20 @@ test("randomly generated topologies have the same descriptions and output bytes 
 test("randomly generated topologies give the same output when they restart after each record", () => {
   const files = ["random", "totals", "joins", "joins-without-grace"];
   for (const { graph, input, optimize, topics } of files.flatMap((file) =>
-    linesOf<RecordedGraph>(`${file}-graphs.jsonl`),
+    linesOf<RecordedTopology>(`${file}-graphs.jsonl`),
   )) {
     const ours = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize, {
       restarts: true,
     });
     // The records in changelogs of joins are numbered, and the numbers start again.
-    const outputs = (all: RecordedOutputs["topics"]) =>
+    const outputs = (all: RecordedTopologyOutputs["topics"]) =>
       Object.fromEntries(Object.entries(all).filter(([topic]) => !topic.endsWith("-changelog")));
     assert.deepEqual(outputs(ours.topics), outputs(topics), JSON.stringify(graph));
   }
 });
 
 /** Older records say nothing of topics for brokers. */
-function assertSame(ours: RecordedOutputs, theirs: RecordedOutputs, graph: string): void {
+function assertSame(ours: RecordedTopologyOutputs, theirs: RecordedTopologyOutputs, graph: string): void {
   const { internalTopics, coPartitionGroups } = ours;
   assert.deepEqual(ours, { internalTopics, coPartitionGroups, ...theirs }, graph);
 }

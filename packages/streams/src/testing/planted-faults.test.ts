@@ -12,7 +12,7 @@ import type { RowChange } from "../records/stream-record.ts";
 import {
   buildRecordedTopology,
   type RecordedDslCall,
-  type RecordedGraph,
+  type RecordedTopology,
   runRecordedTopology,
   type WindowDefinition,
 } from "./recorded-graph.ts";
@@ -59,7 +59,7 @@ const faults: Record<string, Plant> = {
 
 function isNoticed(plant: Plant): boolean {
   return recorded.some((line) => {
-    const { graph, input, topics } = JSON.parse(line) as RecordedGraph;
+    const { graph, input, topics } = JSON.parse(line) as RecordedTopology;
     const ours = runRecordedTopology(input, (builder) => {
       buildRecordedTopology(builder, graph);
       plant(builder, graph);

@@ -13,8 +13,8 @@ import type { Stream } from "../dsl/stream.ts";
 import type { SuppressOptions } from "../dsl/suppress.ts";
 import type { Table } from "../dsl/table.ts";
 import { coPartitionGroups } from "../graph/co-partitioning.ts";
-import { internalTopicsOf, resolveTopicName } from "../graph/internal-topics.ts";
-import { hasTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
+import { listInternalTopics, resolveTopicName } from "../graph/internal-topics.ts";
+import { splitIntoSubTopologies, subTopologyHasTasks } from "../graph/sub-topologies.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { SessionWindows } from "../operators/session-aggregate.ts";
 import type { SlidingWindows } from "../operators/sliding-aggregate.ts";
@@ -27,10 +27,10 @@ type Texts = Stream<Text, Text>;
 type Rows = Table<Text, Text>;
 type Lookup = GlobalTable<Text, Text>;
 
-export type PredicateName = "hasValue" | "hasA" | "short" | "keyA";
-export type MapperName = "same" | "twice" | "first" | "key" | "dropA" | "both";
+export type TestPredicateName = "hasValue" | "hasA" | "short" | "keyA";
+export type TestMapperName = "same" | "twice" | "first" | "key" | "dropA" | "both";
 
-export interface AggregationCall {
+export interface RecordedAggregationCall {
   readonly op: "count" | "reduce" | "aggregate";
   readonly store?: string;
 }
@@ -55,11 +55,11 @@ export type RecordedDslCall =
       readonly name?: string;
       readonly store?: string;
     }
-  | { readonly op: "filter" | "split"; readonly from: number; readonly fn: PredicateName; readonly name?: string }
+  | { readonly op: "filter" | "split"; readonly from: number; readonly fn: TestPredicateName; readonly name?: string }
   | {
       readonly op: "mapValues" | "flatMapValues" | "map" | "flatMap" | "rekey";
       readonly from: number;
-      readonly fn: MapperName;
+      readonly fn: TestMapperName;
       readonly name?: string;
     }
   | { readonly op: "peek" | "toStream" | "forEach" | "print" | "toByLength"; readonly from: number }
@@ -78,7 +78,7 @@ export type RecordedDslCall =
       readonly op: "window";
       readonly from: number;
       readonly windows: WindowDefinition;
-      readonly how: AggregationCall;
+      readonly how: RecordedAggregationCall;
       readonly emit?: "close";
       readonly retentionMs?: number;
       readonly suppress?: SuppressOptions<Windowed<Text>>;
@@ -100,7 +100,7 @@ export type RecordedDslCall =
       readonly op: "foreignJoin" | "foreignLeftJoin";
       readonly from: number;
       readonly other: number;
-      readonly fn: MapperName;
+      readonly fn: TestMapperName;
       readonly name?: string;
       readonly store?: string;
     }
@@ -108,34 +108,34 @@ export type RecordedDslCall =
       readonly op: "lookUp" | "leftLookUp";
       readonly from: number;
       readonly global: number;
-      readonly fn: MapperName;
+      readonly fn: TestMapperName;
       readonly name?: string;
     }
-  | { readonly op: "tableFilter"; readonly from: number; readonly fn: PredicateName; readonly store?: string }
-  | { readonly op: "tableMapValues"; readonly from: number; readonly fn: MapperName; readonly store?: string }
+  | { readonly op: "tableFilter"; readonly from: number; readonly fn: TestPredicateName; readonly store?: string }
+  | { readonly op: "tableMapValues"; readonly from: number; readonly fn: TestMapperName; readonly store?: string }
   | {
       readonly op: "regroup";
       readonly from: number;
-      readonly fn: MapperName;
+      readonly fn: TestMapperName;
       readonly name?: string;
-      readonly how: readonly AggregationCall[];
+      readonly how: readonly RecordedAggregationCall[];
     }
   | {
       readonly op: "group";
       readonly from: number;
-      readonly fn?: MapperName;
+      readonly fn?: TestMapperName;
       readonly name?: string;
-      readonly how: readonly AggregationCall[];
+      readonly how: readonly RecordedAggregationCall[];
     };
 
-const tests: Record<PredicateName, (value: Text, key: Text) => boolean> = {
+const tests: Record<TestPredicateName, (value: Text, key: Text) => boolean> = {
   hasValue: (value) => value !== null,
   hasA: (value) => value?.includes("a") ?? false,
   short: (value) => value === null || value.length < 4,
   keyA: (_value, key) => key === "a",
 };
 
-const maps: Record<MapperName, (value: Text, key: Text) => Text> = {
+const maps: Record<TestMapperName, (value: Text, key: Text) => Text> = {
   same: (value) => value,
   twice: (value) => (value === null ? null : value + value),
   first: (value) => value?.slice(0, 1) ?? null,
@@ -160,7 +160,7 @@ const types = { key: nullable(text), value: nullable(text) };
 type InputRow = readonly [topic: string, key: Text, value: Text, timestamp: number, header?: string];
 
 /** The results of a topology, from Kafka Streams or this package. */
-export interface RecordedOutputs {
+export interface RecordedTopologyOutputs {
   readonly description: string;
   /** The records of each topic. Keys and values are in hex, headers have their name and value. */
   readonly topics: Record<string, [key: Text, value: Text, timestamp: number | null, ...headers: string[]][]>;
@@ -169,7 +169,7 @@ export interface RecordedOutputs {
   readonly coPartitionGroups?: readonly (readonly string[])[];
 }
 
-export interface RecordedGraph extends RecordedOutputs {
+export interface RecordedTopology extends RecordedTopologyOutputs {
   readonly graph: readonly RecordedDslCall[];
   readonly input: readonly InputRow[];
   readonly optimize?: BuilderOptions["optimize"];
@@ -181,7 +181,7 @@ export function runRecordedTopology(
   build: (builder: Builder) => void,
   optimize: BuilderOptions["optimize"] = [],
   { restarts = false }: { readonly restarts?: boolean } = {},
-): RecordedOutputs {
+): RecordedTopologyOutputs {
   const builder = new Builder({ optimize });
   build(builder);
   let driver = test(builder);
@@ -201,7 +201,7 @@ export function runRecordedTopology(
   }
   takeWritten();
   const hex = (part: Uint8Array | string | null): Text => (part === null ? null : Buffer.from(part).toString("hex"));
-  const topics: RecordedOutputs["topics"] = {};
+  const topics: RecordedTopologyOutputs["topics"] = {};
   for (const [topic, records] of [...written].sort()) {
     // The buffered changes of `suppress` have no defined order between keys.
     if (/-(SUPPRESS-STATE-STORE-\d+|name\d+x-store)-changelog$/.test(topic))
@@ -225,9 +225,9 @@ export function runRecordedTopology(
 }
 
 function internalTopics(topology: Topology): string[] {
-  const parts = subTopologiesOf(topology.steps).filter(hasTasks);
+  const parts = splitIntoSubTopologies(topology.steps).filter(subTopologyHasTasks);
   return parts.flatMap((steps, part) => {
-    const { repartition, changelogs } = internalTopicsOf(topology, "app", steps);
+    const { repartition, changelogs } = listInternalTopics(topology, "app", steps);
     return [...repartition, ...changelogs]
       .map(({ name, partitions = "", settings }) => {
         const lines = Object.entries(settings).map(([setting, value]) => `${setting}=${value}`);
@@ -380,7 +380,7 @@ const merge = (one: Text, other: Text): Text => `${one}&${other}`;
 
 function totalOf<RowKey>(
   totals: Aggregations<Text, Text, RowKey>,
-  { op, ...options }: AggregationCall,
+  { op, ...options }: RecordedAggregationCall,
 ): Table<RowKey, Text> {
   switch (op) {
     case "count":
@@ -403,7 +403,7 @@ function cogroupOf(one: Texts, other: Texts, { group }: Cogroup): Cogrouped<Text
 
 function sessionTotalOf(
   totals: SessionAggregations<Text, Text>,
-  { op, ...options }: AggregationCall,
+  { op, ...options }: RecordedAggregationCall,
 ): Table<Windowed<Text>, Text> {
   switch (op) {
     case "count":
@@ -415,7 +415,7 @@ function sessionTotalOf(
   }
 }
 
-function regroupedTotalOf(grouped: GroupedTable<Text, Text>, { op, ...options }: AggregationCall): Rows {
+function regroupedTotalOf(grouped: GroupedTable<Text, Text>, { op, ...options }: RecordedAggregationCall): Rows {
   switch (op) {
     case "count":
       return grouped.count(options).mapValues((count): Text => String(count), types);

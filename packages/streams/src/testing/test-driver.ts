@@ -18,8 +18,8 @@ import type { RecordTypes } from "../records/stream-record.ts";
 import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
 import { InteractiveQueries, type Reader, type View } from "../runtime/queries.ts";
-import { Task, type TaskContext } from "../runtime/task.ts";
-import { MemoryRows } from "../stores/memory/memory-rows.ts";
+import { StreamTask, type StreamTaskContext } from "../runtime/task.ts";
+import { InMemoryStoreRows } from "../stores/memory/memory-rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import { TestClock } from "./test-clock.ts";
 
@@ -56,7 +56,7 @@ export interface TestInput<Key, Value> {
 }
 
 /** Accepts the records of a topic. */
-type Receiver = Pick<Task, "add">;
+type Receiver = Pick<StreamTask, "add">;
 
 export function test(builder: Builder, options: TestOptions = {}): TestDriver {
   checkCall(functions.test, [builder, options]);
@@ -67,12 +67,12 @@ export class TestDriver {
   readonly #topology: Topology;
   readonly #applicationId: string;
   readonly #keepsWritten: boolean;
-  readonly #rows = new Map<string, MemoryRows>();
+  readonly #rows = new Map<string, InMemoryStoreRows>();
   /**
    * All steps share one task, as in Kafka Streams' own driver, so that records with the same timestamp arrive in the
    * same order.
    */
-  readonly #task: Task;
+  readonly #task: StreamTask;
   readonly #globalTables: GlobalTables;
   /** Records for global tables. They are applied after the current record. */
   readonly #globalRecords: TopicRecord[] = [];
@@ -96,14 +96,14 @@ export class TestDriver {
     this.#applicationId = applicationId;
     this.#keepsWritten = keepsWritten;
     this.#clock = new TestClock(startMs);
-    const openRows = (name: string, { groupBytes }: StoreDefinition): MemoryRows => {
+    const openRows = (name: string, { groupBytes }: StoreDefinition): InMemoryStoreRows => {
       const kept = continues === undefined ? undefined : continues.#rows.get(name);
-      const rows = kept ?? new MemoryRows(groupBytes);
+      const rows = kept ?? new InMemoryStoreRows(groupBytes);
       this.#rows.set(name, rows);
       return rows;
     };
     this.#globalTables = new GlobalTables(topology, openRows);
-    const context: TaskContext = {
+    const context: StreamTaskContext = {
       applicationId,
       logger,
       partition: 0,
@@ -116,7 +116,7 @@ export class TestDriver {
       globalTables: this.#globalTables,
     };
     const steps = topology.steps.filter((step) => step.kind !== "global");
-    this.#task = new Task(topology, steps, context);
+    this.#task = new StreamTask(topology, steps, context);
     if (continues !== undefined) this.#goOnBehind(continues);
     // Timers by the clock start now.
     this.#task.runTimers();

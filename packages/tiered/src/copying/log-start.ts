@@ -35,7 +35,7 @@ export function endOffsetOfExpiredSegments(
  * Segments that are unreadable for another reason, such as a lost file of leader epochs or lost records in
  * `__remote_log_metadata`, do not count: a higher start would hide the damage, and delete their objects.
  */
-export function firstStoredOffset({ log, remote }: RemotePartition): number {
+export function firstRetainedRemoteOffset({ log, remote }: RemotePartition): number {
   const readableFrom = remote.startBefore(log.localStartOffset, log);
   if (readableFrom <= log.logStartOffset) return log.logStartOffset;
   const { deletedUpTo } = remote;

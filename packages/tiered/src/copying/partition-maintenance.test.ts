@@ -5,9 +5,9 @@ import { createSimulation, SimulatedBucket } from "@samsa/env/simulated";
 import { segmentObjectKeys } from "../layout/object-names.ts";
 import { RemoteLog } from "../metadata/remote-log.ts";
 import {
+  buildRemoteLogRecordHeaders,
   decodeRemoteLogRecord,
   encodeRemoteLogRecord,
-  headersOfRemoteLogRecord,
   type RemoteLogRecord,
 } from "../metadata/remote-log-record.ts";
 import { remoteSegmentState } from "../metadata/remote-segment.ts";
@@ -28,7 +28,7 @@ test("a remote segment deletion has no effect if it arrives after pending deleti
   bucket.objects.set(segmentObjectKeys("", identity, segment).log, Buffer.of(1));
   const partition = { ...identity, remote: new RemoteLog() };
   const replay = (record: RemoteLogRecord): void => {
-    const decoded = decodeRemoteLogRecord(encodeRemoteLogRecord(record), headersOfRemoteLogRecord(record));
+    const decoded = decodeRemoteLogRecord(encodeRemoteLogRecord(record), buildRemoteLogRecordHeaders(record));
     if (decoded.type !== "partition") partition.remote.replay(decoded);
   };
   const options: RemoteMaintenanceOptions = {

@@ -51,7 +51,7 @@ export async function maintainRemotePartition(
   const steps = new Steps(isOver);
   await steps.run(async () => {
     while (!log.config.remoteLogCopyDisable) {
-      const segment = isOver() ? undefined : await log.openClosedSegment(copiedEndOffset(partition));
+      const segment = isOver() ? undefined : await log.openClosedSegment(endOffsetCopiedToRemote(partition));
       if (segment === undefined) break;
       try {
         await options.beforeCopy(partition);
@@ -134,7 +134,7 @@ class Steps {
 }
 
 /** The end (exclusive) of what retention may delete from the log's files. */
-export function copiedEndOffset({ remote, log }: RemotePartition): number {
+export function endOffsetCopiedToRemote({ remote, log }: RemotePartition): number {
   return remote.endFrom(log.localStartOffset, log);
 }
 
@@ -172,10 +172,10 @@ async function copyOne(
     sizeInBytes: segment.sizeInBytes,
     hasAbortedTransactions: segment.transactionIndex.length > 0,
   };
-  const before = copiedEndOffset(partition);
+  const before = endOffsetCopiedToRemote(partition);
   await write(identity, segmentMetadataRecord(described));
   // All earlier records are known now, perhaps also that the previous leader has copied the segment.
-  if (copiedEndOffset(partition) > before) return;
+  if (endOffsetCopiedToRemote(partition) > before) return;
   const content: ClosedSegment = {
     ...segment,
     read: (target, position) => {

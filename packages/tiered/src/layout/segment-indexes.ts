@@ -58,11 +58,11 @@ function timestampAt(bytes: Buffer, at: number): Int64 {
 }
 
 function countEntries(index: Buffer, entryBytes: number, matches: (at: number) => boolean): number {
-  return countMatchingPrefix(Math.floor(index.length / entryBytes), (entry) => matches(entry * entryBytes));
+  return countLeadingMatches(Math.floor(index.length / entryBytes), (entry) => matches(entry * entryBytes));
 }
 
 /** Returns how many of `count` entries match; those that do come first. */
-export function countMatchingPrefix(count: number, matches: (index: number) => boolean): number {
+export function countLeadingMatches(count: number, matches: (index: number) => boolean): number {
   let low = 0;
   let high = count;
   while (low < high) {

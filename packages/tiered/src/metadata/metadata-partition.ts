@@ -1,5 +1,5 @@
 /** Which partition of `__remote_log_metadata` has the records of a tiered partition, as Apache Kafka chooses it. */
-import { partitionOfKey, uuidToBytes } from "@samsa/protocol";
+import { murmur2PartitionForKey, uuidToBytes } from "@samsa/protocol";
 
 export function remoteLogMetadataPartitionFor(topicId: string, partition: number, partitionCount: number): number {
   const id = uuidToBytes(topicId);
@@ -8,5 +8,5 @@ export function remoteLogMetadataPartitionFor(topicId: string, partition: number
   const hash = [hashOfHalf(8), hashOfHalf(0), partition].reduce((sum, next) => (Math.imul(31, sum) + next) | 0, 1);
   const bytes = Buffer.allocUnsafe(4);
   bytes.writeInt32BE(hash);
-  return partitionOfKey(bytes, partitionCount);
+  return murmur2PartitionForKey(bytes, partitionCount);
 }

@@ -52,7 +52,7 @@ export function encodeRemoteLogRecord({ type, message }: RemoteLogRecord): Buffe
   return writer.toBuffer();
 }
 
-export function headersOfRemoteLogRecord(record: RemoteLogRecord): RecordHeader[] {
+export function buildRemoteLogRecordHeaders(record: RemoteLogRecord): RecordHeader[] {
   const fence = record.type === "update" ? record.fence : undefined;
   return fence === undefined ? [] : [{ key: fenceHeader, value: Buffer.from(fence) }];
 }

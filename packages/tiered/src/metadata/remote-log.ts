@@ -5,7 +5,7 @@
  * log's own history; after an unclean election, the copies of the lost records are not.
  */
 import assert from "node:assert";
-import { countMatchingPrefix } from "../layout/segment-indexes.ts";
+import { countLeadingMatches } from "../layout/segment-indexes.ts";
 import type { RemoteLogRecord } from "./remote-log-record.ts";
 import { type RemoteSegment, remoteSegmentState, type SegmentEpoch } from "./remote-segment.ts";
 
@@ -158,7 +158,7 @@ export class RemoteLog {
 
 /** Returns the index of the first readable segment that ends at or above `offset`. */
 function indexAt(segments: readonly RemoteSegment[], offset: number): number {
-  return countMatchingPrefix(segments.length, (index) => (segments[index]?.endOffset ?? offset) < offset);
+  return countLeadingMatches(segments.length, (index) => (segments[index]?.endOffset ?? offset) < offset);
 }
 
 function segmentOf(message: Extract<RemoteLogRecord, { type: "segment" }>["message"]): RemoteSegment {

@@ -5,7 +5,7 @@
  * Invariant: each part counts when it goes, so an object of any size begins at once and takes its time.
  */
 import type { Clock, ObjectContent, ObjectStore, StoredObject } from "@samsa/env";
-import { Throttle } from "@samsa/log";
+import { ByteRateThrottle } from "@samsa/log";
 
 /** Return the bytes per second. */
 export interface ObjectStoreQuotas {
@@ -17,8 +17,8 @@ export class ThrottledObjectStore implements ObjectStore {
   readonly #store: ObjectStore;
   readonly #clock: Clock;
   readonly #quotas: ObjectStoreQuotas;
-  readonly #copies: Throttle;
-  readonly #reads: Throttle;
+  readonly #copies: ByteRateThrottle;
+  readonly #reads: ByteRateThrottle;
   readonly #waiting = new Set<() => void>();
   #isClosed = false;
 
@@ -26,8 +26,8 @@ export class ThrottledObjectStore implements ObjectStore {
     this.#store = store;
     this.#clock = clock;
     this.#quotas = quotas;
-    this.#copies = new Throttle(clock, { bytesPerSecond: quotas.copies() });
-    this.#reads = new Throttle(clock, { bytesPerSecond: quotas.reads() });
+    this.#copies = new ByteRateThrottle(clock, { bytesPerSecond: quotas.copies() });
+    this.#reads = new ByteRateThrottle(clock, { bytesPerSecond: quotas.reads() });
   }
 
   get location(): string {

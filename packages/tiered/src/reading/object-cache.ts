@@ -4,7 +4,7 @@
  * Invariants: concurrent requests for the same item load it once; the items take at most `bytesMax`, not counting those
  * that are being loaded, by at most `loadsMax` requests.
  */
-export interface CacheItem<T> {
+export interface ObjectCacheEntry<T> {
   readonly value: T;
   readonly sizeInBytes: number;
 }
@@ -13,7 +13,7 @@ export class ObjectCache {
   readonly bytesMax: number;
   readonly #loadsMax: number;
   /** The least recently used item comes first. */
-  readonly #items = new Map<string, CacheItem<unknown>>();
+  readonly #items = new Map<string, ObjectCacheEntry<unknown>>();
   readonly #loading = new Map<string, Promise<void>>();
   readonly #queue: (() => void)[] = [];
   #running = 0;
@@ -41,7 +41,7 @@ export class ObjectCache {
    * Resolves when the item of the first key is here. Unless it is here or on its way, `load` is called, and returns an item
    * for each key. Rejects like `load`.
    */
-  load<T>(keys: readonly string[], load: () => Promise<readonly CacheItem<T>[]>): Promise<void> {
+  load<T>(keys: readonly string[], load: () => Promise<readonly ObjectCacheEntry<T>[]>): Promise<void> {
     const [first = ""] = keys;
     if (this.has(first)) return this.#loading.get(first) ?? Promise.resolve();
     const loading = this.#withLoadSlot(load)
@@ -68,7 +68,7 @@ export class ObjectCache {
     }
   }
 
-  #add(key: string, item: CacheItem<unknown>): void {
+  #add(key: string, item: ObjectCacheEntry<unknown>): void {
     this.#bytes += item.sizeInBytes - (this.#items.get(key)?.sizeInBytes ?? 0);
     this.#items.delete(key);
     this.#items.set(key, item);

@@ -15,22 +15,27 @@ import {
 import {
   type AbortedTransaction,
   emptyReadResult,
+  encodeOpenTransactionsSnapshot,
+  type LocalLogStartState,
   openTransactionsInSnapshot,
   parseEpochEntries,
   type ReadRequest,
   type ReadResult,
-  type StateAfterRemoteLog,
-  snapshotOfOpenTransactions,
 } from "@samsa/log";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { TieredPartition } from "../layout/object-names.ts";
 import { collectAbortedTransactions } from "../layout/segment-indexes.ts";
 import { type RemoteSegment, recoveredSegmentBrokerId } from "../metadata/remote-segment.ts";
-import type { OpenTransactions } from "../recovery/lost-log.ts";
+import type { TransactionsOpenAtSegmentEnd } from "../recovery/lost-log.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 import { RecentRemoteReads } from "./recent-reads.ts";
-import { collectCachedBatches, retryAfterCacheMisses } from "./segment-batches.ts";
-import { CacheMiss, type SegmentStoreOptions, StoredSegment, UnreadableObjectError } from "./stored-segment.ts";
+import { collectCachedBatches, retryUntilCacheLoaded } from "./segment-batches.ts";
+import {
+  PendingCacheLoad,
+  RemoteSegmentReader,
+  type SegmentStoreOptions,
+  UnreadableObjectError,
+} from "./stored-segment.ts";
 import {
   findRemoteOffsetByTimestamp,
   findRemoteOffsetOfMaxTimestamp,
@@ -83,7 +88,7 @@ export class RemoteReader {
     if (this.#clock.monotonicMs() < unreadableUntilMs) return emptyReadResult(errorCode.CORRUPT_MESSAGE);
     try {
       const result = this.#attempt(partition, request);
-      if (!(result instanceof CacheMiss)) return result();
+      if (!(result instanceof PendingCacheLoad)) return result();
       this.#load(partition, request, { first: result, arrived });
       return undefined;
     } catch (error) {
@@ -112,25 +117,28 @@ export class RemoteReader {
   async stateBehind(
     partition: TieredPartition,
     segment: RemoteSegment,
-  ): Promise<Omit<StateAfterRemoteLog, "logStartOffset">> {
-    const stored = new StoredSegment(this.#options, partition, segment);
-    const { epochCheckpoint, producerSnapshot: all } = await retryAfterCacheMisses(() => stored.head());
+  ): Promise<Omit<LocalLogStartState, "logStartOffset">> {
+    const stored = new RemoteSegmentReader(this.#options, partition, segment);
+    const { epochCheckpoint, producerSnapshot: all } = await retryUntilCacheLoaded(() => stored.head());
     const epochs = parseEpochEntries(epochCheckpoint.toString("utf8"));
     const leaderEpochs = epochs.filter(({ startOffset }) => startOffset <= segment.endOffset);
     // A new producer with the id of an old one would be fenced, or its first batch dropped as a duplicate.
-    const producerSnapshot = segment.brokerId === recoveredSegmentBrokerId ? snapshotOfOpenTransactions(all) : all;
+    const producerSnapshot = segment.brokerId === recoveredSegmentBrokerId ? encodeOpenTransactionsSnapshot(all) : all;
     return { offset: segment.endOffset + 1, leaderEpochs, producerSnapshot };
   }
 
   /** Resolves to undefined if the segment is damaged or cannot be decrypted. Rejects with `ObjectStoreError`. */
-  async openTransactions(partition: TieredPartition, segment: RemoteSegment): Promise<OpenTransactions | undefined> {
-    const stored = new StoredSegment(this.#options, partition, segment);
+  async openTransactions(
+    partition: TieredPartition,
+    segment: RemoteSegment,
+  ): Promise<TransactionsOpenAtSegmentEnd | undefined> {
+    const stored = new RemoteSegmentReader(this.#options, partition, segment);
     try {
-      const { manifest, producerSnapshot } = await retryAfterCacheMisses(() => stored.head());
+      const { manifest, producerSnapshot } = await retryUntilCacheLoaded(() => stored.head());
       const { committedLater } = manifest;
       const unknown = committedLater === undefined ? openTransactionsInSnapshot(producerSnapshot) : [];
       return {
-        producerSnapshot: snapshotOfOpenTransactions(producerSnapshot),
+        producerSnapshot: encodeOpenTransactionsSnapshot(producerSnapshot),
         committedLater: committedLater ?? [],
         unknown: unknown.map(({ transactionFirstOffset }) => transactionFirstOffset),
       };
@@ -145,7 +153,7 @@ export class RemoteReader {
   #load(
     partition: RemotePartition,
     request: ReadRequest,
-    { first, arrived }: { readonly first: CacheMiss; readonly arrived: () => void },
+    { first, arrived }: { readonly first: PendingCacheLoad; readonly arrived: () => void },
   ): void {
     const key = keyOf(partition, request);
     const waiting = this.#loading.get(key);
@@ -161,10 +169,10 @@ export class RemoteReader {
     });
   }
 
-  async #loadAll(partition: RemotePartition, request: ReadRequest, first: CacheMiss): Promise<void> {
+  async #loadAll(partition: RemotePartition, request: ReadRequest, first: PendingCacheLoad): Promise<void> {
     const segmentId = partition.remote.at(request.offset, partition.log)?.id;
     let retries = 0;
-    for (let missing: unknown = first; missing instanceof CacheMiss && !this.#isClosed; ) {
+    for (let missing: unknown = first; missing instanceof PendingCacheLoad && !this.#isClosed; ) {
       try {
         await missing.load();
         missing = this.#attempt(partition, request);
@@ -206,7 +214,7 @@ export class RemoteReader {
   }
 
   /** Returns a function that serves the reader, and reads ahead for it. Throws `UnreadableObjectError`. */
-  #attempt(partition: RemotePartition, request: ReadRequest): (() => RemoteReadResult) | CacheMiss {
+  #attempt(partition: RemotePartition, request: ReadRequest): (() => RemoteReadResult) | PendingCacheLoad {
     const { log, remote } = partition;
     let { offset } = request;
     do {
@@ -225,19 +233,19 @@ export class RemoteReader {
     partition: RemotePartition,
     segment: RemoteSegment,
     request: ReadRequest,
-  ): (() => ReadResult) | CacheMiss | undefined {
-    const stored = new StoredSegment(this.#options, partition, segment);
+  ): (() => ReadResult) | PendingCacheLoad | undefined {
+    const stored = new RemoteSegmentReader(this.#options, partition, segment);
     const head = stored.head();
-    if (head instanceof CacheMiss) return head;
+    if (head instanceof PendingCacheLoad) return head;
     const batches = collectCachedBatches(stored, head, request);
-    if (batches instanceof CacheMiss) return batches;
+    if (batches instanceof PendingCacheLoad) return batches;
     const { parts, sizeInBytes, cutShort, endOffset, position } = batches;
     if (parts.length === 0 && cutShort === "segment") return undefined;
     const aborted =
       request.includeAborted === true && parts.length > 0
         ? this.#aborted(partition, { from: request.offset, to: endOffset })
         : [];
-    if (aborted instanceof CacheMiss) return aborted;
+    if (aborted instanceof PendingCacheLoad) return aborted;
     return () => {
       const read = { topicId: partition.topicId, partition: partition.partition, offset: request.offset, endOffset };
       const streak = parts.length === 0 ? 0 : this.#recent.add(read);
@@ -253,7 +261,7 @@ export class RemoteReader {
   #aborted(
     partition: RemotePartition,
     range: { readonly from: number; readonly to: number },
-  ): AbortedTransaction[] | CacheMiss {
+  ): AbortedTransaction[] | PendingCacheLoad {
     const { log, remote } = partition;
     const found: AbortedTransaction[] = [];
     let nextOffset = range.from;
@@ -263,8 +271,8 @@ export class RemoteReader {
       if (segment.startOffset >= log.localStartOffset) break;
       nextOffset = segment.endOffset + 1;
       if (!segment.hasAbortedTransactions) continue;
-      const head = new StoredSegment(this.#options, partition, segment).head();
-      if (head instanceof CacheMiss) return head;
+      const head = new RemoteSegmentReader(this.#options, partition, segment).head();
+      if (head instanceof PendingCacheLoad) return head;
       if (collectAbortedTransactions(head.indexes, { ...range, lastMarker: segment.endOffset }, found)) return found;
     }
     found.push(...log.abortedTransactions(range.from, range.to));

@@ -3,29 +3,33 @@ import type { ReadRequest } from "@samsa/log";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { lookUpPositionOfOffset } from "../layout/segment-indexes.ts";
 import {
-  appendCoalescedBuffer,
-  CacheMiss,
+  appendOrMergeAdjacentBuffer,
   type ManifestAndIndexes,
-  type StoredSegment,
+  PendingCacheLoad,
+  type RemoteSegmentReader,
   UnreadableObjectError,
 } from "./stored-segment.ts";
 
 /** The smallest batch of any message format, with the fields that are read here. */
 const headerBytesMin = 27;
 
-export async function retryAfterCacheMisses<T>(attempt: () => T | CacheMiss): Promise<T> {
+export async function retryUntilCacheLoaded<T>(attempt: () => T | PendingCacheLoad): Promise<T> {
   for (;;) {
     const result = attempt();
-    if (!(result instanceof CacheMiss)) return result;
+    if (!(result instanceof PendingCacheLoad)) return result;
     await result.load();
   }
 }
 
 /** Returns at least the fields up to the last offset. Throws `UnreadableObjectError` if there is no whole batch. */
-export function readBatchHeader(stored: StoredSegment, head: ManifestAndIndexes, position: number): Buffer | CacheMiss {
+export function readBatchHeader(
+  stored: RemoteSegmentReader,
+  head: ManifestAndIndexes,
+  position: number,
+): Buffer | PendingCacheLoad {
   const { sizeInBytes } = stored.segment;
   const header = stored.bytes(head, position, Math.min(sizeInBytes, position + recordBatchHeaderBytes));
-  if (header instanceof CacheMiss) return header;
+  if (header instanceof PendingCacheLoad) return header;
   const batchBytes = header.length < headerBytesMin ? 0 : recordBatch.sizeInBytes(header, 0);
   if (batchBytes < headerBytesMin - 1 || position + batchBytes > sizeInBytes) {
     throw new UnreadableObjectError(`${stored.location} has no batch at position ${position}`);
@@ -44,10 +48,10 @@ interface Batches {
 
 /** Collects whole batches from the one that contains the offset on, as far as they are loaded. */
 export function collectCachedBatches(
-  stored: StoredSegment,
+  stored: RemoteSegmentReader,
   head: ManifestAndIndexes,
   request: ReadRequest,
-): Batches | CacheMiss {
+): Batches | PendingCacheLoad {
   const { sizeInBytes: segmentBytes, endOffset: segmentEnd } = stored.segment;
   const parts: Buffer[] = [];
   let sizeInBytes = 0;
@@ -55,7 +59,7 @@ export function collectCachedBatches(
   let position = lookUpPositionOfOffset(head.indexes, request.offset);
   while (position < segmentBytes) {
     const header = readBatchHeader(stored, head, position);
-    if (header instanceof CacheMiss) return parts.length === 0 ? header : cut("size");
+    if (header instanceof PendingCacheLoad) return parts.length === 0 ? header : cut("size");
     const batchBytes = recordBatch.sizeInBytes(header, 0);
     const lastOffset = lastOffsetOf(header);
     if (lastOffset > segmentEnd) return cut("segment");
@@ -64,8 +68,8 @@ export function collectCachedBatches(
       const isFirst = parts.length === 0 && request.minOneBatch;
       if (sizeInBytes + batchBytes > request.bytesMax && !isFirst) return cut("size");
       const batch = stored.bytes(head, position, position + batchBytes);
-      if (batch instanceof CacheMiss) return parts.length === 0 ? batch : cut("size");
-      appendCoalescedBuffer(parts, batch);
+      if (batch instanceof PendingCacheLoad) return parts.length === 0 ? batch : cut("size");
+      appendOrMergeAdjacentBuffer(parts, batch);
       sizeInBytes += batchBytes;
       endOffset = lastOffset + 1;
     }

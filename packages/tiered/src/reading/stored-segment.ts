@@ -1,12 +1,12 @@
 /**
  * Reads segments from the object store, in ranges that are cached.
  *
- * Functions that return `T | Missing` never wait: what is not in the cache is described by `CacheMiss`, and the caller
+ * Functions that return `T | Missing` never wait: what is not in the cache is described by `PendingCacheLoad`, and the caller
  * decides whether to load it.
  */
 import { messageOf, type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
-import { compression, decompressTask } from "@samsa/protocol/records";
+import { compression, createDecompressionTask } from "@samsa/protocol/records";
 import type { ByteRange } from "../layout/chunk-index.ts";
 import {
   parseSegmentManifest,
@@ -17,10 +17,10 @@ import {
 import { segmentObjectKeys, type TieredPartition } from "../layout/object-names.ts";
 import type { SegmentIndexes } from "../layout/segment-indexes.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
-import type { CacheItem, ObjectCache } from "./object-cache.ts";
+import type { ObjectCache, ObjectCacheEntry } from "./object-cache.ts";
 
 /** Something that has to be loaded before the next attempt. */
-export class CacheMiss {
+export class PendingCacheLoad {
   readonly load: () => Promise<void>;
   constructor(load: () => Promise<void>) {
     this.load = load;
@@ -72,7 +72,7 @@ export interface ReadAheadState {
   readonly shareBytes: number;
 }
 
-export class StoredSegment {
+export class RemoteSegmentReader {
   readonly segment: RemoteSegment;
   readonly #partition: TieredPartition;
   readonly #options: SegmentStoreOptions;
@@ -92,25 +92,26 @@ export class StoredSegment {
     return `${this.#objects.log} in ${this.#options.store.location}`;
   }
 
-  head(): ManifestAndIndexes | CacheMiss {
+  head(): ManifestAndIndexes | PendingCacheLoad {
     const { cache } = this.#options;
     const key = `${this.segment.id}/head`;
     return (
-      cache.use<ManifestAndIndexes>(key) ?? new CacheMiss(() => cache.load([key], async () => [await this.#loadHead()]))
+      cache.use<ManifestAndIndexes>(key) ??
+      new PendingCacheLoad(() => cache.load([key], async () => [await this.#loadHead()]))
     );
   }
 
   /** Returns the bytes of the segment; `to` must not be beyond its end. They are copied if two requests have loaded them. */
-  bytes(head: ManifestAndIndexes, from: number, to: number): Buffer | CacheMiss {
+  bytes(head: ManifestAndIndexes, from: number, to: number): Buffer | PendingCacheLoad {
     const { rangeBytes } = head;
     const first = Math.floor(from / rangeBytes);
     const last = Math.floor((to - 1) / rangeBytes);
     const parts: Buffer[] = [];
     for (let index = first; index <= last; index++) {
       const range = this.#options.cache.use<Buffer>(this.#rangeKey(index));
-      if (range === undefined) return new CacheMiss(() => this.#load(head, index, last));
+      if (range === undefined) return new PendingCacheLoad(() => this.#load(head, index, last));
       const start = index * rangeBytes;
-      appendCoalescedBuffer(parts, range.subarray(Math.max(0, from - start), to - start));
+      appendOrMergeAdjacentBuffer(parts, range.subarray(Math.max(0, from - start), to - start));
     }
     return parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
   }
@@ -160,7 +161,7 @@ export class StoredSegment {
     return stored;
   }
 
-  async #loadHead(): Promise<CacheItem<ManifestAndIndexes>> {
+  async #loadHead(): Promise<ObjectCacheEntry<ManifestAndIndexes>> {
     const objects = this.#objects;
     const manifest = await this.#readable(objects.manifest, async () =>
       parseSegmentManifest((await this.#options.store.get(objects.manifest)).toString("utf8")),
@@ -209,7 +210,7 @@ export class StoredSegment {
     }
   }
 
-  async #loadChunks(head: ManifestAndIndexes, index: number): Promise<CacheItem<Buffer>> {
+  async #loadChunks(head: ManifestAndIndexes, index: number): Promise<ObjectCacheEntry<Buffer>> {
     const { log } = this.#objects;
     const { chunks, isCompressed } = head.manifest;
     const perRange = head.rangeBytes / chunks.chunkBytes;
@@ -233,7 +234,7 @@ export class StoredSegment {
 
   #inflate(chunk: Buffer, bytesMax: number): Promise<Buffer> {
     return new Promise((resolve, reject) => {
-      this.#options.world.threads.run(decompressTask(compression.ZSTD, chunk, bytesMax), (error, result) =>
+      this.#options.world.threads.run(createDecompressionTask(compression.ZSTD, chunk, bytesMax), (error, result) =>
         result === undefined ? reject(error) : resolve(result),
       );
     });
@@ -260,7 +261,7 @@ function isPlain({ manifest }: Pick<ManifestAndIndexes, "manifest">): boolean {
 }
 
 /** Joins neighbours in memory, so that they need not be copied or sent one by one. */
-export function appendCoalescedBuffer(parts: Buffer[], part: Buffer): void {
+export function appendOrMergeAdjacentBuffer(parts: Buffer[], part: Buffer): void {
   const last = parts.at(-1);
   if (last?.buffer === part.buffer && last.byteOffset + last.length === part.byteOffset) {
     parts[parts.length - 1] = Buffer.from(last.buffer, last.byteOffset, last.length + part.length);

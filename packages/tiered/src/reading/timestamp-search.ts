@@ -7,8 +7,8 @@ import { recordBatch } from "@samsa/protocol/records";
 import { lookUpOffsetBeforeTimestamp, lookUpPositionOfOffset } from "../layout/segment-indexes.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
-import { readBatchHeader, retryAfterCacheMisses } from "./segment-batches.ts";
-import { type SegmentStoreOptions, StoredSegment } from "./stored-segment.ts";
+import { readBatchHeader, retryUntilCacheLoaded } from "./segment-batches.ts";
+import { RemoteSegmentReader, type SegmentStoreOptions } from "./stored-segment.ts";
 
 export interface TimestampedOffset {
   readonly offset: number;
@@ -24,7 +24,10 @@ export async function findRemoteOffsetByTimestamp(
 ): Promise<TimestampedOffset | undefined> {
   for (const segment of onlyRemote(partition)) {
     if (segment.maxTimestamp < timestamp) continue;
-    const found = await firstIn(new StoredSegment(options, partition, segment), partition, { timestamp, offset: 0 });
+    const found = await firstIn(new RemoteSegmentReader(options, partition, segment), partition, {
+      timestamp,
+      offset: 0,
+    });
     if (found !== undefined) return found;
   }
   return undefined;
@@ -42,13 +45,13 @@ export async function findRemoteOffsetOfMaxTimestamp(
     const timestamp =
       best === undefined ? timestampMin : segment.startOffset < best.offset ? best.timestamp : after(best.timestamp);
     if (segment.maxTimestamp < timestamp) continue;
-    best = (await newestIn(new StoredSegment(options, partition, segment), partition, timestamp)) ?? best;
+    best = (await newestIn(new RemoteSegmentReader(options, partition, segment), partition, timestamp)) ?? best;
   }
   return best;
 }
 
 async function newestIn(
-  stored: StoredSegment,
+  stored: RemoteSegmentReader,
   partition: RemotePartition,
   timestampMin: Int64,
 ): Promise<TimestampedOffset | undefined> {
@@ -76,26 +79,26 @@ function onlyRemote({ log, remote }: RemotePartition): RemoteSegment[] {
 
 /** All records below `offset` are older than `timestamp`. */
 async function firstIn(
-  stored: StoredSegment,
+  stored: RemoteSegmentReader,
   { log }: RemotePartition,
   { timestamp, offset }: { readonly timestamp: Int64; readonly offset: number },
 ): Promise<TimestampedOffset | undefined> {
   const { segment } = stored;
-  const head = await retryAfterCacheMisses(() => stored.head());
+  const head = await retryUntilCacheLoaded(() => stored.head());
   let position = lookUpPositionOfOffset(
     head.indexes,
     Math.max(offset, log.logStartOffset, lookUpOffsetBeforeTimestamp(head.indexes, timestamp)),
   );
   while (position < segment.sizeInBytes) {
     const from = position;
-    const header = await retryAfterCacheMisses(() => readBatchHeader(stored, head, from));
+    const header = await retryUntilCacheLoaded(() => readBatchHeader(stored, head, from));
     if (recordBatch.baseOffset(header, 0) > segment.endOffset) break;
     position += recordBatch.sizeInBytes(header, 0);
     const isNewEnough = recordBatch.magic(header, 0) !== 2 || recordBatch.maxTimestamp(header, 0) >= timestamp;
     if (!isNewEnough) continue;
     const end = position;
     const found = await log.findInRemoteBatch(
-      await retryAfterCacheMisses(() => stored.bytes(head, from, end)),
+      await retryUntilCacheLoaded(() => stored.bytes(head, from, end)),
       timestamp,
     );
     if (found !== undefined) return found;

@@ -18,7 +18,7 @@ export interface RecoveredLogStart {
 }
 
 /** The transactions that are open at the end of a segment. */
-export interface OpenTransactions {
+export interface TransactionsOpenAtSegmentEnd {
   readonly producerSnapshot: Buffer;
   /** The first offsets of those that are known to be committed. */
   readonly committedLater: readonly number[];
@@ -50,7 +50,7 @@ function historyOf(copied: readonly RemoteSegment[]): SegmentEpoch[] {
   return Array.from(starts, ([epoch, startOffset]) => ({ epoch, startOffset })).reverse();
 }
 
-export interface TransactionMarkerOptions extends Pick<OpenTransactions, "committedLater"> {
+export interface TransactionMarkerOptions extends Pick<TransactionsOpenAtSegmentEnd, "committedLater"> {
   readonly leaderEpoch: number;
   readonly nowMs: number;
 }

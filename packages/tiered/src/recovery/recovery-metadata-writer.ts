@@ -5,7 +5,7 @@
 import { type Clock, type Logger, ObjectStoreError, type Timer } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { leaseDurationMs, leaseRenewalMs, removeBrokerLease, renewBrokerLease } from "./broker-leases.ts";
-import type { StoreAndPrefix } from "./stored-topic-state.ts";
+import type { ObjectStoreLocation } from "./stored-topic-state.ts";
 import {
   formatTopicManifest,
   readTopicManifest,
@@ -14,7 +14,7 @@ import {
   writeTopicManifest,
 } from "./topic-manifest.ts";
 
-export interface RecoveryMetadataWriterOptions extends StoreAndPrefix {
+export interface RecoveryMetadataWriterOptions extends ObjectStoreLocation {
   readonly clusterId: string;
   readonly brokerId: number;
   readonly clock: Clock;

@@ -7,7 +7,7 @@
 import { objectContentFromBytes } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { JsonFieldReader } from "../layout/json-fields.ts";
-import type { StoreAndPrefix } from "./stored-topic-state.ts";
+import type { ObjectStoreLocation } from "./stored-topic-state.ts";
 
 export interface SchemasBackupContent {
   /** The id of the registry's topic. */
@@ -24,7 +24,7 @@ function folderOf(prefix: string, topicId: string): string {
 
 /** Rejects with `ObjectStoreError`. */
 export function writeSchemasBackup(
-  { store, prefix }: StoreAndPrefix,
+  { store, prefix }: ObjectStoreLocation,
   brokerId: number,
   schemas: SchemasBackupContent,
 ): Promise<void> {
@@ -34,7 +34,7 @@ export function writeSchemasBackup(
 
 /** Resolves to the newest copy; undefined if there is none. Rejects with `ObjectStoreError` or `ProtocolError`. */
 export async function readSchemasBackup(
-  { store, prefix }: StoreAndPrefix,
+  { store, prefix }: ObjectStoreLocation,
   topicId: string,
 ): Promise<SchemasBackupContent | undefined> {
   let newest: SchemasBackupContent | undefined;

@@ -6,10 +6,10 @@ import type { SegmentMetadata } from "../layout/manifest.ts";
 import { segmentObjectKeys } from "../layout/object-names.ts";
 import { leaseDurationMs, readNewestLeaseTimeMs } from "./broker-leases.ts";
 import { parseSegmentMetadata } from "./parse-segment-metadata.ts";
-import type { StoredPartition, StoredSegmentName, StoredTopic } from "./stored-topics.ts";
+import type { RemotePartitionListing, RemoteTopicListing, StoredSegmentName } from "./stored-topics.ts";
 import { readTopicManifest, type TopicManifest } from "./topic-manifest.ts";
 
-export interface StoreAndPrefix {
+export interface ObjectStoreLocation {
   readonly store: ObjectStore;
   /** The prefix of all keys. */
   readonly prefix: string;
@@ -25,8 +25,8 @@ export interface RecoverablePartition {
   readonly maxTimestamp: Int64;
 }
 
-export interface StoredTopicState {
-  readonly stored: StoredTopic;
+export interface RemoteTopicState {
+  readonly stored: RemoteTopicListing;
   /** Undefined if the topic was written by Apache Kafka. */
   readonly manifest: TopicManifest | undefined;
   readonly partitions: readonly RecoverablePartition[];
@@ -37,7 +37,10 @@ export interface StoredTopicState {
 export const concurrentReadsMax = 32;
 
 /** Rejects with `ObjectStoreError` or `ProtocolError`. */
-export async function readStoredTopicState(context: StoreAndPrefix, stored: StoredTopic): Promise<StoredTopicState> {
+export async function readRemoteTopicState(
+  context: ObjectStoreLocation,
+  stored: RemoteTopicListing,
+): Promise<RemoteTopicState> {
   const manifest = await readTopicManifest(context.store, context.prefix, stored);
   const partitions: RecoverablePartition[] = [];
   let copiedMs = 0;
@@ -57,7 +60,10 @@ export async function readStoredTopicState(context: StoreAndPrefix, stored: Stor
   return { stored, manifest, partitions, copiedMs };
 }
 
-async function lastSegment(context: StoreAndPrefix, partition: StoredPartition): Promise<SegmentMetadata | undefined> {
+async function lastSegment(
+  context: ObjectStoreLocation,
+  partition: RemotePartitionListing,
+): Promise<SegmentMetadata | undefined> {
   for (const segment of partition.segments.toReversed()) {
     const described = segment.isComplete ? await readSegmentMetadata(context, partition, segment) : undefined;
     if (described !== undefined) return described;
@@ -67,8 +73,8 @@ async function lastSegment(context: StoreAndPrefix, partition: StoredPartition):
 
 /** Resolves to undefined if the manifest is damaged or gone. Rejects with `ObjectStoreError`. */
 export async function readSegmentMetadata(
-  { store, prefix }: StoreAndPrefix,
-  partition: StoredPartition,
+  { store, prefix }: ObjectStoreLocation,
+  partition: RemotePartitionListing,
   segment: StoredSegmentName,
 ): Promise<SegmentMetadata | undefined> {
   const { topic, topicId, partition: index } = partition;
@@ -87,9 +93,9 @@ export async function readSegmentMetadata(
  * Resolves to a sentence if another cluster may still write to the topic. Rejects with `ObjectStoreError` or
  * `ProtocolError`.
  */
-export async function otherClusterWritingError(
-  { store, prefix }: StoreAndPrefix,
-  { manifest, copiedMs }: StoredTopicState,
+export async function findOtherClusterWriteConflict(
+  { store, prefix }: ObjectStoreLocation,
+  { manifest, copiedMs }: RemoteTopicState,
   { clusterId, nowMs }: { readonly clusterId: string; readonly nowMs: number },
 ): Promise<string | undefined> {
   if (manifest?.clusterId === clusterId) return undefined;

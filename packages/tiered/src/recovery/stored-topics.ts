@@ -11,16 +11,16 @@ export interface StoredSegmentName {
   readonly isComplete: boolean;
 }
 
-export interface StoredPartition extends TieredPartition {
+export interface RemotePartitionListing extends TieredPartition {
   /** By offset. */
   readonly segments: readonly StoredSegmentName[];
 }
 
-export interface StoredTopic {
+export interface RemoteTopicListing {
   readonly topic: string;
   readonly topicId: string;
   /** Those with objects, by number. */
-  readonly partitions: readonly StoredPartition[];
+  readonly partitions: readonly RemotePartitionListing[];
 }
 
 /** A store with more has to be searched by topic. */
@@ -29,7 +29,7 @@ const uuid = "[A-Za-z0-9_-]{22}";
 const objectName = new RegExp(`^(.+)-(${uuid})/(\\d{1,10})/(\\d{20})-(${uuid})\\.(log|indexes|rsm-manifest)$`);
 const folderName = new RegExp(`^.+-${uuid}$`);
 
-export interface StoredTopicsQuery {
+export interface RemoteTopicsQuery {
   /** Names of topics, or of their folders: `TOPIC-ID`. Undefined for all. */
   readonly names: readonly string[] | undefined;
   /** Called with the number of objects so far. */
@@ -37,11 +37,11 @@ export interface StoredTopicsQuery {
 }
 
 /** Rejects with `ObjectStoreError`. */
-export async function findStoredTopics(
+export async function listRemoteTopics(
   store: ObjectStore,
   prefix: string,
-  { names, progress }: StoredTopicsQuery,
-): Promise<StoredTopic[]> {
+  { names, progress }: RemoteTopicsQuery,
+): Promise<RemoteTopicListing[]> {
   const found = new Topics();
   let objects = 0;
   for (const begin of beginnings(names)) {
@@ -88,7 +88,7 @@ class Topics {
     });
   }
 
-  sorted(): StoredTopic[] {
+  sorted(): RemoteTopicListing[] {
     return Array.from(this.#byFolder.values(), ({ topic, topicId, partitions }) => ({
       topic,
       topicId,

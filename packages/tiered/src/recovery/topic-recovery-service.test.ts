@@ -7,7 +7,11 @@ import type { RemoteLogRecord } from "../metadata/remote-log-record.ts";
 import { readTieredFixtureFiles } from "../testing/recorded-files.ts";
 import { formatTopicManifest, topicManifestKey } from "./topic-manifest.ts";
 import type { TopicToCreate } from "./topic-recovery.ts";
-import { type RecoveryRequest, type RecoveryResponse, TopicRecoveryService } from "./topic-recovery-service.ts";
+import {
+  type TopicRecoveryRequest,
+  type TopicRecoveryResponse,
+  TopicRecoveryService,
+} from "./topic-recovery-service.ts";
 
 class MemoryStore implements ObjectStore {
   readonly location = "memory";
@@ -57,7 +61,7 @@ async function withStore(
     readonly store: MemoryStore;
     readonly created: TopicToCreate[];
     readonly records: RemoteLogRecord[];
-    readonly recover: (request: Partial<RecoveryRequest>) => Promise<RecoveryResponse>;
+    readonly recover: (request: Partial<TopicRecoveryRequest>) => Promise<TopicRecoveryResponse>;
   }) => Promise<void>,
 ): Promise<void> {
   const simulation = createSimulation({ seed: 1 });
@@ -76,7 +80,7 @@ async function withStore(
     unknownTransactions: async () => [],
     write: async (_, record) => void records.push(record),
   });
-  const recover = async (request: Partial<RecoveryRequest>): Promise<RecoveryResponse> => {
+  const recover = async (request: Partial<TopicRecoveryRequest>): Promise<TopicRecoveryResponse> => {
     for (;;) {
       const response = await recoveries.recover({ names: undefined, validateOnly: false, ...request });
       const isInProgress = response.topics.some(({ state }) => state === "waiting" || state === "recovering");
@@ -86,7 +90,8 @@ async function withStore(
   await simulation.settle(body({ store, created, records, recover }), { eventsMax: 100_000 });
 }
 
-const statesOf = ({ topics }: RecoveryResponse) => topics.map(({ name, state, problem }) => [name, state, problem]);
+const statesOf = ({ topics }: TopicRecoveryResponse) =>
+  topics.map(({ name, state, problem }) => [name, state, problem]);
 
 test("each topic is recovered from remote storage with its next leader epoch, and a rejected topic does not block the others", () =>
   withStore(async ({ created, records, recover }) => {

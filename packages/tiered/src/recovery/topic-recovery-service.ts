@@ -6,19 +6,19 @@ import { type Clock, type Logger, messageOf, ObjectStoreError } from "@samsa/env
 import { forEachConcurrently } from "@samsa/log";
 import { ProtocolError } from "@samsa/protocol";
 import { readSchemasBackup, type SchemasBackupContent } from "./saved-schemas.ts";
-import { otherClusterWritingError, readStoredTopicState, type StoredTopicState } from "./stored-topic-state.ts";
-import { findStoredTopics, type StoredTopic } from "./stored-topics.ts";
+import { findOtherClusterWriteConflict, type RemoteTopicState, readRemoteTopicState } from "./stored-topic-state.ts";
+import { listRemoteTopics, type RemoteTopicListing } from "./stored-topics.ts";
 import { topicManifestKey } from "./topic-manifest.ts";
-import { type RecoveryContext, type RecoveryProgress, recoverTopic } from "./topic-recovery.ts";
+import { recoverTopic, type TopicRecoveryContext, type TopicRecoveryProgress } from "./topic-recovery.ts";
 
-export interface TopicRecoveryServiceOptions extends RecoveryContext {
+export interface TopicRecoveryServiceOptions extends TopicRecoveryContext {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Whether this cluster has the topic, or another one with its name. */
-  readonly existing: (topic: StoredTopic) => "same" | "another" | undefined;
+  readonly existing: (topic: RemoteTopicListing) => "same" | "another" | undefined;
 }
 
-export interface RecoveryRequest {
+export interface TopicRecoveryRequest {
   /** Undefined for all topics in the store. */
   readonly names: readonly string[] | undefined;
   /** Only shows what can be recovered. */
@@ -28,27 +28,27 @@ export interface RecoveryRequest {
 }
 
 /** `present`: this cluster has the topic. */
-export type RecoveryState = "recoverable" | "waiting" | "recovering" | "recovered" | "refused" | "present";
+export type TopicRecoveryState = "recoverable" | "waiting" | "recovering" | "recovered" | "refused" | "present";
 
-export interface TopicRecovery extends RecoveryProgress {
-  state: RecoveryState;
+export interface TopicRecoveryStatus extends TopicRecoveryProgress {
+  state: TopicRecoveryState;
   /** Why it was refused. */
   problem: string | undefined;
   readonly name: string;
-  readonly found: StoredTopicState | undefined;
+  readonly found: RemoteTopicState | undefined;
 }
 
-export interface RecoveryResponse {
+export interface TopicRecoveryResponse {
   /** The store is still being searched. */
   readonly isReading: boolean;
   readonly objectsRead: number;
-  readonly topics: readonly TopicRecovery[];
+  readonly topics: readonly TopicRecoveryStatus[];
   readonly schemas: readonly SchemasBackupContent[];
 }
 
 interface Recovery {
   objectsRead: number;
-  topics: readonly TopicRecovery[] | undefined;
+  topics: readonly TopicRecoveryStatus[] | undefined;
   schemas: readonly SchemasBackupContent[];
   failure: unknown;
   isOver: boolean;
@@ -77,7 +77,7 @@ export class TopicRecoveryService {
   }
 
   /** Rejects with `ObjectStoreError`, or with an `Error` that says why the store cannot be searched. */
-  async recover(request: RecoveryRequest): Promise<RecoveryResponse> {
+  async recover(request: TopicRecoveryRequest): Promise<TopicRecoveryResponse> {
     const { clock } = this.#options;
     const key = JSON.stringify([request.validateOnly, request.includeSchemas, request.names?.toSorted()]);
     const recovery = this.#running.get(key) ?? this.#begin(key, request);
@@ -96,7 +96,7 @@ export class TopicRecoveryService {
     return { isReading: topics === undefined, objectsRead, topics: topics ?? [], schemas };
   }
 
-  #begin(key: string, request: RecoveryRequest): Recovery {
+  #begin(key: string, request: TopicRecoveryRequest): Recovery {
     const nowMs = this.#options.clock.monotonicMs();
     for (const [each, { isOver, requestedMs }] of this.#running)
       if (isOver && nowMs - requestedMs > forgottenMs) this.#running.delete(each);
@@ -117,16 +117,16 @@ export class TopicRecoveryService {
     return recovery;
   }
 
-  async #run(recovery: Recovery, { names, validateOnly, includeSchemas }: RecoveryRequest): Promise<void> {
+  async #run(recovery: Recovery, { names, validateOnly, includeSchemas }: TopicRecoveryRequest): Promise<void> {
     const { store, prefix } = this.#options;
     const progress = (objects: number) => {
       recovery.objectsRead = objects;
     };
-    const stored = await findStoredTopics(store, prefix, { names, progress });
-    const topics: TopicRecovery[] = [];
+    const stored = await listRemoteTopics(store, prefix, { names, progress });
+    const topics: TopicRecoveryStatus[] = [];
     await forEachConcurrently(topicsAtOnce, stored, async (each) => {
       try {
-        const found = await readStoredTopicState(this.#options, each);
+        const found = await readRemoteTopicState(this.#options, each);
         if (found.partitions.length > 0) topics.push(await this.#found(found, stored, names));
       } catch (error) {
         topics.push(refused(each.topic, this.#unreadable(each, error)));
@@ -144,7 +144,7 @@ export class TopicRecoveryService {
     await forEachConcurrently(topicsAtOnce, recoverable, (topic) => this.#recover(topic));
   }
 
-  async #schemasOf(topics: readonly TopicRecovery[]): Promise<SchemasBackupContent[]> {
+  async #schemasOf(topics: readonly TopicRecoveryStatus[]): Promise<SchemasBackupContent[]> {
     const schemas: SchemasBackupContent[] = [];
     for (const topicId of new Set(topics.flatMap(({ found }) => found?.manifest?.schemasTopicId ?? []))) {
       const saved = await readSchemasBackup(this.#options, topicId);
@@ -153,7 +153,7 @@ export class TopicRecoveryService {
     return schemas;
   }
 
-  #unreadable(topic: StoredTopic, error: unknown): string {
+  #unreadable(topic: RemoteTopicListing, error: unknown): string {
     if (error instanceof ObjectStoreError) return error.message;
     if (!(error instanceof ProtocolError)) throw error;
     const manifest = topicManifestKey(this.#options.prefix, topic);
@@ -161,10 +161,10 @@ export class TopicRecoveryService {
   }
 
   async #found(
-    found: StoredTopicState,
-    all: readonly StoredTopic[],
+    found: RemoteTopicState,
+    all: readonly RemoteTopicListing[],
     names: readonly string[] | undefined,
-  ): Promise<TopicRecovery> {
+  ): Promise<TopicRecoveryStatus> {
     const { clusterId, clock, existing } = this.#options;
     const { topic, topicId } = found.stored;
     const result = { name: topic, found, ...noProgress() };
@@ -174,7 +174,7 @@ export class TopicRecoveryService {
     const isNamed = names?.includes(`${topic}-${topicId}`) === true;
     const problem =
       (present === "another" ? "This cluster has another topic with this name: delete it first" : undefined) ??
-      (await otherClusterWritingError(this.#options, found, { clusterId, nowMs: clock.nowMs() })) ??
+      (await findOtherClusterWriteConflict(this.#options, found, { clusterId, nowMs: clock.nowMs() })) ??
       (isAmbiguous && !isNamed
         ? `The store has several topics with this name: recover one of them as ${topic}-${topicId}`
         : undefined);
@@ -182,7 +182,7 @@ export class TopicRecoveryService {
     return { ...result, state, problem };
   }
 
-  async #recover(topic: TopicRecovery): Promise<void> {
+  async #recover(topic: TopicRecoveryStatus): Promise<void> {
     const { logger, store } = this.#options;
     if (topic.found === undefined || this.#isClosed) return;
     topic.state = "recovering";
@@ -201,14 +201,14 @@ export class TopicRecoveryService {
   }
 }
 
-function folderOf({ found }: TopicRecovery): string {
+function folderOf({ found }: TopicRecoveryStatus): string {
   return `${found?.stored.topic}-${found?.stored.topicId}`;
 }
 
-function refused(name: string, problem: string): TopicRecovery {
+function refused(name: string, problem: string): TopicRecoveryStatus {
   return { name, found: undefined, state: "refused", problem, ...noProgress() };
 }
 
-function noProgress(): RecoveryProgress {
+function noProgress(): TopicRecoveryProgress {
   return { segmentsRead: 0, segmentsDamaged: 0, unknownTransactions: [] };
 }

@@ -15,11 +15,11 @@ import type { RemoteLogRecord } from "../metadata/remote-log-record.ts";
 import { recoveredSegmentBrokerId, remoteSegmentState } from "../metadata/remote-segment.ts";
 import {
   concurrentReadsMax,
+  type ObjectStoreLocation,
+  type RemoteTopicState,
   readSegmentMetadata,
-  type StoreAndPrefix,
-  type StoredTopicState,
 } from "./stored-topic-state.ts";
-import type { StoredPartition } from "./stored-topics.ts";
+import type { RemotePartitionListing } from "./stored-topics.ts";
 import { writeTopicManifest } from "./topic-manifest.ts";
 
 export interface TopicToCreate {
@@ -30,18 +30,18 @@ export interface TopicToCreate {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-export interface RecoveryContext extends StoreAndPrefix {
+export interface TopicRecoveryContext extends ObjectStoreLocation {
   readonly clock: Clock;
   readonly clusterId: string;
   /** Resolves to the controller's reason if it refuses the topic. */
   readonly create: (topic: TopicToCreate, options: { readonly validateOnly: boolean }) => Promise<string | undefined>;
   /** Resolves when the record is in `__remote_log_metadata` and was replayed. */
   readonly write: (partition: TieredPartition, record: RemoteLogRecord) => Promise<void>;
-  /** Resolves to `OpenTransactions.unknown` at the end of the partition's written segments. */
+  /** Resolves to `TransactionsOpenAtSegmentEnd.unknown` at the end of the partition's written segments. */
   readonly unknownTransactions: (partition: TieredPartition) => Promise<readonly number[]>;
 }
 
-export interface RecoveryProgress {
+export interface TopicRecoveryProgress {
   segmentsRead: number;
   /** Segments without a valid manifest. */
   segmentsDamaged: number;
@@ -59,9 +59,9 @@ const settingsWithoutManifest = { "remote.storage.enable": "true", "retention.ms
  * `write`.
  */
 export async function recoverTopic(
-  tools: RecoveryContext,
-  { stored, manifest }: StoredTopicState,
-  progress: RecoveryProgress,
+  tools: TopicRecoveryContext,
+  { stored, manifest }: RemoteTopicState,
+  progress: TopicRecoveryProgress,
 ): Promise<string | undefined> {
   const { topic, topicId } = stored;
   const partitions = Math.max(manifest?.partitions ?? 1, (stored.partitions.at(-1)?.partition ?? 0) + 1);
@@ -109,9 +109,9 @@ function epochAt(nowMs: number): number {
 
 /** Returns the segments in the order in which they were copied, and removes what interrupted copies have left. */
 async function readSegments(
-  tools: RecoveryContext,
-  partition: StoredPartition,
-  progress: RecoveryProgress,
+  tools: TopicRecoveryContext,
+  partition: RemotePartitionListing,
+  progress: TopicRecoveryProgress,
 ): Promise<SegmentMetadata[]> {
   const segments: SegmentMetadata[] = [];
   await forEachConcurrently(concurrentReadsMax, partition.segments, async (segment) => {

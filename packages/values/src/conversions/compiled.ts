@@ -18,7 +18,7 @@ export function memoizeByType<T>(compile: (type: Type) => T): (type: Type) => T 
 }
 
 /** Converts the items of a list or the fields of a struct, up to the first misfit. */
-export function convertEach<In, Out>(
+export function convertItemsUntilFailure<In, Out>(
   items: readonly In[],
   convert: (item: In, index: number) => Out | UnconvertibleValue,
   stepOf: (item: In, index: number) => string | number = (_, index) => index,

@@ -9,7 +9,13 @@ import { type DateType, isNestedType, type TimeType, type Type, type UnionType, 
 import { matchFieldIndexes } from "../types/matching-fields.ts";
 import { shortTypeName } from "../types/type-text.ts";
 import { UnconvertibleValue } from "../unconvertible-value.ts";
-import { convertEach, convertMapEntries, memoizeByType, type ScalarType, type ValueConverter } from "./compiled.ts";
+import {
+  convertItemsUntilFailure,
+  convertMapEntries,
+  memoizeByType,
+  type ScalarType,
+  type ValueConverter,
+} from "./compiled.ts";
 import { decoderOfType } from "./decode.ts";
 import { isValidTime } from "./decode-time.ts";
 import { createEncoder, createValuePrinter, withReadableEncodings } from "./encode.ts";
@@ -63,7 +69,7 @@ function nonNullConverter(from: Type, to: Type): ValueConverter | undefined {
   if (!isNestedType(from) && !isNestedType(to)) return scalarConverter(from, to);
   if (from.kind === "list" && to.kind === "list") {
     const convertItem = createConverter(from.items, to.items);
-    return (value) => convertEach(value as Value[], convertItem);
+    return (value) => convertItemsUntilFailure(value as Value[], convertItem);
   }
   if (from.kind === "map" && to.kind === "map") {
     const [convertKey, convertValue] = [createConverter(from.keys, to.keys), createConverter(from.values, to.values)];
@@ -75,7 +81,7 @@ function nonNullConverter(from: Type, to: Type): ValueConverter | undefined {
     return { name, index, convert: createConverter(from.fields[index]?.type ?? type, type) };
   });
   return (value) =>
-    convertEach(
+    convertItemsUntilFailure(
       fields,
       (field) => field.convert((value as Value[])[field.index] ?? null),
       ({ name }) => name,

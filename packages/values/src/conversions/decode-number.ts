@@ -1,6 +1,6 @@
 /** Decodes integers, floats and decimals from any exact form of a number, including its text. */
-import { isExactNumber, isPlainObject } from "../json/exact-number.ts";
-import { decodeTextToBytes, integerOfTwosComplement } from "../scalars/bytes.ts";
+import { isPlainObject, isRawJsonNumber } from "../json/exact-number.ts";
+import { decodeTextToBytes, fromTwosComplement } from "../scalars/bytes.ts";
 import {
   type Decimal,
   decimalDigitsMax,
@@ -23,7 +23,7 @@ const integerDigitsMax = 20;
 function textOfNumber(plain: unknown): string | undefined {
   if (typeof plain === "string") return plain;
   if (typeof plain === "number" || typeof plain === "bigint") return String(plain);
-  return isExactNumber(plain) ? plain.rawJSON : undefined;
+  return isRawJsonNumber(plain) ? plain.rawJSON : undefined;
 }
 
 export function decodeInteger(plain: unknown, kind: IntegerKind): Integer | UnconvertibleValue {
@@ -89,5 +89,5 @@ function ofBytes(plain: unknown, scale: unknown): Decimal | undefined {
   const bytes = typeof plain === "string" ? decodeTextToBytes(plain, "base64") : plain;
   if (!ArrayBuffer.isView(bytes) || bytes.byteLength > decimalDigitsMax / 2) return undefined;
   if (typeof scale !== "number" || !Number.isInteger(scale) || Math.abs(scale) > decimalDigitsMax) return undefined;
-  return { digits: integerOfTwosComplement(bytes as Uint8Array), scale };
+  return { digits: fromTwosComplement(bytes as Uint8Array), scale };
 }

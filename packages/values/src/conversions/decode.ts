@@ -5,7 +5,13 @@ import { decodeTextToBytes } from "../scalars/bytes.ts";
 import { isIntegerKind } from "../scalars/integers.ts";
 import { type BytesType, isNestedType, type MapType, type StructType, type Type, type UnionType } from "../type.ts";
 import { UnconvertibleValue } from "../unconvertible-value.ts";
-import { convertEach, convertMapEntries, memoizeByType, type ScalarType, type ValueDecoder } from "./compiled.ts";
+import {
+  convertItemsUntilFailure,
+  convertMapEntries,
+  memoizeByType,
+  type ScalarType,
+  type ValueDecoder,
+} from "./compiled.ts";
 import { decimalDecoder, decodeFloat, decodeInteger, numericDecoder } from "./decode-number.ts";
 import { timeDecoder } from "./decode-time.ts";
 
@@ -28,7 +34,9 @@ function nonNullDecoder(type: Type, decoders: Decoders, isStrict: boolean): Valu
     case "list": {
       const decodeItem = decoders(type.items);
       return (plain) =>
-        Array.isArray(plain) ? convertEach(plain, decodeItem) : new UnconvertibleValue(plain, "is not a list");
+        Array.isArray(plain)
+          ? convertItemsUntilFailure(plain, decodeItem)
+          : new UnconvertibleValue(plain, "is not a list");
     }
     case "map":
       return mapDecoder(type, decoders);
@@ -138,7 +146,7 @@ function structDecoder(type: StructType, decoders: Decoders, isStrict: boolean):
       : undefined;
     if (unknown !== undefined)
       return new UnconvertibleValue(plain[unknown], "is in a field that the struct does not have", unknown);
-    return convertEach(
+    return convertItemsUntilFailure(
       fields,
       ({ property, decode }) => decode(getOwnField(plain, type.ignoresCase ? spellingIn(plain, property) : property)),
       ({ name }) => name,

@@ -1,8 +1,8 @@
 /** Encodes values of a type into plain values, for printers and codecs. */
-import { exactNumber, setOwnField } from "../json/exact-number.ts";
+import { setOwnField, toRawJsonNumber } from "../json/exact-number.ts";
 import { parseExactJson } from "../json/parse-json.ts";
 import { printUnquotedJson } from "../json/print-json.ts";
-import { bufferOf, toTwosComplement } from "../scalars/bytes.ts";
+import { toBufferView, toTwosComplement } from "../scalars/bytes.ts";
 import { dateOfEpochDay } from "../scalars/calendar.ts";
 import { type Decimal, formatDecimal, parseDecimal } from "../scalars/decimals.ts";
 import { shortestFloat32 } from "../scalars/floats.ts";
@@ -19,7 +19,7 @@ import {
 } from "../type.ts";
 import { mapTypeMembers } from "../types/limit-type-size.ts";
 import { throwIfUnconvertible, UnconvertibleValue } from "../unconvertible-value.ts";
-import { convertEach, memoizeByType, type ScalarType } from "./compiled.ts";
+import { convertItemsUntilFailure, memoizeByType, type ScalarType } from "./compiled.ts";
 
 type Encode = (value: Value) => unknown;
 
@@ -73,7 +73,7 @@ function nonNullEncoder(type: Type): Encode {
   switch (type.kind) {
     case "list": {
       const encodeItem = encoderOf(type.items);
-      return (value) => convertEach(value as Value[], encodeItem);
+      return (value) => convertItemsUntilFailure(value as Value[], encodeItem);
     }
     case "map":
       return mapEncoder(type);
@@ -149,7 +149,8 @@ function scalarEncoder(type: ScalarType): Encode {
     case "bytes": {
       const { encoding } = type;
       const isText = encoding !== undefined && encoding !== "wrapper";
-      return (value) => (isText ? bufferOf(value as Uint8Array).toString(encoding) : bufferOf(value as Uint8Array));
+      return (value) =>
+        isText ? toBufferView(value as Uint8Array).toString(encoding) : toBufferView(value as Uint8Array);
     }
     case "json":
       return type.encoding === "inline" ? parsedJson : (value) => value;
@@ -185,7 +186,7 @@ function fixedDecimalEncoder(scale: number, size: number): Encode {
 function plainDecimal({ digits, scale }: Decimal, encoding: string | undefined, precision?: number): unknown {
   if (encoding === "bytes") return toTwosComplement(digits);
   if (encoding === "message") return { scale, value: toTwosComplement(digits), ...(precision && { precision }) };
-  return encoding === "number" ? exactNumber(formatDecimal(digits, scale)) : formatDecimal(digits, scale);
+  return encoding === "number" ? toRawJsonNumber(formatDecimal(digits, scale)) : formatDecimal(digits, scale);
 }
 
 function isoText(value: Integer, type: DateType | TimeType): string {

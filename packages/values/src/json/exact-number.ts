@@ -1,22 +1,22 @@
 /** JSON numbers that keep their text, such as `1.10` or 2^64. `JSON.stringify` writes them unchanged. */
 
-export interface ExactNumber {
+export interface RawJsonNumber {
   readonly rawJSON: string;
 }
 
 /** Not in TypeScript's declarations yet. */
-const json = JSON as unknown as { rawJSON(text: string): ExactNumber; isRawJSON(value: unknown): boolean };
+const json = JSON as unknown as { rawJSON(text: string): RawJsonNumber; isRawJSON(value: unknown): boolean };
 
 /** Throws SyntaxError if the text is not valid JSON. */
-export const exactNumber = (text: string): ExactNumber => json.rawJSON(text);
+export const toRawJsonNumber = (text: string): RawJsonNumber => json.rawJSON(text);
 
-export const isExactNumber = (value: unknown): value is ExactNumber => json.isRawJSON(value);
+export const isRawJsonNumber = (value: unknown): value is RawJsonNumber => json.isRawJSON(value);
 
 export type PlainObject = Readonly<Record<string, unknown>>;
 
 /** False for lists, bytes, Maps, Dates and exact numbers. It also works for objects of other realms, as in Jest. */
 export function isPlainObject(value: unknown): value is PlainObject {
-  return typeof value === "object" && tagOf(value) === "[object Object]" && !isExactNumber(value);
+  return typeof value === "object" && tagOf(value) === "[object Object]" && !isRawJsonNumber(value);
 }
 
 export const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> => tagOf(value) === "[object Map]";

@@ -4,12 +4,12 @@
  * Invariant: it accepts exactly the texts that `JSON.parse` accepts, up to `nestingMax`. All methods throw SyntaxError.
  */
 import { roundTripsAsDouble } from "../scalars/floats.ts";
-import { exactNumber, setOwnField } from "./exact-number.ts";
+import { setOwnField, toRawJsonNumber } from "./exact-number.ts";
 
 /**
  * `bigint`: integers beyond 2^53 become bigints, and other numbers doubles. `exact`: a number whose text JavaScript
- * would print differently becomes an ExactNumber. `text`: all numbers do. `lossless`: like `bigint`, but a number that
- * a double would round becomes an ExactNumber.
+ * would print differently becomes an RawJsonNumber. `text`: all numbers do. `lossless`: like `bigint`, but a number that
+ * a double would round becomes an RawJsonNumber.
  */
 export type JsonNumberMode = "bigint" | "exact" | "text" | "lossless";
 
@@ -230,8 +230,8 @@ export class JsonScanner {
     const isLong = this.isInteger && !Number.isSafeInteger(value);
     if (numbers === "bigint") return isLong ? BigInt(text) : value;
     if (numbers === "lossless")
-      return isLong ? BigInt(text) : roundTripsAsDouble(value, text) ? value : exactNumber(text);
-    return numbers === "exact" && !isLong && String(value) === text ? value : exactNumber(text);
+      return isLong ? BigInt(text) : roundTripsAsDouble(value, text) ? value : toRawJsonNumber(text);
+    return numbers === "exact" && !isLong && String(value) === text ? value : toRawJsonNumber(text);
   }
 
   #readWord(): boolean | null {

@@ -1,7 +1,7 @@
 /** Prints JSON without the losses of `JSON.stringify`. */
-import { bufferOf } from "../scalars/bytes.ts";
+import { toBufferView } from "../scalars/bytes.ts";
 import { formatFloat } from "../scalars/floats.ts";
-import { isExactNumber, isMap } from "./exact-number.ts";
+import { isMap, isRawJsonNumber } from "./exact-number.ts";
 
 /**
  * Bigints and exact numbers keep their digits, and -0 its sign. NaN and infinities become strings, bytes base64, and a
@@ -17,7 +17,7 @@ function isNative(value: unknown): boolean {
   if (typeof value !== "object") return typeof value === "string" || typeof value === "boolean";
   if (value === null) return true;
   if (Array.isArray(value)) return value.every(isNative);
-  if (Object.getPrototypeOf(value) !== Object.prototype) return isExactNumber(value);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return isRawJsonNumber(value);
   for (const name in value) if (!isNative((value as Record<string, unknown>)[name])) return false;
   return true;
 }
@@ -47,8 +47,8 @@ export function printUnquotedJson(plain: unknown): string {
 
 function printObject(value: object): string {
   if (Array.isArray(value)) return `[${Array.from(value, printValue).join(",")}]`;
-  if (ArrayBuffer.isView(value)) return `"${bufferOf(value).toString("base64")}"`;
-  if (isExactNumber(value)) return value.rawJSON;
+  if (ArrayBuffer.isView(value)) return `"${toBufferView(value).toString("base64")}"`;
+  if (isRawJsonNumber(value)) return value.rawJSON;
   if ("toJSON" in value && typeof value.toJSON === "function") return printJson(value.toJSON());
   let members = "";
   for (const [key, member] of isMap(value) ? value : Object.entries(value)) {

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
-  type Cell,
   JsonScanner,
   type PlainObject,
   parseColumnList,
@@ -11,6 +10,7 @@ import {
   placeholderPredicate,
   printType,
   printTypesHeader,
+  type RowCellValue,
   RowReader,
   rowTypeOfSourceColumns,
   TypesHeaderReader,
@@ -70,7 +70,7 @@ test("RowReader returns the same column values for JSON bytes and objects, and a
     ],
   ];
   for (const [json, expected] of cases) {
-    const rows: [Cell[], Cell[]] = [[], []];
+    const rows: [RowCellValue[], RowCellValue[]] = [[], []];
     reader.readJson(new JsonScanner().reset(Buffer.from(json)), rows[0]);
     reader.readObject(parseExactJson(json) as PlainObject, rows[1]);
     for (const row of rows)

@@ -9,7 +9,7 @@ import { matchFieldIndexes } from "../types/matching-fields.ts";
 import { UnconvertibleValue } from "../unconvertible-value.ts";
 import { unchangedValueMarker } from "./unchanged.ts";
 
-export type Cell = Value | UnconvertibleValue | typeof unchangedValueMarker;
+export type RowCellValue = Value | UnconvertibleValue | typeof unchangedValueMarker;
 
 export interface RowReaderOptions extends DecoderOptions {
   /** From `placeholderPredicate`. Without it no cell is `unchanged`. */
@@ -59,7 +59,7 @@ export class RowReader {
   }
 
   /** Writes one cell for each column, from `row[start]` on. Missing fields are null. */
-  readObject(object: PlainObject, row: Cell[], start = 0): void {
+  readObject(object: PlainObject, row: RowCellValue[], start = 0): void {
     for (const column of this.#columns)
       row[start + column.index] = this.#cell(column, getOwnField(object, column.property));
   }
@@ -68,7 +68,7 @@ export class RowReader {
    * The same for the scanner's next object. `readOther` must read or skip the value of a field without a column. Throws
    * SyntaxError.
    */
-  readJson(scanner: JsonScanner, row: Cell[], start = 0, readOther?: (name: string) => void): void {
+  readJson(scanner: JsonScanner, row: RowCellValue[], start = 0, readOther?: (name: string) => void): void {
     for (let index = 0; index < this.#columns.length; index++) row[start + index] = null;
     for (let more = scanner.enterObject(), position = 0; more; more = scanner.nextMember(), position++) {
       const { name, column } = this.#readMember(scanner, position);
@@ -87,7 +87,7 @@ export class RowReader {
     return member;
   }
 
-  #readCell(scanner: JsonScanner, column: Column): Cell {
+  #readCell(scanner: JsonScanner, column: Column): RowCellValue {
     const kind = column.keepsText ? scanner.nextKind() : undefined;
     if (kind !== "object" && kind !== "array" && kind !== "number")
       return this.#cell(column, scanner.readValue("exact"));
@@ -95,7 +95,7 @@ export class RowReader {
     return kind !== "number" && this.#isPlaceholder?.(parseExactJson(text)) === true ? unchangedValueMarker : text;
   }
 
-  #cell({ name, decode }: Column, plain: unknown): Cell {
+  #cell({ name, decode }: Column, plain: unknown): RowCellValue {
     if (this.#isPlaceholder?.(plain) === true) return unchangedValueMarker;
     const value = decode(plain);
     return value instanceof UnconvertibleValue ? value.within(name) : value;

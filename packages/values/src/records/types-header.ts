@@ -1,6 +1,6 @@
 /** The header `samsa.types`, which carries the types that a record's format cannot express. */
 import { isPlainObject } from "../json/exact-number.ts";
-import { bufferOf } from "../scalars/bytes.ts";
+import { toBufferView } from "../scalars/bytes.ts";
 import { isIntegerKind } from "../scalars/integers.ts";
 import { type Field, isNestedType, type Type } from "../type.ts";
 import { parseType, printType } from "../types/type-text.ts";
@@ -34,7 +34,7 @@ const headerBytesMax = 1 << 20;
 export function parseTypesHeader(header: Uint8Array): RecordTypes | undefined {
   if (header.length > headerBytesMax) return undefined;
   try {
-    const json: unknown = JSON.parse(bufferOf(header).toString());
+    const json: unknown = JSON.parse(toBufferView(header).toString());
     if (!isPlainObject(json) || typeof json.topic !== "string") return undefined;
     const typeOf = (text: unknown): Type | undefined => (typeof text === "string" ? parseType(text) : undefined);
     return {

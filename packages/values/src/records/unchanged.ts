@@ -1,7 +1,7 @@
 /** Debezium's placeholder for a large value that an update has not changed, and that PostgreSQL has not sent. */
 import { isMap, isPlainObject } from "../json/exact-number.ts";
 import { printJson } from "../json/print-json.ts";
-import { bufferOf } from "../scalars/bytes.ts";
+import { toBufferView } from "../scalars/bytes.ts";
 
 /** Stands in a row for the key's previous value. */
 export const unchangedValueMarker: unique symbol = Symbol("unchanged");
@@ -20,7 +20,7 @@ export function placeholderPredicate(placeholder: string = defaultUnavailablePla
   const isPlaceholder = (plain: unknown): boolean => {
     if (typeof plain === "string") return lengths.has(plain.length) && texts.has(plain);
     if (typeof plain !== "object" || plain === null) return false;
-    if (ArrayBuffer.isView(plain)) return bytes.equals(bufferOf(plain));
+    if (ArrayBuffer.isView(plain)) return bytes.equals(toBufferView(plain));
     if (isMap(plain)) return plain.get(placeholder) === placeholder;
     if (isPlainObject(plain)) return plain[placeholder] === placeholder || plain.key === placeholder;
     if (!Array.isArray(plain)) return false;

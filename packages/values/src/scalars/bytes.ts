@@ -1,6 +1,6 @@
 /** Bytes and their texts. `Buffer.from` ignores invalid characters, so texts are validated here. */
 
-export const bufferOf = (view: ArrayBufferView): Buffer =>
+export const toBufferView = (view: ArrayBufferView): Buffer =>
   Buffer.isBuffer(view) ? view : Buffer.from(view.buffer, view.byteOffset, view.byteLength);
 
 /** Returns undefined if the text is not valid. Base64 may have either alphabet, with or without padding. */
@@ -19,8 +19,8 @@ export function toTwosComplement(value: bigint): Buffer {
   return Buffer.from(hex.padStart(length * 2, "0"), "hex");
 }
 
-export function integerOfTwosComplement(bytes: Uint8Array): bigint {
-  return bytes.length === 0 ? 0n : BigInt.asIntN(bytes.length * 8, BigInt(`0x${bufferOf(bytes).toString("hex")}`));
+export function fromTwosComplement(bytes: Uint8Array): bigint {
+  return bytes.length === 0 ? 0n : BigInt.asIntN(bytes.length * 8, BigInt(`0x${toBufferView(bytes).toString("hex")}`));
 }
 
 /** Whether the bytes stay the same on the way through a text. */

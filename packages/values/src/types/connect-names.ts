@@ -32,7 +32,7 @@ const defaultPrecision = 64;
  * Returns undefined if the name says nothing about the type. A Decimal has the encoding `bytes`, as in records; in
  * Connect's `Data` it is `text`.
  */
-export function typeOfConnectName(
+export function typeOfConnectLogicalName(
   name: string | undefined,
   parameters?: Readonly<Record<string, string>>,
 ): Type | undefined {

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { kafkaReleases, levelsOfRelease } from "../../../../packages/metadata/src/features/kafka-releases.ts";
+import { featureLevelsForRelease, kafkaReleases } from "../../../../packages/metadata/src/features/kafka-releases.ts";
 import { type RunResult, run } from "../processes.ts";
 import {
   brokerUnderTest,
@@ -144,7 +144,10 @@ test("feature levels of each release match Kafka's tool, and a feature can be do
   const known = kafkaReleases.filter((release) => release !== "4.4");
   const theirs = await kafka(...known.map((release) => `kafka-features version-mapping --release-version ${release}`));
   for (const [index, release] of known.entries()) {
-    const [metadata, ...others] = Array.from(levelsOfRelease(release) ?? [], ([name, level]) => `${name}=${level}`);
+    const [metadata, ...others] = Array.from(
+      featureLevelsForRelease(release) ?? [],
+      ([name, level]) => `${name}=${level}`,
+    );
     assert.equal([`${metadata} (${release})`, ...others.sort(), "exit 0\n"].join("\n"), theirs[index]);
   }
   assert.equal(await said("features downgrade transaction.version=1"), "transaction.version was downgraded to 1.\n");

@@ -14,7 +14,7 @@ import {
   partitionerNames,
   resolvePartitioner,
 } from "../../../../packages/client/src/producer/partitioners/partitioner.ts";
-import { murmur2, partitionOfKey } from "../../../../packages/protocol/src/murmur2.ts";
+import { murmur2, murmur2PartitionForKey } from "../../../../packages/protocol/src/murmur2.ts";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
 import { javaClient } from "../targets.ts";
@@ -34,7 +34,7 @@ test("100,000 random keys have the hash and the partition that Java gives them",
   const answers = (await run(command, args, { input })).stdout.toString().trimEnd().split("\n");
   assert.equal(answers.length, count);
   for (const [index, key] of keys.entries())
-    assert.equal(`${murmur2(key)} ${partitionOfKey(key, partitions)}`, answers[index], key.toString("hex"));
+    assert.equal(`${murmur2(key)} ${murmur2PartitionForKey(key, partitions)}`, answers[index], key.toString("hex"));
   if (process.env.SAMSA_RECORD === "1") {
     const lines = keys
       .slice(0, recorded)

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { Registry } from "@samsa/registry";
 import type { SchemaType } from "@samsa/registry/schemas";
-import { generateSchemaText, typeOfSchema } from "@samsa/registry/types";
+import { generateSchemaText, schemaToAnnotatedType } from "@samsa/registry/types";
 import {
   createConverter,
   createDecoder,
@@ -66,7 +66,7 @@ async function casesOf(registry: Registry, format: SchemaType, { name, type, val
   const schema = generateSchemaText(format, row, { dialect: "ksqldb", fullName: `${topic}.Row` });
   const method = format === "AVRO" ? "avro" : format === "JSON" ? "json" : "protobuf";
   const codec = await registry[method](`${topic}-value`, schema);
-  const written = typeOfSchema({ schemaType: format, schema, references: [], dependencies: new Map() });
+  const written = schemaToAnnotatedType({ schemaType: format, schema, references: [], dependencies: new Map() });
   return values
     .filter((value) => isPossible(format, type, value))
     .map((value) => {

@@ -8,7 +8,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { createSimulation } from "@samsa/env/simulated";
 import { createSqlServer } from "@samsa/servers/sql";
-import { PlanningEngine, randomFuzzedStatement } from "@samsa/sql/testing";
+import { PlanOnlyTestEngine, randomFuzzedStatement } from "@samsa/sql/testing";
 import { chosenSeed } from "../../../crash/src/random.ts";
 
 const requestCount = Number(process.env.SAMSA_REQUESTS ?? 100_000);
@@ -72,7 +72,7 @@ function usedBytes(): number {
 
 test(`${requestCount} malformed SQL requests each get a response`, async (context) => {
   context.diagnostic(`SAMSA_SEED=${seed}`);
-  const server = createSqlServer({ engine: new PlanningEngine() });
+  const server = createSqlServer({ engine: new PlanOnlyTestEngine() });
   const statuses = new Map<number, number>();
   let firstBytes = 0;
   for (let number = 0; number < requestCount; number++) {

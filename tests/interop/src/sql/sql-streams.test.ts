@@ -7,7 +7,12 @@ import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { type RecordedQuery, randomRecordedQuery, runRecordedQuery, sqlOfRecordedQuery } from "@samsa/sql/testing";
+import {
+  type KafkaStreamsReferenceCase,
+  randomReferenceCase,
+  referenceCaseToSql,
+  runReferenceCase,
+} from "@samsa/sql/testing";
 import { chosenSeed } from "../../../crash/src/random.ts";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
@@ -21,7 +26,7 @@ test(`${queryCount} SQL queries write the same records as equivalent Kafka Strea
   const seed = chosenSeed();
   context.diagnostic(`SAMSA_SEED=${seed}`);
   const { random } = createSimulation({ seed }).world("queries");
-  const questions = Array.from({ length: queryCount }, () => `${JSON.stringify(randomRecordedQuery(random))}\n`);
+  const questions = Array.from({ length: queryCount }, () => `${JSON.stringify(randomReferenceCase(random))}\n`);
   const libraries = [paths.streamsTestDriver, paths.kafkaLibs].map((directory) => join(directory, "*")).join(delimiter);
   const program = join(room, "tools", "RecordQueries.java");
   // Most of the time is the JVM's start, which is faster with only one compiler.
@@ -30,9 +35,9 @@ test(`${queryCount} SQL queries write the same records as equivalent Kafka Strea
   const lines = stdout.toString().trimEnd().split("\n");
   assert.equal(lines.length, queryCount);
   for (const line of lines) {
-    const recorded = JSON.parse(line) as RecordedQuery;
-    const what = `${sqlOfRecordedQuery(recorded.query)}\n${JSON.stringify(recorded.input)}`;
-    assert.deepEqual(await runRecordedQuery(recorded), recorded.output, what);
+    const recorded = JSON.parse(line) as KafkaStreamsReferenceCase;
+    const what = `${referenceCaseToSql(recorded.query)}\n${JSON.stringify(recorded.input)}`;
+    assert.deepEqual(await runReferenceCase(recorded), recorded.output, what);
   }
   if (isRecording) writeFileSync(join(room, "src", "testing", "testdata", "kafka-streams.jsonl"), stdout);
 });

@@ -1,5 +1,5 @@
 /** Diskless nodes with the same id on two hosts, which share a bucket. Each start has an empty disk. */
-import { createNode, type Node } from "@samsa/broker";
+import { createNode, type KafkaNode } from "@samsa/broker";
 import {
   formatSimulatedNode,
   simulatedClientPort,
@@ -34,7 +34,7 @@ const settings = {
 
 export interface RunningDisklessNode {
   readonly host: Host;
-  readonly node: Node;
+  readonly node: KafkaNode;
   readonly directory: DisklessDirectory;
 }
 
@@ -71,7 +71,7 @@ export class DisklessNodes {
   }
 
   /** Starts a node on the first host that is not diskless. */
-  async startOrdinary(): Promise<Node> {
+  async startOrdinary(): Promise<KafkaNode> {
     const [host] = hosts;
     const world = this.simulation.world(host);
     const config = simulatedNodeConfig({

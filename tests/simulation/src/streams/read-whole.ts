@@ -1,6 +1,6 @@
 /** Reads everything in a topic that is visible with read_committed, in the order of each partition. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, type PartitionState } from "@samsa/client/internals";
+import { type ConsumedPartitionState, Deadline } from "@samsa/client/internals";
 
 const learnMsMax = 60_000;
 /** Longer than the transaction timeout. */
@@ -22,7 +22,7 @@ export async function readWholeTopic(kafka: Kafka, topic: string): Promise<ReadR
   const starts = await kafka.admin().records.offsets(places, "earliest");
   const records: ReadRecord[] = [];
   const { promise, resolve, reject } = Promise.withResolvers<void>();
-  const states: PartitionState[] = [];
+  const states: ConsumedPartitionState[] = [];
   const arrived = (): void => {
     try {
       for (const state of states) takeAll(state, records);
@@ -31,7 +31,8 @@ export async function readWholeTopic(kafka: Kafka, topic: string): Promise<ReadR
       reject(error);
     }
   };
-  const outOfRange = ({ name }: PartitionState): void => reject(new Error(`${name} has lost its first records`));
+  const outOfRange = ({ name }: ConsumedPartitionState): void =>
+    reject(new Error(`${name} has lost its first records`));
   const reader = kafka.partitionReader(
     { isolation: "read_committed", maxWaitMs: 100 },
     { arrived, outOfRange, failed: reject },
@@ -56,7 +57,7 @@ export async function readWholeTopic(kafka: Kafka, topic: string): Promise<ReadR
   return records;
 }
 
-function takeAll(state: PartitionState, records: ReadRecord[]): void {
+function takeAll(state: ConsumedPartitionState, records: ReadRecord[]): void {
   while (state.hasReady) {
     const record = state.take();
     if (record?.value == null) continue;
@@ -65,10 +66,10 @@ function takeAll(state: PartitionState, records: ReadRecord[]): void {
   }
 }
 
-function isAtEnd({ hasReady, fetchOffset = 0, lastStableOffset, highWatermark }: PartitionState): boolean {
+function isAtEnd({ hasReady, fetchOffset = 0, lastStableOffset, highWatermark }: ConsumedPartitionState): boolean {
   return !hasReady && highWatermark >= 0 && lastStableOffset === highWatermark && fetchOffset >= highWatermark;
 }
 
-function placeOf({ name, fetchOffset, lastStableOffset, highWatermark }: PartitionState): string {
+function placeOf({ name, fetchOffset, lastStableOffset, highWatermark }: ConsumedPartitionState): string {
   return `${name} is at ${fetchOffset}, the last stable offset at ${lastStableOffset} of ${highWatermark}`;
 }

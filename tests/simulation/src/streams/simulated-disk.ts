@@ -4,7 +4,7 @@
  */
 import type { World } from "@samsa/env";
 import {
-  MemoryState,
+  InMemoryTaskState,
   type StateStorage,
   type StoreDefinition,
   type StoreRows,
@@ -56,7 +56,7 @@ export class SimulatedDisk {
 }
 
 class KeptState implements TaskState {
-  readonly #state = new MemoryState();
+  readonly #state = new InMemoryTaskState();
   readonly #stores = new Map<string, StoreRows>();
   readonly #found: Copy;
   readonly #world: World;

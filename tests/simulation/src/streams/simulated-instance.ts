@@ -3,7 +3,7 @@ import assert from "node:assert";
 import type { World } from "@samsa/env";
 import type { Simulation } from "@samsa/env/simulated";
 import { type Application, KafkaError, StepError, type View } from "@samsa/streams";
-import { runWithWorld } from "@samsa/streams/internals";
+import { runWithStateStorage } from "@samsa/streams/internals";
 import { sleep } from "../cluster/node-faults.ts";
 import type { Guarantee } from "./counted-work.ts";
 import { applicationId, countingApplication, totalsStore } from "./counting-application.ts";
@@ -59,7 +59,7 @@ export class SimulatedInstance {
       startTimeoutMs: 60_000,
       rebalanceTimeoutMs: 10_000,
     };
-    this.#running = runWithWorld(countingApplication(world, hangs), running, this.disk.storage(world));
+    this.#running = runWithStateStorage(countingApplication(world, hangs), running, this.disk.storage(world));
     this.#running
       .then(({ ended }) => ended)
       .catch((error: unknown) => {

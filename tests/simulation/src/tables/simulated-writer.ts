@@ -2,7 +2,13 @@
 import type { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
 import type { Clock, ObjectStore } from "@samsa/env";
-import { FileMetadataStore, jsonOnlyValueReader, TableService, type TopicTable, Warehouse } from "@samsa/lake";
+import {
+  FileMetadataStore,
+  jsonOnlyValueReader,
+  TableService,
+  type TopicTableDefinition,
+  Warehouse,
+} from "@samsa/lake";
 
 const commitIntervalMs = 1000;
 
@@ -15,7 +21,7 @@ export class SimulatedWriter {
   readonly #cluster: SimulatedCluster;
   readonly #nodeId: number;
   readonly #openStore: (clock: Clock) => ObjectStore;
-  #topics: readonly TopicTable[] = [];
+  #topics: readonly TopicTableDefinition[] = [];
   #running: { readonly tables: TableService; readonly kafka: Kafka } | undefined;
   #wasKilled = false;
 

@@ -11,7 +11,7 @@ import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import type { Kafka } from "@samsa/client";
 import { type Logger, silentLogger, sleep, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import { balancerBatchKey, type PartitionMove, parseBalancerBatch } from "@samsa/metadata/balancing";
+import { balancerBatchKey, type PartitionMove, parseBalancerMoveBatch } from "@samsa/metadata/balancing";
 import type { MetadataImage, PartitionImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 import { connect, readUntil, topic, type Written, write } from "../cluster/clients.ts";
@@ -220,7 +220,7 @@ class YearScenario {
 
   get #moves(): readonly PartitionMove[] {
     const clusterWide = this.#image.configurations.properties(configResourceType.broker, "");
-    return parseBalancerBatch(clusterWide.get(balancerBatchKey)).moves;
+    return parseBalancerMoveBatch(clusterWide.get(balancerBatchKey)).moves;
   }
 
   get #isWhole(): boolean {

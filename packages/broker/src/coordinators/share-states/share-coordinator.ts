@@ -19,7 +19,7 @@ import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts
 import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "../coordinator-topic.ts";
-import { compressionOfCode, type GroupCoordinatorOptions } from "../group-coordinator.ts";
+import { compressionTypeFromId, type GroupCoordinatorOptions } from "../group-coordinator.ts";
 import { ShareStateClient } from "./share-state-requests.ts";
 
 const shareStateTopic = "__share_group_state";
@@ -48,7 +48,7 @@ export class ShareCoordinator {
       ...{ clock, random, logger, image },
       serde: shareStateRecordSerde,
       compression: () =>
-        compressionOfCode(configuration.current.number("share.coordinator.state.topic.compression.codec")),
+        compressionTypeFromId(configuration.current.number("share.coordinator.state.topic.compression.codec")),
       commitTimeoutMs: () => configuration.current.number("share.coordinator.write.timeout.ms"),
       // Partition leaders continue from the state that they have read, and what lies before a snapshot is deleted for
       // good.

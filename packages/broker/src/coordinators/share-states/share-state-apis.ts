@@ -7,6 +7,7 @@ import {
   deleteShareState,
   fromShareStateBatches,
   initializeShareState,
+  int64ToOffset,
   readShareState,
   readShareStateSummary,
   type ShareCoordinatorState,
@@ -17,7 +18,6 @@ import {
   type ShareStateSummary,
   type ShareStateWriteRequest,
   type StoredShareState,
-  toSafeOffset,
   toShareStateBatches,
   writeShareState,
 } from "@samsa/coordinator";
@@ -110,7 +110,7 @@ export const initializeShareStateApi: ShareStateApi<
   request: initializeShareGroupStateRequest,
   response: initializeShareGroupStateResponse,
   toPartitionRequest: ({ partition, stateEpoch, startOffset }) => ({ partition, stateEpoch, startOffset }),
-  fromPartitionRequest: ({ stateEpoch, startOffset }) => ({ stateEpoch, startOffset: toSafeOffset(startOffset) }),
+  fromPartitionRequest: ({ stateEpoch, startOffset }) => ({ stateEpoch, startOffset: int64ToOffset(startOffset) }),
   ...errorAlone,
 };
 
@@ -128,7 +128,7 @@ export const readShareStateApi: ShareStateApi<
   toPartitionResponse: ({ batches, ...state }) => ({ ...state, stateBatches: fromShareStateBatches(batches) }),
   fromPartitionResponse: ({ errorCode, stateEpoch, startOffset, stateBatches }) => ({
     ...{ errorCode, stateEpoch },
-    startOffset: toSafeOffset(startOffset),
+    startOffset: int64ToOffset(startOffset),
     batches: toShareStateBatches(stateBatches),
   }),
 };
@@ -147,7 +147,7 @@ export const readShareStateSummaryApi: ShareStateApi<
   toPartitionResponse: ({ finishedCount, ...summary }) => ({ ...summary, deliveryCompleteCount: finishedCount }),
   fromPartitionResponse: ({ errorCode, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount }) => ({
     ...{ errorCode, stateEpoch, leaderEpoch, finishedCount: deliveryCompleteCount },
-    startOffset: toSafeOffset(startOffset),
+    startOffset: int64ToOffset(startOffset),
   }),
 };
 
@@ -166,7 +166,7 @@ export const writeShareStateApi: ShareStateApi<
   }),
   fromPartitionRequest: ({ stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches }) => ({
     ...{ stateEpoch, leaderEpoch, finishedCount: deliveryCompleteCount },
-    startOffset: toSafeOffset(startOffset),
+    startOffset: int64ToOffset(startOffset),
     batches: toShareStateBatches(stateBatches),
   }),
   ...errorAlone,

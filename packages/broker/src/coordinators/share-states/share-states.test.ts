@@ -12,7 +12,7 @@ import { readShareGroupStateRequest } from "@samsa/protocol/messages/read-share-
 import { readShareGroupStateResponse } from "@samsa/protocol/messages/read-share-group-state-response";
 import { writeShareGroupStateRequest } from "@samsa/protocol/messages/write-share-group-state-request";
 import { writeShareGroupStateResponse } from "@samsa/protocol/messages/write-share-group-state-response";
-import { combinedRoles, TestCluster } from "../../node/test-cluster.ts";
+import { brokerAndControllerRoles, TestCluster } from "../../node/test-cluster.ts";
 import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import { simulatedNodeConfig } from "../../simulated/index.ts";
 import { ShareStateClient } from "./share-state-requests.ts";
@@ -39,7 +39,11 @@ function otherStore(cluster: TestCluster): ShareStateClient {
 }
 
 test("share partition state survives a coordinator failover, and pending requests go to the new coordinator", async () => {
-  const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles });
+  const cluster = new TestCluster({
+    1: brokerAndControllerRoles,
+    2: brokerAndControllerRoles,
+    3: brokerAndControllerRoles,
+  });
   await cluster.settle(async () => {
     await cluster.start();
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
@@ -86,7 +90,7 @@ test("share state records before the latest snapshots are deleted, and the state
     "share.coordinator.snapshot.update.records.per.snapshot": "2",
     "share.coordinator.state.topic.prune.interval.ms": "5000",
   };
-  const cluster = new TestCluster({ 1: combinedRoles }, 1, settings);
+  const cluster = new TestCluster({ 1: brokerAndControllerRoles }, 1, settings);
   const startOffset = () => cluster.inspect(1)?.partitions.find(({ topic }) => topic === topicName)?.logStartOffset;
   await cluster.settle(async () => {
     await cluster.start();

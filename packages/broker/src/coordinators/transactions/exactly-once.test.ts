@@ -8,7 +8,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { type Consumer, Kafka, text } from "@samsa/client";
 import { sleep } from "@samsa/env";
-import { combinedRoles, TestCluster } from "../../node/test-cluster.ts";
+import { brokerAndControllerRoles, TestCluster } from "../../node/test-cluster.ts";
 
 const brokers = [1, 2, 3];
 const rounds = 3;
@@ -63,7 +63,10 @@ async function write(kafka: Kafka, round: number): Promise<string[]> {
 }
 
 test(`a transactional consume-produce loop writes each record exactly once despite broker failures (seed ${seed})`, async () => {
-  const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, seed);
+  const cluster = new TestCluster(
+    { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
+    seed,
+  );
   const world = cluster.simulation.world("client");
   await cluster.settle(async () => {
     await cluster.start();

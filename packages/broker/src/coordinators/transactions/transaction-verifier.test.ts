@@ -4,13 +4,17 @@ import { test } from "node:test";
 import { toPartitionSet } from "@samsa/coordinator";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorByCode, errorCode } from "@samsa/protocol";
-import { type TransactionalWrite, TransactionVerifier, type VerificationErrorLookup } from "./transaction-verifier.ts";
+import {
+  type TransactionalWriteToVerify,
+  TransactionVerifier,
+  type VerificationErrorLookup,
+} from "./transaction-verifier.ts";
 
 const waitMsMax = 100;
 const partitions = toPartitionSet([{ name: "t", partitions: [0] }]);
 const producer = { transactionalId: "x", producerId: 7, producerEpoch: 0, partitions };
-const newClient: TransactionalWrite = { ...producer, isAddedHere: true, knowsAbortable: true };
-const oldClient: TransactionalWrite = { ...producer, isAddedHere: false, knowsAbortable: false };
+const newClient: TransactionalWriteToVerify = { ...producer, isAddedHere: true, knowsAbortable: true };
+const oldClient: TransactionalWriteToVerify = { ...producer, isAddedHere: false, knowsAbortable: false };
 
 /**
  * A coordinator that returns the next of `responses`, and the names of the errors that the writes got, in their order.
@@ -34,7 +38,7 @@ function setUp(
     settings: () => ({ isVerified: true, waitMsMax, retryDelayMsMax: 20 }),
   });
   const reported: string[] = [];
-  const write = (name: string, what: TransactionalWrite): void => {
+  const write = (name: string, what: TransactionalWriteToVerify): void => {
     const notify = (admitted: VerificationErrorLookup): void =>
       void reported.push(`${name} ${errorByCode(admitted("t", 0)).name}`);
     void admission.admit(what).then(notify);

@@ -19,7 +19,7 @@ import { backoffMs, type Clock, sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import type { AddPartitionsToTxnClient } from "./add-partitions-requests.ts";
 
-export interface TransactionalWrite extends Omit<TransactionPartitions, "version"> {
+export interface TransactionalWriteToVerify extends Omit<TransactionPartitions, "version"> {
   /** Whether the broker adds the partitions: from Produce 12 and TxnOffsetCommit 5 on. */
   readonly isAddedHere: boolean;
   /** Whether the client knows TRANSACTION_ABORTABLE: from Produce 11 and TxnOffsetCommit 4 on. */
@@ -70,7 +70,7 @@ export class TransactionVerifier {
     this.#options = options;
   }
 
-  admit(write: TransactionalWrite): Promise<VerificationErrorLookup> {
+  admit(write: TransactionalWriteToVerify): Promise<VerificationErrorLookup> {
     const { producerId } = write;
     const pending = this.#pending.get(producerId) ?? { newest: Promise.resolve(), markers: 0 };
     this.#pending.set(producerId, pending);
@@ -95,7 +95,7 @@ export class TransactionVerifier {
     if (pending !== undefined) pending.markers++;
   }
 
-  async #request(write: TransactionalWrite, pending: PendingWrites): Promise<VerificationErrorLookup> {
+  async #request(write: TransactionalWriteToVerify, pending: PendingWrites): Promise<VerificationErrorLookup> {
     if (write.isOpen?.() === true) return admitted;
     if (write.isAddedHere) {
       const error = errorForClient(await this.#add(write), write);
@@ -112,11 +112,11 @@ export class TransactionVerifier {
     return admissionOf(verification, write);
   }
 
-  #leaderEpochsOf({ partitions }: TransactionalWrite): string {
+  #leaderEpochsOf({ partitions }: TransactionalWriteToVerify): string {
     return Array.from(iteratePartitions(partitions), (at) => this.#options.leaderEpochOf(at)).join();
   }
 
-  async #add(write: TransactionalWrite): Promise<number> {
+  async #add(write: TransactionalWriteToVerify): Promise<number> {
     const { clock, settings, coordinator } = this.#options;
     const { waitMsMax, retryDelayMsMax } = settings();
     const deadlineMs = clock.monotonicMs() + waitMsMax;
@@ -128,7 +128,10 @@ export class TransactionVerifier {
   }
 }
 
-function admissionOf(verification: PartitionVerificationResult, write: TransactionalWrite): VerificationErrorLookup {
+function admissionOf(
+  verification: PartitionVerificationResult,
+  write: TransactionalWriteToVerify,
+): VerificationErrorLookup {
   const error = errorForClient(verification.errorCode, write);
   const absent = errorForClient(errorCode.TRANSACTION_ABORTABLE, write);
   return (topic, partition) => (isIn(verification.absent, topic, partition) ? absent : error);
@@ -139,7 +142,7 @@ function isIn(partitions: PartitionSet, topic: string, partition: number): boole
 }
 
 /** For writes, clients know only the old error code of fenced producers, and some do not know TRANSACTION_ABORTABLE. */
-function errorForClient(error: number, { knowsAbortable }: TransactionalWrite): number {
+function errorForClient(error: number, { knowsAbortable }: TransactionalWriteToVerify): number {
   if (error === errorCode.PRODUCER_FENCED) return errorCode.INVALID_PRODUCER_EPOCH;
   const isUnknown = error === errorCode.TRANSACTION_ABORTABLE && !knowsAbortable;
   return isUnknown ? errorCode.INVALID_TXN_STATE : error;

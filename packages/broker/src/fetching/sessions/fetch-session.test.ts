@@ -7,9 +7,9 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import fc from "fast-check";
-import type { Partition, PartitionWaiter } from "../../partitions/partition.ts";
-import { type WaiterEntry, WaiterList } from "../../partitions/waiter-list.ts";
-import type { CachedPartitionState, FetchTarget } from "./fetch-session.ts";
+import type { HostedPartition, PartitionWaiter } from "../../partitions/partition.ts";
+import { WaiterList, type WaiterListEntry } from "../../partitions/waiter-list.ts";
+import type { CachedPartitionState, RequestedFetchPartition } from "./fetch-session.ts";
 import { type FetchContext, FetchSessions } from "./fetch-sessions.ts";
 import { buildTestFetchRequest, type TestFetchRequestOptions } from "./test-fetch-request.ts";
 
@@ -37,11 +37,11 @@ class FakePartition {
     this.resting.delete(replicaId);
   }
 
-  addWaiter(waiter: PartitionWaiter): WaiterEntry<PartitionWaiter> {
+  addWaiter(waiter: PartitionWaiter): WaiterListEntry<PartitionWaiter> {
     return this.watchers.add(waiter);
   }
 
-  removeWaiter(entry: WaiterEntry<PartitionWaiter>): void {
+  removeWaiter(entry: WaiterListEntry<PartitionWaiter>): void {
     this.watchers.remove(entry);
   }
 
@@ -64,9 +64,9 @@ class FakePartition {
   }
 
   /** Reads at most `most` records. */
-  read(target: FetchTarget, isolationLevel: number, most: number): CachedPartitionState {
+  read(target: RequestedFetchPartition, isolationLevel: number, most: number): CachedPartitionState {
     const { highWatermark, lastStableOffset, logStartOffset, logEndOffset } = this.log;
-    const partition = this as unknown as Partition;
+    const partition = this as unknown as HostedPartition;
     const upTo = isolationLevel === readCommitted ? lastStableOffset : highWatermark;
     const offset = Number(target.fetchOffset);
     const isOutside = offset < logStartOffset || offset > highWatermark;
@@ -99,7 +99,7 @@ class FakePartition {
   }
 
   #changed(): void {
-    this.watchers.notifyEach((waiter) => waiter.partitionChanged(this as unknown as Partition));
+    this.watchers.notifyEach((waiter) => waiter.partitionChanged(this as unknown as HostedPartition));
   }
 }
 
@@ -285,7 +285,7 @@ class Everything {
   named(client: Client, isolationLevel: number, most: number): Map<number, number> {
     const named = new Map<number, number>();
     for (const [partition, notified] of this.targets) {
-      const target = { partition, fetchOffset: notified.offset } as FetchTarget;
+      const target = { partition, fetchOffset: notified.offset } as RequestedFetchPartition;
       const result = client.partition(partition).read(target, isolationLevel, most);
       const failing = result.errorCode !== errorCode.NONE;
       const moved =

@@ -10,11 +10,11 @@
  * one that returned records goes to the end.
  */
 import { errorCode, type Int64 } from "@samsa/protocol";
-import type { Partition, PartitionWaiter } from "../../partitions/partition.ts";
-import { type WaiterEntry, WaiterList } from "../../partitions/waiter-list.ts";
+import type { HostedPartition, PartitionWaiter } from "../../partitions/partition.ts";
+import { WaiterList, type WaiterListEntry } from "../../partitions/waiter-list.ts";
 
 /** One partition that a client reads, as last requested. */
-export interface FetchTarget {
+export interface RequestedFetchPartition {
   /** Empty if the request names topics by id and the id is unknown. */
   topic: string;
   readonly topicId: string;
@@ -30,9 +30,9 @@ export interface FetchTarget {
 /** The state of a partition at a read that found too little, as a waiting fetch needs it. */
 export interface DelayedFetchPartition {
   /** One of the targets of the `FetchContext`. */
-  readonly target: FetchTarget;
+  readonly target: RequestedFetchPartition;
   /** Undefined if this node does not host it. */
-  readonly partition: Partition | undefined;
+  readonly partition: HostedPartition | undefined;
   /** The partition's leader epoch at the time of the read. */
   readonly leaderEpoch: number;
   /** The exclusive upper bound of the read. */
@@ -61,7 +61,7 @@ export interface CachedPartitionState extends DelayedFetchPartition {
   readonly sendsElsewhere: boolean;
 }
 
-type HereFetchedState = CachedPartitionState & { readonly partition: Partition };
+type HereFetchedState = CachedPartitionState & { readonly partition: HostedPartition };
 
 /** Notified of changes, possibly in the middle of an append. */
 export interface FetchSessionWaiter {
@@ -70,7 +70,7 @@ export interface FetchSessionWaiter {
   sessionOver(): void;
 }
 
-class SessionTarget implements FetchTarget, PartitionWaiter {
+class SessionTarget implements RequestedFetchPartition, PartitionWaiter {
   topic: string;
   readonly topicId: string;
   readonly partition: number;
@@ -88,14 +88,14 @@ class SessionTarget implements FetchTarget, PartitionWaiter {
    * The watched partition, and its state at that time. There are many targets, so the state is not an object of its
    * own.
    */
-  #watched: Partition | undefined;
+  #watched: HostedPartition | undefined;
   #leaderEpoch = 0;
   #upTo = 0;
   #logEndOffset = 0;
   #appendedBytes = 0;
-  #entry: WaiterEntry<PartitionWaiter> | undefined;
+  #entry: WaiterListEntry<PartitionWaiter> | undefined;
 
-  constructor(session: FetchSession, target: FetchTarget) {
+  constructor(session: FetchSession, target: RequestedFetchPartition) {
     this.#session = session;
     this.topic = target.topic;
     this.topicId = target.topicId;
@@ -125,7 +125,13 @@ class SessionTarget implements FetchTarget, PartitionWaiter {
     });
   }
 
-  update({ fetchOffset, maxBytes, currentLeaderEpoch, lastFetchedEpoch, logStartOffset }: FetchTarget): void {
+  update({
+    fetchOffset,
+    maxBytes,
+    currentLeaderEpoch,
+    lastFetchedEpoch,
+    logStartOffset,
+  }: RequestedFetchPartition): void {
     this.fetchOffset = fetchOffset;
     this.maxBytes = maxBytes;
     this.currentLeaderEpoch = currentLeaderEpoch;
@@ -214,7 +220,7 @@ export class FetchSession {
   }
 
   /** A copy of the due targets in their current state. Unknown topic ids are looked up again. */
-  dueTargets(topicName: (id: string) => string | undefined): readonly FetchTarget[] {
+  dueTargets(topicName: (id: string) => string | undefined): readonly RequestedFetchPartition[] {
     if (this.usesTopicIds) {
       for (const target of this.#due) if (target.topic === "") target.topic = topicName(target.topicId) ?? "";
     }
@@ -225,12 +231,12 @@ export class FetchSession {
    * Adds or updates the targets of a request; all others stay as they were. `permissions` is another object when they
    * have changed, since the response must then name partitions that the client may no longer read.
    */
-  request(targets: readonly FetchTarget[], isolationLevel: number, permissions?: unknown): void {
+  request(targets: readonly RequestedFetchPartition[], isolationLevel: number, permissions?: unknown): void {
     if (isolationLevel !== this.#isolationLevel || permissions !== this.#permissions) this.#markAllDue();
     this.#isolationLevel = isolationLevel;
     this.#permissions = permissions;
     for (const target of targets) {
-      const key = fetchTargetKey(target, this.usesTopicIds);
+      const key = fetchPartitionKey(target, this.usesTopicIds);
       const known = this.#targets.get(key);
       if (known === undefined) {
         const added = new SessionTarget(this, target);
@@ -246,7 +252,7 @@ export class FetchSession {
   /** The client no longer reads these partitions. */
   forget(targets: readonly { readonly topic: string; readonly topicId: string; readonly partition: number }[]): void {
     for (const target of targets) {
-      const key = fetchTargetKey(target, this.usesTopicIds);
+      const key = fetchPartitionKey(target, this.usesTopicIds);
       this.#targets.get(key)?.leave();
       this.#targets.delete(key);
     }
@@ -287,8 +293,8 @@ export class FetchSession {
     return named;
   }
 
-  #targetOf(target: FetchTarget): SessionTarget | undefined {
-    return this.#targets.get(fetchTargetKey(target, this.usesTopicIds));
+  #targetOf(target: RequestedFetchPartition): SessionTarget | undefined {
+    return this.#targets.get(fetchPartitionKey(target, this.usesTopicIds));
   }
 
   /** Called by a `SessionTarget` when the partition that it watches has changed. */
@@ -298,11 +304,11 @@ export class FetchSession {
     this.#waiters.notifyEach((waiter) => waiter.sessionChanged(before));
   }
 
-  addWaiter(waiter: FetchSessionWaiter): WaiterEntry<FetchSessionWaiter> {
+  addWaiter(waiter: FetchSessionWaiter): WaiterListEntry<FetchSessionWaiter> {
     return this.#waiters.add(waiter);
   }
 
-  removeWaiter(entry: WaiterEntry<FetchSessionWaiter>): void {
+  removeWaiter(entry: WaiterListEntry<FetchSessionWaiter>): void {
     this.#waiters.remove(entry);
   }
 
@@ -316,7 +322,7 @@ export class FetchSession {
   }
 }
 
-export function fetchTargetKey(
+export function fetchPartitionKey(
   target: { readonly topic: string; readonly topicId: string; readonly partition: number },
   usesTopicIds: boolean,
 ): string {

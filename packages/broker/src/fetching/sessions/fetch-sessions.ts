@@ -12,7 +12,12 @@ import type { Clock, Random } from "@samsa/env";
 import { errorCode, nextSessionEpoch, zeroUuid } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { cachedFetchPartitionsMax, fetchSessionEvictionMs, fetchSessionPartitionsMax } from "../../limits.ts";
-import { type CachedPartitionState, FetchSession, type FetchTarget, fetchTargetKey } from "./fetch-session.ts";
+import {
+  type CachedPartitionState,
+  FetchSession,
+  fetchPartitionKey,
+  type RequestedFetchPartition,
+} from "./fetch-session.ts";
 
 /** A resolved fetch request. */
 export interface FetchContext {
@@ -21,7 +26,7 @@ export interface FetchContext {
   /** The number of partitions that the fetch covers. */
   readonly size: number;
   /** The targets to read, in their current state. In a session, only those that may have something new. */
-  readonly targets: readonly FetchTarget[];
+  readonly targets: readonly RequestedFetchPartition[];
   /** The session that may add targets while the fetch waits. */
   readonly session: FetchSession | undefined;
   /**
@@ -93,7 +98,7 @@ export class FetchSessions {
       this.#end(sessionId);
       if (sessionEpoch === finalEpoch) return sessionless(targets);
       const { isolationLevel } = request;
-      return this.#fullContext(targets, { usesTopicIds, isolationLevel, replicaId: replicaIdOfFetch(request) });
+      return this.#fullContext(targets, { usesTopicIds, isolationLevel, replicaId: readFetchReplicaId(request) });
     }
     const session = this.#sessions.get(sessionId);
     if (session === undefined) return failed(errorCode.FETCH_SESSION_ID_NOT_FOUND);
@@ -124,7 +129,7 @@ export class FetchSessions {
     this.#sessions.delete(sessionId);
   }
 
-  #fullContext(targets: readonly FetchTarget[], kind: SessionKind): FetchContext {
+  #fullContext(targets: readonly RequestedFetchPartition[], kind: SessionKind): FetchContext {
     return {
       error: errorCode.NONE,
       size: targets.length,
@@ -196,7 +201,7 @@ function mayReplace(session: FetchSession, privileged: boolean, size: number): b
   return size > session.size;
 }
 
-export function replicaIdOfFetch(request: FetchRequest): number {
+export function readFetchReplicaId(request: FetchRequest): number {
   return request.replicaId === -1 ? request.replicaState.replicaId : request.replicaId;
 }
 
@@ -209,8 +214,8 @@ function requestedTargets(
   request: FetchRequest,
   usesTopicIds: boolean,
   topicName: (id: string) => string | undefined,
-): FetchTarget[] {
-  const targets: FetchTarget[] = [];
+): RequestedFetchPartition[] {
+  const targets: RequestedFetchPartition[] = [];
   for (const { topic, topicId, partitions } of request.topics) {
     const name = usesTopicIds ? (topicName(topicId) ?? "") : topic;
     for (const partition of partitions) {
@@ -227,7 +232,7 @@ function requestedTargets(
     }
   }
   if (targets.length < 2 || !namesTwice(request, usesTopicIds)) return targets;
-  return [...new Map(targets.map((target) => [fetchTargetKey(target, usesTopicIds), target])).values()];
+  return [...new Map(targets.map((target) => [fetchPartitionKey(target, usesTopicIds), target])).values()];
 }
 
 /** Whether a topic, or a partition within a topic, is named twice. */
@@ -252,7 +257,7 @@ function forgotten({ topic, topicId, partitions }: Forgotten) {
   return partitions.map((partition) => ({ topic, topicId, partition }));
 }
 
-function sessionless(targets: readonly FetchTarget[]): FetchContext {
+function sessionless(targets: readonly RequestedFetchPartition[]): FetchContext {
   return {
     error: errorCode.NONE,
     size: targets.length,

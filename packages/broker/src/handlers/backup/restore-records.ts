@@ -11,10 +11,10 @@ import { type RestoreRecordsRequest, restoreRecordsRequest } from "@samsa/protoc
 import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
 import { iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
 import { clusterResource } from "../../authorization/authorizer.ts";
-import type { Partition } from "../../partitions/partition.ts";
+import type { HostedPartition } from "../../partitions/partition.ts";
 import { defineHandler } from "../handler.ts";
 import { DelayedProduce } from "../records/delayed-produce.ts";
-import { storeLogStartOffsets } from "../records/store-log-start-offsets.ts";
+import { persistDisklessLogStartOffsets } from "../records/store-log-start-offsets.ts";
 
 export const restoreRecordsHandler = defineHandler({
   name: "RESTORE_RECORDS",
@@ -45,12 +45,17 @@ export const restoreRecordsHandler = defineHandler({
     }
     if (error === errorCode.NONE && request.logStartOffset >= 0)
       error =
-        (await finish(partition, request)) || (await storeLogStartOffsets({ partitions, world }, request.timeoutMs));
+        (await finish(partition, request)) ||
+        (await persistDisklessLogStartOffsets({ partitions, world }, request.timeoutMs));
     exchange.respond({ errorCode: error });
   },
 });
 
-async function append(partition: Partition, request: RestoreRecordsRequest, owner: SharedBuffer): Promise<number> {
+async function append(
+  partition: HostedPartition,
+  request: RestoreRecordsRequest,
+  owner: SharedBuffer,
+): Promise<number> {
   const { log } = partition;
   await log.whenWritten();
   const error = partition.checkLeader(-1);
@@ -64,7 +69,7 @@ async function append(partition: Partition, request: RestoreRecordsRequest, owne
 }
 
 /** Returns the batches above the end of the log, with the leader's epoch; undefined if an offset is invalid. */
-function missingBatches(batches: Buffer, { log, leaderEpoch }: Partition): Buffer | undefined {
+function missingBatches(batches: Buffer, { log, leaderEpoch }: HostedPartition): Buffer | undefined {
   let skippedBytes = 0;
   let isMissing = false;
   try {
@@ -80,7 +85,7 @@ function missingBatches(batches: Buffer, { log, leaderEpoch }: Partition): Buffe
   return batches.subarray(skippedBytes);
 }
 
-async function finish({ log }: Partition, { logStartOffset }: RestoreRecordsRequest): Promise<number> {
+async function finish({ log }: HostedPartition, { logStartOffset }: RestoreRecordsRequest): Promise<number> {
   try {
     await log.incrementLogStartOffset(Number(logStartOffset));
   } catch {

@@ -7,7 +7,7 @@
  * created there later.
  */
 import { FileSystemError } from "@samsa/env";
-import { hasFutureDirectoryName, LogDirectoryError } from "@samsa/log";
+import { fitsFutureDirectoryName, LogDirectoryError } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import {
   type AlterReplicaLogDirsRequest,
@@ -66,7 +66,7 @@ function oncePerPartition({ dirs }: AlterReplicaLogDirsRequest): RequestedMove[]
 
 async function move(services: NodeServices, { topic, partitionIndex, path }: RequestedMove): Promise<number> {
   const { partitions } = services;
-  if (!hasFutureDirectoryName(topic, partitionIndex)) return errorCode.INVALID_TOPIC_EXCEPTION;
+  if (!fitsFutureDirectoryName(topic, partitionIndex)) return errorCode.INVALID_TOPIC_EXCEPTION;
   const target = partitions.store.directories.find((directory) => directory.path === path);
   if (target === undefined) return errorCode.LOG_DIR_NOT_FOUND;
   if (target.state === "offline") return errorCode.KAFKA_STORAGE_ERROR;

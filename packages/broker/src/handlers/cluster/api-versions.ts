@@ -5,7 +5,7 @@
  * is 0; 5: the cluster and node that the client expects (KIP-1242). The response is built from the listener's handler
  * table, so it shows exactly what is served.
  */
-import { apiVersionsCodec, pendingLoginUsername, verifyForwardedFor } from "@samsa/client/connections";
+import { apiVersionsCodec, usernameBeforeLogin, verifyForwardedFor } from "@samsa/client/connections";
 import { supportedFeatures } from "@samsa/metadata";
 import { normalizeHostAddress } from "@samsa/metadata/acls";
 import { apiKey, errorCode } from "@samsa/protocol";
@@ -13,7 +13,7 @@ import type { ApiVersionsRequest } from "@samsa/protocol/messages/api-versions-r
 import { type ApiVersionsResponse, apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import { hasMetricSubscriptions } from "../../telemetry/metric-subscriptions.ts";
 import type { ClientConnection } from "../client-connection.ts";
-import { decodeRequest, RequestExchange, type RequestHandler } from "../handler.ts";
+import { decodeRequest, type RequestHandler, RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const lowestVersion = 0;
@@ -35,13 +35,13 @@ export const apiVersionsHandler: RequestHandler = {
     const { apiVersion } = slot.header;
     if (apiVersion < lowestVersion || apiVersion > highestVersion) {
       const empty = { clientSoftwareName: "", clientSoftwareVersion: "", clusterId: null, nodeId: -1 };
-      const exchange = new RequestExchange(slot, empty, apiVersionsResponse);
+      const exchange = new RequestResponseExchange(slot, empty, apiVersionsResponse);
       exchange.respondInVersion(0, { errorCode: errorCode.UNSUPPORTED_VERSION, apiKeys: [ownRow] });
       return;
     }
     const request = decodeRequest(slot, apiVersionsCodec);
     if (request === undefined) return;
-    const exchange = new RequestExchange(slot, request, apiVersionsResponse);
+    const exchange = new RequestResponseExchange(slot, request, apiVersionsResponse);
     if (apiVersion >= softwareVersion) {
       const { clientSoftwareName: name, clientSoftwareVersion: version } = request;
       if (!softwareName.test(name) || !softwareName.test(version)) {
@@ -60,7 +60,7 @@ export const apiVersionsHandler: RequestHandler = {
       const { cluster } = services.partitions.visible;
       const address = verifyForwardedFor(
         request.forwardedFor,
-        pendingLoginUsername,
+        usernameBeforeLogin,
         (nodeId) => cluster.broker(nodeId)?.incarnationId,
       );
       if (address === undefined) {
@@ -79,7 +79,7 @@ export const apiVersionsHandler: RequestHandler = {
  * its bootstrap servers. Controllers do not check, as in Kafka.
  */
 function identityError(
-  { request: { clusterId, nodeId }, connection }: RequestExchange<ApiVersionsRequest, ApiVersionsResponse>,
+  { request: { clusterId, nodeId }, connection }: RequestResponseExchange<ApiVersionsRequest, ApiVersionsResponse>,
   { clusterId: ownClusterId, config }: NodeServices,
 ): number {
   if ((clusterId === null) !== (nodeId === -1)) return errorCode.INVALID_REQUEST;
@@ -90,7 +90,7 @@ function identityError(
 
 const ownRow = { apiKey: apiKey.API_VERSIONS, minVersion: lowestVersion, maxVersion: highestVersion };
 
-function describeListener(exchange: RequestExchange<unknown, ApiVersionsResponse>, services: NodeServices) {
+function describeListener(exchange: RequestResponseExchange<unknown, ApiVersionsResponse>, services: NodeServices) {
   const { connection, version } = exchange;
   const { features, provenance } = services.partitions.visible;
   const shown = supportedFeatures.filter(

@@ -11,7 +11,7 @@ import type { DescribeClusterRequest } from "@samsa/protocol/messages/describe-c
 import type { DescribeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
 import { authorizedClusterOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
 import { clusterResource } from "../../authorization/authorizer.ts";
-import { defineHandler, type RequestExchange } from "../handler.ts";
+import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const endpointType = { broker: 1, controller: 2 } as const;
@@ -60,7 +60,7 @@ export const describeClusterHandler = defineHandler({
   },
 });
 
-type DescribeClusterExchange = RequestExchange<DescribeClusterRequest, DescribeClusterResponse>;
+type DescribeClusterExchange = RequestResponseExchange<DescribeClusterRequest, DescribeClusterResponse>;
 
 function endpointTypeError({ request, connection, version }: DescribeClusterExchange) {
   if (version < endpointTypeVersion && connection.role === "broker") return undefined;

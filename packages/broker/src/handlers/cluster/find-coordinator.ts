@@ -14,7 +14,7 @@ import {
 import { authorizationErrors, clusterResource, type RequiredPermission } from "../../authorization/authorizer.ts";
 import type { CoordinatorTopic } from "../../coordinators/coordinator-topic.ts";
 import { reachableBrokers } from "../../topics/topic-description.ts";
-import { defineHandler, type RequestExchange } from "../handler.ts";
+import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const keyType = { group: 0, transaction: 1, share: 2 } as const;
@@ -67,7 +67,7 @@ function topicOf(type: number, services: NodeServices): CoordinatorTopic | undef
   }
 }
 
-type FindCoordinatorExchange = RequestExchange<FindCoordinatorRequest, FindCoordinatorResponse>;
+type FindCoordinatorExchange = RequestResponseExchange<FindCoordinatorRequest, FindCoordinatorResponse>;
 
 function keyError({ request, version, connection }: FindCoordinatorExchange, key: string): number {
   const isShare = request.keyType === keyType.share;

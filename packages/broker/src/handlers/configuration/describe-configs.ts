@@ -29,7 +29,7 @@ import {
 } from "@samsa/protocol/messages/describe-configs-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { aclResourceOfConfig } from "../../authorization/configuration-access.ts";
-import { unknownTopicError } from "../../topics/unknown-topic.ts";
+import { unknownTopicErrorCode } from "../../topics/unknown-topic.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 import { describeLoggerLevels } from "./logger-levels.ts";
@@ -164,7 +164,7 @@ function overridesOf({ resourceType: type, resourceName: name }: Resource, { par
 function topicConfigs(topic: string, broker: BrokerConfig, services: NodeServices): Described {
   const { topics, configurations } = services.partitions.visible;
   if (topics.topic(topic) === undefined) {
-    return { errorCode: unknownTopicError(topic), errorMessage: invalidTopicNameReason(topic) ?? "" };
+    return { errorCode: unknownTopicErrorCode(topic), errorMessage: invalidTopicNameReason(topic) ?? "" };
   }
   return { configs: describeTopicConfigs(configurations.properties(configResourceType.topic, topic), broker) };
 }

@@ -12,20 +12,20 @@ import type { EnvelopeResponse } from "@samsa/protocol/messages/envelope-respons
 import { unwrapEnvelopeResponse } from "../../controller-channel/envelope.ts";
 import { isNotControllerResponse } from "../../controller-channel/not-controller.ts";
 import type { ClientConnection } from "../client-connection.ts";
-import type { RequestExchange, RequestHandler, RequestSlot } from "../handler.ts";
+import type { PipelinedRequest, RequestHandler, RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const lengthBytes = 4;
 
 export interface EnvelopedRequestOptions {
-  readonly exchange: RequestExchange<EnvelopeRequest, EnvelopeResponse>;
+  readonly exchange: RequestResponseExchange<EnvelopeRequest, EnvelopeResponse>;
   readonly header: RequestHeader;
   readonly client: ForwardedClient;
   readonly handler: RequestHandler;
   readonly services: NodeServices;
 }
 
-export class EnvelopedRequest implements RequestSlot {
+export class EnvelopedRequest implements PipelinedRequest {
   readonly header: RequestHeader;
   readonly frame: SharedBuffer;
   readonly connection: ClientConnection;

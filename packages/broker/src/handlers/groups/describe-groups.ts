@@ -11,7 +11,7 @@ import { type DescribeGroupsResponse, describeGroupsResponse } from "@samsa/prot
 import { authorizedGroupOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
-import { defineHandler, type RequestExchange } from "../handler.ts";
+import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 export const describeGroupsHandler = defineHandler({
@@ -27,7 +27,7 @@ export const describeGroupsHandler = defineHandler({
 });
 
 async function describe(
-  exchange: RequestExchange<DescribeGroupsRequest, DescribeGroupsResponse>,
+  exchange: RequestResponseExchange<DescribeGroupsRequest, DescribeGroupsResponse>,
   groupId: string,
   { groups }: NodeServices,
 ): Promise<DescribedGroup> {

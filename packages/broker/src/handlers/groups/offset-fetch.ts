@@ -17,10 +17,10 @@ import { type OffsetFetchResponse, offsetFetchResponse } from "@samsa/protocol/m
 import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
-import { defineHandler, type RequestExchange } from "../handler.ts";
+import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
-type OffsetFetchExchange = RequestExchange<OffsetFetchRequest, OffsetFetchResponse>;
+type OffsetFetchExchange = RequestResponseExchange<OffsetFetchRequest, OffsetFetchResponse>;
 type FetchedTopic = FetchedOffsets["topics"][number];
 
 const groupErrorVersion = 2;

@@ -5,7 +5,7 @@
 import { apiKey, type RequestHeader } from "@samsa/protocol";
 import { saslAuthenticateResponse } from "@samsa/protocol/messages/sasl-authenticate-response";
 import { LoginRefusedError } from "../../logins/conversation.ts";
-import { effectiveListenerLogins } from "../../logins/login-conversation.ts";
+import { effectiveListenerSaslConfig } from "../../logins/login-conversation.ts";
 import type { RequestHandler } from "../handler.ts";
 import { refuseLogin } from "./refuse-login.ts";
 
@@ -29,7 +29,7 @@ export const rawSaslFrameHandler: RequestHandler = {
   advertisedLowestVersion: 0,
   async begin(slot, services) {
     const { connection, frame } = slot;
-    const { reauthMsMax } = effectiveListenerLogins(services.configuration.current, connection.listenerName);
+    const { reauthMsMax } = effectiveListenerSaslConfig(services.configuration.current, connection.listenerName);
     try {
       const { response = Buffer.alloc(0) } = (await connection.login?.respond(frame.bytes, reauthMsMax)) ?? {};
       const length = Buffer.alloc(lengthBytes);

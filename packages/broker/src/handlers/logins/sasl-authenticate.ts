@@ -9,7 +9,7 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import { saslAuthenticateResponse } from "@samsa/protocol/messages/sasl-authenticate-response";
 import { LoginRefusedError } from "../../logins/conversation.ts";
-import { effectiveListenerLogins } from "../../logins/login-conversation.ts";
+import { effectiveListenerSaslConfig } from "../../logins/login-conversation.ts";
 import { defineHandler, type RequestHandler } from "../handler.ts";
 import { refuseLogin } from "./refuse-login.ts";
 
@@ -27,7 +27,7 @@ export const saslAuthenticateHandler: RequestHandler = defineHandler({
       exchange.respond({ errorCode: errorCode.ILLEGAL_SASL_STATE, errorMessage });
       return;
     }
-    const { reauthMsMax } = effectiveListenerLogins(services.configuration.current, listenerName);
+    const { reauthMsMax } = effectiveListenerSaslConfig(services.configuration.current, listenerName);
     try {
       const { response: authBytes, sessionMs: sessionLifetimeMs } = await login.respond(
         request.authBytes,

@@ -8,7 +8,7 @@ import { delegationTokenSecretKey } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-request";
 import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-response";
-import { createSaslConversation, effectiveListenerLogins } from "../../logins/login-conversation.ts";
+import { createSaslConversation, effectiveListenerSaslConfig } from "../../logins/login-conversation.ts";
 import { defineHandler, type RequestHandler } from "../handler.ts";
 import { refuseLogin } from "./refuse-login.ts";
 
@@ -26,7 +26,7 @@ export const saslHandshakeHandler: RequestHandler = defineHandler({
       return;
     }
     const { configuration, partitions, tokenChecks, world } = services;
-    const logins = effectiveListenerLogins(configuration.current, listenerName);
+    const logins = effectiveListenerSaslConfig(configuration.current, listenerName);
     const mechanisms = [...logins.mechanisms];
     const mechanism = mechanisms.find((each) => each === request.mechanism);
     if (mechanism === undefined) {

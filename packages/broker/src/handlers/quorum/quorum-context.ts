@@ -1,10 +1,10 @@
 /** How a request of another controller, or of a broker that follows the metadata log, has arrived. */
 import type { QuorumRequestContext } from "@samsa/raft";
-import type { RequestExchange } from "../handler.ts";
+import type { RequestResponseExchange } from "../handler.ts";
 
 export function quorumRequestContext({
   connection,
   version,
-}: Pick<RequestExchange<unknown, unknown>, "connection" | "version">): QuorumRequestContext {
+}: Pick<RequestResponseExchange<unknown, unknown>, "connection" | "version">): QuorumRequestContext {
   return { listenerName: connection.listenerName, version };
 }

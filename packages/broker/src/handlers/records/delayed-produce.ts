@@ -6,10 +6,10 @@
 import type { Clock, Timer } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import type { OffsetWaiter } from "../../partitions/offset-waits.ts";
-import type { Partition } from "../../partitions/partition.ts";
+import type { HostedPartition } from "../../partitions/partition.ts";
 
 interface Awaited {
-  readonly partition: Partition;
+  readonly partition: HostedPartition;
   readonly wait: OffsetWaiter;
   readonly done: (error: number) => void;
 }
@@ -26,7 +26,7 @@ export class DelayedProduce {
   }
 
   /** `isOnlyForMove`: the records have `acks=1`, and wait only because the leader moves. */
-  add(partition: Partition, endOffset: number, done: (error: number) => void, isOnlyForMove = false): void {
+  add(partition: HostedPartition, endOffset: number, done: (error: number) => void, isOnlyForMove = false): void {
     if (this.#isTimeUp) {
       this.#clock.defer(() => done(errorCode.REQUEST_TIMED_OUT));
       return;

@@ -10,12 +10,12 @@ import { errorCode } from "@samsa/protocol";
 import { type DeleteRecordsRequest, deleteRecordsRequest } from "@samsa/protocol/messages/delete-records-request";
 import { deleteRecordsResponse } from "@samsa/protocol/messages/delete-records-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import type { Partition } from "../../partitions/partition.ts";
+import type { HostedPartition } from "../../partitions/partition.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
-import { missingPartitionError } from "../../topics/missing-partition.ts";
+import { missingPartitionErrorCode } from "../../topics/missing-partition.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
-import { storeLogStartOffsets } from "./store-log-start-offsets.ts";
+import { persistDisklessLogStartOffsets } from "./store-log-start-offsets.ts";
 
 const highWatermarkOffset = -1;
 const unknownLowWatermark = -1;
@@ -54,7 +54,7 @@ async function deleteBefore(
   const partition = services.partitions.get(topic, partitionIndex);
   if (partition === undefined) {
     const named = { topic, partition: partitionIndex, usesTopicIds: false };
-    return failed(partitionIndex, missingPartitionError(services, named));
+    return failed(partitionIndex, missingPartitionErrorCode(services, named));
   }
   if (isInternalTopic(topic)) return failed(partitionIndex, errorCode.INVALID_TOPIC_EXCEPTION);
   const leaderError = partition.checkLeader(-1);
@@ -74,7 +74,7 @@ async function deleteBefore(
     // The log has failed and logged the reason.
     return failed(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);
   }
-  const journalError = await storeLogStartOffsets(services, timeoutMs);
+  const journalError = await persistDisklessLogStartOffsets(services, timeoutMs);
   if (journalError !== errorCode.NONE) return failed(partitionIndex, journalError);
   if (partition.lowWatermark < requested) {
     const error = await replicasBegin(services.world.clock, { partition, offset: requested, timeoutMs });
@@ -86,7 +86,7 @@ async function deleteBefore(
 /** Resolves with an error code if the replicas do not reach the offset in time. */
 function replicasBegin(
   clock: Clock,
-  { partition, offset, timeoutMs }: { partition: Partition; offset: number; timeoutMs: number },
+  { partition, offset, timeoutMs }: { partition: HostedPartition; offset: number; timeoutMs: number },
 ): Promise<number> {
   return new Promise((resolve) => {
     const timer = clock.setTimer(Math.max(0, timeoutMs), () => {

@@ -18,7 +18,7 @@
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { FetchOperation } from "../../fetching/fetch-operation.ts";
-import { replicaIdOfFetch } from "../../fetching/sessions/fetch-sessions.ts";
+import { readFetchReplicaId } from "../../fetching/sessions/fetch-sessions.ts";
 import { defineHandler } from "../handler.ts";
 
 export const fetchHandler = defineHandler({
@@ -28,7 +28,7 @@ export const fetchHandler = defineHandler({
   versions: { lowest: 4, highest: 18 },
   authorize: "each item",
   handle(exchange, services) {
-    exchange.countAs(replicaIdOfFetch(exchange.request) >= 0 ? "FETCH_FOLLOWER" : "FETCH_CONSUMER");
+    exchange.countAs(readFetchReplicaId(exchange.request) >= 0 ? "FETCH_FOLLOWER" : "FETCH_CONSUMER");
     const { topics } = services.partitions.visible;
     const context = services.fetchSessions.resolve(
       exchange.request,

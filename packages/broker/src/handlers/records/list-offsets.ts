@@ -18,9 +18,9 @@ import {
   listOffsetsResponse,
 } from "@samsa/protocol/messages/list-offsets-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import type { Partition } from "../../partitions/partition.ts";
-import { missingPartitionError } from "../../topics/missing-partition.ts";
-import { defineHandler, type RequestExchange } from "../handler.ts";
+import type { HostedPartition } from "../../partitions/partition.ts";
+import { missingPartitionErrorCode } from "../../topics/missing-partition.ts";
+import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const latestTimestamp = -1;
@@ -77,7 +77,7 @@ class OffsetLookup {
   readonly #services: NodeServices;
   readonly #twice: ReadonlySet<string>;
 
-  constructor(exchange: RequestExchange<ListOffsetsRequest, ListOffsetsResponse>, services: NodeServices) {
+  constructor(exchange: RequestResponseExchange<ListOffsetsRequest, ListOffsetsResponse>, services: NodeServices) {
     this.#request = exchange.request;
     this.#version = exchange.version;
     this.#services = services;
@@ -93,7 +93,7 @@ class OffsetLookup {
     const partition = this.#services.partitions.get(topic, partitionIndex);
     const error =
       partition === undefined
-        ? missingPartitionError(this.#services, { topic, partition: partitionIndex, usesTopicIds: false })
+        ? missingPartitionErrorCode(this.#services, { topic, partition: partitionIndex, usesTopicIds: false })
         : this.#leaderError(partition, requested.currentLeaderEpoch);
     if (partition === undefined || error !== errorCode.NONE) return failed(partitionIndex, error);
     if (timestamp === latestTimestamp)
@@ -101,7 +101,7 @@ class OffsetLookup {
     return this.#lookUp(partition, special?.name ?? timestamp);
   }
 
-  #leaderError(partition: Partition, currentLeaderEpoch: number): number {
+  #leaderError(partition: HostedPartition, currentLeaderEpoch: number): number {
     const error = partition.checkLeader(currentLeaderEpoch) || (this.#fromConsumer ? partition.checkRestored() : 0);
     const debugging = this.#request.replicaId === debuggingReplicaId && error === errorCode.NOT_LEADER_OR_FOLLOWER;
     return debugging ? errorCode.NONE : error;
@@ -111,7 +111,7 @@ class OffsetLookup {
     return this.#request.replicaId === consumerReplicaId;
   }
 
-  #bound({ log, readableEndOffset }: Partition): number {
+  #bound({ log, readableEndOffset }: HostedPartition): number {
     if (!this.#fromConsumer) return readableEndOffset;
     return this.#request.isolationLevel === readCommitted ? log.lastStableOffset : log.highWatermark;
   }
@@ -120,7 +120,7 @@ class OffsetLookup {
    * A new leader does not know yet how much of its log is committed, and a consumer must not get a lower offset than
    * before.
    */
-  #isTooEarly(partition: Partition): boolean {
+  #isTooEarly(partition: HostedPartition): boolean {
     return this.#fromConsumer && partition.isHighWatermarkLate;
   }
 
@@ -128,7 +128,7 @@ class OffsetLookup {
     return this.#version < notAvailableVersion ? errorCode.LEADER_NOT_AVAILABLE : errorCode.OFFSET_NOT_AVAILABLE;
   }
 
-  #latest(partition: Partition): PartitionResult {
+  #latest(partition: HostedPartition): PartitionResult {
     return {
       partitionIndex: partition.index,
       errorCode: errorCode.NONE,
@@ -138,7 +138,7 @@ class OffsetLookup {
     };
   }
 
-  async #lookUp(partition: Partition, timestamp: Int64 | SpecialTimestamp): Promise<PartitionResult> {
+  async #lookUp(partition: HostedPartition, timestamp: Int64 | SpecialTimestamp): Promise<PartitionResult> {
     const found = await partition.offsetForTimestamp(timestamp);
     if (found.error !== errorCode.NONE) return failed(partition.index, found.error);
     // An offset found by timestamp that the reader may not see yet counts as not found.

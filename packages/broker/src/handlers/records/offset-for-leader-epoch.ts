@@ -11,7 +11,7 @@ import {
 } from "@samsa/protocol/messages/offset-for-leader-epoch-request";
 import { offsetForLeaderEpochResponse } from "@samsa/protocol/messages/offset-for-leader-epoch-response";
 import { authorizationErrors, clusterResource } from "../../authorization/authorizer.ts";
-import { missingPartitionError } from "../../topics/missing-partition.ts";
+import { missingPartitionErrorCode } from "../../topics/missing-partition.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
@@ -46,7 +46,7 @@ function endOffset(services: NodeServices, topic: string, requested: RequestedPa
   const partition = services.partitions.get(topic, index);
   const error =
     partition?.checkLeader(currentLeaderEpoch) ??
-    missingPartitionError(services, { topic, partition: index, usesTopicIds: false });
+    missingPartitionErrorCode(services, { topic, partition: index, usesTopicIds: false });
   if (partition === undefined || error !== errorCode.NONE) return failed(index, error);
   const { epoch, endOffset: offset } = partition.log.endOffsetForEpoch(leaderEpoch);
   return { errorCode: errorCode.NONE, partition: index, leaderEpoch: epoch, endOffset: offset };

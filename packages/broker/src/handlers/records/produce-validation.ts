@@ -14,7 +14,7 @@ const magicV2 = 2;
 const smallestRecordBytes = 14;
 
 /** Returns an error code, or 0 if the records may be appended. */
-export function produceRecordsError(records: Buffer | null, version: number): number {
+export function produceRecordsErrorCode(records: Buffer | null, version: number): number {
   if (records === null || records.length <= magicOffset) return errorCode.INVALID_RECORD;
   const sizeInBytes = recordBatch.sizeInBytes(records, 0);
   if (sizeInBytes < recordBatchOverheadBytes + smallestRecordBytes) return errorCode.CORRUPT_MESSAGE;

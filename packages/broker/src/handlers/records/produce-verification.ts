@@ -7,8 +7,8 @@ import { errorByCode, errorCode } from "@samsa/protocol";
 import type { ProduceRequest } from "@samsa/protocol/messages/produce-request";
 import type { ProduceResponse } from "@samsa/protocol/messages/produce-response";
 import { recordBatch } from "@samsa/protocol/records";
-import type { Partition } from "../../partitions/partition.ts";
-import type { RequestExchange } from "../handler.ts";
+import type { HostedPartition } from "../../partitions/partition.ts";
+import type { RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 import { isTransactionalBatch } from "./produce-validation.ts";
 
@@ -17,7 +17,7 @@ const knowsAbortableVersion = 11;
 const isAddedHereVersion = 12;
 
 /** The transaction version of a client that uses this version of Produce. */
-export function transactionVersionOfProduce(version: number): number {
+export function transactionVersionForProduceVersion(version: number): number {
   return version >= isAddedHereVersion ? 2 : 1;
 }
 
@@ -37,7 +37,7 @@ interface Refusal {
  */
 export function needsTransactionVerification(
   { transactions }: NodeServices,
-  { log }: Partition,
+  { log }: HostedPartition,
   records: Buffer,
 ): boolean {
   if (!isTransactionalBatch(records)) return false;
@@ -47,7 +47,7 @@ export function needsTransactionVerification(
 
 /** Returns the refusal for each partition; undefined if its records may be appended. */
 export async function verifyTransactionalRecords(
-  { request, version }: RequestExchange<ProduceRequest, ProduceResponse>,
+  { request, version }: RequestResponseExchange<ProduceRequest, ProduceResponse>,
   { transactions, partitions }: NodeServices,
   waiting: readonly RecordsAwaitingVerification[],
 ): Promise<(topic: string, partition: number) => Refusal | undefined> {

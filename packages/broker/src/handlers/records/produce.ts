@@ -18,19 +18,19 @@ import {
 } from "@samsa/protocol/messages/produce-request";
 import { type ProduceResponse, produceResponse } from "@samsa/protocol/messages/produce-response";
 import { isLeaderMoving } from "../../partitions/leader-move.ts";
-import type { Partition } from "../../partitions/partition.ts";
+import type { HostedPartition } from "../../partitions/partition.ts";
 import { isRemoteLogMetadataBatch, remoteLogMetadataTopic } from "../../remote-storage/remote-log-records.ts";
 import { CurrentLeaderHints } from "../../topics/current-leaders.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
-import { missingPartitionError } from "../../topics/missing-partition.ts";
-import { defineHandler, type RequestExchange } from "../handler.ts";
+import { missingPartitionErrorCode } from "../../topics/missing-partition.ts";
+import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 import { DelayedProduce } from "./delayed-produce.ts";
-import { isTransactionalBatch, produceRecordsError } from "./produce-validation.ts";
+import { isTransactionalBatch, produceRecordsErrorCode } from "./produce-validation.ts";
 import {
   needsTransactionVerification,
   type RecordsAwaitingVerification,
-  transactionVersionOfProduce,
+  transactionVersionForProduceVersion,
   verifyTransactionalRecords,
 } from "./produce-verification.ts";
 
@@ -51,7 +51,7 @@ export const produceHandler = defineHandler({
 });
 
 interface PartitionOutcome {
-  readonly partition: Partition | undefined;
+  readonly partition: HostedPartition | undefined;
   readonly result: AppendResult;
 }
 
@@ -68,7 +68,7 @@ interface WaitingAppend extends RecordsAwaitingVerification {
 
 /** The appends of one request; it responds when all are done. */
 class ProduceOperation {
-  readonly #exchange: RequestExchange<ProduceRequest, ProduceResponse>;
+  readonly #exchange: RequestResponseExchange<ProduceRequest, ProduceResponse>;
   readonly #services: NodeServices;
   readonly #outcomes: TopicOutcome[] = [];
   /**
@@ -83,7 +83,7 @@ class ProduceOperation {
   /** Undefined if no append waits for other replicas. */
   #replication: DelayedProduce | undefined;
 
-  constructor(exchange: RequestExchange<ProduceRequest, ProduceResponse>, services: NodeServices) {
+  constructor(exchange: RequestResponseExchange<ProduceRequest, ProduceResponse>, services: NodeServices) {
     this.#exchange = exchange;
     this.#services = services;
     const { request, connection } = exchange;
@@ -162,7 +162,7 @@ class ProduceOperation {
     }
     this.#pending++;
     const { frame, version } = this.#exchange;
-    const transactionVersion = transactionVersionOfProduce(version);
+    const transactionVersion = transactionVersionForProduceVersion(version);
     const needsCommit = this.#needsCommit(partition);
     const wasMoving = this.#wouldLoseRecords(partition);
     partition.append({ records: data.records, owner: frame, origin: "client", transactionVersion }, (result) => {
@@ -176,19 +176,19 @@ class ProduceOperation {
   }
 
   /** The disk of a diskless node is a cache, so `acks=1` waits for the store. With `acks=0` that is back pressure. */
-  #needsCommit(partition: Partition): boolean {
+  #needsCommit(partition: HostedPartition): boolean {
     return this.#exchange.request.acks === -1 || partition.isDiskless;
   }
 
   /** With too few in-sync replicas nothing is committed, so `acks=1` waits only for the end of the move. */
-  #wouldLoseRecords(partition: Partition): boolean {
+  #wouldLoseRecords(partition: HostedPartition): boolean {
     if (this.#exchange.request.acks !== 1) return false;
     if (partition.underMinInSyncReplicas) return partition.isHandingOver;
     return isLeaderMoving(partition, this.#services.partitions.visible);
   }
 
   /** Waits until the other replicas have the records. */
-  #awaitReplicas(partition: Partition, outcome: TopicOutcome, at: number): void {
+  #awaitReplicas(partition: HostedPartition, outcome: TopicOutcome, at: number): void {
     this.#exchange.waitsForOthers();
     this.#replication ??= new DelayedProduce(this.#services.world.clock, this.#exchange.request.timeoutMs);
     const result = outcome.partitions[at]?.result ?? refusedAppendResult(errorCode.UNKNOWN_SERVER_ERROR);
@@ -200,11 +200,11 @@ class ProduceOperation {
     this.#replication.add(partition, result.lastOffset + 1, ended, !this.#needsCommit(partition));
   }
 
-  #refusal(partition: Partition | undefined, topic: string, data: ProduceRequestPartitionProduceData): number {
+  #refusal(partition: HostedPartition | undefined, topic: string, data: ProduceRequestPartitionProduceData): number {
     const { acks } = this.#exchange.request;
     const missing = partition === undefined ? this.#missing(topic, data.index) : errorCode.NONE;
     if (unknownToMetadata.has(missing)) return missing;
-    const recordsError = produceRecordsError(data.records, this.#exchange.version);
+    const recordsError = produceRecordsErrorCode(data.records, this.#exchange.version);
     if (recordsError !== errorCode.NONE) return recordsError;
     if (acks < -1 || acks > 1) return errorCode.INVALID_REQUIRED_ACKS;
     if (isInternalTopic(topic) && this.#exchange.clientId !== adminClientId) return errorCode.INVALID_TOPIC_EXCEPTION;
@@ -217,7 +217,7 @@ class ProduceOperation {
   }
 
   #missing(topic: string, partition: number): number {
-    return missingPartitionError(this.#services, { topic, partition, usesTopicIds: this.#usesTopicIds });
+    return missingPartitionErrorCode(this.#services, { topic, partition, usesTopicIds: this.#usesTopicIds });
   }
 
   get #usesTopicIds(): boolean {
@@ -297,6 +297,6 @@ const passing: ReadonlySet<number> = new Set([
   errorCode.REPLICA_NOT_AVAILABLE,
 ]);
 
-function noteRefused(partition: Partition | undefined, records: Buffer | null, error: number): void {
+function noteRefused(partition: HostedPartition | undefined, records: Buffer | null, error: number): void {
   if (records !== null && passing.has(error)) partition?.log.noteRefused(records);
 }

@@ -7,7 +7,7 @@ import { errorCode } from "@samsa/protocol";
 import type { NodeServices } from "../node-services.ts";
 
 /** Resolves with an error code. Does nothing on other nodes. */
-export async function storeLogStartOffsets(
+export async function persistDisklessLogStartOffsets(
   { world, partitions }: Pick<NodeServices, "world" | "partitions">,
   timeoutMs: number,
 ): Promise<number> {

@@ -20,14 +20,14 @@ import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { groupProtocolDisabledError, isGroupProtocolEnabled } from "../../coordinators/group-protocols.ts";
 import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
-import { HighWatermarkLookup, type RequestedHighWatermark } from "../../metrics/high-watermark-lookup.ts";
-import { defineHandler, type RequestExchange } from "../handler.ts";
+import { HighWatermarkLookup, type PartitionHighWatermark } from "../../metrics/high-watermark-lookup.ts";
+import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 type RequestedGroup = DescribeShareGroupOffsetsRequest["groups"][number];
 type RequestedTopic = NonNullable<RequestedGroup["topics"]>[number];
 type DescribedTopic = DescribeShareGroupOffsetsResponseTopic;
-type DescribeExchange = RequestExchange<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>;
+type DescribeExchange = RequestResponseExchange<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>;
 
 export const describeShareGroupOffsetsHandler = defineHandler({
   name: "DESCRIBE_SHARE_GROUP_OFFSETS",
@@ -97,7 +97,7 @@ async function withLags(
   { world, partitions, replication }: NodeServices,
 ): Promise<DescribedTopic[]> {
   const { topics } = partitions.visible;
-  const found = summaries.flatMap(({ key, summary }): (Summarized & RequestedHighWatermark)[] => {
+  const found = summaries.flatMap(({ key, summary }): (Summarized & PartitionHighWatermark)[] => {
     const topic = topics.topicById(key.topicId)?.name;
     return topic === undefined ? [] : [{ topic, partition: key.partition, key, summary, end: undefined }];
   });

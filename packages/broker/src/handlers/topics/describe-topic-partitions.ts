@@ -24,7 +24,7 @@ import {
   describePartition,
   reachableBrokerIds,
 } from "../../topics/topic-description.ts";
-import { unknownTopicError } from "../../topics/unknown-topic.ts";
+import { unknownTopicErrorCode } from "../../topics/unknown-topic.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
 
@@ -136,7 +136,7 @@ class Page {
 
   #unknown(name: string): DescribeTopicPartitionsResponseTopic {
     return {
-      errorCode: unknownTopicError(name),
+      errorCode: unknownTopicErrorCode(name),
       name,
       topicId: zeroUuid,
       isInternal: isInternalTopic(name),

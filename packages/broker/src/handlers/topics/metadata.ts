@@ -33,8 +33,8 @@ import {
   reachableBrokerIds,
   reachableBrokers,
 } from "../../topics/topic-description.ts";
-import { unknownTopicError } from "../../topics/unknown-topic.ts";
-import { defineHandler, type RequestExchange } from "../handler.ts";
+import { unknownTopicErrorCode } from "../../topics/unknown-topic.ts";
+import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 /** The first version that may name topics by id alone. */
@@ -57,7 +57,7 @@ export const metadataHandler = defineHandler({
   },
 });
 
-type MetadataExchange = RequestExchange<MetadataRequest, MetadataResponse>;
+type MetadataExchange = RequestResponseExchange<MetadataRequest, MetadataResponse>;
 
 function isMalformed({ request, version }: MetadataExchange): boolean {
   if (version >= byTopicIdVersion || request.topics === null) return false;
@@ -227,7 +227,7 @@ function describeTopic(
 
 function unknownTopic(name: string, operations: number): MetadataResponseTopic {
   return {
-    errorCode: unknownTopicError(name),
+    errorCode: unknownTopicErrorCode(name),
     name,
     topicId: zeroUuid,
     isInternal: isInternalTopic(name),

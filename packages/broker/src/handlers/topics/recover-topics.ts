@@ -7,12 +7,12 @@ import { messageOf } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { type RecoverTopicsResponse, recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
-import type { RecoveryResponse, RecoveryState } from "@samsa/tiered";
+import type { TopicRecoveryResponse, TopicRecoveryState } from "@samsa/tiered";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { schemasTopic } from "../../remote-storage/schemas-backup.ts";
 import { defineHandler } from "../handler.ts";
 
-const states: Readonly<Record<RecoveryState, number>> = {
+const states: Readonly<Record<TopicRecoveryState, number>> = {
   recoverable: 0,
   waiting: 1,
   recovering: 2,
@@ -52,7 +52,7 @@ export const recoverTopicsHandler = defineHandler({
   },
 });
 
-function resultOf({ isReading, objectsRead, topics, schemas }: RecoveryResponse): Partial<RecoverTopicsResponse> {
+function resultOf({ isReading, objectsRead, topics, schemas }: TopicRecoveryResponse): Partial<RecoverTopicsResponse> {
   return {
     isReading,
     objectsRead,

@@ -26,14 +26,14 @@ import {
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
-import { defineHandler, type RequestExchange } from "../handler.ts";
+import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const knowsFencedVersion = 2;
 const ofBrokersVersion = 4;
 const raisedEpochVersion = 2;
 
-type AddExchange = RequestExchange<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>;
+type AddExchange = RequestResponseExchange<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>;
 
 interface Addition {
   readonly transactionalId: string;

@@ -11,7 +11,7 @@ import {
 } from "@samsa/protocol/messages/describe-producers-request";
 import { describeProducersResponse } from "@samsa/protocol/messages/describe-producers-response";
 import { type AuthorizationError, authorizationErrors } from "../../authorization/authorizer.ts";
-import { missingPartitionError } from "../../topics/missing-partition.ts";
+import { missingPartitionErrorCode } from "../../topics/missing-partition.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
@@ -63,7 +63,7 @@ function topicProblem(
 function producersOf(services: NodeServices, topic: string, index: number) {
   const partition = services.partitions.get(topic, index);
   if (partition === undefined) {
-    const error = missingPartitionError(services, { topic, partition: index, usesTopicIds: false });
+    const error = missingPartitionErrorCode(services, { topic, partition: index, usesTopicIds: false });
     return { partitionIndex: index, errorCode: error, errorMessage: null };
   }
   const activeProducers = partition.log.activeProducers.map((producer) => ({ ...producer }));

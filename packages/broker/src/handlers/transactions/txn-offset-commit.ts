@@ -22,7 +22,7 @@ import {
 } from "@samsa/protocol/messages/txn-offset-commit-response";
 import { mergeTopicResponses, type TopicWithId, validateOffsetTopics } from "../../coordinators/known-topics.ts";
 import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
-import { defineHandler, type RequestExchange } from "../handler.ts";
+import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 type Topics = readonly TopicWithId<TxnOffsetCommitRequestPartition>[];
@@ -54,7 +54,7 @@ export const txnOffsetCommitHandler = defineHandler({
 });
 
 async function commitKnown(
-  exchange: RequestExchange<TxnOffsetCommitRequest, TxnOffsetCommitResponse>,
+  exchange: RequestResponseExchange<TxnOffsetCommitRequest, TxnOffsetCommitResponse>,
   services: NodeServices,
   topics: Topics,
 ): Promise<readonly OffsetCommitTopicResponse[]> {
@@ -75,7 +75,7 @@ async function commitKnown(
 
 /** The offsets must belong to the open transaction, like any of its records. */
 async function admissionError(
-  { request, version }: RequestExchange<TxnOffsetCommitRequest, TxnOffsetCommitResponse>,
+  { request, version }: RequestResponseExchange<TxnOffsetCommitRequest, TxnOffsetCommitResponse>,
   { groups, transactions, partitions }: NodeServices,
 ): Promise<number> {
   const { name } = groups.topic;

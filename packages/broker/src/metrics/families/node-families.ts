@@ -8,11 +8,11 @@ import {
   defineCounter,
   defineGauge,
   formatMetricLabels,
+  type IncrementalMetricsWrite,
   type LabelledMetricSubject,
   type MetricFamily,
-  type MetricsPageSteps,
   type PrometheusTextWriter,
-  withoutMetricLabels,
+  unlabelledMetricSubjects,
 } from "../metrics-text.ts";
 import type { NodeMetricsSources } from "../node-metrics.ts";
 import { RecentRateMeter } from "../recent-rate.ts";
@@ -146,10 +146,10 @@ export class NodeMetricFamilies {
     }));
   }
 
-  *write(text: PrometheusTextWriter, process: ProcessMetrics): MetricsPageSteps {
+  *write(text: PrometheusTextWriter, process: ProcessMetrics): IncrementalMetricsWrite {
     const services = this.#services;
-    yield* text.write(ofProcess, withoutMetricLabels(process));
-    yield* text.write(ofServices, withoutMetricLabels(services));
+    yield* text.write(ofProcess, unlabelledMetricSubjects(process));
+    yield* text.write(ofServices, unlabelledMetricSubjects(services));
     const { config, partitions } = services;
     const [endpoint] = partitions.visible.cluster.brokers.get(config.nodeId)?.endPoints ?? [];
     if (endpoint !== undefined) {

@@ -2,12 +2,15 @@
 
 import type { TelemetryClient } from "../../telemetry/client-metrics.ts";
 import type { ClientMetricSample } from "../../telemetry/read-samples.ts";
-import { formatMetricLabels, type MetricsPageSteps, type PrometheusTextWriter } from "../metrics-text.ts";
+import { formatMetricLabels, type IncrementalMetricsWrite, type PrometheusTextWriter } from "../metrics-text.ts";
 
 /** Omitted, because it changes with each connection and would start new time series. */
 const changing = "client_source_port";
 
-export function* writeClientMetrics(text: PrometheusTextWriter, clients: readonly TelemetryClient[]): MetricsPageSteps {
+export function* writeClientMetrics(
+  text: PrometheusTextWriter,
+  clients: readonly TelemetryClient[],
+): IncrementalMetricsWrite {
   /** By name and labels: two samples with the same labels would make the page invalid. */
   const families = new Map<string, Map<string, ClientMetricSample>>();
   for (const { properties, samples } of clients) {

@@ -7,10 +7,10 @@ import {
   defineCounter,
   defineGauge,
   formatMetricLabels,
+  type IncrementalMetricsWrite,
   type MetricFamily,
-  type MetricsPageSteps,
   type PrometheusTextWriter,
-  withoutMetricLabels,
+  unlabelledMetricSubjects,
 } from "../metrics-text.ts";
 import { RecentRateMeter } from "../recent-rate.ts";
 
@@ -61,7 +61,7 @@ const ofCluster: readonly MetricFamily<ClusterCounts>[] = [
 export function* writeControllerMetrics(
   text: PrometheusTextWriter,
   { image, own, nowMs }: { readonly image: MetadataImage; readonly own: Controller; readonly nowMs: number },
-): MetricsPageSteps {
+): IncrementalMetricsWrite {
   const { cluster, topics, provenance } = image;
   const alive = cluster.aliveBrokers().length;
   const counts: ClusterCounts = {
@@ -83,7 +83,7 @@ export function* writeControllerMetrics(
       yield;
     }
   }
-  yield* text.write(ofCluster, withoutMetricLabels(counts));
+  yield* text.write(ofCluster, unlabelledMetricSubjects(counts));
 }
 
 interface QuorumMetrics {
@@ -155,7 +155,7 @@ export class QuorumMetricFamilies {
     this.#commitMs = new RecentRateMeter(nowMs);
   }
 
-  *write(text: PrometheusTextWriter, nowMs: number): MetricsPageSteps {
+  *write(text: PrometheusTextWriter, nowMs: number): IncrementalMetricsWrite {
     const { leader, metrics, highWatermark = -1, logEndOffset } = this.#raft;
     const isLeader = metrics.role === "leader";
     const recordRate = this.#records.at(logEndOffset, nowMs);
@@ -171,7 +171,7 @@ export class QuorumMetricFamilies {
       fetchRate: isLeader ? 0 : recordRate,
     };
     yield* text.write(ofState, [{ labels: formatMetricLabels({ current_state: metrics.role }), subject: 1 }]);
-    yield* text.write(ofQuorum, withoutMetricLabels(subject));
-    yield* text.write(ofTraffic, withoutMetricLabels(this.#traffic));
+    yield* text.write(ofQuorum, unlabelledMetricSubjects(subject));
+    yield* text.write(ofTraffic, unlabelledMetricSubjects(this.#traffic));
   }
 }

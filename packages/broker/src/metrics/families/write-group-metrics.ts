@@ -9,11 +9,11 @@ import type { HighWatermarkLookup } from "../high-watermark-lookup.ts";
 import {
   defineGauge,
   formatMetricLabels,
+  type IncrementalMetricsWrite,
   type LabelledMetricSubject,
   type MetricFamily,
-  type MetricsPageSteps,
   type PrometheusTextWriter,
-  withoutMetricLabels,
+  unlabelledMetricSubjects,
 } from "../metrics-text.ts";
 
 class GroupCounts {
@@ -66,7 +66,7 @@ export function* writeGroupMetrics(
   text: PrometheusTextWriter,
   groups: GroupCoordinator,
   logEnds: HighWatermarkLookup,
-): MetricsPageSteps {
+): IncrementalMetricsWrite {
   const counts = new GroupCounts();
   const committed: LabelledMetricSubject<Committed>[] = [];
   for (const state of groups.states()) {
@@ -80,7 +80,7 @@ export function* writeGroupMetrics(
     }
   }
   counts.offsets = committed.length;
-  yield* text.write(ofManager, withoutMetricLabels(counts));
+  yield* text.write(ofManager, unlabelledMetricSubjects(counts));
   if (committed.length === 0) return;
   yield logEnds.find(committed.map(({ subject }) => subject));
   yield* text.write(ofOffsets, committed);

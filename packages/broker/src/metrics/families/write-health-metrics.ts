@@ -4,8 +4,8 @@ import type { NodeServices } from "../../handlers/node-services.ts";
 import {
   defineGauge,
   formatMetricLabels,
+  type IncrementalMetricsWrite,
   type MetricFamily,
-  type MetricsPageSteps,
   type PrometheusTextWriter,
 } from "../metrics-text.ts";
 
@@ -42,7 +42,7 @@ const ofVoter: readonly MetricFamily<{ readonly records: number; readonly second
 export function* writeHealthMetrics(
   text: PrometheusTextWriter,
   { health, raft, world }: NodeServices,
-): MetricsPageSteps {
+): IncrementalMetricsWrite {
   const { disks, certificates } = health();
   yield* text.write(
     ofDisk,

@@ -3,10 +3,10 @@ import type { JournalStatus } from "@samsa/env";
 import {
   defineCounter,
   defineGauge,
+  type IncrementalMetricsWrite,
   type MetricFamily,
-  type MetricsPageSteps,
   type PrometheusTextWriter,
-  withoutMetricLabels,
+  unlabelledMetricSubjects,
 } from "../metrics-text.ts";
 
 const prefix = "samsa_diskless";
@@ -33,6 +33,6 @@ const families: readonly MetricFamily<JournalStatus>[] = [
   defineCounter(`${prefix}_read_requests_total`, "GET requests to the store", ({ readRequests }) => readRequests),
 ];
 
-export function* writeJournalMetrics(text: PrometheusTextWriter, status: JournalStatus): MetricsPageSteps {
-  yield* text.write(families, withoutMetricLabels(status));
+export function* writeJournalMetrics(text: PrometheusTextWriter, status: JournalStatus): IncrementalMetricsWrite {
+  yield* text.write(families, unlabelledMetricSubjects(status));
 }

@@ -2,24 +2,24 @@
  * The partitions of a node, individually and counted. kafka_exporter's metrics of the cluster are reported by each
  * partition's leader only, to avoid duplicates.
  */
-import type { Partition } from "../../partitions/partition.ts";
+import type { HostedPartition } from "../../partitions/partition.ts";
 import type { HostedPartitions } from "../../partitions/partitions.ts";
-import type { Replication } from "../../replication/replication.ts";
+import type { ReplicationService } from "../../replication/replication.ts";
 import {
   defineCounter,
   defineGauge,
   formatMetricLabels,
+  type IncrementalMetricsWrite,
   type LabelledMetricSubject,
   type MetricFamily,
-  type MetricsPageSteps,
   type PrometheusTextWriter,
-  withoutMetricLabels,
+  unlabelledMetricSubjects,
 } from "../metrics-text.ts";
 
-const isUnderReplicated = (partition: Partition) =>
+const isUnderReplicated = (partition: HostedPartition) =>
   partition.isLeader && partition.inSyncReplicas < partition.assignedReplicas;
 
-const ofEach: readonly MetricFamily<Partition>[] = [
+const ofEach: readonly MetricFamily<HostedPartition>[] = [
   defineGauge("kafka_log_log_size", "Bytes on disk", ({ log }) => log.sizeInBytes),
   defineGauge("kafka_log_log_logstartoffset", "Log start offset", ({ log }) => log.logStartOffset),
   defineGauge("kafka_log_log_logendoffset", "Log end offset", ({ log }) => log.logEndOffset),
@@ -50,7 +50,7 @@ const ofEach: readonly MetricFamily<Partition>[] = [
   ),
 ];
 
-const ofLed: readonly MetricFamily<Partition>[] = [
+const ofLed: readonly MetricFamily<HostedPartition>[] = [
   defineGauge("kafka_topic_partition_current_offset", "High watermark", ({ log }) => {
     return log.highWatermark;
   }),
@@ -80,7 +80,7 @@ class ReplicaCounts {
   offline = 0;
   reassigned = 0;
 
-  add(partition: Partition): void {
+  add(partition: HostedPartition): void {
     this.partitions++;
     if (partition.log.failure !== undefined) this.offline++;
     if (!partition.isLeader) return;
@@ -123,7 +123,7 @@ const counted: readonly MetricFamily<ReplicaCounts>[] = [
   ),
 ];
 
-const ofReplication: readonly MetricFamily<Replication>[] = [
+const ofReplication: readonly MetricFamily<ReplicationService>[] = [
   defineCounter(
     `${replicaManager}_isrshrinks_total`,
     "Replicas removed from in-sync sets, in partitions led by this node",
@@ -141,7 +141,7 @@ const ofReplication: readonly MetricFamily<Replication>[] = [
   ),
 ];
 
-const ofFetchers: readonly MetricFamily<Replication>[] = [
+const ofFetchers: readonly MetricFamily<ReplicationService>[] = [
   defineGauge(
     "kafka_server_replicafetchermanager_maxlag",
     "Largest lag of a replica behind its leader, in records",
@@ -151,9 +151,9 @@ const ofFetchers: readonly MetricFamily<Replication>[] = [
 
 export function* writePartitionMetrics(
   text: PrometheusTextWriter,
-  { partitions, replication }: { readonly partitions: HostedPartitions; readonly replication: Replication },
-): MetricsPageSteps {
-  const here: LabelledMetricSubject<Partition>[] = [];
+  { partitions, replication }: { readonly partitions: HostedPartitions; readonly replication: ReplicationService },
+): IncrementalMetricsWrite {
+  const here: LabelledMetricSubject<HostedPartition>[] = [];
   const counts = new ReplicaCounts();
   for (const subject of partitions.all()) {
     here.push({ labels: formatMetricLabels({ topic: subject.topic, partition: subject.index }), subject });
@@ -161,8 +161,8 @@ export function* writePartitionMetrics(
     yield;
   }
   counts.offline += partitions.offlineCount;
-  yield* text.write(counted, withoutMetricLabels(counts));
-  yield* text.write(ofReplication, withoutMetricLabels(replication));
+  yield* text.write(counted, unlabelledMetricSubjects(counts));
+  yield* text.write(ofReplication, unlabelledMetricSubjects(replication));
   yield* text.write(ofFetchers, [{ labels: formatMetricLabels({ clientId: "Replica" }), subject: replication }]);
   yield* text.write(ofEach, here);
   const led = here.filter(({ subject }) => subject.isLeader);

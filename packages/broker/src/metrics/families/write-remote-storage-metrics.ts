@@ -5,10 +5,10 @@ import {
   defineCounter,
   defineGauge,
   formatMetricLabels,
+  type IncrementalMetricsWrite,
   type MetricFamily,
-  type MetricsPageSteps,
   type PrometheusTextWriter,
-  withoutMetricLabels,
+  unlabelledMetricSubjects,
 } from "../metrics-text.ts";
 
 const prefix = "kafka_server_brokertopicmetrics";
@@ -42,11 +42,14 @@ const ofNode: readonly MetricFamily<RemoteStorage>[] = [
   ),
 ];
 
-export function* writeRemoteStorageMetrics(text: PrometheusTextWriter, remoteStorage: RemoteStorage): MetricsPageSteps {
+export function* writeRemoteStorageMetrics(
+  text: PrometheusTextWriter,
+  remoteStorage: RemoteStorage,
+): IncrementalMetricsWrite {
   const topics = Array.from(remoteStorage.metrics(), ([topic, subject]) => ({
     labels: formatMetricLabels({ topic }),
     subject,
   }));
   yield* text.write(families, topics);
-  yield* text.write(ofNode, withoutMetricLabels(remoteStorage));
+  yield* text.write(ofNode, unlabelledMetricSubjects(remoteStorage));
 }

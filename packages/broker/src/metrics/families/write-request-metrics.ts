@@ -4,16 +4,16 @@ import { snakeToPascalCase } from "../../authorization/audit-log.ts";
 import {
   defineCounter,
   formatMetricLabels,
+  type IncrementalMetricsWrite,
   type LabelledMetricSubject,
   type MetricFamily,
-  type MetricsPageSteps,
   type PrometheusTextWriter,
 } from "../metrics-text.ts";
-import type { ApiCounters, RequestCounters, RequestTimes } from "../request-counters.ts";
+import type { ApiCounters, RequestCounters, RequestPhaseTimes } from "../request-counters.ts";
 
 const quantiles = [0.5, 0.75, 0.95, 0.98, 0.99, 0.999];
 
-const parts: readonly { readonly name: string; readonly time: keyof RequestTimes; readonly help: string }[] = [
+const parts: readonly { readonly name: string; readonly time: keyof RequestPhaseTimes; readonly help: string }[] = [
   { name: "totaltimems", time: "total", help: "Time from the arrival of a request until its response is sent" },
   { name: "requestqueuetimems", time: "queue", help: "Time in the request queue" },
   { name: "localtimems", time: "local", help: "Processing time on this node" },
@@ -37,7 +37,7 @@ export function* writeRequestMetrics(
   text: PrometheusTextWriter,
   counters: RequestCounters,
   nowMs: number,
-): MetricsPageSteps {
+): IncrementalMetricsWrite {
   // APIs without requests are left out to keep the page short.
   const called = [...counters.all()]
     .filter(([, { requests }]) => requests.length > 0)

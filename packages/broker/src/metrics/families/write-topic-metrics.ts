@@ -2,8 +2,8 @@
 import {
   defineCounter,
   formatMetricLabels,
+  type IncrementalMetricsWrite,
   type MetricFamily,
-  type MetricsPageSteps,
   type PrometheusTextWriter,
 } from "../metrics-text.ts";
 import type { TopicCounters, TrafficCounters } from "../topic-counters.ts";
@@ -33,7 +33,7 @@ const families: readonly MetricFamily<TopicCounters>[] = [
   family("fetchmessageconversions", "Fetched messages that were converted", conversions),
 ];
 
-export function* writeTopicMetrics(text: PrometheusTextWriter, traffic: TrafficCounters): MetricsPageSteps {
+export function* writeTopicMetrics(text: PrometheusTextWriter, traffic: TrafficCounters): IncrementalMetricsWrite {
   const topics = Array.from(traffic.topics(), ([topic, subject]) => ({
     labels: formatMetricLabels({ topic }),
     subject,

@@ -14,7 +14,7 @@ import { NodeStartError } from "../../configuration/node-start-error.ts";
 const registrationVersion = 0;
 const retryMs = 100;
 
-export interface ControllerRegistrationOptions {
+export interface ControllerRegistrarOptions {
   readonly clock: Clock;
   readonly controller: ControllerRequests;
   readonly nodeId: number;
@@ -23,14 +23,14 @@ export interface ControllerRegistrationOptions {
   readonly listeners: readonly RegisteredListener[];
 }
 
-export class ControllerRegistration {
-  readonly #options: ControllerRegistrationOptions;
+export class ControllerRegistrar {
+  readonly #options: ControllerRegistrarOptions;
   #registering: Promise<void> | undefined;
   /** An image had the registration. */
   #isKnown = false;
   #isStopped = false;
 
-  constructor(options: ControllerRegistrationOptions) {
+  constructor(options: ControllerRegistrarOptions) {
     this.#options = options;
   }
 

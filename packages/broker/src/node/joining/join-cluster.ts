@@ -9,12 +9,12 @@ import type { RaftClient } from "@samsa/raft";
 import type { Endpoint, RegisteredListener } from "../../configuration/node-config.ts";
 import { isControllerListener } from "../../configuration/node-config-check.ts";
 import { NodeStartError } from "../../configuration/node-start-error.ts";
-import type { ReplicaDirectories } from "../../partitions/directories/replica-directories.ts";
+import type { ReplicaDirectoryReporter } from "../../partitions/directories/replica-directories.ts";
 import type { HostedPartitions } from "../../partitions/partitions.ts";
-import type { Replication } from "../../replication/replication.ts";
-import type { NodeStartup } from "../opening/node-startup.ts";
+import type { ReplicationService } from "../../replication/replication.ts";
+import type { NodeStartupContext } from "../opening/node-startup.ts";
 import type { BrokerLifecycle } from "./broker-lifecycle.ts";
-import { ControllerRegistration } from "./controller-registration.ts";
+import { ControllerRegistrar } from "./controller-registration.ts";
 import { checkBrokerIdNotInUse } from "./identity-check.ts";
 import type { MetadataImageWaiter } from "./metadata-image-waiter.ts";
 
@@ -29,8 +29,8 @@ export interface ClusterJoinDependencies {
 }
 
 /** Resolves when this node has an image: there is a leader, and this replica knows what is committed. */
-export async function waitForMetadata(
-  { world, options }: NodeStartup,
+export async function waitForFirstMetadataImage(
+  { world, options }: NodeStartupContext,
   { partitions, watch, raft }: ClusterJoinDependencies & { readonly raft: Pick<RaftClient<unknown>, "voterEndpoints"> },
 ): Promise<void> {
   const { roles, brokerLifecycle, quorumVoters, quorumBootstrapServers } = options.config;
@@ -55,7 +55,7 @@ export async function waitForMetadata(
 }
 
 export async function registerController(
-  startup: NodeStartup,
+  startup: NodeStartupContext,
   parts: ClusterJoinDependencies & {
     readonly advertised: readonly RegisteredListener[];
     readonly whenVisible: (notify: (image: MetadataImage) => void) => void;
@@ -63,7 +63,7 @@ export async function registerController(
 ): Promise<void> {
   const { world, options } = startup;
   const { config } = options;
-  const registration = new ControllerRegistration({
+  const registration = new ControllerRegistrar({
     clock: world.clock,
     controller: parts.controller,
     nodeId: config.nodeId,
@@ -85,11 +85,11 @@ function refuseOtherBrokers({ cluster }: MetadataImage, nodeId: number): void {
 }
 
 export async function registerBroker(
-  { world, options }: NodeStartup,
+  { world, options }: NodeStartupContext,
   parts: ClusterJoinDependencies & {
     readonly lifecycle: BrokerLifecycle;
-    readonly replicaDirectories: ReplicaDirectories;
-    readonly replication: Replication;
+    readonly replicaDirectories: ReplicaDirectoryReporter;
+    readonly replication: ReplicationService;
     readonly advertised: readonly RegisteredListener[];
   },
 ): Promise<void> {

@@ -19,16 +19,16 @@ import { UnsentFetchBytes } from "../../fetching/unsent-fetch-bytes.ts";
 import { handlersByListenerRole } from "../../handlers/handler-tables.ts";
 import type { NodeServices } from "../../handlers/node-services.ts";
 import { fetchBytesUnsentMax } from "../../limits.ts";
-import { effectiveListenerLogins } from "../../logins/login-conversation.ts";
+import { effectiveListenerSaslConfig } from "../../logins/login-conversation.ts";
 import { OauthTokenValidators, tokenSettingsWarnings } from "../../logins/tokens/token-checks.ts";
 import type { HostedPartitions } from "../../partitions/partitions.ts";
-import type { Replication } from "../../replication/replication.ts";
-import { ShareGroups, type ShareGroupsOptions } from "../../share-groups/share-groups.ts";
+import type { ReplicationService } from "../../replication/replication.ts";
+import { LeaderSharePartitions, type LeaderSharePartitionsOptions } from "../../share-groups/share-groups.ts";
 import { ClientMetrics } from "../../telemetry/client-metrics.ts";
 import { AutoTopicCreator } from "../../topics/auto-creation.ts";
 import { BackupRetentionHolds } from "../../topics/backup-holds.ts";
 import { StreamsInternalTopicCreator } from "../../topics/streams-internal-topic-creator.ts";
-import type { NodeStartup } from "./node-startup.ts";
+import type { NodeStartupContext } from "./node-startup.ts";
 
 export interface NodeServiceDependencies {
   readonly configuration: EffectiveConfiguration;
@@ -37,13 +37,13 @@ export interface NodeServiceDependencies {
   readonly controller: ControllerRequests;
   readonly quorum: QuorumAdministration;
   readonly partitions: HostedPartitions;
-  readonly replication: Replication;
+  readonly replication: ReplicationService;
   readonly brokerEpoch: () => number;
   readonly recoveries: TopicRecoveryService | undefined;
   readonly health: NodeServices["health"];
 }
 
-export function createNodeServices(startup: NodeStartup, parts: NodeServiceDependencies): NodeServices {
+export function createNodeServices(startup: NodeStartupContext, parts: NodeServiceDependencies): NodeServices {
   const { world, options } = startup;
   const { config, clusterId, authorizer, interNodeSecurity, tls } = options;
   const { configuration, listeners, raft, controller, quorum, partitions, replication, brokerEpoch, recoveries } =
@@ -108,19 +108,21 @@ export function createNodeServices(startup: NodeStartup, parts: NodeServiceDepen
   };
 }
 
-function openShareGroups(startup: NodeStartup, options: ShareGroupsOptions): ShareGroups {
-  const groups = new ShareGroups(options);
+function openShareGroups(startup: NodeStartupContext, options: LeaderSharePartitionsOptions): LeaderSharePartitions {
+  const groups = new LeaderSharePartitions(options);
   startup.closeWith(async () => groups.close());
   return groups;
 }
 
 /** Loads the keys now, so that they are available for the first login, and a wrong address is logged at the start. */
-function openTokenChecks(startup: NodeStartup, configuration: EffectiveConfiguration): OauthTokenValidators {
+function openTokenChecks(startup: NodeStartupContext, configuration: EffectiveConfiguration): OauthTokenValidators {
   const { listeners, readTokenKeys = noTokenKeys } = startup.options.config;
   const checks = new OauthTokenValidators(startup.world, readTokenKeys);
   startup.closeWith(async () => checks.close());
   for (const { name, securityProtocol } of listeners) {
-    const tokens = usesSasl(securityProtocol) ? effectiveListenerLogins(configuration.current, name).tokens : undefined;
+    const tokens = usesSasl(securityProtocol)
+      ? effectiveListenerSaslConfig(configuration.current, name).tokens
+      : undefined;
     if (tokens === undefined) continue;
     checks.checkBy(tokens);
     for (const warning of tokenSettingsWarnings(tokens)) startup.world.logger.warn(`Listener ${name}: ${warning}`);

@@ -7,7 +7,7 @@ import type { BufferPool, World } from "@samsa/env";
 import type { Authorizer } from "../../authorization/authorizer.ts";
 import type { NodeConfig } from "../../configuration/node-config.ts";
 import type { InterNodeSecurity } from "../../other-nodes/inter-node-security.ts";
-import type { NodeTls } from "../../tls/node-tls.ts";
+import type { NodeCertificates } from "../../tls/node-tls.ts";
 
 export interface OpenNodeOptions {
   readonly config: NodeConfig;
@@ -25,13 +25,13 @@ export interface NodeCloseOptions {
 
 /** The options, with what the start loads first. */
 export interface NodeStartupOptions extends OpenNodeOptions {
-  readonly tls: NodeTls;
+  readonly tls: NodeCertificates;
   readonly interNodeSecurity: InterNodeSecurity;
 }
 
 type Closer = (closing: NodeCloseOptions) => Promise<void>;
 
-export class NodeStartup {
+export class NodeStartupContext {
   readonly world: World;
   readonly options: NodeStartupOptions;
   /** In the order of opening; closed from the end. */

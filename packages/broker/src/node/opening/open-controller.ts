@@ -22,7 +22,7 @@ import { ControllerChannel } from "../../controller-channel/controller-channel.t
 import { localQuorumAdministration } from "../../controller-channel/quorum-administration.ts";
 import { nodeRefusesConnections } from "../../other-nodes/refused-ports.ts";
 import { MetadataImageWaiter } from "../joining/metadata-image-waiter.ts";
-import type { NodeStartup } from "./node-startup.ts";
+import type { NodeStartupContext } from "./node-startup.ts";
 
 export interface OpenedController {
   /** This node's controller, which may not be the active one. */
@@ -33,7 +33,7 @@ export interface OpenedController {
 
 /** Does not start the replica yet. */
 export async function openController(
-  startup: NodeStartup,
+  startup: NodeStartupContext,
   raft: RaftClient<MetadataRecord>,
 ): Promise<OpenedController> {
   const { world, options } = startup;
@@ -95,7 +95,10 @@ export async function openController(
   return { controller, channel, loader };
 }
 
-function snapshotGenerator({ world, options }: NodeStartup, raft: RaftClient<MetadataRecord>): SnapshotGenerator {
+function snapshotGenerator(
+  { world, options }: NodeStartupContext,
+  raft: RaftClient<MetadataRecord>,
+): SnapshotGenerator {
   const { metadataLog } = options.config;
   return new SnapshotGenerator({
     clock: world.clock,

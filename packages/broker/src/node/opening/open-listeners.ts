@@ -14,13 +14,13 @@ import type { NodeServices } from "../../handlers/node-services.ts";
 import { partialRequestBytesMax, requestBytesHeldMax, unauthenticatedBytesMax } from "../../limits.ts";
 import { RequestCounters } from "../../metrics/request-counters.ts";
 import type { NodeQuotas } from "../../quotas/node-quotas.ts";
-import type { NodeStartup } from "./node-startup.ts";
+import type { NodeStartupContext } from "./node-startup.ts";
 
 /** The services for the handlers of each kind of listener; undefined until the node's parts are put together. */
 export type ServicesByListenerRole = Readonly<Record<ListenerRole, { current: NodeServices | undefined }>>;
 
 export async function openListeners(
-  startup: NodeStartup,
+  startup: NodeStartupContext,
   services: ServicesByListenerRole,
   quotas: NodeQuotas,
 ): Promise<RequestListener[]> {

@@ -8,7 +8,7 @@ import { NodeStartError } from "../../configuration/node-start-error.ts";
 import type { TopicLogConfigs } from "../../configuration/topic-log-configs.ts";
 import { publishCorruptBatchEvent } from "../../connections/diagnostics-channels.ts";
 import type { BrokerLifecycle } from "../joining/broker-lifecycle.ts";
-import type { NodeStartup } from "./node-startup.ts";
+import type { NodeStartupContext } from "./node-startup.ts";
 
 /**
  * The logs of a node, which may take long to load after an unclean shutdown. The node's part in the quorum does not
@@ -20,13 +20,13 @@ export class LogStoreLoader {
   readonly loaded: Promise<LogStore>;
   /** Called when a write of a partition failed because its disk is full. */
   foundNoRoom: (partition: string, isOnlyForProducers?: boolean) => void = () => {};
-  readonly #opening: NodeStartup;
+  readonly #opening: NodeStartupContext;
   readonly #locked = Promise.withResolvers<readonly LogDirectory[]>();
   readonly #metadata = Promise.withResolvers<MetadataImage>();
   #current: LogStore | undefined;
 
   constructor(
-    startup: NodeStartup,
+    startup: NodeStartupContext,
     logConfigs: TopicLogConfigs,
     lifecycle: { readonly current: BrokerLifecycle | undefined },
   ) {
@@ -112,7 +112,7 @@ export class LogStoreLoader {
 }
 
 /** A node survives the failure of a log directory, unless it is the metadata's or the last one. */
-function stopWithoutDirectories({ world, options }: NodeStartup, { directories }: LogStore): void {
+function stopWithoutDirectories({ world, options }: NodeStartupContext, { directories }: LogStore): void {
   const { config, onFault } = options;
   const failed = directories.filter(({ state }) => state === "offline");
   const ofMetadata = failed.find(({ path }) => path === config.metadataLogDirectory);

@@ -4,15 +4,15 @@ import type { DynamicConnectionLimits } from "../../configuration/dynamic-limits
 import type { EffectiveConfiguration } from "../../configuration/effective-configuration.ts";
 import type { TopicLogConfigs } from "../../configuration/topic-log-configs.ts";
 import type { RequestListener } from "../../connections/request-listener.ts";
-import { ReplicaDirectories } from "../../partitions/directories/replica-directories.ts";
+import { ReplicaDirectoryReporter } from "../../partitions/directories/replica-directories.ts";
 import { HostedPartitions } from "../../partitions/partitions.ts";
-import { openReplication } from "../../replication/open-replication.ts";
-import type { Replication } from "../../replication/replication.ts";
+import { openReplicationService } from "../../replication/open-replication.ts";
+import type { ReplicationService } from "../../replication/replication.ts";
 import { MetadataImageWaiter } from "../joining/metadata-image-waiter.ts";
-import type { NodeStartup } from "./node-startup.ts";
+import type { NodeStartupContext } from "./node-startup.ts";
 import type { LogStoreLoader } from "./open-log-store.ts";
 
-export interface PartitionsDependencies {
+export interface OpenPartitionsDependencies {
   readonly configuration: EffectiveConfiguration;
   readonly logConfigs: TopicLogConfigs;
   readonly limits: DynamicConnectionLimits;
@@ -22,20 +22,28 @@ export interface PartitionsDependencies {
 
 export interface OpenedPartitions {
   readonly partitions: HostedPartitions;
-  readonly replication: Replication;
-  readonly replicaDirectories: ReplicaDirectories;
+  readonly replication: ReplicationService;
+  readonly replicaDirectories: ReplicaDirectoryReporter;
   readonly watch: MetadataImageWaiter;
   /** From now on `notify` is called with every image that becomes visible. */
   readonly whenVisible: (notify: (image: MetadataImage) => void) => void;
 }
 
 /** They must not get images before the logs are loaded. */
-export function openPartitions({ world, options }: NodeStartup, parts: PartitionsDependencies): OpenedPartitions {
+export function openPartitions(
+  { world, options }: NodeStartupContext,
+  parts: OpenPartitionsDependencies,
+): OpenedPartitions {
   const { configuration, logConfigs, limits, listeners, logs } = parts;
   const { config, pool, interNodeSecurity } = options;
   const { nodeId } = config;
   const watch = new MetadataImageWaiter(world.clock);
-  const replication = openReplication(world, { config, configuration, pool, security: interNodeSecurity.atBrokers });
+  const replication = openReplicationService(world, {
+    config,
+    configuration,
+    pool,
+    security: interNodeSecurity.atBrokers,
+  });
   const notified: ((image: MetadataImage) => void)[] = [
     (image) => watch.changed(image),
     (image) => limits.update(image, listeners),
@@ -44,7 +52,7 @@ export function openPartitions({ world, options }: NodeStartup, parts: Partition
     (image) => logs.store.updateMoves(logConfigs.movesBytesPerSecondMax(image)),
     (image) => logs.store.updateProducerIdExpiration(logConfigs.producerIdExpirationMs(image)),
   ];
-  const replicaDirectories = new ReplicaDirectories({ nodeId, logger: world.logger.child("ReplicaDirectories") });
+  const replicaDirectories = new ReplicaDirectoryReporter({ nodeId, logger: world.logger.child("ReplicaDirectories") });
   const partitions = new HostedPartitions({
     nodeId,
     get store() {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { silentLogger, sleep } from "@samsa/env";
-import { combinedRoles, TestCluster } from "../../node/test-cluster.ts";
+import { brokerAndControllerRoles, TestCluster } from "../../node/test-cluster.ts";
 import { simulatedHostName } from "../../simulated/index.ts";
 
 const capacityBytes = 4_000_000;
@@ -13,7 +13,7 @@ const configs = { "min.insync.replicas": "2", "segment.bytes": "1048576", "file.
 
 /** Three combined nodes with the topic `t`, led by node 1. The nodes in `small` have small disks. */
 async function withSmallDisks(small: readonly number[], work: (cluster: TestCluster, kafka: Kafka) => Promise<void>) {
-  const roles = { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles };
+  const roles = { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles };
   const cluster = new TestCluster(roles, 1, { "samsa.disk.reserve.bytes": String(reserveBytes) });
   for (const id of small) cluster.simulation.files(simulatedHostName(id)).capacityBytes = capacityBytes;
   await cluster.settle(async () => {

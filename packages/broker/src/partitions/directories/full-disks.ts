@@ -9,9 +9,9 @@
 import type { Logger, Timer, World } from "@samsa/env";
 import { isOnlineDirectory } from "@samsa/metadata";
 import { directoryIdOfReplica, lostDirectoryId, noLeader, type PartitionImage } from "@samsa/metadata/image";
-import type { Partition } from "../partition.ts";
+import type { HostedPartition } from "../partition.ts";
 import type { HostedPartitions } from "../partitions.ts";
-import type { ReplicaDirectories, ReplicaDirectory } from "./replica-directories.ts";
+import type { ReplicaDirectory, ReplicaDirectoryReporter } from "./replica-directories.ts";
 
 /** How often the free space is checked. */
 const checkIntervalMs = 1000;
@@ -22,16 +22,16 @@ export interface FullDiskFailoverOptions {
   readonly world: World;
   readonly nodeId: number;
   readonly partitions: HostedPartitions;
-  readonly replicaDirectories: Pick<ReplicaDirectories, "assign">;
+  readonly replicaDirectories: Pick<ReplicaDirectoryReporter, "assign">;
 }
 
 export class FullDiskFailover {
   readonly #options: FullDiskFailoverOptions;
   readonly #logger: Logger;
   /** Partitions whose disks are full, or whose directories the controller takes for lost. */
-  readonly #full = new Set<Partition>();
+  readonly #full = new Set<HostedPartition>();
   /** The directory ids to report to the controller at the end of this turn, by partition. */
-  #pending = new Map<Partition, string>();
+  #pending = new Map<HostedPartition, string>();
   #timer: Timer | undefined;
   #isClosed = false;
 
@@ -72,7 +72,7 @@ export class FullDiskFailover {
     this.#timer?.cancel();
   }
 
-  #imageOf({ topicId, index }: Partition): PartitionImage | undefined {
+  #imageOf({ topicId, index }: HostedPartition): PartitionImage | undefined {
     const image = this.#options.partitions.visible.topics.partition(topicId, index);
     return image?.replicas.includes(this.#options.nodeId) === true ? image : undefined;
   }
@@ -126,18 +126,18 @@ export class FullDiskFailover {
     }
   }
 
-  #hasRoom(partition: Partition): void {
+  #hasRoom(partition: HostedPartition): void {
     const image = this.#imageOf(partition);
     if (image !== undefined && this.#isLost(image)) this.#assignBack(partition);
     else this.#full.delete(partition);
   }
 
-  #assignBack(partition: Partition): void {
+  #assignBack(partition: HostedPartition): void {
     const directory = this.#options.partitions.store.directoryOf(partition.topic, partition.index);
     if (directory !== undefined) this.#assign(partition, directory.id);
   }
 
-  #assign(partition: Partition, directoryId: string): void {
+  #assign(partition: HostedPartition, directoryId: string): void {
     if (this.#pending.size === 0) this.#options.world.clock.defer(() => this.#request());
     this.#pending.set(partition, directoryId);
   }

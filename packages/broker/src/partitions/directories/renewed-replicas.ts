@@ -7,11 +7,11 @@
  */
 import { isOnlineDirectory } from "@samsa/metadata";
 import { directoryIdOfReplica, type MetadataImage } from "@samsa/metadata/image";
-import type { Partition } from "../partition.ts";
+import type { HostedPartition } from "../partition.ts";
 
 /** Whether the controller must not learn yet that the replica of `nodeId` is in `directoryId`. */
 export function isDirectoryAssignmentDeferred(
-  { log, topicId, index }: Pick<Partition, "log" | "topicId" | "index">,
+  { log, topicId, index }: Pick<HostedPartition, "log" | "topicId" | "index">,
   { topics, cluster }: MetadataImage,
   { nodeId, directoryId }: { readonly nodeId: number; readonly directoryId: string },
 ): boolean {

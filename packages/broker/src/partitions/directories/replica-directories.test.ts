@@ -7,7 +7,7 @@ import { type Logger, silentLogger } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import type { AssignReplicasToDirsRequest } from "@samsa/protocol/messages/assign-replicas-to-dirs-request";
-import { ReplicaDirectories } from "./replica-directories.ts";
+import { ReplicaDirectoryReporter } from "./replica-directories.ts";
 
 const topicId = "topicoftests00000000aA";
 const replicasOf = (count: number) =>
@@ -33,7 +33,7 @@ async function assign(replicas: number, codeOf: (index: number) => number, whole
         : { throttleTimeMs: 0, errorCode: wholeCode, directories: [] },
     );
   };
-  const replicaDirectories = new ReplicaDirectories({ nodeId: 1, logger });
+  const replicaDirectories = new ReplicaDirectoryReporter({ nodeId: 1, logger });
   replicaDirectories.register({
     controller: { assignReplicasToDirs } as unknown as ControllerRequests,
     brokerEpoch: 5,

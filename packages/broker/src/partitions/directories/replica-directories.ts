@@ -26,7 +26,7 @@ interface Registered {
   readonly brokerEpoch: number;
 }
 
-export class ReplicaDirectories {
+export class ReplicaDirectoryReporter {
   readonly #nodeId: number;
   readonly #logger: Logger;
   #registered: Registered | undefined;

@@ -15,14 +15,14 @@ import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch, compression, type RecordToWrite } from "@samsa/protocol/records";
 import { RateLimitedLog } from "../../authorization/rate-limited-log.ts";
 import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
-import type { Partition } from "../../partitions/partition.ts";
+import type { HostedPartition } from "../../partitions/partition.ts";
 import type { HostedPartitions } from "../../partitions/partitions.ts";
 import type { OffsetRange } from "../partition-state/record-state-ranges.ts";
 import type { RecordStateChange } from "../partition-state/share-partition.ts";
 import type { DeadLetterSettings } from "../share-settings.ts";
 import { type RecordsInRange, readRecordsInRange } from "./read-records-in-range.ts";
 
-export interface ArchivedRecords extends RecordStateChange, DeadLetterSettings {
+export interface RecordsToDeadLetter extends RecordStateChange, DeadLetterSettings {
   readonly groupId: string;
 }
 
@@ -37,8 +37,8 @@ export interface DeadLetterQueueWriterOptions {
 }
 
 interface Delivery {
-  readonly given: ArchivedRecords;
-  readonly source: Partition;
+  readonly given: RecordsToDeadLetter;
+  readonly source: HostedPartition;
   readonly isNeeded: () => boolean;
 }
 
@@ -78,7 +78,7 @@ export class DeadLetterQueueWriter {
    * Resolves to true when the records are written, or when that has failed for good. Resolves to false if `isNeeded`
    * ended the retries; the records must then stay in the state "archiving".
    */
-  async write(given: ArchivedRecords, source: Partition, isNeeded: () => boolean): Promise<boolean> {
+  async write(given: RecordsToDeadLetter, source: HostedPartition, isNeeded: () => boolean): Promise<boolean> {
     const delivery: Delivery = { given, source, isNeeded };
     try {
       const refusal = this.#refusalOf(given) ?? (await this.#createTopic(given.topic));
@@ -95,7 +95,7 @@ export class DeadLetterQueueWriter {
     return true;
   }
 
-  #log({ groupId }: ArchivedRecords, problem: string): void {
+  #log({ groupId }: RecordsToDeadLetter, problem: string): void {
     this.#lines.add(groupId, `Records that share group ${groupId} archived ${problem}`);
   }
 
@@ -147,7 +147,7 @@ export class DeadLetterQueueWriter {
     this.#lines.close();
   }
 
-  #refusalOf({ topic }: ArchivedRecords): string | undefined {
+  #refusalOf({ topic }: RecordsToDeadLetter): string | undefined {
     const { partitions, broker } = this.#options;
     const { topics, configurations } = partitions.visible;
     const prefix = broker().string("errors.deadletterqueue.topic.name.prefix");
@@ -227,7 +227,7 @@ export class DeadLetterQueueWriter {
 }
 
 /** Resolves with an error code, or 0 when the records are committed. */
-function append(partition: Partition | undefined, records: Buffer): Promise<number> {
+function append(partition: HostedPartition | undefined, records: Buffer): Promise<number> {
   if (partition === undefined) return Promise.resolve(errorCode.NOT_LEADER_OR_FOLLOWER);
   const refusal = partition.checkLeader(-1) || partition.checkRestored();
   if (refusal !== errorCode.NONE) return Promise.resolve(refusal);
@@ -241,7 +241,11 @@ function append(partition: Partition | undefined, records: Buffer): Promise<numb
   );
 }
 
-function headersOf(given: ArchivedRecords, source: Partition, offset: number): NonNullable<RecordToWrite["headers"]> {
+function headersOf(
+  given: RecordsToDeadLetter,
+  source: HostedPartition,
+  offset: number,
+): NonNullable<RecordToWrite["headers"]> {
   const message = given.isRejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold.";
   return Object.entries({
     topic: source.topic,

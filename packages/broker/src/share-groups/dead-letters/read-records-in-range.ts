@@ -2,7 +2,7 @@
 import type { ReadResult } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import { forEachRecord, type Record } from "@samsa/protocol/records";
-import type { Partition } from "../../partitions/partition.ts";
+import type { HostedPartition } from "../../partitions/partition.ts";
 import type { OffsetRange } from "../partition-state/record-state-ranges.ts";
 import { splitIntoBatches } from "../read-batches.ts";
 
@@ -21,7 +21,7 @@ const copyOf = (bytes: Buffer | null): Buffer | null => (bytes === null ? null :
 
 /** Resolves to undefined if the records cannot be read now, for example while they are loaded from remote storage. */
 export async function readRecordsInRange(
-  partition: Partition,
+  partition: HostedPartition,
   { first, last }: OffsetRange,
 ): Promise<RecordsInRange | undefined> {
   const { logStartOffset, highWatermark } = partition.log;

@@ -26,7 +26,10 @@ export function splitIntoBatchRanges({ first, last }: OffsetRange, { batches, si
 }
 
 /** Removes the ranges in `others`. Both are sorted. */
-export function subtractRanges(ranges: readonly AcquiredRecords[], others: readonly OffsetRange[]): AcquiredRecords[] {
+export function subtractOffsetRanges(
+  ranges: readonly AcquiredRecords[],
+  others: readonly OffsetRange[],
+): AcquiredRecords[] {
   if (others.length === 0) return [...ranges];
   return ranges.flatMap((range) => {
     const left: AcquiredRecords[] = [];

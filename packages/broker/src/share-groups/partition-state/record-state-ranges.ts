@@ -32,7 +32,7 @@ export const isFinalRecordState = (state: ShareRecordState): boolean =>
 export const offsetRangeLength = ({ first, last }: OffsetRange): number => last - first + 1;
 
 /** `deliveries`: how often the records were delivered. */
-export const newAvailableRange = (range: OffsetRange, deliveries = 0): RecordStateRange => ({
+export const newAvailableRecordRange = (range: OffsetRange, deliveries = 0): RecordStateRange => ({
   first: range.first,
   last: range.last,
   state: shareRecordState.available,

@@ -11,10 +11,10 @@
  */
 import type { ShareStateBatch } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
-import { type AcquiredRecords, splitIntoBatchRanges, subtractRanges } from "./acquired-records.ts";
+import { type AcquiredRecords, splitIntoBatchRanges, subtractOffsetRanges } from "./acquired-records.ts";
 import {
   isFinalRecordState,
-  newAvailableRange,
+  newAvailableRecordRange,
   type OffsetRange,
   offsetRangeLength,
   type RecordStateRange,
@@ -92,9 +92,9 @@ export class SharePartition {
     this.#endOffset = start;
     for (const batch of stored) {
       if (batch.first > this.#endOffset)
-        this.#append(newAvailableRange({ first: this.#endOffset, last: batch.first - 1 }));
+        this.#append(newAvailableRecordRange({ first: this.#endOffset, last: batch.first - 1 }));
       const state = storedState(batch.state, settings().hasDeadLetters);
-      this.#append({ ...newAvailableRange(batch, batch.deliveries), state });
+      this.#append({ ...newAvailableRecordRange(batch, batch.deliveries), state });
     }
     this.#moveStart();
   }
@@ -138,7 +138,7 @@ export class SharePartition {
     const isRoomFor = request.recordsMax - again.reduce((sum, range) => sum + offsetRangeLength(range), 0);
     const isAlone = again.some(({ deliveryCount }) => this.#togetherMax(deliveryCount - 1) !== undefined);
     const fresh = isAlone ? [] : this.#acquireFresh(request, isRoomFor);
-    const acquired = subtractRanges([...again, ...fresh], request.aborted);
+    const acquired = subtractOffsetRanges([...again, ...fresh], request.aborted);
     for (const range of request.aborted)
       this.#runs.update(range, (run) =>
         run.member === request.member && run.next === undefined ? finished(run, shareRecordState.archived) : run,
@@ -175,12 +175,12 @@ export class SharePartition {
     if (room <= 0 || next === undefined) return [];
     const first = Math.max(next.first, this.#endOffset);
     if (first > this.#endOffset) {
-      const gap = newAvailableRange({ first: this.#endOffset, last: first - 1 });
+      const gap = newAvailableRecordRange({ first: this.#endOffset, last: first - 1 });
       this.#append(finished(gap, shareRecordState.archived));
     }
     const requested = first + room - 1;
     const last = Math.min(batches.at(-1)?.last ?? -1, isExact ? requested : lastOfBatch(batches, requested));
-    this.#append(newAvailableRange({ first, last }));
+    this.#append(newAvailableRecordRange({ first, last }));
     this.#markAcquired({ first, last }, request);
     return splitIntoBatchRanges({ first, last }, { batches, size: isExact ? Number.POSITIVE_INFINITY : batchSize });
   }
@@ -360,7 +360,7 @@ function storedState(state: number, hasDeadLetters: boolean): ShareRecordState {
 const isFree = (run: RecordStateRange): boolean => run.state === shareRecordState.available && run.next === undefined;
 
 const finished = (run: RecordStateRange, state: ShareRecordState): RecordStateRange => ({
-  ...newAvailableRange(run, run.deliveries),
+  ...newAvailableRecordRange(run, run.deliveries),
   state,
 });
 

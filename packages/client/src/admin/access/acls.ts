@@ -16,9 +16,9 @@ import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import {
   type AdminRequestSender,
-  missingItemResponse,
+  errorCodeToOutcome,
+  missingResponseItemError,
   type Outcome,
-  outcomeOfErrorCode,
   throwOnErrorCode,
 } from "../requests/requests.ts";
 import { type AuthorizedOperations, describeAuthorizedOperations } from "./authorized-operations.ts";
@@ -113,7 +113,7 @@ export class AclsAdmin {
       }),
     });
     return whole.map((acl, index) =>
-      outcomeOfErrorCode(acl, results[index] ?? missingItemResponse, "creating an ACL", () => ({})),
+      errorCodeToOutcome(acl, results[index] ?? missingResponseItemError, "creating an ACL", () => ({})),
     );
   }
 
@@ -139,9 +139,9 @@ export class AclsAdmin {
       message: () => ({ filters: filters.map(messageOfFilter) }),
     });
     return filters.map((filter, index) => {
-      const { matchingAcls, ...returned } = filterResults[index] ?? { ...missingItemResponse, matchingAcls: [] };
+      const { matchingAcls, ...returned } = filterResults[index] ?? { ...missingResponseItemError, matchingAcls: [] };
       const failed = [returned, ...matchingAcls].find(({ errorCode }) => errorCode !== 0);
-      return outcomeOfErrorCode({ filter }, failed ?? returned, "deleting permissions", () => ({
+      return errorCodeToOutcome({ filter }, failed ?? returned, "deleting permissions", () => ({
         deleted: matchingAcls.map(aclOf),
       }));
     });

@@ -2,7 +2,7 @@
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import type { Deadline } from "../../cluster/deadline.ts";
-import { type AdminRequestSender, type Outcome, outcomeOfErrorCode, sortInRequestOrder } from "../requests/requests.ts";
+import { type AdminRequestSender, errorCodeToOutcome, type Outcome, sortInRequestOrder } from "../requests/requests.ts";
 import { decodeAuthorizedOperations, type Operation } from "./operations.ts";
 
 const api = { request: metadataRequest, response: metadataResponse, lowestVersion: 8 };
@@ -24,7 +24,7 @@ export async function describeAuthorizedOperations(
     message: () => ({ topics, allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true }),
   });
   return sortInRequestOrder(topics, response.topics, ({ name }) => name ?? "").map((topic) =>
-    outcomeOfErrorCode({ name: topic.name ?? "" }, topic, `topic ${topic.name}`, () => ({
+    errorCodeToOutcome({ name: topic.name ?? "" }, topic, `topic ${topic.name}`, () => ({
       operations: decodeAuthorizedOperations(topic.topicAuthorizedOperations),
     })),
   );

@@ -7,9 +7,9 @@ import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import {
   type AdminRequestSender,
-  missingItemResponse,
+  errorCodeToOutcome,
+  missingResponseItemError,
   type Outcome,
-  outcomeOfErrorCode,
   throwOnErrorCode,
 } from "../requests/requests.ts";
 import type { ChangeOptions } from "../topics.ts";
@@ -101,9 +101,9 @@ export class QuotasAdmin {
     const responses = new Map(entries.map((entry) => [nameOf(entityOf(entry.entity)), entry]));
     return changes.map(({ entity }) => {
       const name = nameOf(entity);
-      return outcomeOfErrorCode(
+      return errorCodeToOutcome(
         { entity },
-        responses.get(name) ?? missingItemResponse,
+        responses.get(name) ?? missingResponseItemError,
         `changing the quotas of ${name}`,
         () => ({}),
       );

@@ -14,9 +14,9 @@ import { deriveSaltedPassword } from "../../connections/sasl/scram.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import {
   type AdminRequestSender,
-  missingItemResponse,
+  errorCodeToOutcome,
+  missingResponseItemError,
   type Outcome,
-  outcomeOfErrorCode,
   sortInRequestOrder,
   throwOnErrorCode,
 } from "../requests/requests.ts";
@@ -79,7 +79,7 @@ export class UsersAdmin {
         ? results.toSorted((a, b) => (a.user < b.user ? -1 : 1))
         : sortInRequestOrder(names, results, (each) => (typeof each === "string" ? each : each.user));
     return inOrder.map((user) =>
-      outcomeOfErrorCode({ name: user.user }, user, `describing user ${user.user}`, () => ({
+      errorCodeToOutcome({ name: user.user }, user, `describing user ${user.user}`, () => ({
         credentials: user.credentialInfos.map(({ mechanism, iterations }) => ({
           mechanism: mechanismOf(mechanism),
           iterations,
@@ -125,9 +125,9 @@ export class UsersAdmin {
     });
     const responses = new Map(results.map((result) => [result.user, result]));
     return credentials.map(({ name, mechanism }) =>
-      outcomeOfErrorCode(
+      errorCodeToOutcome(
         { name, mechanism },
-        responses.get(name) ?? missingItemResponse,
+        responses.get(name) ?? missingResponseItemError,
         `changing user ${name}`,
         () => ({}),
       ),

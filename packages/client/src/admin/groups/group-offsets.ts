@@ -14,17 +14,17 @@ import { FetchedRecords } from "../../consumer/fetched-records.ts";
 import { importClientModule } from "../../import-client-module.ts";
 import type { OffsetToCommit } from "../../offsets/group-identity.ts";
 import {
+  formatTopicPartition,
   groupPartitionsByTopic,
-  partitionName,
   type TopicPartition,
   type TopicPartitionOffset,
 } from "../../offsets/topic-partition.ts";
 import { RecordsAdmin } from "../records.ts";
 import {
   type AdminRequestSender,
-  captureItemOutcome,
+  errorCodeToOutcome,
   type Outcome,
-  outcomeOfErrorCode,
+  runAndCaptureOutcome,
   sortInRequestOrder,
   throwOnErrorCode,
 } from "../requests/requests.ts";
@@ -86,7 +86,7 @@ export class GroupOffsets {
     const found = await fetchOffsetsOfGroups(this.#requests, groupIds, deadline);
     const groups = await Promise.all(
       groupIds.map((groupId) =>
-        captureItemOutcome({ groupId }, async () => ({
+        runAndCaptureOutcome({ groupId }, async () => ({
           offsets: found.get(groupId) ?? (await this.fetch(groupId, deadline)),
         })),
       ),
@@ -105,12 +105,12 @@ export class GroupOffsets {
     groups: readonly (readonly CommittedOffset[])[],
     deadline: Deadline,
   ): Promise<Outcome<CommittedOffset, OffsetWithLag>[][]> {
-    const partitions = new Map(groups.flat().map((committed) => [partitionName(committed), committed]));
+    const partitions = new Map(groups.flat().map((committed) => [formatTopicPartition(committed), committed]));
     const found = await this.#records.offsets([...partitions.values()], "latest", timeLeft(deadline));
-    const ends = new Map(found.map((end) => [partitionName(end), end]));
+    const ends = new Map(found.map((end) => [formatTopicPartition(end), end]));
     return groups.map((offsets) =>
       offsets.map((committed) => {
-        const end = ends.get(partitionName(committed));
+        const end = ends.get(formatTopicPartition(committed));
         if (end?.error !== undefined) return { ...committed, error: end.error };
         const endOffset = end?.offset ?? -1;
         return { ...committed, endOffset, lag: Math.max(0, endOffset - committed.offset) };
@@ -133,7 +133,7 @@ export class GroupOffsets {
       (broker, led) =>
         Promise.all(
           led.map(({ topic, partition, offset }) =>
-            captureItemOutcome({ topic, partition, offset }, async () => {
+            runAndCaptureOutcome({ topic, partition, offset }, async () => {
               const timestamp = await this.#timestampAt(broker, { topic, partition, offset }, deadline);
               const waitingMs = timestamp === undefined ? 0 : this.#requests.cluster.world.clock.nowMs() - timestamp;
               return { waitingMs: Math.max(0, waitingMs) };
@@ -171,7 +171,7 @@ export class GroupOffsets {
     const outcomes = response.topics.flatMap(({ name, partitions }) =>
       partitions.map((each) => partitionOutcome(name, each, `changing the offset of group ${groupId} for`)),
     );
-    return sortInRequestOrder(offsets, outcomes, partitionName);
+    return sortInRequestOrder(offsets, outcomes, formatTopicPartition);
   }
 
   async delete(
@@ -191,7 +191,7 @@ export class GroupOffsets {
     const outcomes = response.topics.flatMap(({ name, partitions: returned }) =>
       returned.map((each) => partitionOutcome(name, each, `deleting the offset of group ${groupId} for`)),
     );
-    return sortInRequestOrder(partitions, outcomes, partitionName);
+    return sortInRequestOrder(partitions, outcomes, formatTopicPartition);
   }
 
   /** Returns the offsets alone, without requests to the leaders of the partitions. */
@@ -237,7 +237,7 @@ export class GroupOffsets {
 
 /** Several groups may be at different offsets of a partition. */
 const offsetName = (topicPartition: TopicPartition & { readonly offset?: number }): string =>
-  `${partitionName(topicPartition)}@${topicPartition.offset}`;
+  `${formatTopicPartition(topicPartition)}@${topicPartition.offset}`;
 
 function partitionOutcome(
   topic: string,
@@ -245,7 +245,7 @@ function partitionOutcome(
   what: string,
 ): Outcome<TopicPartition> {
   const partition = returned.partitionIndex;
-  return outcomeOfErrorCode({ topic, partition }, returned, `${what} ${topic}-${partition}`, () => ({}));
+  return errorCodeToOutcome({ topic, partition }, returned, `${what} ${topic}-${partition}`, () => ({}));
 }
 
 function timeLeft({ leftMs, signal }: Deadline): CallOptions {

@@ -15,10 +15,10 @@ import type { TopicPartition, TopicPartitionOffset } from "../../offsets/topic-p
 import { RecordsAdmin } from "../records.ts";
 import {
   type AdminRequestSender,
-  captureItemOutcome,
+  errorCodeToOutcome,
   type OnMissing,
   type Outcome,
-  outcomeOfErrorCode,
+  runAndCaptureOutcome,
   throwOnErrorCode,
 } from "../requests/requests.ts";
 import { describeGroup, type GroupDescription } from "./describe-group.ts";
@@ -106,7 +106,7 @@ export class GroupsAdmin {
     const deadline = this.#requests.deadline(options);
     return Promise.all(
       groupIds.map((groupId) =>
-        captureItemOutcome({ groupId }, () => describeGroup(this.#requests, groupId, deadline)),
+        runAndCaptureOutcome({ groupId }, () => describeGroup(this.#requests, groupId, deadline)),
       ),
     );
   }
@@ -116,7 +116,7 @@ export class GroupsAdmin {
     const deadline = this.#requests.deadline(options);
     return Promise.all(
       groupIds.map((groupId) =>
-        captureItemOutcome({ groupId }, async () => {
+        runAndCaptureOutcome({ groupId }, async () => {
           const what = `deleting group ${groupId}`;
           await this.#requests.send({
             what,
@@ -214,7 +214,7 @@ export class GroupsAdmin {
       check: (whole) => throwOnErrorCode(whole.errorCode, `removing members of group ${groupId}`),
     });
     return response.members.map((member) =>
-      outcomeOfErrorCode(
+      errorCodeToOutcome(
         { memberId: member.memberId, instanceId: member.groupInstanceId },
         member,
         `removing member ${member.groupInstanceId ?? member.memberId}`,

@@ -3,7 +3,7 @@
  */
 import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { partitionName, type TopicPartition, type TopicPartitionOffset } from "../../offsets/topic-partition.ts";
+import { formatTopicPartition, type TopicPartition, type TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 import type { OffsetAt, RecordsAdmin } from "../records.ts";
 import type { Outcome } from "../requests/requests.ts";
 
@@ -39,17 +39,19 @@ export async function planOffsetReset(
   goal: OffsetResetTarget,
   options: CallOptions,
 ): Promise<Outcome<TopicPartition, PlannedOffset>[]> {
-  const current = new Map(committed.map((each) => [partitionName(each), each.offset]));
+  const current = new Map(committed.map((each) => [formatTopicPartition(each), each.offset]));
   const find = async (at: OffsetAt) =>
-    new Map((await records.offsets(partitions, at, options)).map((found) => [partitionName(found), found]));
+    new Map((await records.offsets(partitions, at, options)).map((found) => [formatTopicPartition(found), found]));
   const [starts, ends, atTimes] = await Promise.all([
     find("earliest"),
     find("latest"),
     "time" in goal ? find(goal.time) : undefined,
   ]);
-  const listed = new Map("offsets" in goal ? goal.offsets.map((each) => [partitionName(each), each.offset]) : []);
+  const listed = new Map(
+    "offsets" in goal ? goal.offsets.map((each) => [formatTopicPartition(each), each.offset]) : [],
+  );
   return partitions.map(({ topic, partition }) => {
-    const name = partitionName({ topic, partition });
+    const name = formatTopicPartition({ topic, partition });
     const [start, end, atTime] = [starts.get(name), ends.get(name), atTimes?.get(name)];
     const error = start?.error ?? end?.error ?? atTime?.error;
     if (error !== undefined || start?.offset === undefined || end?.offset === undefined)

@@ -11,17 +11,17 @@ import type { CallOptions, Deadline } from "../../cluster/deadline.ts";
 import type { BrokerAddress } from "../../connections/broker-address.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import {
+  formatTopicPartition,
   groupPartitionsByTopic,
-  partitionName,
   type TopicPartition,
   type TopicPartitionOffset,
 } from "../../offsets/topic-partition.ts";
 import { RecordsAdmin } from "../records.ts";
 import {
   type AdminRequestSender,
-  captureItemOutcome,
+  errorCodeToOutcome,
   type Outcome,
-  outcomeOfErrorCode,
+  runAndCaptureOutcome,
   sortInRequestOrder,
   throwOnErrorCode,
 } from "../requests/requests.ts";
@@ -88,7 +88,7 @@ export class ShareGroupsAdmin {
   ): Promise<Outcome<GroupId, ShareGroupDescription>[]> {
     const deadline = this.#requests.deadline(options);
     return Promise.all(
-      groupIds.map((groupId) => captureItemOutcome({ groupId }, () => this.#describe(groupId, deadline))),
+      groupIds.map((groupId) => runAndCaptureOutcome({ groupId }, () => this.#describe(groupId, deadline))),
     );
   }
 
@@ -111,7 +111,7 @@ export class ShareGroupsAdmin {
     return (response.groups[0]?.topics ?? [])
       .flatMap(({ topicName: topic, partitions }) =>
         partitions.map((each) =>
-          outcomeOfErrorCode({ topic, partition: each.partitionIndex }, each, what, () => ({
+          errorCodeToOutcome({ topic, partition: each.partitionIndex }, each, what, () => ({
             startOffset: each.startOffset < 0 ? null : Number(each.startOffset),
             leaderEpoch: each.leaderEpoch,
             lag: each.startOffset < 0 || each.lag < 0 ? null : Number(each.lag),
@@ -167,10 +167,15 @@ export class ShareGroupsAdmin {
     const outcomes = response.responses.flatMap(({ topicName: topic, partitions }) =>
       partitions.map((each) => {
         const topicPartition = { topic, partition: each.partitionIndex };
-        return outcomeOfErrorCode(topicPartition, each, `${what} for ${partitionName(topicPartition)}`, () => ({}));
+        return errorCodeToOutcome(
+          topicPartition,
+          each,
+          `${what} for ${formatTopicPartition(topicPartition)}`,
+          () => ({}),
+        );
       }),
     );
-    return sortInRequestOrder(offsets, outcomes, partitionName);
+    return sortInRequestOrder(offsets, outcomes, formatTopicPartition);
   }
 
   /** Deletes the group's offsets of whole topics. The group must not have members. */
@@ -189,7 +194,7 @@ export class ShareGroupsAdmin {
       check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage),
     });
     const outcomes = response.responses.map(({ topicName: topic, ...returned }) =>
-      outcomeOfErrorCode({ topic }, returned, `${what} for ${topic}`, () => ({})),
+      errorCodeToOutcome({ topic }, returned, `${what} for ${topic}`, () => ({})),
     );
     return sortInRequestOrder(
       topics.map((topic) => ({ topic })),

@@ -7,14 +7,14 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { BrokerTimeoutError, BrokerTimeouts } from "./broker-timeouts.ts";
+import { BrokerTimeoutError, UnresponsiveBrokerTracker } from "./broker-timeouts.ts";
 
 const callMs = 30_000;
 
 function setUp(brokerTimeoutMs: number) {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("client");
-  const brokerTimeouts = new BrokerTimeouts(clock, brokerTimeoutMs);
+  const brokerTimeouts = new UnresponsiveBrokerTracker(clock, brokerTimeoutMs);
   /** Returns how it ends, and after how long. */
   const reach = async (address: string, connect: (until: Deadline) => Promise<unknown>) => {
     const startedMs = simulation.nowMs;

@@ -31,7 +31,7 @@ interface Waiting {
   reason: KafkaError | undefined;
 }
 
-export class BrokerTimeouts {
+export class UnresponsiveBrokerTracker {
   readonly #clock: Clock;
   readonly #ms: number;
   /** The unresponsive brokers by address, each with the time since when. */

@@ -6,7 +6,7 @@ import type { ApiDefinition, RequestBuilder } from "../../connections/api.ts";
 import { formatBrokerAddress } from "../../connections/broker-address.ts";
 import type { ConnectionPurpose } from "../../connections/connections.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { BrokerTimeoutError, BrokerTimeouts } from "./broker-timeouts.ts";
+import { BrokerTimeoutError, UnresponsiveBrokerTracker } from "./broker-timeouts.ts";
 import { fetchTopicsByName } from "./topics-by-name.ts";
 
 /** The result for one of several items, or its error. */
@@ -43,15 +43,18 @@ const controllerMsMax = 2000;
 
 export class AdminRequestSender {
   readonly cluster: Cluster;
-  readonly brokerTimeouts: BrokerTimeouts;
-  readonly #controllerTimeouts: BrokerTimeouts;
+  readonly brokerTimeouts: UnresponsiveBrokerTracker;
+  readonly #controllerTimeouts: UnresponsiveBrokerTracker;
   readonly #timeoutMs: number;
 
   /** @internal */
   constructor(cluster: Cluster, { timeoutMs, brokerTimeoutMs = Number.POSITIVE_INFINITY }: AdminRequestSenderOptions) {
     this.cluster = cluster;
-    this.brokerTimeouts = new BrokerTimeouts(cluster.world.clock, brokerTimeoutMs);
-    this.#controllerTimeouts = new BrokerTimeouts(cluster.world.clock, Math.min(brokerTimeoutMs, controllerMsMax));
+    this.brokerTimeouts = new UnresponsiveBrokerTracker(cluster.world.clock, brokerTimeoutMs);
+    this.#controllerTimeouts = new UnresponsiveBrokerTracker(
+      cluster.world.clock,
+      Math.min(brokerTimeoutMs, controllerMsMax),
+    );
     this.#timeoutMs = timeoutMs;
   }
 
@@ -119,7 +122,7 @@ export class AdminRequestSender {
     const brokers = await this.brokers(adminRequest.deadline);
     const outcomes = await Promise.all(
       brokers.map((broker) =>
-        captureItemOutcome({ broker }, async () => ({
+        runAndCaptureOutcome({ broker }, async () => ({
           response: await this.send({ ...adminRequest, target: { broker } }),
         })),
       ),
@@ -163,7 +166,7 @@ export function remainingTimeoutMs(deadline: Deadline): number {
 }
 
 /** Returns the outcome of an item with its own request. */
-export async function captureItemOutcome<Item extends object, Result extends object>(
+export async function runAndCaptureOutcome<Item extends object, Result extends object>(
   item: Item,
   work: () => Promise<Result>,
 ): Promise<Outcome<Item, Result>> {
@@ -181,10 +184,13 @@ export function throwOnErrorCode(code: number, what: string, message?: string | 
 }
 
 /** Stands for an item that is missing in the response. */
-export const missingItemResponse = { errorCode: -1, errorMessage: "the broker's response has no result for this item" };
+export const missingResponseItemError = {
+  errorCode: -1,
+  errorMessage: "the broker's response has no result for this item",
+};
 
 /** Returns the outcome of an item from its error code in the response. */
-export function outcomeOfErrorCode<Item extends object, Result extends object>(
+export function errorCodeToOutcome<Item extends object, Result extends object>(
   item: Item,
   returned: { readonly errorCode: number; readonly errorMessage?: string | null },
   what: string,

@@ -6,7 +6,7 @@ import { Backoff } from "@samsa/env";
 import type { TopicInfo } from "../../cluster/cluster-metadata.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
+import { formatTopicPartition, type TopicPartition } from "../../offsets/topic-partition.ts";
 import { BrokerTimeoutError } from "./broker-timeouts.ts";
 import type { AdminRequestSender, Outcome } from "./requests.ts";
 import { fetchTopicsByName } from "./topics-by-name.ts";
@@ -30,7 +30,7 @@ export async function sendToLeaders<Item extends TopicPartition, Result extends 
   items: readonly Item[],
   deadline: Deadline,
   send: SendToLeader<Item, Result>,
-  nameOf: (item: TopicPartition) => string = partitionName,
+  nameOf: (item: TopicPartition) => string = formatTopicPartition,
 ): Promise<Outcome<Item, Result>[]> {
   const outcomes = new Map<string, Outcome<TopicPartition, Result>>();
   const backoff = new Backoff(requests.cluster.world, retryBackoffMs);
@@ -88,7 +88,7 @@ async function sendOnce<Item extends TopicPartition, Result extends object>(
 }
 
 function leftOut(item: TopicPartition): KafkaError {
-  return new KafkaError("UNKNOWN_SERVER_ERROR", `the leader's response does not contain ${partitionName(item)}`);
+  return new KafkaError("UNKNOWN_SERVER_ERROR", `the leader's response does not contain ${formatTopicPartition(item)}`);
 }
 
 function leaderOf({ topic, partition }: TopicPartition, info: TopicInfo | KafkaError | undefined): number | KafkaError {

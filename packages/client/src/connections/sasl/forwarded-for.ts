@@ -13,7 +13,7 @@ export interface NodeCredential {
 }
 
 /** The user of a connection whose login comes later. */
-export const pendingLoginUsername = "";
+export const usernameBeforeLogin = "";
 
 export interface ForwardedUser {
   readonly username: string;

@@ -5,7 +5,7 @@ import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { resolveConsumerSettings } from "../consumer-options.ts";
-import type { PartitionState } from "../reading/partition-state.ts";
+import type { ConsumedPartitionState } from "../reading/partition-state.ts";
 import { AssignedPartitions } from "./assigned-partitions.ts";
 import type { OffsetCommitter } from "./commits.ts";
 import type { RebalanceCallbacks } from "./rebalance-callbacks.ts";
@@ -21,7 +21,7 @@ test("a partition that is assigned again while its last commit is pending is sti
     timeoutMs: 1000,
     callbacks: { call: async () => {} } as unknown as RebalanceCallbacks,
     commits: { group: {}, commitDone: () => committed.promise } as unknown as OffsetCommitter,
-    byName: new Map<string, PartitionState>(),
+    byName: new Map<string, ConsumedPartitionState>(),
     given: [],
     added() {},
     changed() {},

@@ -8,9 +8,9 @@
 import type { Logger } from "@samsa/env";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
-import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
+import { formatTopicPartition, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
-import { PartitionState } from "../reading/partition-state.ts";
+import { ConsumedPartitionState } from "../reading/partition-state.ts";
 import type { OffsetCommitter } from "./commits.ts";
 import type { RebalanceCallbacks } from "./rebalance-callbacks.ts";
 
@@ -22,11 +22,11 @@ export interface AssignedPartitionsOptions {
   readonly callbacks: RebalanceCallbacks;
   readonly commits: OffsetCommitter;
   /** The partitions by name. This class fills the map. */
-  readonly byName: Map<string, PartitionState>;
+  readonly byName: Map<string, ConsumedPartitionState>;
   /** The offsets at which the application wants to start, even if the group has committed others. */
   readonly given: readonly (TopicPartition & { readonly offset?: number })[];
   /** Called with new partitions, before `onAssigned`. */
-  readonly added: (states: readonly PartitionState[]) => void;
+  readonly added: (states: readonly ConsumedPartitionState[]) => void;
   /** Called when there may be more to read. */
   readonly changed: () => void;
 }
@@ -34,7 +34,7 @@ export interface AssignedPartitionsOptions {
 export class AssignedPartitions {
   readonly #options: AssignedPartitionsOptions;
   /** The partitions in the order of their turns. */
-  inTurn: readonly PartitionState[] = [];
+  inTurn: readonly ConsumedPartitionState[] = [];
   /**
    * The ids of topics whose partitions were revoked. If a topic returns with another id, it was deleted and created
    * again in the meantime.
@@ -46,16 +46,18 @@ export class AssignedPartitions {
   }
 
   /** Returns those of the named partitions that are assigned, or all assigned ones when none are named. */
-  named(partitions: readonly TopicPartition[] | undefined): PartitionState[] {
+  named(partitions: readonly TopicPartition[] | undefined): ConsumedPartitionState[] {
     if (partitions === undefined) return [...this.inTurn];
-    return partitions.flatMap((partition) => this.#options.byName.get(partitionName(partition)) ?? []);
+    return partitions.flatMap((partition) => this.#options.byName.get(formatTopicPartition(partition)) ?? []);
   }
 
   add(partitions: readonly TopicPartition[]): void {
     const { cluster, callbacks, given, changed } = this.#options;
     this.#publish("assigned", partitions);
-    const added = partitions.map((partition) => new PartitionState(partition));
-    const starts = new Map(given.map((topicPartition) => [partitionName(topicPartition), topicPartition.offset]));
+    const added = partitions.map((partition) => new ConsumedPartitionState(partition));
+    const starts = new Map(
+      given.map((topicPartition) => [formatTopicPartition(topicPartition), topicPartition.offset]),
+    );
     for (const state of added) {
       this.#options.byName.set(state.name, state);
       state.topicId = this.#formerTopicIds.get(state.topic);
@@ -102,7 +104,7 @@ export class AssignedPartitions {
     if (partitions.length > 0)
       logger.warn("Partitions were reassigned to other members; their latest records may be processed again", {
         group: settings.group,
-        partitions: partitions.map(partitionName).join(", "),
+        partitions: partitions.map(formatTopicPartition).join(", "),
       });
     this.#remove(this.named(partitions));
     void this.#options.callbacks.call("onLost", partitions);
@@ -113,7 +115,7 @@ export class AssignedPartitions {
     cluster.activity.rebalance({ group: settings.group, change, partitions });
   }
 
-  #remove(states: readonly PartitionState[]): void {
+  #remove(states: readonly ConsumedPartitionState[]): void {
     const { byName } = this.#options;
     for (const state of states) {
       state.isGone = true;

@@ -22,7 +22,7 @@ import type {
 } from "../../offsets/group-identity.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
-import type { PartitionState } from "../reading/partition-state.ts";
+import type { ConsumedPartitionState } from "../reading/partition-state.ts";
 import type { PartitionProgress, ProcessedPosition } from "../reading/progress.ts";
 import type { Membership } from "./membership.ts";
 
@@ -33,7 +33,7 @@ export interface OffsetCommitterOptions {
   readonly membership: Membership;
   readonly timeoutMs: number;
   /** The consumer's current partitions by name. */
-  readonly partitions: ReadonlyMap<string, PartitionState>;
+  readonly partitions: ReadonlyMap<string, ConsumedPartitionState>;
 }
 
 export class OffsetCommitter implements OriginatingConsumer {
@@ -74,7 +74,7 @@ export class OffsetCommitter implements OriginatingConsumer {
    * for each try. A partition that the consumer has lost in the meantime is left out, because its next reader has
    * already started.
    */
-  async commitDone(partitions: () => Iterable<PartitionState>, deadline: Deadline): Promise<void> {
+  async commitDone(partitions: () => Iterable<ConsumedPartitionState>, deadline: Deadline): Promise<void> {
     if (this.#options.settings.autoCommit) await this.#commit(() => this.#doneOffsetsOf(partitions()), deadline);
   }
 
@@ -109,7 +109,10 @@ export class OffsetCommitter implements OriginatingConsumer {
 
   /** The records count as finished for every other commit in the meantime, so that none of them reverts this one. */
   async #commitClaims(
-    claims: readonly { readonly state: PartitionState; readonly claim: (progress: PartitionProgress) => void }[],
+    claims: readonly {
+      readonly state: ConsumedPartitionState;
+      readonly claim: (progress: PartitionProgress) => void;
+    }[],
     offsets: () => readonly OffsetToCommit[],
     deadline: Deadline,
   ): Promise<void> {
@@ -157,7 +160,7 @@ export class OffsetCommitter implements OriginatingConsumer {
     return records.filter((record) => !this.#isOfDeletedTopic(record));
   }
 
-  #stateOf(record: TopicPartition): PartitionState {
+  #stateOf(record: TopicPartition): ConsumedPartitionState {
     const state = this.#options.partitions.get(`${record.topic}-${record.partition}`);
     if (state === undefined) throw goneError(record);
     return state;
@@ -174,7 +177,7 @@ export class OffsetCommitter implements OriginatingConsumer {
    * Returns the positions of the partitions, except those that the consumer has lost and those whose offsets a
    * transaction commits. A position in a deleted topic does not count for the topic that has its name now.
    */
-  #doneOffsetsOf(states: Iterable<PartitionState>): OffsetWithTopicId[] {
+  #doneOffsetsOf(states: Iterable<ConsumedPartitionState>): OffsetWithTopicId[] {
     const offsets: OffsetWithTopicId[] = [];
     for (const state of states) {
       const { topic, topicId, partition, isGone, progress } = state;
@@ -187,7 +190,7 @@ export class OffsetCommitter implements OriginatingConsumer {
   }
 
   /** Returns undefined if there is nothing to commit yet. */
-  #positionOf({ fetchOffset, progress }: PartitionState): ProcessedPosition | undefined {
+  #positionOf({ fetchOffset, progress }: ConsumedPartitionState): ProcessedPosition | undefined {
     if (!this.#options.settings.autoCommit) return progress.doneByHand;
     return fetchOffset === undefined ? undefined : progress.withClaims;
   }

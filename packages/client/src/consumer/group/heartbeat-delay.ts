@@ -1,7 +1,7 @@
 /** The wait between two heartbeats. It ends at once when there is a reason to continue. */
 import type { Clock } from "@samsa/env";
 
-export class HeartbeatDelay {
+export class InterruptibleHeartbeatWait {
   readonly #clock: Clock;
   #end: () => void = () => {};
 

@@ -6,8 +6,8 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import type { GroupIdentity } from "../../offsets/group-identity.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
-import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
-import { HeartbeatDelay } from "./heartbeat-delay.ts";
+import { formatTopicPartition, type TopicPartition } from "../../offsets/topic-partition.ts";
+import { InterruptibleHeartbeatWait } from "./heartbeat-delay.ts";
 import type { AssignmentListener, Membership } from "./membership.ts";
 import type { SubscribedTopics } from "./subscribed-topics.ts";
 
@@ -20,7 +20,7 @@ export class ManualAssignment implements Membership {
   readonly identity: GroupIdentity | undefined;
   readonly #cluster: Cluster;
   readonly #requested: readonly TopicPartition[] | SubscribedTopics;
-  readonly #pause: HeartbeatDelay;
+  readonly #pause: InterruptibleHeartbeatWait;
   #owned: readonly TopicPartition[] = [];
   #owner: AssignmentListener | undefined;
   #isOver = false;
@@ -28,7 +28,7 @@ export class ManualAssignment implements Membership {
   constructor(cluster: Cluster, requested: readonly TopicPartition[] | SubscribedTopics, groupId?: string) {
     this.#cluster = cluster;
     this.#requested = requested;
-    this.#pause = new HeartbeatDelay(cluster.world.clock);
+    this.#pause = new InterruptibleHeartbeatWait(cluster.world.clock);
     this.identity = groupId === undefined ? undefined : { groupId, memberId: "", instanceId: null, generation: -1 };
   }
 
@@ -91,14 +91,14 @@ export class ManualAssignment implements Membership {
     const gone = this.#owned.filter(({ topic }) => !requested.has(topic));
     this.#owned = this.#owned.filter(({ topic }) => requested.has(topic));
     if (gone.length > 0) await owner.revoked(gone);
-    const owned = new Set(this.#owned.map(partitionName));
+    const owned = new Set(this.#owned.map(formatTopicPartition));
     const { topics } = this.#cluster.metadata;
     const now = names.flatMap((topic) =>
       (topics.get(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition })),
     );
     this.#assign(
       owner,
-      now.filter((partition) => !owned.has(partitionName(partition))),
+      now.filter((partition) => !owned.has(formatTopicPartition(partition))),
     );
   }
 }

@@ -3,9 +3,9 @@ import { sleep } from "@samsa/env";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../../offsets/list-offsets.ts";
-import { partitionName } from "../../offsets/topic-partition.ts";
+import { formatTopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
-import type { PartitionState } from "./partition-state.ts";
+import type { ConsumedPartitionState } from "./partition-state.ts";
 
 export interface EndOffsetWatcherOptions {
   readonly cluster: Cluster;
@@ -13,7 +13,7 @@ export interface EndOffsetWatcherOptions {
   readonly timeoutMs: number;
   /** Aborted when the consumer is closed. */
   readonly signal: AbortSignal;
-  readonly partitions: () => readonly PartitionState[];
+  readonly partitions: () => readonly ConsumedPartitionState[];
   readonly reached: () => void;
   readonly failed: (error: unknown) => void;
 }
@@ -49,7 +49,7 @@ export class EndOffsetWatcher {
       if (unknown.length > 0) {
         const listing = { isReadCommitted: settings.isReadCommitted, deadline: new Deadline(clock, timeoutMs, signal) };
         for (const end of await listOffsetsForTimestamp(cluster, unknown, listOffsetsTimestamps.latest, listing))
-          this.#ends.set(partitionName(end), end.offset);
+          this.#ends.set(formatTopicPartition(end), end.offset);
       }
       if (partitions().length > 0 && partitions().every((state) => this.#isAtEnd(state))) return reached();
       await sleep(clock, checkIntervalMs, { background: true });
@@ -57,7 +57,7 @@ export class EndOffsetWatcher {
   }
 
   /** A position beyond the log may still be reset, so the leader must have accepted it. */
-  #isAtEnd({ name, fetchOffset, isComing, isLeaving, progress, highWatermark }: PartitionState): boolean {
+  #isAtEnd({ name, fetchOffset, isComing, isLeaving, progress, highWatermark }: ConsumedPartitionState): boolean {
     const end = this.#ends.get(name);
     if (end === undefined || fetchOffset === undefined || isComing || isLeaving) return false;
     return progress.doneOffset === end || (progress.doneOffset > end && highWatermark >= progress.doneOffset);

@@ -8,7 +8,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
 import { importClientModule } from "../../import-client-module.ts";
 import { requirePartitionLeader } from "../../offsets/list-offsets.ts";
-import { partitionError } from "../../offsets/retriable-errors.ts";
+import { createPartitionError } from "../../offsets/retriable-errors.ts";
 import type { TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 import { FetchedRecords } from "../fetched-records.ts";
 import type { AbortedTransaction } from "./batches/complete-batches.ts";
@@ -64,7 +64,7 @@ export function fetchOnce(
     const { errorCode: error, responses } = response;
     const partitionResponse = responses[0]?.partitions[0];
     const code = error === errorCode.NONE ? (partitionResponse?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR) : error;
-    if (code !== errorCode.NONE) throw partitionError(code, `reading ${name}`);
+    if (code !== errorCode.NONE) throw createPartitionError(code, `reading ${name}`);
     const bytes = partitionResponse?.records ?? noBytes;
     const aborted = (partitionResponse?.abortedTransactions ?? []).map(({ producerId, firstOffset }) => ({
       producerId: Number(producerId),

@@ -27,7 +27,7 @@ export interface FetchPosition extends TopicPartitionOffset {
 }
 
 /** The partitions of a request: in a session only the changes. */
-export interface FetchPartitions {
+export interface FetchRequestPartitions {
   readonly sessionId: number;
   readonly sessionEpoch: number;
   /** Whether the ids of all topics are known, including those that are not in the request. */
@@ -50,13 +50,13 @@ interface Fetch {
   readonly message: RequestBuilder<FetchRequest>;
 }
 
-export function sessionlessFetchPartitions(position: FetchPosition): FetchPartitions {
+export function sessionlessFetchPartitions(position: FetchPosition): FetchRequestPartitions {
   const hasIds = (position.topicId ?? zeroUuid) !== zeroUuid;
   return { sessionId: 0, sessionEpoch: sessionless, hasIds, positions: [position], forgotten: [] };
 }
 
 /** Uses topic ids if all of them are known. */
-export function sendFetchRequest(requested: FetchPartitions, limits: FetchLimits): Fetch {
+export function sendFetchRequest(requested: FetchRequestPartitions, limits: FetchLimits): Fetch {
   const { sessionId, sessionEpoch, hasIds, positions, forgotten } = requested;
   return {
     api: {

@@ -7,9 +7,9 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
-import type { FetchPartitions } from "./fetch-request.ts";
+import type { FetchRequestPartitions } from "./fetch-request.ts";
 import { FetchSession } from "./fetch-session.ts";
-import { PartitionState } from "./partition-state.ts";
+import { ConsumedPartitionState } from "./partition-state.ts";
 
 const epochMax = 2 ** 31 - 1;
 
@@ -20,7 +20,7 @@ class ModelBroker {
   reads = new Map<string, string>();
   hasRoom = true;
 
-  respond({ sessionId, sessionEpoch, hasIds, positions, forgotten }: FetchPartitions): FetchResponse {
+  respond({ sessionId, sessionEpoch, hasIds, positions, forgotten }: FetchRequestPartitions): FetchResponse {
     const nameOf = ({ topic, topicId, partition }: (typeof positions)[number]) =>
       `${hasIds ? topicId : topic} ${partition}`;
     const named = positions.map(
@@ -49,7 +49,7 @@ test("the consumer's fetch session stays in sync with the broker's despite lost 
   const { random } = createSimulation({ seed: 1 }).world("client");
   const pairs = [0, 1].map(() => ({ session: new FetchSession(), broker: new ModelBroker() }));
   const states = ["orders", "bills"].flatMap((topic) =>
-    [0, 1, 2].map((partition) => new PartitionState({ topic, partition })),
+    [0, 1, 2].map((partition) => new ConsumedPartitionState({ topic, partition })),
   );
   for (const state of states) state.seek(0);
   const topicIds: Record<string, string | undefined> = { orders: "first", bills: "second" };
@@ -65,7 +65,7 @@ test("the consumer's fetch session stays in sync with the broker's despite lost 
       () => void Object.assign(topicIds, { [topic]: `new ${round}` }),
       () => void Object.assign(topicIds, { [topic]: undefined }),
       // The partition was revoked and assigned again.
-      () => void states.splice(0, 1, new PartitionState({ topic: "orders", partition: 0 })),
+      () => void states.splice(0, 1, new ConsumedPartitionState({ topic: "orders", partition: 0 })),
     ];
     if (random.integer(10) === 0) faults[random.integer(faults.length)]?.();
     const requested = states.filter(() => random.integer(4) > 0);
@@ -94,7 +94,7 @@ test("the consumer's fetch session stays in sync with the broker's despite lost 
 
 test("the consumer's fetch session epoch wraps around after its maximum", () => {
   const session = new FetchSession();
-  const state = new PartitionState({ topic: "orders", partition: 0 });
+  const state = new ConsumedPartitionState({ topic: "orders", partition: 0 });
   state.seek(0);
   assert.equal(session.request([state]).sessionEpoch, 0);
   session.handleResponse(response(errorCode.NONE, 7));

@@ -8,8 +8,8 @@
 import { errorCode, nextSessionEpoch, zeroUuid } from "@samsa/protocol";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { KafkaError } from "../../kafka-error.ts";
-import type { FetchPartitions, FetchPosition } from "./fetch-request.ts";
-import type { PartitionState } from "./partition-state.ts";
+import type { FetchPosition, FetchRequestPartitions } from "./fetch-request.ts";
+import type { ConsumedPartitionState } from "./partition-state.ts";
 
 const noSession = 0;
 const openingEpoch = 0;
@@ -22,9 +22,9 @@ const sessionCodes: ReadonlySet<number> = new Set([
 ]);
 
 /** The last request for one partition. */
-export interface SessionPartition extends FetchPosition {
+export interface FetchSessionPartition extends FetchPosition {
   readonly session: FetchSession;
-  readonly state: PartitionState;
+  readonly state: ConsumedPartitionState;
   offset: number;
   leaderEpoch: number;
   /** The value of the partition's `seeks` at that time. */
@@ -33,7 +33,7 @@ export interface SessionPartition extends FetchPosition {
 
 interface RequestedTopic {
   readonly topicId: string | undefined;
-  readonly partitions: Map<number, SessionPartition>;
+  readonly partitions: Map<number, FetchSessionPartition>;
 }
 
 export class FetchSession {
@@ -50,9 +50,9 @@ export class FetchSession {
    * Returns the changes for the next request, after which the broker reads exactly these partitions. It runs for each
    * response and all partitions, so unchanged ones must be cheap.
    */
-  request(toFetch: readonly PartitionState[]): FetchPartitions {
+  request(toFetch: readonly ConsumedPartitionState[]): FetchRequestPartitions {
     if (this.epoch === openingEpoch) this.#begin(toFetch);
-    const positions: SessionPartition[] = [];
+    const positions: FetchSessionPartition[] = [];
     // The broker fills a response in this order. Within a session it rotates the partitions itself.
     const inTurn = this.epoch === openingEpoch ? toFetch.toSorted((a, b) => a.servedAt - b.servedAt) : toFetch;
     for (const state of inTurn) {
@@ -70,13 +70,13 @@ export class FetchSession {
   }
 
   /** Starts a new session with all partitions. */
-  #begin(requested: readonly PartitionState[]): void {
+  #begin(requested: readonly ConsumedPartitionState[]): void {
     this.#forgetOthers(new Set());
     this.#hasIds = requested.every(hasId);
   }
 
   /** Returns the request that closes the session; undefined if none is open. */
-  close(): FetchPartitions | undefined {
+  close(): FetchRequestPartitions | undefined {
     if (this.#id === noSession) return undefined;
     return { sessionId: this.#id, sessionEpoch: closingEpoch, hasIds: this.#hasIds, positions: [], forgotten: [] };
   }
@@ -106,7 +106,7 @@ export class FetchSession {
   }
 
   /** Finds the partition of a response, which has the topic's name or its id. */
-  find(topic: string, topicId: string, partition: number): SessionPartition | undefined {
+  find(topic: string, topicId: string, partition: number): FetchSessionPartition | undefined {
     return (topic === "" ? this.#byId.get(topicId) : this.#byName.get(topic))?.partitions.get(partition);
   }
 
@@ -114,7 +114,7 @@ export class FetchSession {
    * Returns undefined if this session cannot have the partition, because all its requests must identify topics in the
    * same way.
    */
-  #send(state: PartitionState): SessionPartition | undefined {
+  #send(state: ConsumedPartitionState): FetchSessionPartition | undefined {
     const { topic, topicId, partition, fetchOffset: offset = 0, seeks } = state;
     let ofTopic = this.#byName.get(topic);
     // The name may belong to a new topic.
@@ -131,8 +131,8 @@ export class FetchSession {
     return requested;
   }
 
-  #forgetOthers(toFetch: ReadonlySet<PartitionState>): SessionPartition[] {
-    const forgotten: SessionPartition[] = [];
+  #forgetOthers(toFetch: ReadonlySet<ConsumedPartitionState>): FetchSessionPartition[] {
+    const forgotten: FetchSessionPartition[] = [];
     for (const [topic, { topicId, partitions }] of this.#byName) {
       for (const requested of partitions.values()) {
         if (toFetch.has(requested.state)) continue;
@@ -149,17 +149,20 @@ export class FetchSession {
   }
 }
 
-function hasId({ topicId = zeroUuid }: PartitionState): boolean {
+function hasId({ topicId = zeroUuid }: ConsumedPartitionState): boolean {
   return topicId !== zeroUuid;
 }
 
 /** Whether the broker already has the partition's current position. */
-function isSame({ offset, leaderEpoch, seeks, topicId }: SessionPartition, state: PartitionState): boolean {
+function isSame(
+  { offset, leaderEpoch, seeks, topicId }: FetchSessionPartition,
+  state: ConsumedPartitionState,
+): boolean {
   const isThere = offset === state.fetchOffset && seeks === state.seeks && topicId === state.topicId;
   return isThere && leaderEpoch === epochOf(state);
 }
 
 /** A follower may be behind the position without having lost anything, so the epoch is sent only to leaders. */
-function epochOf({ replica, fetchEpoch }: PartitionState): number {
+function epochOf({ replica, fetchEpoch }: ConsumedPartitionState): number {
   return replica === undefined ? fetchEpoch : -1;
 }

@@ -7,12 +7,12 @@
  */
 import { KafkaError } from "../../kafka-error.ts";
 import type { RawRecord } from "./batches/raw-record.ts";
-import type { PartitionState } from "./partition-state.ts";
+import type { ConsumedPartitionState } from "./partition-state.ts";
 import type { PartitionProgress } from "./progress.ts";
 
 /** A record that the application is processing. */
 export interface RecordInProgress {
-  readonly state: PartitionState;
+  readonly state: ConsumedPartitionState;
   /**
    * The progress at the time when the record was taken. A `seek` replaces the partition's progress, so finishing this
    * record then has no effect.
@@ -32,7 +32,7 @@ export interface FetchedRecordIteratorOptions {
 export class FetchedRecordIterator {
   readonly #options: FetchedRecordIteratorOptions;
   /** The partitions that may have records, in the order of their turns. */
-  readonly #inTurn = new Set<PartitionState>();
+  readonly #inTurn = new Set<ConsumedPartitionState>();
   #arrived: (() => void)[] = [];
   #failure: { readonly error: unknown } | undefined;
   #isOver = false;
@@ -42,7 +42,7 @@ export class FetchedRecordIterator {
   }
 
   /** Called when the partition has records, or has failed. */
-  add(state: PartitionState): void {
+  add(state: ConsumedPartitionState): void {
     this.#inTurn.add(state);
     this.wake();
   }
@@ -93,7 +93,7 @@ export class FetchedRecordIterator {
   }
 }
 
-function takeFrom(state: PartitionState): RecordInProgress | undefined {
+function takeFrom(state: ConsumedPartitionState): RecordInProgress | undefined {
   const raw = state.take();
   if (raw === undefined) return undefined;
   state.progress.begin(raw.offset, raw.leaderEpoch);
@@ -104,7 +104,11 @@ function takeFrom(state: PartitionState): RecordInProgress | undefined {
  * Returns the first record and those that follow it. A corrupted record is thrown when it is its turn, after the
  * records before it were processed.
  */
-export function takeRecordBatch(first: RecordInProgress, countMax: number, bytesMax: number): RecordInProgress[] {
+export function takeConsecutiveRecords(
+  first: RecordInProgress,
+  countMax: number,
+  bytesMax: number,
+): RecordInProgress[] {
   const { state } = first;
   const all: RecordInProgress[] = [first];
   let bytes = sizeOf(first.raw);
@@ -125,6 +129,6 @@ function sizeOf({ key, value, headers }: RawRecord): number {
   return (key?.length ?? 0) + (value?.length ?? 0) + (headers === undefined ? 0 : headers.end - headers.headersStart);
 }
 
-export function markProcessed({ progress, raw }: RecordInProgress): void {
+export function markRecordProcessed({ progress, raw }: RecordInProgress): void {
   progress.finish(raw.offset, raw.leaderEpoch);
 }

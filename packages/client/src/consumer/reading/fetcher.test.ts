@@ -6,7 +6,7 @@ import { errorCode } from "@samsa/protocol";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { resolveConsumerSettings } from "../consumer-options.ts";
 import { Fetcher } from "./fetcher.ts";
-import { PartitionState } from "./partition-state.ts";
+import { ConsumedPartitionState } from "./partition-state.ts";
 
 test("after a partition error, the fetcher waits for new metadata before it fetches from the partition's broker again", async () => {
   const response = { partitionIndex: 0, errorCode: errorCode.NOT_LEADER_OR_FOLLOWER };
@@ -25,7 +25,7 @@ test("after a partition error, the fetcher waits for new metadata before it fetc
       if (++looked === 3) looks.resolve();
     },
   };
-  const partition = new PartitionState({ topic: "orders", partition: 0 });
+  const partition = new ConsumedPartitionState({ topic: "orders", partition: 0 });
   partition.fetchOffset = 0;
   const fetcher = new Fetcher({
     cluster: cluster as unknown as Cluster,

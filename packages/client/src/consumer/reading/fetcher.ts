@@ -22,11 +22,11 @@ import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import type { LogPosition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import { FetchedRecords } from "../fetched-records.ts";
-import { positionAfterBatches } from "./batches/batch-bounds.ts";
-import { type FetchPartitions, sendFetchRequest } from "./fetch-request.ts";
-import { FetchSession, type SessionPartition } from "./fetch-session.ts";
-import type { PartitionState } from "./partition-state.ts";
-import { currentLeader, PartitionsInBackoff } from "./partitions-in-backoff.ts";
+import { logPositionAfterBatches } from "./batches/batch-bounds.ts";
+import { type FetchRequestPartitions, sendFetchRequest } from "./fetch-request.ts";
+import { FetchSession, type FetchSessionPartition } from "./fetch-session.ts";
+import type { ConsumedPartitionState } from "./partition-state.ts";
+import { currentPartitionLeaderId, PartitionsInBackoff } from "./partitions-in-backoff.ts";
 
 /** A response uses at most this part of the memory, so that the next ones can arrive while it is being processed. */
 const responsesInBuffer = 4;
@@ -47,7 +47,7 @@ interface FetchInFlight {
 
 interface LongWait {
   /** The partitions with the values of their `seeks`. */
-  readonly requested: ReadonlyMap<PartitionState, number>;
+  readonly requested: ReadonlyMap<ConsumedPartitionState, number>;
   readonly ending: AbortController;
 }
 
@@ -55,22 +55,22 @@ export interface FetcherOptions {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ConsumerSettings;
-  readonly partitions: () => Iterable<PartitionState>;
+  readonly partitions: () => Iterable<ConsumedPartitionState>;
   /** Called before each fetch. The function that it returns is called after the response. */
   readonly fetching?: (broker: number) => () => void;
   /** Called when records of the partition have arrived. */
-  readonly arrived: (partition: PartitionState) => void;
+  readonly arrived: (partition: ConsumedPartitionState) => void;
   /** Called when the position is before the start or after the end of the log. */
-  readonly outOfRange: (partition: PartitionState) => void;
+  readonly outOfRange: (partition: ConsumedPartitionState) => void;
   /**
    * Called when the log has other records from this position on than those that were read, because the new leader does
    * not have them (KIP-320).
    */
-  readonly truncated: (partition: PartitionState, position: LogPosition) => void;
+  readonly truncated: (partition: ConsumedPartitionState, position: LogPosition) => void;
   /** Called when the topic was deleted and created again, so that the position is invalid. */
-  readonly recreated: (partition: PartitionState) => void;
+  readonly recreated: (partition: ConsumedPartitionState) => void;
   /** Called when the partition cannot be read and a retry would not help. */
-  readonly failed: (partition: PartitionState, error: unknown) => void;
+  readonly failed: (partition: ConsumedPartitionState, error: unknown) => void;
 }
 
 export class Fetcher {
@@ -124,7 +124,7 @@ export class Fetcher {
     const { isOld } = cluster;
     if (!isOld && this.#areAllBusy) return;
     const nowMs = cluster.world.clock.monotonicMs();
-    const byBroker = new Map<number, PartitionState[]>();
+    const byBroker = new Map<number, ConsumedPartitionState[]>();
     let needsMetadata = false;
     for (const partition of this.#options.partitions()) {
       if (!this.#shouldFetch(partition)) continue;
@@ -165,7 +165,7 @@ export class Fetcher {
   }
 
   /** Ends a long wait that does not include the partition at its position. */
-  #cutFor(partition: PartitionState, broker: number, longWait: LongWait | undefined): void {
+  #cutFor(partition: ConsumedPartitionState, broker: number, longWait: LongWait | undefined): void {
     if (longWait === undefined || longWait.requested.get(partition) === partition.seeks) return;
     if (longWait.ending.signal.aborted) return;
     longWait.ending.abort();
@@ -177,7 +177,7 @@ export class Fetcher {
   }
 
   /** Nobody may wait long for a partition whose memory is full now, nor for the memory of another broker's fetch. */
-  #waitMsFor(broker: number, requested: readonly PartitionState[]): number {
+  #waitMsFor(broker: number, requested: readonly ConsumedPartitionState[]): number {
     const { cluster, partitions, settings } = this.#options;
     const { bufferBytes, fetchPartitionBytesMax, fetchWaitMsMax } = settings;
     if (fetchWaitMsMax <= shortWaitMs) return fetchWaitMsMax;
@@ -205,16 +205,16 @@ export class Fetcher {
   }
 
   /** Returns undefined if the partition has failed. */
-  #leaderOf(partition: PartitionState): number | undefined {
+  #leaderOf(partition: ConsumedPartitionState): number | undefined {
     try {
-      return currentLeader(this.#options.cluster, partition);
+      return currentPartitionLeaderId(this.#options.cluster, partition);
     } catch (error) {
       this.#options.failed(partition, error);
       return undefined;
     }
   }
 
-  #shouldFetch(partition: PartitionState): boolean {
+  #shouldFetch(partition: ConsumedPartitionState): boolean {
     const { isPaused, isComing, isLeaving, hasFailed, fetchOffset, refusedOffset, bufferedBytes } = partition;
     if (isPaused || isComing || isLeaving || hasFailed || this.#refused.has(partition)) return false;
     // Process the prefetched records before continuing at another position.
@@ -223,7 +223,7 @@ export class Fetcher {
   }
 
   /** Whether the topic was deleted and created again. The prefetched records of the old topic are processed first. */
-  #isOfDeletedTopic(partition: PartitionState): boolean {
+  #isOfDeletedTopic(partition: ConsumedPartitionState): boolean {
     const id = this.#options.cluster.metadata.topics.get(partition.topic)?.id;
     partition.topicId ??= id;
     if (id === undefined || id === partition.topicId) return false;
@@ -234,7 +234,7 @@ export class Fetcher {
   }
 
   /** Never rejects. */
-  async #fetch(broker: number, partitions: readonly PartitionState[], bytesMax: number): Promise<void> {
+  async #fetch(broker: number, partitions: readonly ConsumedPartitionState[], bytesMax: number): Promise<void> {
     const { cluster, logger } = this.#options;
     const waitMs = this.#waitMsFor(broker, partitions);
     const longWait = waitMs > shortWaitMs ? longWaitFor(partitions) : undefined;
@@ -278,7 +278,7 @@ export class Fetcher {
     return session;
   }
 
-  #request(positions: FetchPartitions, bytesMax: number, waitMsMax = 0) {
+  #request(positions: FetchRequestPartitions, bytesMax: number, waitMsMax = 0) {
     const { settings } = this.#options;
     return sendFetchRequest(positions, {
       waitMsMax,
@@ -320,7 +320,7 @@ export class Fetcher {
   }
 
   #take(
-    { state: partition, offset, seeks }: SessionPartition,
+    { state: partition, offset, seeks }: FetchSessionPartition,
     data: FetchResponsePartitionData,
     hold: () => () => void,
   ): void {
@@ -360,7 +360,7 @@ export class Fetcher {
       producerId: Number(producerId),
       firstOffset: Number(firstOffset),
     }));
-    const next = positionAfterBatches(records, { offset, leaderEpoch: partition.fetchEpoch });
+    const next = logPositionAfterBatches(records, { offset, leaderEpoch: partition.fetchEpoch });
     partition.fetchOffset = next.offset;
     partition.fetchEpoch = next.leaderEpoch;
     partition.servedAt = ++this.#served;
@@ -375,7 +375,7 @@ export class Fetcher {
   }
 
   /** Called when the leader does not have the epoch of the last record that was read, or has fewer records of it. */
-  #goWhereLogsPart(partition: PartitionState, offset: number, position: LogPosition): void {
+  #goWhereLogsPart(partition: ConsumedPartitionState, offset: number, position: LogPosition): void {
     // An epoch may have started and ended without records, so that other replicas never knew it.
     if (position.offset >= offset) partition.fetchEpoch = position.leaderEpoch;
     else if (this.#isRefusedAgain(partition, offset)) this.#options.truncated(partition, position);
@@ -385,7 +385,7 @@ export class Fetcher {
    * Another leader may have this offset, or the topic may be a new one. So the metadata is refreshed first, and only if
    * the offset is rejected again does reading continue at another position.
    */
-  #isRefusedAgain(partition: PartitionState, offset: number): boolean {
+  #isRefusedAgain(partition: ConsumedPartitionState, offset: number): boolean {
     if (partition.refusedOffset === offset && partition.bufferedBytes === 0) {
       partition.refusedOffset = undefined;
       return true;
@@ -396,7 +396,7 @@ export class Fetcher {
   }
 
   /** Rejects only this partition; the others are still read. */
-  #refuse(partition: PartitionState, refusal: KafkaError): void {
+  #refuse(partition: ConsumedPartitionState, refusal: KafkaError): void {
     if (!isRetriablePartitionError(refusal)) {
       this.#options.failed(partition, refusal);
       return;
@@ -405,7 +405,7 @@ export class Fetcher {
   }
 }
 
-function longWaitFor(partitions: readonly PartitionState[]): LongWait {
+function longWaitFor(partitions: readonly ConsumedPartitionState[]): LongWait {
   return { requested: new Map(partitions.map((each) => [each, each.seeks])), ending: new AbortController() };
 }
 

@@ -7,7 +7,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import type { LogPosition, TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import { Fetcher } from "./fetcher.ts";
-import { PartitionState } from "./partition-state.ts";
+import { ConsumedPartitionState } from "./partition-state.ts";
 
 export interface PartitionReaderOptions {
   readonly cluster: Cluster;
@@ -16,31 +16,32 @@ export interface PartitionReaderOptions {
   /** Called when records have arrived. */
   readonly arrived: () => void;
   /** Called when the position is not in the log. The owner must then `seek`. */
-  readonly outOfRange: (partition: PartitionState) => void;
+  readonly outOfRange: (partition: ConsumedPartitionState) => void;
   /**
    * Called when the last records that were read have been replaced by others in the log. Without this function the
    * reader continues with the others.
    */
-  readonly truncated?: (partition: PartitionState) => void;
+  readonly truncated?: (partition: ConsumedPartitionState) => void;
   readonly failed: (error: unknown) => void;
   readonly closed: () => void;
 }
 
 export class PartitionReader {
   readonly #options: PartitionReaderOptions;
-  readonly #partitions = new Set<PartitionState>();
+  readonly #partitions = new Set<ConsumedPartitionState>();
   readonly #fetcher: Fetcher;
 
   constructor(options: PartitionReaderOptions) {
     this.#options = options;
-    const failed = (partition: PartitionState, error: unknown): void => {
+    const failed = (partition: ConsumedPartitionState, error: unknown): void => {
       this.#partitions.delete(partition);
       options.failed(error);
     };
     const recreated = options.outOfRange;
     const truncated =
       options.truncated ??
-      ((partition: PartitionState, { offset, leaderEpoch }: LogPosition) => partition.seek(offset, leaderEpoch));
+      ((partition: ConsumedPartitionState, { offset, leaderEpoch }: LogPosition) =>
+        partition.seek(offset, leaderEpoch));
     this.#fetcher = new Fetcher({ ...options, truncated, recreated, partitions: () => this.#partitions, failed });
   }
 
@@ -48,8 +49,8 @@ export class PartitionReader {
    * Starts to read at the offset. The caller takes the records from the returned state, and calls `wake` when there is
    * free memory again.
    */
-  add(from: TopicPartitionOffset): PartitionState {
-    const state = new PartitionState(from);
+  add(from: TopicPartitionOffset): ConsumedPartitionState {
+    const state = new ConsumedPartitionState(from);
     state.seek(from.offset);
     this.#partitions.add(state);
     this.#options.cluster.trackTopic(from.topic);
@@ -57,7 +58,7 @@ export class PartitionReader {
     return state;
   }
 
-  remove(state: PartitionState): void {
+  remove(state: ConsumedPartitionState): void {
     state.isGone = true;
     state.drop();
     this.#partitions.delete(state);

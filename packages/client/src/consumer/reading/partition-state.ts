@@ -1,11 +1,11 @@
 /** A partition that this consumer reads: its position, the prefetched records, and the progress in processing them. */
-import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
+import { formatTopicPartition, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { FetchedRecords } from "../fetched-records.ts";
 import type { RawRecord } from "./batches/raw-record.ts";
-import type { SessionPartition } from "./fetch-session.ts";
+import type { FetchSessionPartition } from "./fetch-session.ts";
 import { PartitionProgress } from "./progress.ts";
 
-export class PartitionState implements TopicPartition {
+export class ConsumedPartitionState implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
   readonly name: string;
@@ -28,7 +28,7 @@ export class PartitionState implements TopicPartition {
    */
   topicId: string | undefined;
   /** What was last requested for the partition in its fetch session. */
-  requested: SessionPartition | undefined;
+  requested: FetchSessionPartition | undefined;
   /** The position that the leader has rejected because it is not in the log. */
   refusedOffset: number | undefined;
   /** The number of the last response with records of this partition, as counted by the fetcher. */
@@ -58,7 +58,7 @@ export class PartitionState implements TopicPartition {
   constructor({ topic, partition }: TopicPartition) {
     this.topic = topic;
     this.partition = partition;
-    this.name = partitionName(this);
+    this.name = formatTopicPartition(this);
   }
 
   /** Whether the starting position is still unknown. */

@@ -78,7 +78,7 @@ export class PartitionsInBackoff {
  * Returns the leader of the partition; -1 if there is none or it is unknown. Throws KafkaError if the metadata has a
  * permanent error.
  */
-export function currentLeader({ metadata }: Cluster, { topic, partition }: TopicPartition): number {
+export function currentPartitionLeaderId({ metadata }: Cluster, { topic, partition }: TopicPartition): number {
   const leader = metadata.topics.get(topic)?.partitions[partition]?.leader;
   if (leader !== undefined) return leader;
   const code = metadata.errors.get(topic);

@@ -13,18 +13,18 @@ import { KafkaError } from "../../kafka-error.ts";
 import type { GroupIdentity } from "../../offsets/group-identity.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps, sendListOffsets } from "../../offsets/list-offsets.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
-import { type LogPosition, partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
-import { type ConsumerSettings, type StartPosition, startPositionOf } from "../consumer-options.ts";
+import { formatTopicPartition, type LogPosition, type TopicPartition } from "../../offsets/topic-partition.ts";
+import { type ConsumerSettings, type StartPosition, startPositionForTopic } from "../consumer-options.ts";
 import type { NewPartitionDetector } from "./new-partitions.ts";
-import type { PartitionState } from "./partition-state.ts";
-import { currentLeader, PartitionsInBackoff } from "./partitions-in-backoff.ts";
+import type { ConsumedPartitionState } from "./partition-state.ts";
+import { currentPartitionLeaderId, PartitionsInBackoff } from "./partitions-in-backoff.ts";
 
 export interface StartPositionResolverOptions {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ConsumerSettings;
   readonly timeoutMs: number;
-  readonly partitions: () => Iterable<PartitionState>;
+  readonly partitions: () => Iterable<ConsumedPartitionState>;
   /** Undefined unless `from` may be `latest`. */
   readonly newPartitions: NewPartitionDetector | undefined;
   /** The member's current identity; undefined when no group stores the offsets. */
@@ -32,7 +32,7 @@ export interface StartPositionResolverOptions {
   /** Called when there is more to read. */
   readonly found: () => void;
   /** Called with a permanent error. */
-  readonly failed: (partition: PartitionState, error: unknown) => void;
+  readonly failed: (partition: ConsumedPartitionState, error: unknown) => void;
 }
 
 type Reply = TopicPartition & (LogPosition | { readonly error: KafkaError });
@@ -44,9 +44,9 @@ export class StartPositionResolver {
   readonly #options: StartPositionResolverOptions;
   readonly #refused: PartitionsInBackoff;
   /** The partitions with a request in flight. */
-  readonly #requested = new Set<PartitionState>();
+  readonly #requested = new Set<ConsumedPartitionState>();
   /** The end offsets from before `onAssigned`. */
-  readonly #ends = new WeakMap<PartitionState, LogPosition>();
+  readonly #ends = new WeakMap<ConsumedPartitionState, LogPosition>();
   #isClosed = false;
 
   constructor(options: StartPositionResolverOptions) {
@@ -62,7 +62,7 @@ export class StartPositionResolver {
    * Fixes what `latest` means for these partitions, so that every later record is read. A `seek` or a committed offset
    * still takes precedence. Never rejects: the end of an unavailable partition is requested again when it is needed.
    */
-  async noteEnds(states: readonly PartitionState[], signal: AbortSignal): Promise<void> {
+  async noteEnds(states: readonly ConsumedPartitionState[], signal: AbortSignal): Promise<void> {
     const { cluster, settings, newPartitions } = this.#options;
     const deadline = new Deadline(cluster.world.clock, endsTimeoutMs, signal);
     const created = await newPartitions?.among(states, deadline).catch(() => undefined);
@@ -74,7 +74,7 @@ export class StartPositionResolver {
     const options = { isReadCommitted: settings.isReadCommitted, deadline };
     const noting = Array.from(byLeader.values(), async (led) => {
       const ends = await listOffsetsForTimestamp(cluster, led, listOffsetsTimestamps.latest, options);
-      const byName = new Map(ends.map((end) => [partitionName(end), end]));
+      const byName = new Map(ends.map((end) => [formatTopicPartition(end), end]));
       for (const state of led) {
         const end = byName.get(state.name);
         if (end !== undefined) this.#ends.set(state, end);
@@ -83,16 +83,16 @@ export class StartPositionResolver {
     await Promise.allSettled(noting);
   }
 
-  #startsAtEnd({ topic }: PartitionState): boolean {
-    return startPositionOf(this.#options.settings, topic) === "latest";
+  #startsAtEnd({ topic }: ConsumedPartitionState): boolean {
+    return startPositionForTopic(this.#options.settings, topic) === "latest";
   }
 
   /** Called when there may be partitions without a position. */
   wake(): void {
     if (this.#isClosed) return;
     const group = this.#options.group();
-    const ofGroup: PartitionState[] = [];
-    const byLeader = new Map<number, PartitionState[]>();
+    const ofGroup: ConsumedPartitionState[] = [];
+    const byLeader = new Map<number, ConsumedPartitionState[]>();
     for (const state of this.#options.partitions()) {
       if (!state.needsPosition || this.#requested.has(state) || this.#refused.has(state)) continue;
       if (group !== undefined && state.mayBeCommitted) ofGroup.push(state);
@@ -106,14 +106,14 @@ export class StartPositionResolver {
   }
 
   /** Returns undefined if the partition must wait or has failed. */
-  #leaderOf(state: PartitionState): number | undefined {
+  #leaderOf(state: ConsumedPartitionState): number | undefined {
     const { cluster, settings, failed } = this.#options;
     try {
-      if (startPositionOf(settings, state.topic) === "none") {
+      if (startPositionForTopic(settings, state.topic) === "none") {
         const message = `${state.name} has no valid committed offset, and \`from\` is none`;
         throw new KafkaError("OFFSET_OUT_OF_RANGE", message);
       }
-      const leader = currentLeader(cluster, state);
+      const leader = currentPartitionLeaderId(cluster, state);
       if (leader >= 0) return leader;
       const { topics, errors } = cluster.metadata;
       const reason = errors.has(state.topic) ? "the topic does not exist" : "it has no leader";
@@ -125,15 +125,15 @@ export class StartPositionResolver {
     return undefined;
   }
 
-  #fetchCommitted(group: GroupIdentity, states: readonly PartitionState[]): Promise<void> {
+  #fetchCommitted(group: GroupIdentity, states: readonly ConsumedPartitionState[]): Promise<void> {
     const { cluster } = this.#options;
     return this.#send(states, async (deadline) => {
       const what = `fetching the offsets of group ${group.groupId}`;
       const target = { group: group.groupId };
       const send = () => sendOffsetFetch(cluster, group, states, deadline);
       const { committed, refused } = await cluster.persist(what, deadline, send, target);
-      const found = new Set(committed.map(partitionName));
-      const unknown = new Set(refused.map(partitionName));
+      const found = new Set(committed.map(formatTopicPartition));
+      const unknown = new Set(refused.map(formatTopicPartition));
       for (const state of states) {
         // The committed offset belongs to the topic that exists now.
         if (found.has(state.name)) state.topicId = undefined;
@@ -143,7 +143,7 @@ export class StartPositionResolver {
     });
   }
 
-  #listOffsets(leader: number, states: readonly PartitionState[]): Promise<void> {
+  #listOffsets(leader: number, states: readonly ConsumedPartitionState[]): Promise<void> {
     const { cluster, settings, newPartitions } = this.#options;
     const { isReadCommitted } = settings;
     return this.#send(states, async (deadline) => {
@@ -151,13 +151,15 @@ export class StartPositionResolver {
       const starting = states.filter((state) => state.seeks === 0 && this.#startsAtEnd(state));
       const created = await newPartitions?.among(starting, deadline);
       const noted: Reply[] = [];
-      const byTimestamp = new Map<number, PartitionState[]>();
+      const byTimestamp = new Map<number, ConsumedPartitionState[]>();
       for (const state of states) {
         const end = state.seeks === 0 ? this.#ends.get(state) : undefined;
         const isNew = created?.has(state) === true;
         if (end !== undefined && !isNew) noted.push({ ...end, topic: state.topic, partition: state.partition });
         else {
-          const start = isNew ? listOffsetsTimestamps.earliest : timestampOf(startPositionOf(settings, state.topic));
+          const start = isNew
+            ? listOffsetsTimestamps.earliest
+            : timestampOf(startPositionForTopic(settings, state.topic));
           byTimestamp.set(start, [...(byTimestamp.get(start) ?? []), state]);
         }
       }
@@ -170,7 +172,7 @@ export class StartPositionResolver {
 
   /** Never rejects. */
   async #send(
-    states: readonly PartitionState[],
+    states: readonly ConsumedPartitionState[],
     send: (deadline: Deadline) => Promise<readonly Reply[]>,
   ): Promise<void> {
     const { cluster, timeoutMs, found } = this.#options;
@@ -194,7 +196,7 @@ export class StartPositionResolver {
     this.wake();
   }
 
-  #failed(state: PartitionState, error: unknown): void {
+  #failed(state: ConsumedPartitionState, error: unknown): void {
     if (isRetriablePartitionError(error)) this.#refused.add(state, error.message);
     else this.#options.failed(state, error);
   }

@@ -2,7 +2,7 @@
  * Chooses the partition of a record that specifies none: with the partitioner of Java's producer or of another client,
  * or with the application's own function.
  */
-import { murmur2, partitionOfKey } from "@samsa/protocol";
+import { murmur2, murmur2PartitionForKey } from "@samsa/protocol";
 import type { WritableValue } from "@samsa/protocol/records";
 import { crc32 } from "./crc32.ts";
 import { kafkajsLegacyHash } from "./kafkajs-legacy-hash.ts";
@@ -32,7 +32,7 @@ export type PartitionerName =
  */
 const partitioners: Readonly<Record<PartitionerName, Partitioner>> = {
   /** The default of kafkajs since its version 2. */
-  kafkajs: byKey(partitionOfKey),
+  kafkajs: byKey(murmur2PartitionForKey),
   /** The default of kafkajs before version 2. Later versions call it `LegacyPartitioner`. */
   "kafkajs-legacy": byKey((key, partitionCount) => (kafkajsLegacyHash(key) & 0x7fffffff) % partitionCount),
   /** The default of librdkafka, and so of the clients built on it. An empty key counts as none. */
@@ -41,7 +41,7 @@ const partitioners: Readonly<Record<PartitionerName, Partitioner>> = {
   /** A partitioner of librdkafka that also keeps records without a key on one partition. */
   consistent: ({ key, partitionCount }) => crc32(bytesOf(key)) % partitionCount,
   /** A partitioner of librdkafka that chooses the same partition as Java's producer. */
-  murmur2_random: byKey(partitionOfKey),
+  murmur2_random: byKey(murmur2PartitionForKey),
   /** The default of @platformatic/kafka: Java's hash, of which it keeps the highest bit. */
   platformatic: byKey((key, partitionCount) => (murmur2(key) >>> 0) % partitionCount),
 };
@@ -55,7 +55,7 @@ export function resolvePartitioner(partitioner: Partitioner | PartitionerName | 
 
 /** Chooses the partition of a key as Java's producer does; undefined without a key. */
 export function partitionByKey(key: WritableValue, partitionCount: number): number | undefined {
-  return key === null ? undefined : partitionOfKey(bytesOf(key), partitionCount);
+  return key === null ? undefined : murmur2PartitionForKey(bytesOf(key), partitionCount);
 }
 
 function byKey(partitionOf: (key: Uint8Array, partitionCount: number) => number): Partitioner {

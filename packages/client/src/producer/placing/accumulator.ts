@@ -20,7 +20,7 @@ import { PartitionQueue } from "../sending/partition-queue.ts";
 import { type BatchSettings, ProducerBatch } from "../sending/producer-batch.ts";
 import type { UnhandledFailure } from "../unhandled-failures.ts";
 import {
-  type AtomicUnitRecord,
+  type AtomicWriteRecord,
   checkTopicName,
   copiedSizeInBytes,
   copyRecord,
@@ -110,7 +110,7 @@ export class RecordAccumulator {
   addUnit(
     topic: TopicInfo,
     partition: number,
-    records: readonly AtomicUnitRecord[],
+    records: readonly AtomicWriteRecord[],
     settings: BatchSettings,
   ): Delivery {
     const queue = this.#queuesOf(topic)[partition] as PartitionQueue;
@@ -370,7 +370,7 @@ export class RecordAccumulator {
 
 const partitionMax = 2 ** 31 - 1;
 
-function bytesMaxOf({ key, value, headers }: AtomicUnitRecord): number {
+function bytesMaxOf({ key, value, headers }: AtomicWriteRecord): number {
   return RecordBatchWriter.recordBytesMax(key, value, headers);
 }
 

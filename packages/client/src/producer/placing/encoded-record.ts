@@ -15,7 +15,7 @@ export interface EncodedRecord {
 }
 
 /** One of several records that are stored together or not at all. */
-export type AtomicUnitRecord = Omit<EncodedRecord, "topic" | "partition">;
+export type AtomicWriteRecord = Omit<EncodedRecord, "topic" | "partition">;
 
 type Headers = RecordToSend<never, never>["headers"];
 

@@ -15,7 +15,7 @@ import type { ProducerBatch } from "./producer-batch.ts";
 import {
   splitBatchAroundRecords,
   splitBatchInHalf,
-  splitBatchIntoAtomicUnits,
+  splitBatchIntoAtomicWrites,
   withoutExpiredRecords,
 } from "./split-batch.ts";
 
@@ -105,7 +105,7 @@ export class BatchResponseHandler {
     }
     if (isTooLarge) queue.batchBytesMax = Math.min(queue.batchBytesMax, Math.ceil(batch.writer.sizeInBytes / 2));
     if (unitStarts !== undefined) {
-      this.#split(queue, batch, splitBatchIntoAtomicUnits(batch));
+      this.#split(queue, batch, splitBatchIntoAtomicWrites(batch));
       return;
     }
     if (isTooLarge) {

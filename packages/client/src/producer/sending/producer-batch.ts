@@ -17,7 +17,7 @@ export interface BatchSettings {
 }
 
 /** The position of the first record of a unit, with the other fields of the response. */
-export interface AtomicUnitMetadata extends SentRecord {
+export interface AtomicWriteMetadata extends SentRecord {
   readonly logAppendTimeMs: number;
   readonly logStartOffset: number;
 }

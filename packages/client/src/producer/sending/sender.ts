@@ -27,7 +27,7 @@ import {
 } from "./produce-request.ts";
 import type { ProducerBatch } from "./producer-batch.ts";
 
-export interface SenderOptions {
+export interface ProduceRequestSenderOptions {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ProducerSettings;
@@ -59,8 +59,8 @@ interface Pace {
   responseMs: number;
 }
 
-export class Sender {
-  readonly #options: SenderOptions;
+export class ProduceRequestSender {
+  readonly #options: ProduceRequestSenderOptions;
   readonly #outcomes: BatchResponseHandler;
   /** The queues with something to send, now or soon, ordered by how long ago they were served. */
   readonly #listed = new Set<PartitionQueue>();
@@ -78,7 +78,7 @@ export class Sender {
   /** Called when no request is in flight. */
   #waitingForRest: (() => void)[] = [];
 
-  constructor(options: SenderOptions) {
+  constructor(options: ProduceRequestSenderOptions) {
     this.#options = options;
     this.#requestsMax = Math.min(requestsPerBrokerMax, options.settings.requestsPerBrokerMax ?? requestsPerBrokerMax);
     this.#outcomes = new BatchResponseHandler({ ...options, findLeaders: () => this.#findLeaders() });

@@ -22,7 +22,7 @@ export function splitBatchAroundRecords(batch: ProducerBatch, indexes: ReadonlyS
 }
 
 /** Splits the batch so that each unit has a part of its own. */
-export function splitBatchIntoAtomicUnits(batch: ProducerBatch): ProducerBatch[] {
+export function splitBatchIntoAtomicWrites(batch: ProducerBatch): ProducerBatch[] {
   return split(batch, (_part, _bytes, index) => batch.unitStarts?.has(index) === true);
 }
 

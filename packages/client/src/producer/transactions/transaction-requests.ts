@@ -19,7 +19,7 @@ import type { Deadline } from "../../cluster/deadline.ts";
 import type { ApiDefinition, RequestBuilder } from "../../connections/api.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { GroupOffsetCommit } from "../../offsets/group-identity.ts";
-import { commitError } from "../../offsets/retriable-errors.ts";
+import { createOffsetCommitError } from "../../offsets/retriable-errors.ts";
 import { groupPartitionsByTopic, type TopicPartition } from "../../offsets/topic-partition.ts";
 import { type ProducerIdentity, producerEpochMax } from "../producer-identity.ts";
 
@@ -183,7 +183,8 @@ export class TransactionRequests {
             throw new KafkaError("UNKNOWN_TOPIC_ID", message, { retriable: false });
           }
         }
-        for (const code of codes) if (code !== errorCode.NONE) throw commitError(code, "TxnOffsetCommit", requested);
+        for (const code of codes)
+          if (code !== errorCode.NONE) throw createOffsetCommitError(code, "TxnOffsetCommit", requested);
       },
       target,
     );

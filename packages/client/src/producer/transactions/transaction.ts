@@ -25,7 +25,7 @@ export interface TransactionControl {
 }
 
 /** `check` throws if the record must no longer be sent. */
-export type SendInTransaction<Key, Value> = (
+export type TransactionalSendFunction<Key, Value> = (
   topic: string,
   record: RecordToSend<Key, Value>,
   check: () => void,
@@ -34,10 +34,10 @@ export type SendInTransaction<Key, Value> = (
 /** An open transaction. `producer.transaction` passes it to its function. */
 export class Transaction<Key, Value> {
   readonly #control: TransactionControl;
-  readonly #send: SendInTransaction<Key, Value>;
+  readonly #send: TransactionalSendFunction<Key, Value>;
 
   /** @internal */
-  constructor(control: TransactionControl, send: SendInTransaction<Key, Value>) {
+  constructor(control: TransactionControl, send: TransactionalSendFunction<Key, Value>) {
     this.#control = control;
     this.#send = send;
   }

@@ -3,7 +3,7 @@ import { parseStatements } from "@samsa/sql/statements";
 import { printUnquotedJson } from "@samsa/values";
 import { StartError } from "../../calling/start-error.ts";
 import { escapeControlsKeepingLines } from "../../terminal/readable.ts";
-import type { PromptScreen } from "../screen.ts";
+import type { SqlPromptScreen } from "../screen.ts";
 import { getJsonField } from "../sql-service.ts";
 import { columnGap, columnWidthMin, layOutTable, type TableColumn, TableLayout } from "./table.ts";
 
@@ -35,7 +35,7 @@ interface ResultRow {
 
 /** `isPush`: each row is shown at once, because the next one may take long. Returns the number of rows. */
 export async function showQueryRows(
-  screen: PromptScreen,
+  screen: SqlPromptScreen,
   batches: AsyncIterable<readonly unknown[]>,
   isPush: boolean,
 ): Promise<number> {
@@ -66,26 +66,26 @@ export async function showQueryRows(
 
 class RowsAsText {
   count = 0;
-  readonly #screen: PromptScreen;
+  readonly #screen: SqlPromptScreen;
   readonly #isPush: boolean;
   #columns: readonly ResultColumn[] = [];
   #layout: TableLayout | undefined;
   #waiting: ResultRow[] = [];
 
-  constructor(screen: PromptScreen, isPush: boolean) {
+  constructor(screen: SqlPromptScreen, isPush: boolean) {
     this.#screen = screen;
     this.#isPush = isPush;
   }
 
   /** Returns the text for the next message of the server. Throws `StartError` if the message is an error. */
   next(message: unknown): string {
-    throwIfErrorMessage(message);
+    throwIfQueryStreamError(message);
     const schema = getJsonField(getJsonField(message, "header"), "schema");
     if (typeof schema === "string") {
       this.#columns = parseResultColumns(schema);
       return this.#isPush && !this.#screen.isJson ? this.#begin() : "";
     }
-    const row = parseRowMessage(message);
+    const row = parseQueryStreamRow(message);
     if (row === undefined) return "";
     this.count++;
     if (this.#screen.isJson) return jsonOf(this.#columns, row);
@@ -107,13 +107,13 @@ class RowsAsText {
   }
 }
 
-export function throwIfErrorMessage(message: unknown): void {
+export function throwIfQueryStreamError(message: unknown): void {
   const error =
     getJsonField(message, "errorMessage") ?? (getJsonField(message, "error_code") === undefined ? null : message);
   if (error !== null) throw new StartError(printUnquotedJson(getJsonField(error, "message") ?? error));
 }
 
-export function parseRowMessage(message: unknown): ResultRow | undefined {
+export function parseQueryStreamRow(message: unknown): ResultRow | undefined {
   const row = getJsonField(message, "row");
   const values = getJsonField(row, "columns");
   return Array.isArray(values) ? { values, isDeletion: getJsonField(row, "tombstone") === true } : undefined;

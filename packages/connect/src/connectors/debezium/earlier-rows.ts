@@ -29,11 +29,14 @@ export async function findTruncateProblem(
   return (await isTopicCompacted(kafka, topic)) ? "is compacted" : undefined;
 }
 
-export const changedKeyMessage = (table: string): string =>
+export const tableKeyChangedWarning = (table: string): string =>
   `The key of ${table} has changed, so copies may have its rows under the old and the new key. Delete its topic and its rows in the sinks, and reset the offsets.`;
 
 /** Whether a table's topic has records, or one to which its changes were routed. */
-export async function topicHasEarlierRows({ kafka, routesOf }: TopicRoutingContext, topic: string): Promise<boolean> {
+export async function tableTopicsHaveRecords(
+  { kafka, routesOf }: TopicRoutingContext,
+  topic: string,
+): Promise<boolean> {
   for (const each of new Set([topic, ...(routesOf?.(topic) ?? [])]))
     if (await topicHasRecords(kafka, each)) return true;
   return false;

@@ -110,6 +110,6 @@ export function createEnvelopeSchema(topic: string, columns: readonly SchemaFiel
 }
 
 /** `source.columns`. It has the order of the row's JSON object, in which names such as `2024` come first. */
-export function formatSourceColumns(columns: readonly (readonly [name: string, type: string])[]): string {
+export function formatSourceColumnsField(columns: readonly (readonly [name: string, type: string])[]): string {
   return Object.values(Object.fromEntries(columns)).join("|");
 }

@@ -13,7 +13,7 @@ export function snapshotRequestProblem(mode: string, table: string, tables: read
   return `The connector does not read that table. It reads: ${listed || "none"}`;
 }
 
-export const droppedSnapshotRequestMessage = (table: string): string =>
+export const droppedSnapshotRequestWarning = (table: string): string =>
   `The requested snapshot of ${table} is cancelled, because the connector no longer reads that table.`;
 
 interface TruncatePlan {

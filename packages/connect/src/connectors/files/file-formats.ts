@@ -15,7 +15,7 @@ export function parseDelimiter(setting: string): string | undefined {
   return setting === "tab" || setting === String.raw`\t` ? "\t" : setting;
 }
 
-export function delimiterError(setting: string): string | undefined {
+export function validateDelimiterSetting(setting: string): string | undefined {
   const isValid = setting === "auto" || setting === "tab" || setting === String.raw`\t` || setting.length === 1;
   return isValid ? undefined : `${setting} is not a valid delimiter: expected one character, auto or tab.`;
 }

@@ -9,11 +9,11 @@ import {
 import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
 import { type FileFormat, parseDelimiter, resolveFileFormat } from "./file-formats.ts";
 import type { ListedFile } from "./file-glob.ts";
-import { FileChanged, type FilePosition, FollowedFile, fileStartPosition, type TextChunk } from "./followed-file.ts";
+import { FileChanged, type FilePosition, fileStartPosition, TailedFile, type TextChunk } from "./followed-file.ts";
 import { isLineLikelyComplete } from "./last-line.ts";
 import { type RecordParser, recordParsersByFormat } from "./read-records.ts";
 import { csvRowEndPositions, lineEndPositions } from "./record-ends.ts";
-import { invalidEncodingMessage } from "./text-encoding.ts";
+import { invalidEncodingErrorText } from "./text-encoding.ts";
 
 /** After so long without a change, the writer of a file has ended or paused. */
 export const fileIdleMsMin = 5000;
@@ -68,7 +68,7 @@ export class FileReader {
   readonly #format: FileFormat;
   readonly #recordsOf: RecordParser;
   #at: FilePosition;
-  #file: FollowedFile | undefined;
+  #file: TailedFile | undefined;
   /** The file when its content was last compared. */
   #compared: ListedFile | undefined;
   #comparedAllMs = 0;
@@ -152,7 +152,7 @@ export class FileReader {
     if (isSame && !isDue && file.size === before?.size && file.modifiedMs === before.modifiedMs) return this.#at;
     const isAppended = isSame && before !== undefined && file.size > before.size;
     const comparesAll = !isAppended || isDue || this.position <= comparedBytesMax;
-    const opened = await FollowedFile.open(this.#context.files, file);
+    const opened = await TailedFile.open(this.#context.files, file);
     const at = await opened.verified(this.#at, comparesAll).finally(() => opened.close());
     if (at === undefined || !isSame) return at;
     this.#isPartlyCompared = !comparesAll;
@@ -191,7 +191,7 @@ export class FileReader {
   /** Yields what is in the file now. `listed`: undefined if the file is missing. */
   async *available(listed: ListedFile | undefined): Batches {
     try {
-      if (listed !== undefined) this.#file ??= await FollowedFile.open(this.#context.files, listed);
+      if (listed !== undefined) this.#file ??= await TailedFile.open(this.#context.files, listed);
       if (this.#file !== undefined) yield* this.#readOrRefuse(this.#file, listed?.path ?? this.filename);
     } catch (error) {
       if (!(error instanceof FileChanged)) throw error;
@@ -225,7 +225,7 @@ export class FileReader {
     await file?.close();
   }
 
-  async *#readOrRefuse(file: FollowedFile, path: string): Batches {
+  async *#readOrRefuse(file: TailedFile, path: string): Batches {
     // A listed size belongs to the content that was compared.
     const size = this.#compared?.size ?? (await file.size());
     const nowMs = this.#context.clock.monotonicMs();
@@ -246,7 +246,7 @@ export class FileReader {
     this.setGone();
   }
 
-  async *#read(file: FollowedFile, path: string, size: number, isStill: boolean): Batches {
+  async *#read(file: TailedFile, path: string, size: number, isStill: boolean): Batches {
     const { recordsMax, lastLine } = this.#options;
     // Nothing more is expected in a file that was rotated or deleted.
     const isEnded = this.isRotated || this.isMissing;
@@ -289,7 +289,7 @@ export class FileReader {
   }
 
   /** Returns undefined if the header is not complete yet. */
-  async #skipHeader(file: FollowedFile, path: string, mayEnd: boolean): Promise<CsvLayout | undefined> {
+  async #skipHeader(file: TailedFile, path: string, mayEnd: boolean): Promise<CsvLayout | undefined> {
     const { hasHeader, delimiter } = this.#options;
     const head = await this.#text(file, path, fileStartPosition, 1);
     const isWhole = (mayEnd && head.isAtEnd) || this.#layoutLength !== undefined;
@@ -297,7 +297,7 @@ export class FileReader {
     const layout = detectCsvLayout(sample, { isWhole, delimiter: parseDelimiter(delimiter), hasHeader });
     if (layout === undefined || (layout.start === head.text.length && !/[\r\n]$/.test(head.text))) return undefined;
     if (!head.text.slice(0, layout.start).isWellFormed())
-      throw new ConfigurationRefused(invalidEncodingMessage(path, 0, head));
+      throw new ConfigurationRefused(invalidEncodingErrorText(path, 0, head));
     const start = head.after(layout.start);
     if (start.position <= this.position) return layout;
     if (layout.hasUnclearTitle)
@@ -308,10 +308,10 @@ export class FileReader {
     return layout;
   }
 
-  async #text(file: FollowedFile, path: string, from: FilePosition, chunks: number): Promise<TextChunk> {
+  async #text(file: TailedFile, path: string, from: FilePosition, chunks: number): Promise<TextChunk> {
     const read = await file.text(from, this.#options.encoding, chunks);
     if (this.#options.isOneOfSeveral || read.text.isWellFormed()) return read;
-    throw new ConfigurationRefused(invalidEncodingMessage(path, from.position, read));
+    throw new ConfigurationRefused(invalidEncodingErrorText(path, from.position, read));
   }
 
   #recordsIn(read: TextChunk, ends: readonly number[], layout: CsvLayout | undefined, path: string): SourceRecord[] {
@@ -323,7 +323,7 @@ export class FileReader {
       const from = ends[index - 1] ?? start;
       const text = read.text.slice(from, end);
       if (text.isWellFormed()) return this.#recordsOf(text, layout);
-      const refused = invalidEncodingMessage(path, read.after(from).position, { text, label: read.label });
+      const refused = invalidEncodingErrorText(path, read.after(from).position, { text, label: read.label });
       return [{ value: { value: text.toWellFormed() }, refused }];
     });
   }

@@ -16,9 +16,15 @@ import { toJsonValue } from "../../converters/json-values.ts";
 import { valueToTextBytes } from "../../converters/value-text.ts";
 import { escapeCsvFormula, unescapeCsvFormula } from "./csv-formulas.ts";
 import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
-import { delimiterError, type FileFormat, fileFormats, parseDelimiter, resolveFileFormat } from "./file-formats.ts";
+import {
+  type FileFormat,
+  fileFormats,
+  parseDelimiter,
+  resolveFileFormat,
+  validateDelimiterSetting,
+} from "./file-formats.ts";
 import { fileChunkBytes } from "./followed-file.ts";
-import { decodeText, detectTextEncoding, invalidEncodingMessage } from "./text-encoding.ts";
+import { decodeText, detectTextEncoding, invalidEncodingErrorText } from "./text-encoding.ts";
 
 /** A CSV file that begins with the same bytes as before has the same header. */
 const comparedBytes = 4096;
@@ -52,7 +58,7 @@ function fileSinkFor(defaultFormat: "auto" | FileFormat): SinkConnector {
         default: "auto",
         importance: "low",
         doc: "The delimiter of CSV files: by default that of the existing file, or a comma.",
-        check: delimiterError,
+        check: validateDelimiterSetting,
       },
     },
     async check({ config, allowedPath }) {
@@ -121,7 +127,7 @@ function headOf(file: File, size: number): Buffer {
 function layoutIn(file: File, delimiter: string | undefined): Header | undefined {
   const bytes = headOf(file, fileChunkBytes);
   const head = decodeText(bytes, detectTextEncoding(bytes));
-  if (!head.text.isWellFormed()) throw new ConfigurationRefused(invalidEncodingMessage(file.path, 0, head));
+  if (!head.text.isWellFormed()) throw new ConfigurationRefused(invalidEncodingErrorText(file.path, 0, head));
   if (head.label !== "utf-8")
     throw new ConfigurationRefused(`${file.path} is in ${head.label}, but the sink writes UTF-8. Choose another file.`);
   const layout = detectCsvLayout(head.text, { isWhole: true, delimiter, hasHeader: true });

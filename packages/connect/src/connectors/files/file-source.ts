@@ -6,7 +6,7 @@
 import { messageOf } from "@samsa/env";
 import { type SourceConnector, source } from "../../connector/index.ts";
 import { splitIntoTasks } from "../task-split.ts";
-import { delimiterError, type FileFormat, fileFormats } from "./file-formats.ts";
+import { type FileFormat, fileFormats, validateDelimiterSetting } from "./file-formats.ts";
 import { isGlobPattern } from "./file-glob.ts";
 import { lastLineModes } from "./last-line.ts";
 import { RotatingFileReaders } from "./rotation/file-readers.ts";
@@ -52,7 +52,7 @@ function fileSourceFor(defaultFormat: "auto" | FileFormat): SourceConnector {
         default: "auto",
         importance: "low",
         doc: "The delimiter of CSV files; tab for a tab.",
-        check: delimiterError,
+        check: validateDelimiterSetting,
       },
       header: {
         type: "boolean",

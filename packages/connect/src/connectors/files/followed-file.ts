@@ -33,7 +33,7 @@ export class FileChanged extends Error {
   override readonly name = "FileChanged";
 }
 
-export class FollowedFile {
+export class TailedFile {
   readonly #file: File;
 
   private constructor(file: File) {
@@ -41,14 +41,14 @@ export class FollowedFile {
   }
 
   /** Throws FileChanged if the path no longer leads to the listed file. */
-  static async open(files: FileSystem, { path, id }: ListedFile): Promise<FollowedFile> {
+  static async open(files: FileSystem, { path, id }: ListedFile): Promise<TailedFile> {
     const file = await files.open(path, "read").catch((error: unknown) => {
       throw error instanceof FileSystemError && error.code === "ENOENT" ? new FileChanged(path) : error;
     });
     try {
       const status = await files.status(path);
       if (status === undefined || fileIdOf(status) !== id) throw new FileChanged(path);
-      return new FollowedFile(file);
+      return new TailedFile(file);
     } catch (error) {
       await file.close();
       throw error;

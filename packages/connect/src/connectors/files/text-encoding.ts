@@ -76,7 +76,7 @@ function utf8Bytes(text: string): number {
 }
 
 /** Returns the message for a text with invalid bytes. `position`: where the text begins in the file. */
-export function invalidEncodingMessage(path: string, position: number, { text, label }: DecodedText): string {
+export function invalidEncodingErrorText(path: string, position: number, { text, label }: DecodedText): string {
   const lines = text.slice(0, text.search(/\p{Surrogate}/u)).split(/\r\n|\r|\n/);
   const shown = JSON.stringify((lines.at(-1) ?? "").slice(-40));
   return `${path} is not in ${label}: see line ${lines.length} after byte ${position}, ${shown}. Set encoding, for example encoding=windows-1252 for files of older Windows programs.`;

@@ -21,7 +21,7 @@ export function parseHttpEndpoint(text: string): HttpEndpoint {
 }
 
 /** For the `check` of a setting. The message does not contain the URL, which may have a password. */
-export function httpUrlError(text: string): string | undefined {
+export function validateHttpUrl(text: string): string | undefined {
   try {
     if (["http:", "https:"].includes(parseHttpEndpoint(text).url.protocol)) return undefined;
   } catch {

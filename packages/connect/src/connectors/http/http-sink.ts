@@ -7,7 +7,7 @@
 import type { HttpRequest, HttpStreamResponse } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
-import { type HttpEndpoint, httpRequestTimeoutMs, httpUrlError, parseHttpEndpoint } from "./http-endpoint.ts";
+import { type HttpEndpoint, httpRequestTimeoutMs, parseHttpEndpoint, validateHttpUrl } from "./http-endpoint.ts";
 import { buildRequestBody, groupRecordsIntoRequests, type HttpBodyFormat, idempotencyKey } from "./http-requests.ts";
 
 const definitions = {
@@ -15,7 +15,7 @@ const definitions = {
     type: "password",
     importance: "high",
     doc: "The request URL, as https://user:password@host/path",
-    check: httpUrlError,
+    check: validateHttpUrl,
   },
   method: {
     type: "string",

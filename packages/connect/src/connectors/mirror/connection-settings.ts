@@ -64,7 +64,7 @@ export const sourceClusterSettingRules: SettingRules = {
 export type SourceClusterSettings = Settings<typeof sourceClusterSettings>;
 
 /** Throws if the login is missing. */
-export function sourceClusterOptionsOf(config: SourceClusterSettings): KafkaOptions {
+export function sourceClusterClientOptions(config: SourceClusterSettings): KafkaOptions {
   const protocol = config["source.cluster.security.protocol"].toUpperCase();
   return {
     brokers: config["source.cluster.bootstrap.servers"],

@@ -1,6 +1,6 @@
 /** MirrorMaker 2's own topics: compacted, with one partition, and read from the first record to the last. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import type { PartitionReader, PartitionState, RawRecord } from "@samsa/client/internals";
+import type { ConsumedPartitionState, PartitionReader, RawRecord } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { zeroUuid } from "@samsa/protocol";
 
@@ -63,7 +63,7 @@ export class MirrorInternalTopic {
   readonly #name: string;
   readonly #replay: (record: RawRecord) => void;
   #reader: PartitionReader | undefined;
-  #state: PartitionState | undefined;
+  #state: ConsumedPartitionState | undefined;
   #failure: { readonly error: unknown } | undefined;
   #wake = (): void => {};
 

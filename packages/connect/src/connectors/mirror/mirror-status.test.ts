@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { startNode } from "samsa";
 import { openTestWorker, waitUntil } from "../../testing/open-worker.ts";
-import { fastMirrorSettings, openTwoClusters, type TwoClusters } from "../../testing/two-clusters.ts";
+import { fastMirrorSettings, type MirrorTestClusters, openMirrorTestClusters } from "../../testing/two-clusters.ts";
 
-let clusters: TwoClusters;
+let clusters: MirrorTestClusters;
 before(async () => {
-  clusters = await openTwoClusters(startNode);
+  clusters = await openMirrorTestClusters(startNode);
 });
 after(() => clusters[Symbol.asyncDispose]());
 
@@ -126,7 +126,7 @@ describe("the mirror connector", { concurrency: true }, () => {
   });
 
   test("the mirror reports zero lag after a transaction marker, and unknown lag while the source cluster is down", async () => {
-    await using own = await openTwoClusters(startNode);
+    await using own = await openMirrorTestClusters(startNode);
     await own.source.admin().topics.create([{ name: "orders", partitions: 1 }]);
     const producer = own.source.producer({ transactionalId: "orders" });
     await producer.transaction((transaction) => void transaction.send("orders", { value: "1" }));
@@ -174,7 +174,7 @@ describe("the mirror connector", { concurrency: true }, () => {
 
 test("a mirrored topic gets the retention and the cleanup policy that the source topic has from its brokers' defaults", async () => {
   const properties = [{ "log.retention.ms": "-1", "log.cleanup.policy": "compact" }, {}];
-  await using own = await openTwoClusters(() => startNode({ properties: properties.shift() ?? {} }));
+  await using own = await openMirrorTestClusters(() => startNode({ properties: properties.shift() ?? {} }));
   await own.source.admin().topics.create([{ name: "ledger", partitions: 1 }]);
   await using producer = own.source.producer();
   await producer.send("ledger", { key: "k", value: "old" });
@@ -190,7 +190,7 @@ test("the status names a topic whose settings are not copied, until they are", a
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "allow.everyone.if.no.acl.found": "true",
   };
-  await using own = await openTwoClusters(() => startNode({ properties }));
+  await using own = await openMirrorTestClusters(() => startNode({ properties }));
   const { topics, acls } = own.source.admin();
   await topics.create([{ name: "ledger", partitions: 1, configs: { "retention.ms": "-1" } }]);
   const topic = { resourceType: "TOPIC", patternType: "LITERAL", resourceName: "ledger" } as const;

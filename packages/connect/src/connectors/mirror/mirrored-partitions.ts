@@ -5,7 +5,7 @@
  * Invariant: a position is stored with its topic's id, and is never used in a topic with another id.
  */
 import type { Kafka } from "@samsa/client";
-import type { PartitionReader, PartitionState, RawRecord } from "@samsa/client/internals";
+import type { ConsumedPartitionState, PartitionReader, RawRecord } from "@samsa/client/internals";
 import type { SourceContext, SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { isAssignedToTask } from "../task-split.ts";
 import { nonZeroTopicId } from "./internal-topics.ts";
@@ -23,7 +23,7 @@ interface Position {
 }
 
 export interface MirroredPartition {
-  readonly state: PartitionState;
+  readonly state: ConsumedPartitionState;
   readonly sourcePartition: SourcePartition;
   position: Position;
   /** The position that was yielded last. */
@@ -181,7 +181,7 @@ export class MirroredPartitions {
   }
 
   /** The reader calls it for a position that is not in the log, and for a topic with a new id. */
-  #rejected(state: PartitionState): void {
+  #rejected(state: ConsumedPartitionState): void {
     const copied = this.#copied.get(formatTopicPartition(state));
     if (copied === undefined) return;
     const topicId = nonZeroTopicId(state.topicId);

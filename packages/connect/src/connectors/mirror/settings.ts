@@ -205,14 +205,14 @@ export type ReplicationFlowSettings = Settings<typeof replicationFlowSettings>;
 export type TopicMirrorSettings = ReplicationFlowSettings & Settings<typeof topicMirrorSettings>;
 
 /** What only the connector `mirror` has, which prepares the move of applications to the target. */
-export interface MigrationOptions {
+export interface ClusterMigrationOptions {
   readonly isGroupSelected: (group: string) => boolean;
   readonly copiesHeartbeats: boolean;
 }
 
-export function replicationPolicyOf(
+export function createReplicationPolicy(
   config: ReplicationFlowSettings,
-  move: MigrationOptions | undefined,
+  move: ClusterMigrationOptions | undefined,
 ): ReplicationPolicy {
   const separator = config["replication.policy.separator"];
   return new ReplicationPolicy({

@@ -4,7 +4,7 @@ import { Kafka } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { ConnectorContext, SettingDefinitions, SettingError } from "../../connector/index.ts";
-import { type SourceClusterSettings, sourceClusterOptionsOf } from "./connection-settings.ts";
+import { type SourceClusterSettings, sourceClusterClientOptions } from "./connection-settings.ts";
 
 type Context = Pick<ConnectorContext<SettingDefinitions>, "kafka" | "logger"> & {
   readonly config: SourceClusterSettings;
@@ -14,7 +14,7 @@ const connectMsMax = 8000;
 
 /** Throws if the login is missing. */
 function sourceCluster({ kafka, logger, config }: Context): Kafka {
-  return new Kafka({ ...sourceClusterOptionsOf(config), logger, world: kafka.cluster.world });
+  return new Kafka({ ...sourceClusterClientOptions(config), logger, world: kafka.cluster.world });
 }
 
 /** Rejects soon if the cluster cannot be reached, so that the status shows it. */

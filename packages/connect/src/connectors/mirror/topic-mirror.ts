@@ -16,10 +16,10 @@ import { type MirroredPartition, MirroredPartitions } from "./mirrored-partition
 import { runPeriodically } from "./periodically.ts";
 import { heartbeatsTopic, type ReplicationPolicy } from "./replication-policy.ts";
 import {
+  type ClusterMigrationOptions,
   createNameFilter,
-  type MigrationOptions,
+  createReplicationPolicy,
   type replicationFlowSettings,
-  replicationPolicyOf,
   type topicMirrorSettings,
 } from "./settings.ts";
 import { MirrorTargetTopics, type SourceTopic } from "./target-topics.ts";
@@ -35,7 +35,7 @@ type Context = SourceContext<typeof replicationFlowSettings & typeof topicMirror
 export class TopicMirror {
   readonly #context: Context;
   readonly #source: Kafka;
-  readonly #move: MigrationOptions | undefined;
+  readonly #move: ClusterMigrationOptions | undefined;
   readonly #policy: ReplicationPolicy;
   readonly #targets: MirrorTargetTopics;
   readonly #isSelected: (topic: string) => boolean;
@@ -58,12 +58,12 @@ export class TopicMirror {
   #failure: { readonly error: unknown } | undefined;
   #wake = (): void => {};
 
-  constructor(context: Context, source: Kafka, move?: MigrationOptions) {
+  constructor(context: Context, source: Kafka, move?: ClusterMigrationOptions) {
     const { config, kafka: target, logger, sleep } = context;
     this.#context = context;
     this.#source = source;
     this.#move = move;
-    this.#policy = replicationPolicyOf(config, move);
+    this.#policy = createReplicationPolicy(config, move);
     const inheritsRetention = move !== undefined;
     this.#targets = new MirrorTargetTopics({
       source,

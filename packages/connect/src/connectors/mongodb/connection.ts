@@ -28,7 +28,7 @@ export function databaseOfMongoUrl(url: string): string | undefined {
 }
 
 /** Some options would give a configuration the worker's files or its cloud credentials. */
-export function mongoUrlError(url: string): string | undefined {
+export function validateMongoUrl(url: string): string | undefined {
   const options = partsOf(url)?.options;
   // The driver would find other options in a URL with these characters.
   if (options === undefined || /[\s#]|\?.*\?/.test(url))

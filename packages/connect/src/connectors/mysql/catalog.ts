@@ -8,20 +8,20 @@ import type { MysqlColumn } from "./records/table-mapping.ts";
  * What the binlog does not say about columns, by their names. A system-versioned table has a column for the end of each
  * row's period. Unless that is declared, it and the column for the start are hidden.
  */
-export type ColumnRoles = Readonly<Record<string, "uuid" | "end" | "hidden end" | "hidden" | "history">>;
+export type SpecialColumnRoles = Readonly<Record<string, "uuid" | "end" | "hidden end" | "hidden" | "history">>;
 
 /** The period columns count as ordinary ones, so history rows are written, and the end is part of the key. */
-export function versionedTableRoles(roles: ColumnRoles): ColumnRoles {
+export function columnRolesWithHistoryRows(roles: SpecialColumnRoles): SpecialColumnRoles {
   return Object.fromEntries(Object.entries(roles).map(([name, role]) => [name, role === "uuid" ? role : "history"]));
 }
 
 /** A table that is written with its history stays so, because its key would change. */
-export function currentColumnRoles(listed: ColumnRoles, stored: ColumnRoles = {}): ColumnRoles {
-  return Object.values(stored).includes("history") ? versionedTableRoles(listed) : listed;
+export function currentColumnRoles(listed: SpecialColumnRoles, stored: SpecialColumnRoles = {}): SpecialColumnRoles {
+  return Object.values(stored).includes("history") ? columnRolesWithHistoryRows(listed) : listed;
 }
 
 export interface CatalogTable extends TableName {
-  readonly roles: ColumnRoles;
+  readonly roles: SpecialColumnRoles;
   /** The engine has consistent snapshots. */
   readonly isTransactional: boolean;
 }
@@ -48,14 +48,16 @@ export async function readCatalogTables(server: MysqlDatabase, only?: TableName)
   const columns = Map.groupBy(special, (row) => `${row.TABLE_SCHEMA}.${row.TABLE_NAME}`);
   return tables.map((row) => {
     const name = { database: String(row.TABLE_SCHEMA), table: String(row.TABLE_NAME) };
-    const declared: ColumnRoles = Object.fromEntries(
+    const declared: SpecialColumnRoles = Object.fromEntries(
       (columns.get(fullTableName(name)) ?? []).map((each) => [
         each.COLUMN_NAME,
         each.DATA_TYPE === "uuid" ? "uuid" : "end",
       ]),
     );
     const hasHidden = row.TABLE_TYPE === "SYSTEM VERSIONED" && !Object.values(declared).includes("end");
-    const roles: ColumnRoles = hasHidden ? { ...declared, row_start: "hidden", row_end: "hidden end" } : declared;
+    const roles: SpecialColumnRoles = hasHidden
+      ? { ...declared, row_start: "hidden", row_end: "hidden end" }
+      : declared;
     return { ...name, roles, isTransactional: row.TRANSACTIONS === "YES" };
   });
 }
@@ -139,15 +141,15 @@ export async function readStoredFunctionNames(server: MysqlDatabase): Promise<Re
 }
 
 /** Since MySQL 9.6, the server executes and logs the actions of foreign keys by default. */
-export const areCascadesLogged = async (server: MysqlDatabase): Promise<boolean> =>
+export const areCascadesInBinlog = async (server: MysqlDatabase): Promise<boolean> =>
   (await server.variable("innodb_native_foreign_keys")) === "OFF";
 
 /** The tables whose rows a foreign key changes, unless the binlog has such changes. */
-export async function readCascadingTables(
+export async function readCascadeTargetTables(
   server: MysqlDatabase,
   isRead: (table: TableName) => boolean,
 ): Promise<readonly TableName[]> {
-  if (await areCascadesLogged(server)) return [];
+  if (await areCascadesInBinlog(server)) return [];
   // MariaDB hides REFERENTIAL_CONSTRAINTS, which has the actions, from users who only have SELECT.
   const found = await server.query(
     `SELECT DISTINCT TABLE_SCHEMA, TABLE_NAME FROM information_schema.KEY_COLUMN_USAGE
@@ -163,7 +165,7 @@ export async function readCascadingTables(
 }
 
 /** Returns undefined if the user may not see the binlog's filters. */
-export async function unloggedDatabaseMessages(
+export async function unloggedDatabaseProblems(
   server: MysqlDatabase,
   tables: readonly TableName[],
 ): Promise<string[] | undefined> {

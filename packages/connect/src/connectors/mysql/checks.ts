@@ -4,7 +4,7 @@ import type { TopicRoutingContext } from "../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
-import { fullTableName, readCatalogColumns, readCatalogTables, unloggedDatabaseMessages } from "./catalog.ts";
+import { fullTableName, readCatalogColumns, readCatalogTables, unloggedDatabaseProblems } from "./catalog.ts";
 import type { MysqlDatabase } from "./database.ts";
 import { capturedTableFilter, isSnapshotEnabled, type MysqlSettings, mysqlAddressOf } from "./settings.ts";
 
@@ -102,7 +102,7 @@ async function mysqlErrors(server: MysqlDatabase, config: MysqlSettings, grants:
       "The server is a replica whose binlog lacks the replicated changes. Start it with log_replica_updates.",
     );
   const tables = (await readCatalogTables(server)).filter(capturedTableFilter(config));
-  return [...errors, ...((await unloggedDatabaseMessages(server, tables)) ?? [])];
+  return [...errors, ...((await unloggedDatabaseProblems(server, tables)) ?? [])];
 }
 
 async function tableErrors(server: MysqlDatabase, config: MysqlSettings): Promise<readonly SettingError[]> {

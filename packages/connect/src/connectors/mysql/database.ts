@@ -5,16 +5,16 @@ import { emptyGtidSet, normalizeGtidSet } from "./gtids.ts";
 import type { BinlogPosition } from "./position.ts";
 import type { Row } from "./records/change-records.ts";
 import type { MysqlColumn } from "./records/table-mapping.ts";
-import { type MysqlAddress, productNamesByFlavor, type ServerFlavor } from "./settings.ts";
+import { type MysqlAddress, type MysqlServerFlavor, productNamesByFlavor } from "./settings.ts";
 
 const connectMsMax = 10_000;
 
 /** A snapshot takes as long as it needs, and the connector stops reading while Kafka is unavailable. */
-export const sessionTimeoutAssignments = (flavor: ServerFlavor): string =>
+export const sessionTimeoutVariablesSql = (flavor: MysqlServerFlavor): string =>
   `${flavor === "mysql" ? "max_execution_time" : "max_statement_time"} = 0, net_write_timeout = 86400, wait_timeout = 2147483`;
 /** The server's defaults could pad texts, cut results off, hide a generated key, or end a snapshot while changes are read. */
 const session = "time_zone = '+00:00', sql_mode = '', sql_select_limit = 18446744073709551615";
-const ownSession: Readonly<Record<ServerFlavor, string>> = {
+const ownSession: Readonly<Record<MysqlServerFlavor, string>> = {
   mariadb: "idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0, system_versioning_asof = DEFAULT",
   mysql: "autocommit = 1 /*!80030 , show_gipk_in_create_table_and_information_schema = ON */",
 };
@@ -45,13 +45,13 @@ const [tableDenied, columnDenied, privilegeDenied] = [1142, 1143, 1227];
 const missingCodes: ReadonlySet<unknown> = new Set([1049, 1102, 1103, 1109, 1146]);
 
 export class MysqlDatabase implements AsyncDisposable {
-  readonly flavor: ServerFlavor;
+  readonly flavor: MysqlServerFlavor;
   /** Its `sslMode` is not `preferred`. */
   readonly address: MysqlAddress;
   readonly #connection: Connection;
   #version = 0;
 
-  private constructor(address: MysqlAddress, flavor: ServerFlavor) {
+  private constructor(address: MysqlAddress, flavor: MysqlServerFlavor) {
     this.flavor = flavor;
     this.address = address;
     this.#connection = createConnection(mysqlConnectionOptions(address));
@@ -59,7 +59,7 @@ export class MysqlDatabase implements AsyncDisposable {
     this.#connection.on("error", () => {});
   }
 
-  static async open(address: MysqlAddress, flavor: ServerFlavor): Promise<MysqlDatabase> {
+  static async open(address: MysqlAddress, flavor: MysqlServerFlavor): Promise<MysqlDatabase> {
     if (address.sslMode === "preferred") {
       const plain = (): Promise<MysqlDatabase> => MysqlDatabase.open({ ...address, sslMode: "disabled" }, flavor);
       if (flavor === "mariadb") return plain();
@@ -71,7 +71,7 @@ export class MysqlDatabase implements AsyncDisposable {
     const database = new MysqlDatabase(address, flavor);
     try {
       await database.#checkVersion();
-      await database.query(`SET ${sessionTimeoutAssignments(flavor)}, ${session}, ${ownSession[flavor]}`);
+      await database.query(`SET ${sessionTimeoutVariablesSql(flavor)}, ${session}, ${ownSession[flavor]}`);
     } catch (error) {
       database.#connection.destroy();
       throw error;

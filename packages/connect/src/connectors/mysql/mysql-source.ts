@@ -5,14 +5,14 @@ import { MysqlDatabase } from "./database.ts";
 import { readSnapshotAndBinlog } from "./reading/snapshot-and-binlog.ts";
 import {
   binlogSettingRules,
+  type MysqlServerFlavor,
   mysqlAddressOf,
   mysqlSettingDefinitions,
   mysqlSettingRules,
   productNamesByFlavor,
-  type ServerFlavor,
 } from "./settings.ts";
 
-export const createBinlogSource = (flavor: ServerFlavor, version: string) =>
+export const createBinlogSource = (flavor: MysqlServerFlavor, version: string) =>
   source({
     config: mysqlSettingDefinitions,
     rules: flavor === "mysql" ? mysqlSettingRules : binlogSettingRules,

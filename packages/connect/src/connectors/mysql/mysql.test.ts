@@ -2,10 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { printType } from "@samsa/values";
-import { typeOfSchema } from "../../connector/types.ts";
+import { valueTypeOfConnectSchema } from "../../connector/types.ts";
 import { verifyBinlogIdentity } from "./binlog/binlog-identity.ts";
 import { addGtidToSet, emptyGtidSet, hasGtidsMissingFrom } from "./gtids.ts";
-import { type BinlogIdentity, initialPosition, offsetOfPosition, positionOfOffset } from "./position.ts";
+import {
+  type BinlogIdentity,
+  binlogPositionToSourceOffset,
+  initialBinlogPosition,
+  sourceOffsetToBinlogPosition,
+} from "./position.ts";
 import { createColumnCodec, type MysqlValueHandlingModes } from "./records/column-codec.ts";
 
 const debezium: MysqlValueHandlingModes = {
@@ -66,22 +71,26 @@ test("a MySQL source offset round-trips the row count of a transaction, prepared
   const at = { file: "binlog.000002", pos: 4711, gtids: "0-1-5" };
   const prepared = [{ ...at, xid: "78,,1", gtid: "0-1-4" }];
   const position = {
-    ...initialPosition(at),
+    ...initialBinlogPosition(at),
     rows: 3,
     gtidOfRows: "0-1-6",
     prepared,
     unfinished: ["shop.a", "shop.b"],
     begun: ["shop.a"],
   };
-  assert.deepEqual(positionOfOffset(offsetOfPosition(position, 1000)), {
+  assert.deepEqual(sourceOffsetToBinlogPosition(binlogPositionToSourceOffset(position, 1000)), {
     position,
     isForeign: false,
     isInSnapshot: true,
   });
-  const takenOver = { ...initialPosition(at), isTakenOver: true };
-  assert.deepEqual(positionOfOffset({ ...at, samsa_rows: 3 })?.position, { ...takenOver, rows: 3 });
-  assert.deepEqual(positionOfOffset({ ...at, row: 2, event: 3 })?.position, { ...takenOver, rows: 2, events: 3 });
-  assert.deepEqual(positionOfOffset({ ...at, row: 2 })?.position, { ...takenOver, rows: 2 });
+  const takenOver = { ...initialBinlogPosition(at), isTakenOver: true };
+  assert.deepEqual(sourceOffsetToBinlogPosition({ ...at, samsa_rows: 3 })?.position, { ...takenOver, rows: 3 });
+  assert.deepEqual(sourceOffsetToBinlogPosition({ ...at, row: 2, event: 3 })?.position, {
+    ...takenOver,
+    rows: 2,
+    events: 3,
+  });
+  assert.deepEqual(sourceOffsetToBinlogPosition({ ...at, row: 2 })?.position, { ...takenOver, rows: 2 });
   assert.equal(addGtidToSet("0-1-5,10-2-7", "0-3-1"), "0-3-1,10-2-7");
 });
 
@@ -96,7 +105,7 @@ test("a MariaDB column has the right type and encoding in each mode, and TIME is
     ["uuid", "uuid", "uuid"],
   ] as const;
   const typeOf = (text: string, modes: MysqlValueHandlingModes) =>
-    printType(typeOfSchema(createColumnCodec({ text, labels: [] }, modes)!.schema));
+    printType(valueTypeOfConnectSchema(createColumnCodec({ text, labels: [] }, modes)!.schema));
   const hex: MysqlValueHandlingModes = { ...readable, "binary.handling.mode": "hex" };
   for (const [text, ...types] of expectations) assert.deepEqual([typeOf(text, debezium), typeOf(text, hex)], types);
 });
@@ -136,10 +145,10 @@ test("tagged GTIDs are added to a MySQL GTID set, and the set stays unknown if t
 });
 
 test("a MySQL source offset within a transaction has Debezium's event and row, and the count of rows to skip on resume", () => {
-  const position = { ...initialPosition({ file: "binlog.000001", pos: 4, gtids: emptyGtidSet }), rows: 5 };
-  const offset = offsetOfPosition({ ...position, forDebezium: { event: 4, row: 2 } }, 0);
+  const position = { ...initialBinlogPosition({ file: "binlog.000001", pos: 4, gtids: emptyGtidSet }), rows: 5 };
+  const offset = binlogPositionToSourceOffset({ ...position, forDebezium: { event: 4, row: 2 } }, 0);
   assert.deepEqual([offset.event, offset.row, offset.gtids], [4, 2, ""]);
-  assert.deepEqual(positionOfOffset(offset)?.position, position);
+  assert.deepEqual(sourceOffsetToBinlogPosition(offset)?.position, position);
 });
 
 test("the MySQL source rejects binary JSON that is truncated, cyclic or of an unknown type", () => {

@@ -49,7 +49,7 @@ export interface MysqlSourcePosition extends BinlogPosition {
   readonly begun: readonly string[];
 }
 
-export interface StoredPosition {
+export interface StoredBinlogPosition {
   readonly position: MysqlSourcePosition;
   /** The offset is Debezium's or that of an earlier version, which have no lists of tables. */
   readonly isForeign: boolean;
@@ -59,11 +59,11 @@ export interface StoredPosition {
 export const resetOffsetsHint =
   "To read all rows again, stop the connector, reset its offsets, and resume it: samsa connect stop, samsa connect offsets --reset, samsa connect resume.";
 
-export function initialPosition({ file, pos, gtids }: BinlogPosition): MysqlSourcePosition {
+export function initialBinlogPosition({ file, pos, gtids }: BinlogPosition): MysqlSourcePosition {
   return { file, pos, gtids, rows: 0, prepared: [], isTakenOver: false, unfinished: [], begun: [] };
 }
 
-export function positionOfOffset(offset: SourceOffset | undefined): StoredPosition | undefined {
+export function sourceOffsetToBinlogPosition(offset: SourceOffset | undefined): StoredBinlogPosition | undefined {
   if (offset === undefined || typeof offset.file !== "string" || typeof offset.pos !== "number") return undefined;
   const { file, pos, gtids, snapshot, snapshot_completed: isRead, samsa_rows: rows, event, row } = offset;
   const isInSnapshot = snapshot !== undefined && snapshot !== null && isRead !== true;
@@ -89,7 +89,7 @@ function listIn<Item>(text: unknown): readonly Item[] {
   return typeof text === "string" ? (JSON.parse(text) as Item[]) : [];
 }
 
-export function offsetOfPosition(position: MysqlSourcePosition, timestampMs: number): SourceOffset {
+export function binlogPositionToSourceOffset(position: MysqlSourcePosition, timestampMs: number): SourceOffset {
   const { file, pos, gtids, rows, events, prepared, isTakenOver, unfinished, begun, identity } = position;
   const snapshot = { snapshot: "INITIAL", snapshot_completed: false };
   const tables = { samsa_unfinished: JSON.stringify(unfinished), samsa_begun: JSON.stringify(begun) };

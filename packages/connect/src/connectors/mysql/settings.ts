@@ -14,9 +14,9 @@ import { tableNameMatcher } from "../debezium/table-names.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import type { TableName } from "./binlog/statements.ts";
 
-export type ServerFlavor = "mariadb" | "mysql";
+export type MysqlServerFlavor = "mariadb" | "mysql";
 
-export const productNamesByFlavor: Readonly<Record<ServerFlavor, string>> = { mariadb: "MariaDB", mysql: "MySQL" };
+export const productNamesByFlavor: Readonly<Record<MysqlServerFlavor, string>> = { mariadb: "MariaDB", mysql: "MySQL" };
 
 /** MySQL's names, and those of MariaDB's JDBC driver. */
 const sslModes: ReadonlyMap<string, MysqlAddress["sslMode"]> = new Map([

@@ -1,11 +1,11 @@
 /** The mappings of new fields. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fieldMappingOf } from "./field-types.ts";
+import { inferIndexFieldMapping } from "./field-types.ts";
 
 test("the OpenSearch sink creates no scalar field mapping for a Protobuf wrapper message", () => {
   const mappingOf = (value: unknown, encoding?: "wrapper") =>
-    fieldMappingOf(
+    inferIndexFieldMapping(
       "note",
       { value, type: { kind: "string", encoding }, schema: undefined, sourceType: undefined },
       value,

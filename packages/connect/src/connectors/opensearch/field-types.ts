@@ -15,7 +15,7 @@ const date = { type: "date", ignore_malformed: true } as const;
 const decimal = { ...double, fields: keyword } as const;
 
 /** `value`: as in the document. Returns undefined if the server's guess is right, or if nothing better is known. */
-export function fieldMappingOf(
+export function inferIndexFieldMapping(
   name: string,
   { type, sourceType }: TypedColumnValue,
   value: unknown,
@@ -37,7 +37,11 @@ function mappingOf(type: Type, value: unknown, sourceType: string | undefined): 
     case "struct": {
       const fields = isPlainObject(value) ? value : {};
       const known = type.fields.flatMap(({ name, type }) => {
-        const mapping = fieldMappingOf(name, { type, value, schema: undefined, sourceType: undefined }, fields[name]);
+        const mapping = inferIndexFieldMapping(
+          name,
+          { type, value, schema: undefined, sourceType: undefined },
+          fields[name],
+        );
         return mapping === undefined ? [] : [[name, mapping]];
       });
       return known.length === 0 ? undefined : { properties: Object.fromEntries(known) };

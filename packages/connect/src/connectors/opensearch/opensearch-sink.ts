@@ -7,24 +7,24 @@
  */
 import { placeholderPredicate, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
-import { httpUrlError } from "../http/http-endpoint.ts";
+import { validateHttpUrl } from "../http/http-endpoint.ts";
 import {
   defaultKeyColumnName,
   hasMergedTables,
   mergedTablesReason,
   type RowChange,
-  rowChangeOf,
+  sinkRecordToRowChange,
   withKeyColumns,
 } from "../row-changes/row-change.ts";
-import { missingValuesMessage, rowSinkSettings } from "../row-changes/row-settings.ts";
-import { canTableNamesCollide, mergeTablesSetting, sharedTableMessage } from "../row-names/collisions.ts";
+import { missingToastValuesWarning, rowSinkSettings } from "../row-changes/row-settings.ts";
+import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionText } from "../row-names/collisions.ts";
 import {
-  belongsToOtherRow,
   type ChangeWithRowName,
   changesWithRowNames,
+  hasRowKeyCollision,
   planRowWrites,
-  type RowStore,
-  type RowWrite,
+  type RowDocumentStore,
+  type RowDocumentWrite,
   readDocuments,
 } from "../row-names/row-writes.ts";
 import { expandTableNameFormat } from "../row-names/table-names.ts";
@@ -40,15 +40,15 @@ import {
   splitDocumentName,
 } from "./document-names.ts";
 import { ExpectedRecords, partitionNameOf } from "./expected-records.ts";
-import { SearchApi } from "./search-api.ts";
-import { documentVersionOf, foreignVersionsMessage, SearchIndex } from "./search-index.ts";
+import { OpenSearchApi } from "./search-api.ts";
+import { documentVersionOf, foreignVersionsMessage, OpenSearchIndex } from "./search-index.ts";
 
 const definitions = {
   url: {
     type: "password",
     importance: "high",
     doc: "The server, as https://user:password@host:9200",
-    check: httpUrlError,
+    check: validateHttpUrl,
   },
   "ssl.truststore.certificates": trustedCertificatesSetting,
   "index.format": {
@@ -62,7 +62,7 @@ const definitions = {
 
 type Context = SinkContext<typeof definitions>;
 
-interface VersionedWrite extends RowWrite {
+interface VersionedWrite extends RowDocumentWrite {
   readonly version: number;
 }
 
@@ -86,9 +86,9 @@ export const opensearchSink = sink({
 
 class SearchWriter {
   readonly #context: Context;
-  readonly #api: SearchApi;
-  readonly #store: RowStore;
-  readonly #indexes = new Map<string, SearchIndex>();
+  readonly #api: OpenSearchApi;
+  readonly #store: RowDocumentStore;
+  readonly #indexes = new Map<string, OpenSearchIndex>();
   readonly #warn: (text: string) => void;
   readonly #expected: ExpectedRecords;
 
@@ -96,11 +96,11 @@ class SearchWriter {
     const { config } = context;
     this.#context = context;
     this.#expected = expected;
-    this.#api = new SearchApi(config.url, config["ssl.truststore.certificates"], context);
+    this.#api = new OpenSearchApi(config.url, config["ssl.truststore.certificates"], context);
     this.#warn = createWarnOnce(context.logger);
     this.#store = {
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
-      onMissingValues: ({ topic }) => this.#report(missingValuesMessage(topic)),
+      onMissingValues: ({ topic }) => this.#report(missingToastValuesWarning(topic)),
       keepsFields: false,
       read: (names) => this.#api.documents(names.map(splitDocumentName)),
     };
@@ -109,7 +109,7 @@ class SearchWriter {
   async write(records: readonly SinkRecord[]): Promise<void> {
     const decodesKeys = this.#context.config["decode.keys"];
     let rows: ChangeWithRowName[] = [];
-    for (const change of records.flatMap((record) => rowChangeOf(record, decodesKeys) ?? [])) {
+    for (const change of records.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? [])) {
       if (change.isTruncate) {
         await this.#writeRows(rows);
         rows = [];
@@ -165,7 +165,7 @@ class SearchWriter {
       contested.map(({ name }) => name),
     );
     const displaced = contested.filter(
-      ({ name, change }) => !stored.has(name) || belongsToOtherRow(stored.get(name), change),
+      ({ name, change }) => !stored.has(name) || hasRowKeyCollision(stored.get(name), change),
     );
     for (const write of displaced) outdated.delete(write);
     const escaped = displaced.map((write) => ({ ...write, name: write.escapedName ?? write.name }));
@@ -269,14 +269,14 @@ class SearchWriter {
     this.#report(problem);
   }
 
-  #reportSharing({ name, knownTopics }: SearchIndex, writes: readonly RowWrite[]): void {
+  #reportSharing({ name, knownTopics }: OpenSearchIndex, writes: readonly RowDocumentWrite[]): void {
     const { "index.format": format, "tables.merge": isMerged } = this.#context.config;
     if (
       knownTopics.length > 1 &&
       canTableNamesCollide(format, isMerged) &&
       writes.some(({ change }) => change.key !== undefined)
     )
-      this.#report(sharedTableMessage(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
+      this.#report(tableNameCollisionText(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
   }
 
   #report(problem: string): void {
@@ -284,9 +284,9 @@ class SearchWriter {
     this.#context.reportProblem(problem);
   }
 
-  #indexOf(change: RowChange): SearchIndex {
+  #indexOf(change: RowChange): OpenSearchIndex {
     const name = sanitizeIndexName(expandTableNameFormat(this.#context.config["index.format"], change));
-    const index = this.#indexes.get(name) ?? new SearchIndex(name, this.#api, this.#context);
+    const index = this.#indexes.get(name) ?? new OpenSearchIndex(name, this.#api, this.#context);
     this.#indexes.set(name, index);
     return index;
   }

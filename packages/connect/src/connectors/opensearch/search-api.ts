@@ -49,7 +49,7 @@ const responseBytesMax = 256 * 1024 * 1024;
 const redirects: ReadonlySet<number> = new Set([301, 302, 307, 308]);
 const redirectsMax = 20;
 
-export class SearchApi {
+export class OpenSearchApi {
   readonly #target: HttpEndpoint;
   readonly #ca: string | undefined;
   readonly #context: Context;

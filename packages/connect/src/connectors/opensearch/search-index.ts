@@ -9,9 +9,9 @@
  */
 import { getOwnField } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
-import type { DocumentFields, RowWrite } from "../row-names/row-writes.ts";
-import { fieldMappingOf, toSearchableValue } from "./field-types.ts";
-import type { IndexMapping, SearchApi } from "./search-api.ts";
+import type { DocumentFields, RowDocumentWrite } from "../row-names/row-writes.ts";
+import { inferIndexFieldMapping, toSearchableValue } from "./field-types.ts";
+import type { IndexMapping, OpenSearchApi } from "./search-api.ts";
 
 type Context = Pick<SinkContext<SettingDefinitions>, "logger" | "kafka" | "clock" | "reportProblem">;
 
@@ -39,16 +39,16 @@ export const documentVersionOf = (generation: number, offset: number): number =>
 export const foreignVersionsMessage = (index: string): string =>
   `Another program has updated documents of the index ${index}, or a row has records in several partitions. The sink can then take new records for repeated ones. Stop these updates or give the records keys, delete the index, and reset the offsets.`;
 
-export class SearchIndex {
+export class OpenSearchIndex {
   readonly name: string;
-  readonly #api: SearchApi;
+  readonly #api: OpenSearchApi;
   readonly #context: Context;
   #generations: Generations = {};
   #readMs = 0;
   /** The mappings of the fields that were written; undefined for those that are left to the server. */
   readonly #fields = new Map<string, unknown>();
 
-  constructor(name: string, api: SearchApi, context: Context) {
+  constructor(name: string, api: OpenSearchApi, context: Context) {
     this.name = name;
     this.#api = api;
     this.#context = context;
@@ -119,13 +119,13 @@ export class SearchIndex {
   }
 
   /** Gives new fields the types of their columns. The server would guess them from the first values. */
-  async addFields(writes: readonly RowWrite[]): Promise<void> {
+  async addFields(writes: readonly RowDocumentWrite[]): Promise<void> {
     const types = new Map<string, DocumentFields | undefined>();
     for (const { change, document } of writes) {
       for (const [field, column] of change.row ?? []) {
         const value = document?.[field] ?? null;
         if (value !== null && !this.#fields.has(field) && !types.has(field))
-          types.set(field, fieldMappingOf(field, column, value));
+          types.set(field, inferIndexFieldMapping(field, column, value));
       }
     }
     const typed = [...types].filter(([, type]) => type !== undefined);
@@ -148,7 +148,7 @@ export class SearchIndex {
   }
 
   /** Returns the document in the forms that the mappings of its fields read. Call `addFields` first. */
-  documentOf({ change: { row }, document }: RowWrite): DocumentFields | undefined {
+  documentOf({ change: { row }, document }: RowDocumentWrite): DocumentFields | undefined {
     if (document === undefined) return undefined;
     const entries = Object.entries(document).map(([field, value]) => [
       field,

@@ -1,5 +1,5 @@
 /** Chooses the SQL type of a new column. */
-import { isExactNumber, type Type } from "@samsa/values";
+import { isRawJsonNumber, type Type } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import { logicalTypeNames } from "../../connector/logical-names.ts";
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
@@ -28,13 +28,13 @@ const typesByKind: Readonly<Record<Type["kind"], string>> = {
 export const numericDigitsMax = 1000;
 
 /** Returns undefined while nothing tells the type: the value is null and has none. */
-export function columnTypeOf({ value, schema, type, sourceType }: TypedColumnValue): string | undefined {
+export function inferPostgresColumnType({ value, schema, type, sourceType }: TypedColumnValue): string | undefined {
   if (sourceType !== undefined) return sourceType;
   if (type !== undefined) return sqlTypeOf(type, schema);
   if (value === null || value === undefined) return undefined;
   if (typeof value === "boolean") return "boolean";
   // The next value may have a fraction.
-  if (typeof value === "number" || typeof value === "bigint" || isExactNumber(value)) return "numeric";
+  if (typeof value === "number" || typeof value === "bigint" || isRawJsonNumber(value)) return "numeric";
   return typeof value === "string" ? "text" : Buffer.isBuffer(value) ? "bytea" : "jsonb";
 }
 

@@ -2,7 +2,7 @@
 import { isPlainObject, printUnquotedJson } from "@samsa/values";
 import { defaultKeyColumnName, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
 
-export const missingPrimaryKeyMessage = (table: string): string =>
+export const missingPrimaryKeyErrorText = (table: string): string =>
   `${table} has no primary key, so deletions are not applied and each change is a new row. Add a primary key with the columns of the records' key.`;
 
 const advice = "If the source has changed its key, do the same in the target.";
@@ -10,7 +10,7 @@ const advice = "If the source has changed its key, do the same in the target.";
 /** Returns undefined if the primary key cannot merge or double rows, or if the record's key may mean anything. */
 export function primaryKeyError(change: RowChange, primaryKey: readonly string[], table: string): string | undefined {
   const own = [...(change.key?.keys() ?? [])];
-  if (primaryKey.includes(defaultKeyColumnName) && hasOtherKeyField(change))
+  if (primaryKey.includes(defaultKeyColumnName) && hasConflictingKeyField(change))
     return `The primary key of ${table} has the records' field ${defaultKeyColumnName}, which differs from their key, so rows can be merged. Rename that field with the transform ReplaceField.`;
   if (own.length === 0 || !(change.isEnvelope || isKeyOfRow(change, own))) return undefined;
   const missing = primaryKey.find((name) => !own.includes(name));
@@ -19,12 +19,12 @@ export function primaryKeyError(change: RowChange, primaryKey: readonly string[]
   // The wider key of an envelope is used instead of the primary key.
   const extra = change.isEnvelope ? undefined : own.find((name) => !primaryKey.includes(name));
   if (extra === undefined) return undefined;
-  if (primaryKey.length === 0) return missingPrimaryKeyMessage(table);
+  if (primaryKey.length === 0) return missingPrimaryKeyErrorText(table);
   return `The primary key of ${table} lacks the column ${extra} of the records' key, so rows can be merged. ${advice}`;
 }
 
 /** Whether the value has a field with the name that a bare key gets, but with another value. */
-export function hasOtherKeyField({ key, row, record }: RowChange): boolean {
+export function hasConflictingKeyField({ key, row, record }: RowChange): boolean {
   const [own, field] = [key?.get(defaultKeyColumnName), row?.get(defaultKeyColumnName)];
   if (own === undefined || field === undefined || isPlainObject(record.key.value)) return false;
   return ![printUnquotedJson(own.value), unquoteJsonString(own)].includes(printUnquotedJson(field.value));

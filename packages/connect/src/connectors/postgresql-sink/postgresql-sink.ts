@@ -6,11 +6,11 @@ import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../
 import { isTopicCompacted } from "../debezium/earlier-rows.ts";
 import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
-import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
+import { type RowChange, sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
 import { createWarnOnce } from "../warn-once.ts";
-import { storedNameOf, withStoredColumnNames } from "./stored-names.ts";
+import { truncatePostgresIdentifier, withTruncatedColumnNames } from "./stored-names.ts";
 import { SinkOffsetsTable } from "./stored-offsets.ts";
 import { TableWriters } from "./table-writers.ts";
 import type { TargetTableOptions } from "./target-columns.ts";
@@ -124,8 +124,8 @@ async function write(
     await sql.begin(async (transaction) => {
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       const unwritten = await offsets.unwritten(transaction, records);
-      const changes = unwritten.flatMap((record) => rowChangeOf(record, decodesKeys) ?? []);
-      for (const [table, ofTable] of tables.group(changes.map(withStoredColumnNames))) {
+      const changes = unwritten.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
+      for (const [table, ofTable] of tables.group(changes.map(withTruncatedColumnNames))) {
         await writers.admit(transaction, table.name, ofTable);
         await table.apply(transaction, ofTable);
       }
@@ -173,7 +173,7 @@ class Tables {
   #tableOf({ topic, source }: RowChange): TargetTable {
     if (source !== undefined) this.#sourceOf.set(topic, source);
     const { schema, table } = this.#nameOf(topic);
-    const name = { schema: storedNameOf(schema), table: storedNameOf(table) };
+    const name = { schema: truncatePostgresIdentifier(schema), table: truncatePostgresIdentifier(table) };
     const known = this.#known.get(formatTableName(name)) ?? new TargetTable(name, this.#options);
     this.#known.set(formatTableName(name), known);
     return known;

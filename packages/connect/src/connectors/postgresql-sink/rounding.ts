@@ -8,10 +8,10 @@ const roundingTypes = /^_?(?:int[248]|numeric|money|float[48]|date|time|timetz|t
 /** The limit of `toExponential`. */
 const floatDigitsMax = 100;
 
-export const roundedValuesMessage = (table: string, name: string, { typeText }: TargetColumn): string =>
+export const roundedValuesWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
   `The column ${name} of ${table} has the type ${typeText}, so it stores some values with fewer digits. Give it a type that holds them, such as text, and reset the offsets.`;
 
-export const ignoredTimeZonesMessage = (table: string, name: string, { typeText }: TargetColumn): string =>
+export const ignoredTimeZonesWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
   `The column ${name} of ${table} has the type ${typeText}, so it ignores the time zones of some values. Give it a type with time zone, and reset the offsets.`;
 
 /** A time that is followed by an offset or a zone other than UTC. */

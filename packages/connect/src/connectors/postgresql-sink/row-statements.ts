@@ -5,12 +5,12 @@ import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/c
 import type { Row } from "../row-changes/row-change.ts";
 import {
   canColumnRoundValues,
-  ignoredTimeZonesMessage,
+  ignoredTimeZonesWarning,
   isRoundedByColumn,
   isTimeZoneIgnored,
   isWordReplaced,
   replacedWordsMessage,
-  roundedValuesMessage,
+  roundedValuesWarning,
 } from "./rounding.ts";
 import { toPostgresValue } from "./sql-value.ts";
 import type { TargetColumn, TargetColumns } from "./target-columns.ts";
@@ -143,9 +143,9 @@ export class RowWriteStatements {
         const value = row.get(name);
         return value !== undefined && isRoundedByColumn(value, objects[at]?.[name], column);
       });
-      if (isLossy) this.#report(roundedValuesMessage(this.#table, name, column));
+      if (isLossy) this.#report(roundedValuesWarning(this.#table, name, column));
       if (objects.some((object) => isTimeZoneIgnored(object[name], column)))
-        this.#report(ignoredTimeZonesMessage(this.#table, name, column));
+        this.#report(ignoredTimeZonesWarning(this.#table, name, column));
     }
     return count;
   }

@@ -2,14 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Schema } from "../../connector/index.ts";
-import { typeOfSchema } from "../../connector/types.ts";
-import { columnTypeOf, isSafeTypeName } from "./column-type.ts";
+import { valueTypeOfConnectSchema } from "../../connector/types.ts";
+import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
 import { isRoundedByColumn, isTimeZoneIgnored } from "./rounding.ts";
 import { toPostgresValue } from "./sql-value.ts";
 import type { TargetColumn } from "./target-columns.ts";
 
 const written = (value: unknown, name: string, schema?: Schema, length?: number) =>
-  JSON.stringify(toPostgresValue({ value, schema, type: schema && typeOfSchema(schema) }, { name, length }, "c"));
+  JSON.stringify(
+    toPostgresValue({ value, schema, type: schema && valueTypeOfConnectSchema(schema) }, { name, length }, "c"),
+  );
 
 test("the PostgreSQL sink formats values as PostgreSQL expects for the column type", () => {
   assert.equal(written("deadbeef", "bytea"), '"\\\\xdeadbeef"');
@@ -37,7 +39,7 @@ test("the PostgreSQL sink rejects a value that does not fit its column, with its
 
 test("the PostgreSQL sink takes a new column's type from the source column, the schema or the value", () => {
   const type = (value: unknown, schema?: Schema, sourceType?: string) =>
-    columnTypeOf({ value, schema, type: schema && typeOfSchema(schema), sourceType });
+    inferPostgresColumnType({ value, schema, type: schema && valueTypeOfConnectSchema(schema), sourceType });
   assert.equal(type("12.30", undefined, "numeric(10,2)"), "numeric(10,2)");
   assert.equal(type(1, { type: "int32", name: "io.debezium.time.Date" }), "date");
   assert.equal(type([], { type: "array", items: { type: "int64" } }), "bigint[]");

@@ -2,7 +2,7 @@
  * Writes values so that PostgreSQL reads them into a column's type. Rows go as JSON into jsonb_to_recordset, which
  * takes most types as text.
  */
-import { createDecoder, isExactNumber, isUtf8, printJson, shortestFloat32, UnconvertibleValue } from "@samsa/values";
+import { createDecoder, isRawJsonNumber, isUtf8, printJson, shortestFloat32, UnconvertibleValue } from "@samsa/values";
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import {
   convertOrRejectRecord,
@@ -89,7 +89,7 @@ function scalarValue(
   // Without its type, an earlier record has made the column a number.
   const text = isTime && numberColumns.test(column.name) ? undefined : formatTypedValue(value, known, path);
   if (text !== undefined) return text;
-  if (isExactNumber(value)) return value.rawJSON;
+  if (isRawJsonNumber(value)) return value.rawJSON;
   if (typeof value === "bigint") return String(value);
   // JSON has no NaN and Infinity, and jsonb has no -0.
   if (typeof value === "number") return Object.is(value, -0) ? "-0" : Number.isFinite(value) ? value : String(value);

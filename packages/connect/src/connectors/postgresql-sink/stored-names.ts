@@ -4,21 +4,21 @@ import type { Row, RowChange } from "../row-changes/row-change.ts";
 
 const nameBytesMax = 63;
 
-export function storedNameOf(name: string): string {
+export function truncatePostgresIdentifier(name: string): string {
   if (Buffer.byteLength(name) <= nameBytesMax) return name;
   return name.slice(0, new TextEncoder().encodeInto(name, new Uint8Array(nameBytesMax)).read);
 }
 
 /** Throws RecordRefused if two columns get the same name. */
-export function withStoredColumnNames(change: RowChange): RowChange {
+export function withTruncatedColumnNames(change: RowChange): RowChange {
   const renamed = (row: Row | undefined): Row | undefined => {
-    if (row === undefined || [...row.keys()].every((name) => storedNameOf(name) === name)) return row;
-    const stored = new Map(Array.from(row, ([name, value]) => [storedNameOf(name), value]));
-    const lost = [...row].find(([name, value]) => stored.get(storedNameOf(name)) !== value);
+    if (row === undefined || [...row.keys()].every((name) => truncatePostgresIdentifier(name) === name)) return row;
+    const stored = new Map(Array.from(row, ([name, value]) => [truncatePostgresIdentifier(name), value]));
+    const lost = [...row].find(([name, value]) => stored.get(truncatePostgresIdentifier(name)) !== value);
     if (lost === undefined) return stored;
     throw new RecordRefused(
       change.record,
-      `several fields begin with ${storedNameOf(lost[0])}, and PostgreSQL keeps only these ${nameBytesMax} bytes of a name. Rename them with the transform ReplaceField`,
+      `several fields begin with ${truncatePostgresIdentifier(lost[0])}, and PostgreSQL keeps only these ${nameBytesMax} bytes of a name. Rename them with the transform ReplaceField`,
     );
   };
   return { ...change, key: renamed(change.key), row: renamed(change.row), before: renamed(change.before) };

@@ -4,7 +4,7 @@ import type { ISql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { hasMergedTables, mergedTablesReason, type RowChange } from "../row-changes/row-change.ts";
-import { sharedTableMessage } from "../row-names/collisions.ts";
+import { tableNameCollisionText } from "../row-names/collisions.ts";
 
 const table = "samsa_connect_tables";
 
@@ -55,7 +55,8 @@ export class TableWriters {
       // A format that names one table merges on purpose. Even names with the topic collide if they are cut.
       if (isMerged || !/\$\{(?:table|topic)\}/.test(format) || changes.every(({ key }) => key === undefined)) continue;
       const other = await this.#otherTopicOf(sql, target, topic);
-      if (other !== undefined) report(sharedTableMessage(formatTableName(target), [other, topic], "table.name.format"));
+      if (other !== undefined)
+        report(tableNameCollisionText(formatTableName(target), [other, topic], "table.name.format"));
     }
     for (const change of changes) {
       const { isTruncate, record } = change;

@@ -8,7 +8,7 @@ import {
   type TableName,
 } from "../postgresql/catalog/table-catalog.ts";
 import type { RowChange } from "../row-changes/row-change.ts";
-import { columnTypeOf, isSafeTypeName } from "./column-type.ts";
+import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
 import { type ColumnType, toPostgresValue } from "./sql-value.ts";
 import { fitsColumnType, widerColumnType } from "./widening.ts";
 
@@ -62,7 +62,7 @@ export async function readTargetColumns(sql: TransactionSql, table: TableName): 
  * Returns whether the table was created or altered. Throws RecordRefused if that is needed but not allowed.
  * `mayHaveKey`: whether a new table gets the key of the records as its primary key.
  */
-export async function evolveTable(
+export async function createOrAlterTable(
   sql: TransactionSql,
   {
     table,
@@ -80,7 +80,7 @@ export async function evolveTable(
       if (column?.isGenerated || (column !== undefined && column.typeText === value.sourceType)) continue;
       // Without a declared type, the target's column decides how values are rounded.
       if (column !== undefined && value.sourceType === undefined && value.type === undefined) continue;
-      const type = columnTypeOf(value);
+      const type = inferPostgresColumnType(value);
       if (type === undefined || options.isPlaceholder(value.value)) continue;
       if (column === undefined) {
         const first = added.get(name);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TransactionSql } from "postgres";
 import type { SinkRecord } from "../../connector/index.ts";
-import { rowChangeOf } from "../row-changes/row-change.ts";
+import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { TargetTable } from "./target-table.ts";
 
 async function reported(
@@ -25,7 +25,7 @@ async function reported(
     },
   );
   const record = { topic: "items", key: { value: key }, value: { value }, headers: [] } as unknown as SinkRecord;
-  await table.apply(sql as unknown as TransactionSql, [rowChangeOf(record, true)!]);
+  await table.apply(sql as unknown as TransactionSql, [sinkRecordToRowChange(record, true)!]);
   return problems.join();
 }
 
@@ -64,7 +64,7 @@ async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> 
     },
   );
   const records = values.map((value) => ({ topic: "items", key: { value: { id: 1 } }, value: { value }, headers: [] }));
-  const changes = records.map((record) => rowChangeOf(record as unknown as SinkRecord, true)!);
+  const changes = records.map((record) => sinkRecordToRowChange(record as unknown as SinkRecord, true)!);
   await table.apply({ unsafe } as unknown as TransactionSql, changes);
   return statements;
 }

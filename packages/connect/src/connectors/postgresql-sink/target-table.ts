@@ -4,11 +4,16 @@ import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { defaultKeyColumnName, type Row, type RowChange, withKeyColumns } from "../row-changes/row-change.ts";
-import { missingValuesMessage } from "../row-changes/row-settings.ts";
-import { hasOtherKeyField, missingPrimaryKeyMessage, primaryKeyError } from "./key-problem.ts";
+import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
+import { hasConflictingKeyField, missingPrimaryKeyErrorText, primaryKeyError } from "./key-problem.ts";
 import { RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
-import { evolveTable, readTargetColumns, type TargetColumns, type TargetTableOptions } from "./target-columns.ts";
+import {
+  createOrAlterTable,
+  readTargetColumns,
+  type TargetColumns,
+  type TargetTableOptions,
+} from "./target-columns.ts";
 
 export class TargetTable {
   readonly name: TableName;
@@ -30,7 +35,7 @@ export class TargetTable {
     if (this.#columns.size === 0) await this.#read(sql);
     const { changes, mayHaveKey } = await this.#withKeys(given);
     const table = { table: this.name, columns: this.#columns, options: this.#options };
-    if (await evolveTable(sql, table, changes, mayHaveKey)) await this.#read(sql);
+    if (await createOrAlterTable(sql, table, changes, mayHaveKey)) await this.#read(sql);
     if (this.#columns.size === 0) {
       if (changes.some(({ row }) => row !== undefined))
         this.#options.report(
@@ -63,7 +68,9 @@ export class TargetTable {
         !each.isEnvelope && [...(each.key?.keys() ?? [])].every(isAdded) ? withKeyColumns(each) : each,
       );
     if (this.#columns.size > 0) return { changes: adding((name) => this.#columns.has(name)), mayHaveKey: true };
-    const first = changes.find((each) => !each.isEnvelope && (withKeyColumns(each) !== each || hasOtherKeyField(each)));
+    const first = changes.find(
+      (each) => !each.isEnvelope && (withKeyColumns(each) !== each || hasConflictingKeyField(each)),
+    );
     if (first === undefined) return { changes, mayHaveKey: true };
     const mayHaveKey = await isCompacted(first.record.originalTopic);
     return { changes: adding((name) => mayHaveKey || name !== defaultKeyColumnName), mayHaveKey };
@@ -162,7 +169,7 @@ export class TargetTable {
       const omitsRequired = [...this.#columns].some(([name, { isRequired }]) => isRequired && !names.includes(name));
       if (canUpsert && !isPartial && !omitsRequired) await statements.upsert(key, names, group);
       else if ((await statements.updateOrInsert(key, names, group)) > 0 && isPartial) {
-        this.#options.report(missingValuesMessage(formatTableName(this.name)));
+        this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
       }
     }
   }
@@ -208,7 +215,7 @@ export class TargetTable {
       // The tombstone after an envelope has nothing more to delete.
       this.#hasPlainRows = row === undefined ? this.#hasPlainRows : !isEnvelope;
       if (row === undefined && !isEnvelope && this.#hasPlainRows) {
-        this.#options.report(missingPrimaryKeyMessage(formatTableName(this.name)));
+        this.#options.report(missingPrimaryKeyErrorText(formatTableName(this.name)));
       }
       const next = row === undefined ? names : this.#namesIn(row);
       if (before !== undefined || next.join() !== names.join()) {

@@ -1,15 +1,15 @@
 /** Looks for what would make the connector fail or lose changes, and names the statement that cures it. */
 import type { SettingError } from "../../connector/index.ts";
-import { listTables, quoteIdentifier, type TableState } from "./catalog/table-catalog.ts";
+import { listTables, type PostgresTableInfo, quoteIdentifier } from "./catalog/table-catalog.ts";
 import type { PostgresDatabase } from "./connections/database.ts";
 import { Publication } from "./replication/publication.ts";
 import { ReplicationSlot } from "./replication/slot.ts";
 import { capturedTableFilter, type PostgresSettings } from "./settings.ts";
 import {
-  cannotPublishMessage,
-  missingReadPrivilegeMessage,
+  missingReadPrivilegeProblem,
   type PublicationContext,
-  replicaIdentityMessage,
+  replicaIdentityProblem,
+  unpublishableTableProblem,
 } from "./table-problems.ts";
 
 /** More errors of one kind are counted, not listed. */
@@ -124,9 +124,9 @@ function serverErrorsOf(server: ServerState, hasSlot: boolean): SettingError[] {
   ];
 }
 
-function tableErrorsOf(tables: readonly TableState[], publisher: PublicationContext): SettingError[] {
+function tableErrorsOf(tables: readonly PostgresTableInfo[], publisher: PublicationContext): SettingError[] {
   const { settings, user, publication } = publisher;
-  const errors = (problemOf: (table: TableState) => string | undefined): SettingError[] => {
+  const errors = (problemOf: (table: PostgresTableInfo) => string | undefined): SettingError[] => {
     const found = tables.flatMap((table) => problemOf(table) ?? []);
     const more = found.length > listedMax ? [`${found.length - listedMax} more tables have the same error`] : [];
     return [...found.slice(0, listedMax), ...more].map((message) => ({ setting: tablesSetting, message }));
@@ -134,14 +134,14 @@ function tableErrorsOf(tables: readonly TableState[], publisher: PublicationCont
   const mode = settings["snapshot.mode"];
   // Without a list, the publication may be meant as the list. The status names the other tables.
   const isListed = settings["table.include.list"].length > 0 && mode !== "initial_only";
-  const needsPublishing = (table: TableState): boolean =>
+  const needsPublishing = (table: PostgresTableInfo): boolean =>
     publication?.of(table) === undefined && (isListed || !table.isOwned);
   return [
     ...(tables.length > 0 ? [] : [{ setting: tablesSetting, message: "no table matches" }]),
     ...errors((table) =>
-      table.isReadable && !mode.startsWith("initial") ? undefined : missingReadPrivilegeMessage(table, user),
+      table.isReadable && !mode.startsWith("initial") ? undefined : missingReadPrivilegeProblem(table, user),
     ),
-    ...errors((table) => (needsPublishing(table) ? cannotPublishMessage(table, publisher) : undefined)),
-    ...errors((table) => (publication?.of(table) === undefined ? replicaIdentityMessage(table) : undefined)),
+    ...errors((table) => (needsPublishing(table) ? unpublishableTableProblem(table, publisher) : undefined)),
+    ...errors((table) => (publication?.of(table) === undefined ? replicaIdentityProblem(table) : undefined)),
   ];
 }

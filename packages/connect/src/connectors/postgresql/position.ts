@@ -43,12 +43,12 @@ export type PostgresOffset = {
   readonly samsa_database?: string;
 };
 
-export const isSamsaOffset = ({ samsa_unfinished }: PostgresOffset): boolean => samsa_unfinished !== undefined;
+export const isOffsetWrittenBySamsa = ({ samsa_unfinished }: PostgresOffset): boolean => samsa_unfinished !== undefined;
 
 /** Returns undefined if nothing is read yet, or if Debezium has not read all rows. */
-export function positionOfOffset(offset: PostgresOffset | undefined): PostgresSourcePosition | undefined {
+export function sourceOffsetToWalPosition(offset: PostgresOffset | undefined): PostgresSourcePosition | undefined {
   if (offset?.lsn === undefined) return undefined;
-  if (isSamsaOffset(offset)) {
+  if (isOffsetWrittenBySamsa(offset)) {
     const { samsa_next_commit: commitLsn, samsa_next_changes: changes } = offset;
     return {
       lsn: BigInt(offset.lsn),
@@ -65,7 +65,7 @@ export function positionOfOffset(offset: PostgresOffset | undefined): PostgresSo
   };
 }
 
-export function offsetOfPosition({ lsn, partial, unfinished }: PostgresSourcePosition): PostgresOffset {
+export function walPositionToSourceOffset({ lsn, partial, unfinished }: PostgresSourcePosition): PostgresOffset {
   const end = Number(lsn);
   return {
     lsn: end,

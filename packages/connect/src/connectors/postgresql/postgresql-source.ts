@@ -16,7 +16,7 @@ import {
   postgresSettingRules,
   topicPrefixOf,
 } from "./settings.ts";
-import { missingReadPrivilegeMessage } from "./table-problems.ts";
+import { missingReadPrivilegeProblem } from "./table-problems.ts";
 
 const addressIn = (context: ConnectorContext<typeof postgresSettingDefinitions>): Promise<PostgresAddress> =>
   withCertificates(postgresAddressOf(context.config), context);
@@ -49,7 +49,7 @@ export const postgresqlSource = (version: string) =>
         (await listColumns(database, [table.id])).some((column) => column.isPrimaryKey || column.isInIdentityIndex);
       const topic = sanitizeTopicName(`${topicPrefixOf(config, context.name)}.${name}`);
       const warning = hasKey ? (await planTruncateRecord(context, request, topic)).warning : undefined;
-      return { problem: missingReadPrivilegeMessage(table, address.user), warning };
+      return { problem: missingReadPrivilegeProblem(table, address.user), warning };
     },
     /** A slot that nobody reads would keep the database's log until its disk is full. */
     async remove(context) {

@@ -1,31 +1,31 @@
 /** Why the rows or changes of a table cannot be read, each with the statement that fixes it. */
-import { changedKeyMessage } from "../debezium/earlier-rows.ts";
+import { tableKeyChangedWarning } from "../debezium/earlier-rows.ts";
 import {
   formatTableName,
+  type PostgresTableInfo,
   quoteIdentifier,
   quoteTableName,
   type TableName,
-  type TableState,
 } from "./catalog/table-catalog.ts";
 import type { PublicationState } from "./replication/publication.ts";
 import { addsTablesToPublication, type PostgresSettings } from "./settings.ts";
 
-export const rowSecurityMessage = (table: TableName, user: string): string =>
+export const rowLevelSecurityProblem = (table: TableName, user: string): string =>
   `row-level security hides rows of ${formatTableName(table)} from ${user}: ALTER ROLE ${quoteIdentifier(user)} BYPASSRLS`;
 
-export function missingReadPrivilegeMessage(table: TableState, user: string): string | undefined {
-  if (table.isReadable) return table.hidesRows ? rowSecurityMessage(table, user) : undefined;
+export function missingReadPrivilegeProblem(table: PostgresTableInfo, user: string): string | undefined {
+  if (table.isReadable) return table.hidesRows ? rowLevelSecurityProblem(table, user) : undefined;
   return `${user} may not read ${formatTableName(table)}: GRANT SELECT ON ${quoteTableName(table)} TO ${quoteIdentifier(user)}, and USAGE on its schema`;
 }
 
-export function replicaIdentityMessage({ withoutIdentity: table }: TableState): string | undefined {
+export function replicaIdentityProblem({ withoutIdentity: table }: PostgresTableInfo): string | undefined {
   return (
     table &&
     `${formatTableName(table)} has no primary key, so its updates and deletes would fail: ALTER TABLE ${quoteTableName(table)} REPLICA IDENTITY FULL`
   );
 }
 
-export const keyNotInReplicaIdentityMessage = (table: TableName): string =>
+export const keyNotInReplicaIdentityProblem = (table: TableName): string =>
   `the replica identity of ${formatTableName(table)} lacks columns of the record's key, so PostgreSQL does not send the old key: ALTER TABLE ${quoteTableName(table)} REPLICA IDENTITY FULL, or set message.key.columns to the columns of the replica identity`;
 
 export interface PublicationContext {
@@ -36,8 +36,8 @@ export interface PublicationContext {
 }
 
 /** Why the connector cannot add the table to the publication. */
-export function cannotPublishMessage(
-  table: TableState,
+export function unpublishableTableProblem(
+  table: PostgresTableInfo,
   { settings, user, publication }: PublicationContext,
 ): string | undefined {
   const name = settings["publication.name"];
@@ -49,23 +49,23 @@ export function cannotPublishMessage(
   return `${user} does not own ${formatTableName(table)} and cannot publish it: as its owner, ${statement}, or ALTER TABLE ${quoteTableName(table)} OWNER TO ${quoteIdentifier(user)}`;
 }
 
-export const droppedTableMessage = (name: string): string =>
+export const droppedTableWarning = (name: string): string =>
   `${name} was dropped, renamed or set UNLOGGED. Its rows get no deletions, so delete them in the sinks.`;
 
-export const redefinedKeyMessage = (table: TableName): string =>
-  `${changedKeyMessage(formatTableName(table))} A truncate record and a snapshot replace these steps only with snapshot.on.alter=true, in a topic with one partition that is neither compacted nor routed.`;
+export const redefinedPrimaryKeyWarning = (table: TableName): string =>
+  `${tableKeyChangedWarning(formatTableName(table))} A truncate record and a snapshot replace these steps only with snapshot.on.alter=true, in a topic with one partition that is neither compacted nor routed.`;
 
-export const droppedKeyMessage = (table: TableName): string =>
+export const droppedPrimaryKeyWarning = (table: TableName): string =>
   `${formatTableName(table)} no longer has a key. A copy that keeps its primary key merges the rows that share it, so drop that key in the target, and reset the offsets.`;
 
-export const interruptedSnapshotMessage = (name: string): string =>
+export const interruptedSnapshotWarning = (name: string): string =>
   `The snapshot of ${name} begins again. The table has no key, so changes during the first attempt have no records. Copies get their result with the rows.`;
 
-export const droppedPartitionMessage = (table: TableName): string =>
+export const droppedTablePartitionWarning = (table: TableName): string =>
   `A partition of ${formatTableName(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
 
 /** Operations that `skipped.operations` names are left out on purpose. */
-export function unpublishedOperationsMessage({ settings, publication }: PublicationContext): string[] {
+export function unpublishedOperationWarnings({ settings, publication }: PublicationContext): string[] {
   const skipped = settings["skipped.operations"].map((operation) => operation.toLowerCase());
   const letters: Readonly<Record<string, string>> = { insert: "c", update: "u", delete: "d" };
   const omitted = publication?.omitted.filter((operation) => !skipped.includes(letters[operation] ?? "")) ?? [];

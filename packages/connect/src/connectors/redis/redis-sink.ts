@@ -4,22 +4,27 @@ import { parseExactJson, placeholderPredicate, printJson, printUnquotedJson } fr
 import type { Redis } from "ioredis";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
-import { hasMergedTables, mergedTablesReason, type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
-import { missingValuesMessage, rowSinkSettings } from "../row-changes/row-settings.ts";
-import { canTableNamesCollide, mergeTablesSetting, sharedTableMessage } from "../row-names/collisions.ts";
+import {
+  hasMergedTables,
+  mergedTablesReason,
+  type RowChange,
+  sinkRecordToRowChange,
+} from "../row-changes/row-change.ts";
+import { missingToastValuesWarning, rowSinkSettings } from "../row-changes/row-settings.ts";
+import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionText } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
   changesWithRowNames,
   type DocumentFields,
   planRowWrites,
-  type RowWrite,
+  type RowDocumentWrite,
 } from "../row-names/row-writes.ts";
 import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { createWarnOnce } from "../warn-once.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
 import { type RedisCommand, unwrapRedisReplies } from "./redis-replies.ts";
-import { filterKeysOfStoredRows } from "./stored-rows.ts";
+import { filterRedisKeysWithRows } from "./stored-rows.ts";
 
 const definitions = {
   url: {
@@ -113,7 +118,7 @@ class RedisWriter {
 
   async write(records: readonly SinkRecord[]): Promise<void> {
     const { "key.format": format, "decode.keys": decodesKeys } = this.#context.config;
-    const changes = records.flatMap((record) => rowChangeOf(record, decodesKeys) ?? []);
+    const changes = records.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
     for (const change of new Map(changes.map((each) => [tableOf(each), each])).values()) await this.#claim(change);
     let rows: ChangeWithRowName[] = [];
     for (const change of changes) {
@@ -136,7 +141,7 @@ class RedisWriter {
     if (contested.length > 0) await this.#redis.watch(contested);
     const writes = await planRowWrites(changes, {
       isPlaceholder: this.#isPlaceholder,
-      onMissingValues: ({ topic }) => this.#report(missingValuesMessage(topic)),
+      onMissingValues: ({ topic }) => this.#report(missingToastValuesWarning(topic)),
       keepsFields: this.#isHash && !this.#replacesHashes,
       read: (names) => this.#read(names),
     });
@@ -174,7 +179,7 @@ class RedisWriter {
     for await (const found of this.#redis.scanStream({ match: redisScanPatternOf(keys), count: scannedKeys })) {
       signal.throwIfAborted();
       const names = (found as string[]).filter((key) => key !== keyOwnersRedisKey);
-      const own = new Set(await filterKeysOfStoredRows(this.#redis, names, keys));
+      const own = new Set(await filterRedisKeysWithRows(this.#redis, names, keys));
       kept ??= names.find((name) => !own.has(name));
       await this.#run(Array.from(own, (key) => ["del", key]));
     }
@@ -208,7 +213,7 @@ class RedisWriter {
     const topic = change.record.originalTopic;
     const other = await this.#owners.claim(keys, topic);
     if (other !== undefined && canTableNamesCollide(format, isMerged))
-      this.#report(sharedTableMessage(`the keys ${redisScanPatternOf(keys)}`, [other, topic], "key.format"));
+      this.#report(tableNameCollisionText(`the keys ${redisScanPatternOf(keys)}`, [other, topic], "key.format"));
   }
 
   #report(problem: string): void {
@@ -232,7 +237,7 @@ function named(change: RowChange, format: string): ChangeWithRowName[] {
 }
 
 /** In a hash, columns that are null have no field. */
-function commandsOf({ name, document }: RowWrite, isHash: boolean, replacesHash: boolean): RedisCommand[] {
+function commandsOf({ name, document }: RowDocumentWrite, isHash: boolean, replacesHash: boolean): RedisCommand[] {
   if (document === undefined) return [["del", name]];
   if (!isHash) return [["set", name, printJson(document)]];
   const entries = Object.entries(document);

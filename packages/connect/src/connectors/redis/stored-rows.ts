@@ -4,10 +4,10 @@ import type { Redis } from "ioredis";
 import { redisKeyPrefixOf } from "./key-owners.ts";
 
 /** Returns those of the names that have a row. `keys` are `key.format` with everything but the key replaced. */
-export async function filterKeysOfStoredRows(redis: Redis, names: readonly string[], keys: string): Promise<string[]> {
+export async function filterRedisKeysWithRows(redis: Redis, names: readonly string[], keys: string): Promise<string[]> {
   const rows = await Promise.all(names.map((name) => storedAt(redis, name)));
   // SCAN can return a name again after its deletion.
-  return names.filter((name, at) => rows[at] === null || isStoredRow(name, rows[at], keys));
+  return names.filter((name, at) => rows[at] === null || isRedisValueSinkRow(name, rows[at], keys));
 }
 
 /** Returns null if there is no such key. `value.type` may have been changed, so both types count. */
@@ -27,7 +27,7 @@ function ignoreWrongType(error: Error): undefined {
 }
 
 /** A row's name consists of the values of its key columns. */
-export function isStoredRow(name: string, stored: unknown, keys: string): boolean {
+export function isRedisValueSinkRow(name: string, stored: unknown, keys: string): boolean {
   if (!isPlainObject(stored)) return false;
   const prefix = redisKeyPrefixOf(keys);
   const suffix = keys.slice(prefix.length).replace(/^\$\{key\}/, "");

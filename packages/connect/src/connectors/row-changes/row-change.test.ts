@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder, placeholderPredicate } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
-import { formatSourceColumns } from "../debezium/envelope-schema.ts";
+import { formatSourceColumnsField } from "../debezium/envelope-schema.ts";
 import { changesWithRowNames } from "../row-names/row-writes.ts";
 import { formatRowKey, rowToDocument } from "./document.ts";
-import { rowChangeOf } from "./row-change.ts";
+import { sinkRecordToRowChange } from "./row-change.ts";
 
 const record = (key: unknown, value: unknown): SinkRecord =>
   ({
@@ -21,7 +21,7 @@ const record = (key: unknown, value: unknown): SinkRecord =>
     value: { value },
   }) as SinkRecord;
 
-const changeOf = (given: SinkRecord) => rowChangeOf(given, false);
+const changeOf = (given: SinkRecord) => sinkRecordToRowChange(given, false);
 
 const source = { schema: "public", table: "items", columns: "integer|jsonb|date" };
 
@@ -61,7 +61,7 @@ test("a database sink recognizes a truncate record, and rejects a change event w
 });
 
 test("a database sink gives each column its type from source.columns, even if a column has a numeric name such as 2024", () => {
-  const columns = formatSourceColumns([
+  const columns = formatSourceColumnsField([
     ["id", "integer"],
     ["2024", "date"],
   ]);
@@ -71,7 +71,7 @@ test("a database sink gives each column its type from source.columns, even if a 
 
 test("a database sink unquotes a JSON string key only with decode.keys", () => {
   const textOf = (key: string, decodesKeys: boolean) =>
-    formatRowKey(rowChangeOf(record(key, {}), decodesKeys)?.key ?? new Map());
+    formatRowKey(sinkRecordToRowChange(record(key, {}), decodesKeys)?.key ?? new Map());
   assert.deepEqual([textOf('"Oslo"', true), textOf('"Oslo"', false)], ["Oslo", '"Oslo"']);
   assert.equal(textOf('"a" or "b"', true), '"a" or "b"');
 });
@@ -96,7 +96,7 @@ test("a database sink converts numbers with a logical date or time schema to dat
 test('with decode.keys, a database sink stores the keys Oslo and "Oslo" as different rows', () => {
   const texts = ["Oslo", '"Oslo"', JSON.stringify('"Oslo"')];
   const all = texts.flatMap((text) => {
-    const change = rowChangeOf(record(JSON.stringify(text), {}), true);
+    const change = sinkRecordToRowChange(record(JSON.stringify(text), {}), true);
     assert(change?.key !== undefined);
     return changesWithRowNames(change, change.key, String);
   });

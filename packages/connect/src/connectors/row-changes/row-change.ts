@@ -7,14 +7,14 @@
 import { isChangeOperation, isDebeziumEnvelope, isPlainObject, type PlainObject, type Type } from "@samsa/values";
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
-import { type SourceTable, sourceTableOf } from "../../connector/source-table.ts";
+import { parseSourceTable, type SourceTable } from "../../connector/source-table.ts";
 import {
   mergedTablesHeaderName,
   shardedTableHeaderName,
   tableHeaderName,
   truncateHeaderName,
 } from "../../connector/truncate-header.ts";
-import { sinkRecordTypesOf, typeOfData } from "../../connector/types.ts";
+import { sinkRecordTypesOf, valueTypeOfConnectData } from "../../connector/types.ts";
 
 export interface TypedColumnValue {
   readonly value: unknown;
@@ -50,7 +50,7 @@ export interface RowChange {
 export const defaultKeyColumnName = "key";
 
 /** Throws RecordRefused if the record is no row. */
-export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange | undefined {
+export function sinkRecordToRowChange(record: SinkRecord, decodesKeys: boolean): RowChange | undefined {
   const { topic, value } = record;
   const types = sinkRecordTypesOf(record);
   const decoded = decodesKeys ? decodedKey(record.key) : undefined;
@@ -72,7 +72,7 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
     if (key === undefined && record.headers.some((header) => header.key === truncateHeaderName))
       return { ...common, row: undefined, isTruncate: true };
     // Behind a delete, or for compaction alone.
-    const source = sourceTableOf(record.headers.findLast((header) => header.key === tableHeaderName)?.value);
+    const source = parseSourceTable(record.headers.findLast((header) => header.key === tableHeaderName)?.value);
     return key === undefined ? undefined : { ...common, source, row: undefined };
   }
   const fields = value.value;
@@ -81,11 +81,11 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
   // A row may have columns of these names.
   const isRow: boolean =
     !isDebeziumEnvelope(fields) || !("after" in fields || (isChangeOperation(op) && isPlainObject(source)));
-  if (isRow) return { ...common, row: rowOf(fields, value.schema, typeOfData(value)) };
+  if (isRow) return { ...common, row: rowOf(fields, value.schema, valueTypeOfConnectData(value)) };
   if (!isChangeOperation(op)) throw new RecordRefused(record, `the envelope has the unknown operation ${String(op)}`);
   const names = isPlainObject(source) ? source : {};
   if (names.connector === "mongodb" && typeof after === "string")
-    return { ...common, isEnvelope: true, source: sourceTableOf(source), row: documentRow(key, after) };
+    return { ...common, isEnvelope: true, source: parseSourceTable(source), row: documentRow(key, after) };
   const envelopeRow = (name: "before" | "after", row: unknown): Row | undefined =>
     isPlainObject(row)
       ? rowOf(row, fieldSchema(value.schema, name), types.value, sourceTypesOf(names.columns, row))
@@ -96,7 +96,7 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
     ...common,
     isEnvelope: true,
     isTruncate: op === "t",
-    source: sourceTableOf(source),
+    source: parseSourceTable(source),
     row: op === "d" ? undefined : envelopeRow("after", after),
     before: key === undefined ? envelopeRow("before", before) : undefined,
   };
@@ -134,7 +134,7 @@ function keyOf({ value, schema }: Data, type: Type | undefined): Row | undefined
 
 /** Returns undefined if the key stays as the converter has read it. */
 function decodedKey(key: Data): Row | undefined {
-  if (key.columns !== undefined) return keyOf(key.columns, typeOfData(key.columns));
+  if (key.columns !== undefined) return keyOf(key.columns, valueTypeOfConnectData(key.columns));
   const value = unquoteJsonString(key);
   return value === undefined ? undefined : keyOf({ value }, undefined);
 }

@@ -10,7 +10,7 @@ import {
   isPlainObject,
   type TimeType,
   type Type,
-  typeOfConnectName,
+  typeOfConnectLogicalName,
   UnconvertibleValue,
 } from "@samsa/values";
 import { RecordRefused, type Schema } from "../../connector/index.ts";
@@ -25,7 +25,7 @@ export function logicalTypeOfSchemaName(schema: Schema | undefined): Type | unde
   const name = schema?.name;
   if (name === logicalTypeNames.date) return endlessDate;
   if (name === logicalTypeNames.timestamp) return endlessTimestamp;
-  return name === logicalTypeNames.decimal ? undefined : typeOfConnectName(name);
+  return name === logicalTypeNames.decimal ? undefined : typeOfConnectLogicalName(name);
 }
 
 /**

@@ -18,6 +18,6 @@ export function canTableNamesCollide(format: string, isMerged: boolean): boolean
 }
 
 /** `setting`: the name of the format's setting. */
-export function sharedTableMessage(table: string, topics: readonly string[], setting: string): string {
+export function tableNameCollisionText(table: string, topics: readonly string[], setting: string): string {
   return `The topics ${topics.toSorted().join(" and ")} write to ${table}, so rows with equal keys replace each other. To separate them, use \${schema} or \${topic} in ${setting}, and reset the offsets. If they are to be merged, set tables.merge=true.`;
 }

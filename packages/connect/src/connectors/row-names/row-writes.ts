@@ -19,14 +19,14 @@ export interface ChangeWithRowName {
   readonly escapedName: string | undefined;
 }
 
-export interface RowWrite extends ChangeWithRowName {
+export interface RowDocumentWrite extends ChangeWithRowName {
   /** Undefined for a deletion. */
   readonly document: DocumentFields | undefined;
   /** The name was free, and another key has the same text. */
   readonly isContested?: boolean;
 }
 
-export interface RowStore {
+export interface RowDocumentStore {
   /** Whether a value stands for a large one that did not change. */
   isPlaceholder(value: unknown): boolean;
   /** Called if there is no document to take such a value from. */
@@ -68,7 +68,10 @@ function namedChange(change: RowChange, key: Row, nameOf: (text: string) => stri
 }
 
 /** Returns a write for each change, in the same order. */
-export async function planRowWrites(changes: readonly ChangeWithRowName[], store: RowStore): Promise<RowWrite[]> {
+export async function planRowWrites(
+  changes: readonly ChangeWithRowName[],
+  store: RowDocumentStore,
+): Promise<RowDocumentWrite[]> {
   const rows = changes.map((named) => ({
     named,
     row: named.change.row && rowToDocument(named.change.row, store.isPlaceholder),
@@ -86,7 +89,7 @@ export async function planRowWrites(changes: readonly ChangeWithRowName[], store
   return rows.map(({ named, row }) => {
     const { change, escapedName } = named;
     const isEscaped =
-      escapedName !== undefined && (owners.has(escapedName) || belongsToOtherRow(owners.get(named.name), change));
+      escapedName !== undefined && (owners.has(escapedName) || hasRowKeyCollision(owners.get(named.name), change));
     const name = isEscaped ? escapedName : named.name;
     if (row === undefined) {
       current.delete(name);
@@ -107,7 +110,7 @@ export async function planRowWrites(changes: readonly ChangeWithRowName[], store
 }
 
 /** Whether the document has another key with the same text. */
-export function belongsToOtherRow(document: DocumentFields | undefined, { key }: RowChange): boolean {
+export function hasRowKeyCollision(document: DocumentFields | undefined, { key }: RowChange): boolean {
   if (document === undefined || key === undefined) return false;
   const columns = Object.entries(rowToDocument(key).fields);
   const own = columns.map(([, value]) => comparable(value));
@@ -122,7 +125,7 @@ function comparable(value: unknown): string {
 
 /** Returns the documents that exist, by their names. */
 export async function readDocuments(
-  store: Pick<RowStore, "read">,
+  store: Pick<RowDocumentStore, "read">,
   names: readonly string[],
 ): Promise<Map<string, DocumentFields>> {
   const distinct = [...new Set(names)];

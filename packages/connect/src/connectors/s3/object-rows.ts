@@ -18,7 +18,7 @@ export interface S3ObjectFormat {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-export function s3ObjectFormatOf(config: S3Settings): S3ObjectFormat {
+export function createS3ObjectFormat(config: S3Settings): S3ObjectFormat {
   const requested = config["format.output.fields"].map((name) => name.toLowerCase());
   const isCompressed = config["s3.compression.type"].toLowerCase() === "gzip";
   const isTable = isCsvFormat(config);

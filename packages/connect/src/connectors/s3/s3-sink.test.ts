@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { afterEach, beforeEach, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { type ObjectStore, ObjectStoreError } from "@samsa/env";
-import { exactNumber } from "@samsa/values";
+import { toRawJsonNumber } from "@samsa/values";
 import { type RunningNode, startNode } from "samsa";
 import { openTestWorker, type TestWorker, waitUntil } from "../../testing/open-worker.ts";
 
@@ -88,7 +88,7 @@ test("the S3 sink rotates objects by record time and by wall clock; a CSV object
   await write(worker, "visits", []);
   const producer = worker.kafka.producer();
   for (const [timestamp, value] of [
-    [1000, { page: "=a", ms: exactNumber("9007199254740993") }],
+    [1000, { page: "=a", ms: toRawJsonNumber("9007199254740993") }],
     [1500, { page: "b", by: "mia" }],
     [2000, { page: "c" }],
   ] as const)

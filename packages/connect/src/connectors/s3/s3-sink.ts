@@ -16,7 +16,7 @@ import {
   sink,
 } from "../../connector/index.ts";
 import { type ObjectSourcePartition, type OpenedObjectStore, S3ObjectKeys } from "./object-names.ts";
-import { type S3ObjectFormat, s3ObjectFormatOf } from "./object-rows.ts";
+import { createS3ObjectFormat, type S3ObjectFormat } from "./object-rows.ts";
 import { s3SettingDefinitions, s3SettingRules } from "./settings.ts";
 import { openSinkObjectStore, validateObjectStore } from "./store-location.ts";
 
@@ -64,7 +64,7 @@ class S3Objects {
     this.#context = context;
     this.#store = opened.store;
     this.#names = new S3ObjectKeys(context, opened);
-    this.#format = s3ObjectFormatOf(context.config);
+    this.#format = createS3ObjectFormat(context.config);
     if (context.config["rotate.schedule.interval.ms"] >= 0) this.#look().catch(() => {});
   }
 

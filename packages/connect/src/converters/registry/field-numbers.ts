@@ -1,10 +1,10 @@
 /** Protobuf's field numbers. Generated classes find fields by number, so a number must never pass to another field. */
 import { type AnnotatedField, type AnnotatedType, sanitizeName } from "@samsa/registry/types";
-import { physicalTypeOf } from "./registry-types.ts";
+import { withoutDebeziumLogicalType } from "./registry-types.ts";
 
 /** Fields keep the numbers that they have in `versions`, of which the newest is the first. Others get unused numbers. */
 export function withFieldNumbers(type: AnnotatedType, versions: readonly AnnotatedType[]): AnnotatedType {
-  const earlier = versions.map(physicalTypeOf);
+  const earlier = versions.map(withoutDebeziumLogicalType);
   if (type.kind === "list") {
     const items = earlier.flatMap((each) => (each.kind === "list" ? [each.items] : []));
     return { ...type, items: withFieldNumbers(type.items, items) };

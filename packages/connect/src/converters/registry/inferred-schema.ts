@@ -3,17 +3,17 @@
  * them, and a field is known from its first value on.
  */
 import { sanitizeName } from "@samsa/registry/types";
-import { isExactNumber, isMap, parseFloatExactly, printUnquotedJson } from "@samsa/values";
+import { isMap, isRawJsonNumber, parseFloatExactly, printUnquotedJson } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
 import { logicalTypeNames, timestampSchema } from "../../connector/logical-names.ts";
-import { isDate, jsonFormOf, mapEntriesOf, structFormOf, throwConversionError } from "../value-mappers.ts";
+import { applyToJsonMethod, isDate, mapEntriesOf, structFormOf, throwConversionError } from "../value-mappers.ts";
 
 const depthMax = 50;
 const optional = true;
 
 /** Returns `known` itself if the value fits. Throws if the value is too deep. `isSanitized`: the format replaces characters in names. */
 export function widenSchema(known: Schema | undefined, given: unknown, isSanitized: boolean, depth = 0): Schema {
-  const value = known?.type === "struct" ? structFormOf(given) : jsonFormOf(given);
+  const value = known?.type === "struct" ? structFormOf(given) : applyToJsonMethod(given);
   if (depth > depthMax) throw new Error(`The value is nested more than ${depthMax} levels deep.`);
   if (value === null || value === undefined) return known ?? { type: "string", optional };
   if (ArrayBuffer.isView(value)) return among(known, ["bytes"], "bytes");
@@ -27,7 +27,7 @@ export function widenSchema(known: Schema | undefined, given: unknown, isSanitiz
     return { type: "array", items: requested ?? { type: "string", optional }, optional };
   }
   if (isDate(value)) return known ?? { ...timestampSchema, optional };
-  if (typeof value === "object" && !isExactNumber(value)) return structWith(known, value, isSanitized, depth);
+  if (typeof value === "object" && !isRawJsonNumber(value)) return structWith(known, value, isSanitized, depth);
   if (typeof value === "boolean") return among(known, ["boolean"], "boolean");
   if (known?.name === logicalTypeNames.decimal) return known;
   if (typeof value === "string") return among(known, ["string"], "string");

@@ -2,7 +2,7 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import { getOwnField, isPlainObject } from "@samsa/values";
 import { mapEntriesOf } from "../value-mappers.ts";
-import { physicalTypeOf } from "./registry-types.ts";
+import { withoutDebeziumLogicalType } from "./registry-types.ts";
 
 /** Returns the first loss, as the object of a sentence. */
 type FindLoss = (plain: unknown) => string | undefined;
@@ -32,7 +32,7 @@ const hasBytes = (plain: unknown): boolean =>
 
 function lossCheck(given: AnnotatedType, traits: SchemaTraits, path: string): FindLoss | undefined {
   const { isOpen } = traits;
-  const type = physicalTypeOf(given);
+  const type = withoutDebeziumLogicalType(given);
   if (type.kind === "json" && type.encoding === "inline" && traits.hasDecimals) {
     const loss = `the type of any decimals within ${path}, which stay bytes because its schema is recursive or too large`;
     return (plain) => (hasBytes(plain) ? loss : undefined);

@@ -1,13 +1,19 @@
 /** Turns the values of the registry's codecs into Connect's. Throws ConversionError. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { createDecoder, isExactNumber, printUnquotedJson, shortestFloat32, throwIfUnconvertible } from "@samsa/values";
-import { decimalOfBytes, formatDecimalAtScale } from "../decimals.ts";
+import {
+  createDecoder,
+  isRawJsonNumber,
+  printUnquotedJson,
+  shortestFloat32,
+  throwIfUnconvertible,
+} from "@samsa/values";
+import { decimalBytesToText, formatDecimalAtScale } from "../decimals.ts";
 import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "../value-mappers.ts";
-import { physicalTypeOf, typeOfDecodedValues } from "./registry-types.ts";
+import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
 
 /** `isAvro`: the form of a value tells the branch of its union. Other unions are left as they are. */
 export function registryValueReader(type: AnnotatedType, isAvro: boolean): ValueMapper {
-  const change = presentReaderOf(physicalTypeOf(type), isAvro);
+  const change = presentReaderOf(withoutDebeziumLogicalType(type), isAvro);
   return (value) => (value === null || value === undefined ? null : change(value));
 }
 
@@ -38,14 +44,14 @@ function presentReaderOf(type: AnnotatedType, isAvro: boolean): ValueMapper {
       const { scale, encoding } = type;
       if (encoding === "message") return presentReaderOf({ kind: "numeric", encoding }, isAvro);
       return (value) =>
-        encoding === "bytes" ? decimalOfBytes(toBytes(value), scale) : formatDecimalAtScale(value, scale);
+        encoding === "bytes" ? decimalBytesToText(toBytes(value), scale) : formatDecimalAtScale(value, scale);
     }
     case "bytes":
       return type.encoding === "wrapper" ? same : toBytes;
     case "float32":
     case "float64":
       return (value) => {
-        if (typeof value === "bigint" || isExactNumber(value)) return floatOrExact(value);
+        if (typeof value === "bigint" || isRawJsonNumber(value)) return floatOrExact(value);
         return type.kind === "float32" && typeof value === "number" ? shortestFloat32(value) : value;
       };
     default: {
@@ -65,7 +71,7 @@ function avroUnionReader({ branches, encoding }: Extract<AnnotatedType, { kind: 
       Object.fromEntries(mapEntriesOf(value).map(([name, each]) => [name, (readers.get(String(name)) ?? same)(each)]));
   }
   const readers = new Map(
-    branches.map(({ type }) => [formOfType(physicalTypeOf(type)), registryValueReader(type, true)]),
+    branches.map(({ type }) => [formOfType(withoutDebeziumLogicalType(type)), registryValueReader(type, true)]),
   );
   return (value) => {
     if (typeof value !== "object") return value;

@@ -2,7 +2,7 @@
 import type { RecordOrigin, ValueType } from "@samsa/client";
 import { loggerFromOptions } from "@samsa/client/internals";
 import { resolveRegistryOptions as optionsOf, RegistryApi, type RegistryOptions } from "@samsa/registry/api";
-import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
+import { type AnnotatedType, schemaToAnnotatedType } from "@samsa/registry/types";
 import {
   createRegistryValueType,
   decodeMessageIndexes,
@@ -17,8 +17,8 @@ import type { Converter, ConverterContext } from "../converter.ts";
 import { createConversionLossCheck } from "./read-losses.ts";
 import { registryValueReader } from "./read-values.ts";
 import { registryRetryOptions } from "./registry-settings.ts";
-import { schemaOfType, typeOfDecodedValues } from "./registry-types.ts";
-import { SchemaWriters, type SchemaWritersOptions, wrapRegistryOutage } from "./schema-writers.ts";
+import { registryTypeToConnectSchema, typeOfDecodedValues } from "./registry-types.ts";
+import { SchemaWriterCache, type SchemaWriterCacheOptions, withRegistryOutageAsError } from "./schema-writers.ts";
 
 type Reader = (plain: unknown) => Data;
 
@@ -27,10 +27,13 @@ export class RegistryConverter implements Converter {
   readonly #part: RecordOrigin["part"];
   readonly #schemas: SchemaStore;
   readonly #values: ValueType<unknown>;
-  readonly #writers: SchemaWriters;
+  readonly #writers: SchemaWriterCache;
   readonly #readers = new Map<string, Reader>();
 
-  constructor(options: Omit<SchemaWritersOptions, "isKey" | "schemas" | "warn">, { isKey, world }: ConverterContext) {
+  constructor(
+    options: Omit<SchemaWriterCacheOptions, "isKey" | "schemas" | "warn">,
+    { isKey, world }: ConverterContext,
+  ) {
     const logger = loggerFromOptions({ logger: world.logger });
     const registry: RegistryOptions = { ...options.registry, world, logger };
     this.structs = { hasSchema: true, decimals: options.format.decimals };
@@ -38,7 +41,7 @@ export class RegistryConverter implements Converter {
     this.#schemas = new SchemaStore(new RegistryApi(world, logger, optionsOf(registry, logger)), world.clock);
     this.#values = createRegistryValueType({ schemas: this.#schemas, reader: undefined }, undefined);
     const warn = (message: string): void => world.logger.warn(message);
-    this.#writers = new SchemaWriters({ ...options, registry, isKey, warn, schemas: this.#schemas });
+    this.#writers = new SchemaWriterCache({ ...options, registry, isKey, warn, schemas: this.#schemas });
   }
 
   toBytes(topic: string, { schema, value }: Data): Buffer | null | Promise<Buffer> {
@@ -51,7 +54,7 @@ export class RegistryConverter implements Converter {
     const loading = this.#schemas.load(readSchemaPrefix(bytes, origin).key, registryRetryOptions);
     return loading === undefined
       ? this.#read(bytes, origin)
-      : wrapRegistryOutage(loading).then(() => this.#read(bytes, origin));
+      : withRegistryOutageAsError(loading).then(() => this.#read(bytes, origin));
   }
 
   #read(bytes: Buffer, origin: RecordOrigin | undefined): Data {
@@ -61,7 +64,7 @@ export class RegistryConverter implements Converter {
     const plain = source.schemaType === "JSON" ? parseLosslessJson(data ?? rest) : this.#values.decode(bytes, origin);
     const isReplaced = source.schemaType !== "JSON" && lastInvalidUtf8Text() !== undefined;
     const message = source.schemaType === "PROTOBUF" ? decodeMessageIndexes(rest).indexes : undefined;
-    const create = (): Reader => readerFor(typeOfSchema(source, message), source.schemaType);
+    const create = (): Reader => readerFor(schemaToAnnotatedType(source, message), source.schemaType);
     const read = memoize(this.#readers, `${key} ${message ?? ""}`, create)(plain);
     return isReplaced ? { ...read, loss: "the bytes of strings that are not valid UTF-8, which become U+FFFD" } : read;
   }
@@ -69,7 +72,10 @@ export class RegistryConverter implements Converter {
 
 /** If Connect has no schema for a field, such as a union, the record has none, and `logical` has the types. */
 function readerFor(type: AnnotatedType, format: string | undefined): Reader {
-  const [schema, change] = [schemaOfType(type), registryValueReader(type, (format ?? "AVRO") === "AVRO")];
+  const [schema, change] = [
+    registryTypeToConnectSchema(type),
+    registryValueReader(type, (format ?? "AVRO") === "AVRO"),
+  ];
   const described = schema === undefined ? { schema, logical: typeOfDecodedValues(type) } : { schema };
   const findLoss = createConversionLossCheck(type, format === "JSON");
   return (plain) => {

@@ -1,6 +1,6 @@
 /** Connect's schemas as the registry's types, from which the schema text is written, and the other way round. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { type DecimalEncoding, type Type, typeOfConnectName } from "@samsa/values";
+import { type DecimalEncoding, type Type, typeOfConnectLogicalName } from "@samsa/values";
 import type { Schema, SchemaType } from "../../connector/index.ts";
 import { dateSchema, logicalTypeNames, timeSchema, timestampSchema } from "../../connector/logical-names.ts";
 import { decimalScaleOf } from "../decimals.ts";
@@ -15,17 +15,21 @@ const connectTimes: ReadonlySet<unknown> = new Set([
 ]);
 
 /** Only Connect's own logical types have a counterpart in the formats. `keepsLogical`: so do the times and UUIDs of `logical`. */
-export function registryTypeOf(schema: Schema, decimals: DecimalEncoding, keepsLogical = false): AnnotatedType {
+export function connectSchemaToRegistryType(
+  schema: Schema,
+  decimals: DecimalEncoding,
+  keepsLogical = false,
+): AnnotatedType {
   const logical = keepsLogical ? schema.logical : undefined;
   if (logical !== undefined && ("digits" in logical || logical.kind === "uuid")) return logical;
   const { type, name, version, parameters, items = unknownSchema, values = unknownSchema } = schema;
   const connect = { name, version, parameters };
-  const inner = (member: Schema): AnnotatedType => registryTypeOf(member, decimals, keepsLogical);
+  const inner = (member: Schema): AnnotatedType => connectSchemaToRegistryType(member, decimals, keepsLogical);
   if (name === logicalTypeNames.decimal) {
     const precision = Number(parameters?.["connect.decimal.precision"] ?? defaultPrecision);
     return { kind: "decimal", precision, scale: decimalScaleOf(schema), encoding: decimals, connect };
   }
-  const time = connectTimes.has(name) ? typeOfConnectName(name) : undefined;
+  const time = connectTimes.has(name) ? typeOfConnectLogicalName(name) : undefined;
   if (time !== undefined) return { ...time, connect };
   switch (type) {
     case "struct": {
@@ -50,7 +54,7 @@ export function registryTypeOf(schema: Schema, decimals: DecimalEncoding, keepsL
 }
 
 /** The form in which the codec has the values, without the meaning of a Debezium name. */
-export const physicalTypeOf = (type: AnnotatedType): AnnotatedType =>
+export const withoutDebeziumLogicalType = (type: AnnotatedType): AnnotatedType =>
   type.kind === "decimal" ? type : (type.base ?? type);
 
 const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
@@ -59,24 +63,24 @@ const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
 };
 
 /** Returns undefined if the type contains one that Connect lacks: a union, a recursion, or any JSON. */
-export function schemaOfType(given: AnnotatedType, optional = false): Schema | undefined {
-  const type = physicalTypeOf(given);
+export function registryTypeToConnectSchema(given: AnnotatedType, optional = false): Schema | undefined {
+  const type = withoutDebeziumLogicalType(given);
   const { name, version, parameters } = type.connect ?? {};
   const named = { optional, ...(name && { name }), ...(version && { version }), ...(parameters && { parameters }) };
   switch (type.kind) {
     case "struct": {
       const fields = type.fields.flatMap(({ name: field, type, isRequired }) => {
-        const schema = schemaOfType(type, isRequired !== true);
+        const schema = registryTypeToConnectSchema(type, isRequired !== true);
         return schema === undefined ? [] : [{ ...schema, field }];
       });
       return fields.length < type.fields.length ? undefined : { type: "struct", ...named, fields };
     }
     case "list": {
-      const items = schemaOfType(type.items, true);
+      const items = registryTypeToConnectSchema(type.items, true);
       return items && { type: "array", ...named, items };
     }
     case "map": {
-      const [keys, values] = [schemaOfType(type.keys), schemaOfType(type.values, true)];
+      const [keys, values] = [registryTypeToConnectSchema(type.keys), registryTypeToConnectSchema(type.values, true)];
       return keys && values && { type: "map", ...named, keys, values };
     }
     case "union":

@@ -11,7 +11,7 @@ import {
   createNullFieldRemover,
   generateSchemaText,
   sanitizeName,
-  typeOfSchema,
+  schemaToAnnotatedType,
 } from "@samsa/registry/types";
 import type { SchemaStore } from "@samsa/registry/values";
 import { messageWithCauses } from "../../connect-error.ts";
@@ -20,7 +20,7 @@ import { ConverterUnavailableError } from "../converter.ts";
 import { withFieldNumbers } from "./field-numbers.ts";
 import { widenSchema } from "./inferred-schema.ts";
 import { registryRetryOptions, type SubjectNameStrategy } from "./registry-settings.ts";
-import { registryTypeOf, schemaOfType } from "./registry-types.ts";
+import { connectSchemaToRegistryType, registryTypeToConnectSchema } from "./registry-types.ts";
 import { registryValueWriter } from "./written-values.ts";
 
 export interface RegistryFormat {
@@ -30,7 +30,7 @@ export interface RegistryFormat {
   readonly isOpen: boolean;
 }
 
-export interface SchemaWritersOptions {
+export interface SchemaWriterCacheOptions {
   readonly registry: RegistryOptions;
   readonly schemas: SchemaStore;
   readonly format: RegistryFormat;
@@ -47,8 +47,8 @@ type Write = (value: unknown) => Buffer;
 
 const numberedTextsMax = 1000;
 
-export class SchemaWriters {
-  readonly #options: SchemaWritersOptions;
+export class SchemaWriterCache {
+  readonly #options: SchemaWriterCacheOptions;
   readonly #registry: Registry;
   readonly #writers = new WeakMap<Schema, Map<string, Write>>();
   /** The schemas of values that come without one, by topic. */
@@ -58,7 +58,7 @@ export class SchemaWriters {
   /** Protobuf schemas by subject and text without their numbers. Each record may come with its own copy of a schema. */
   readonly #numberedTexts = new BoundedMap<string, string>(numberedTextsMax);
 
-  constructor(options: SchemaWritersOptions) {
+  constructor(options: SchemaWriterCacheOptions) {
     this.#options = options;
     this.#registry = new Registry(options.registry);
   }
@@ -89,7 +89,7 @@ export class SchemaWriters {
   async #register(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
     const { format } = this.#options;
     const subject = this.#subjectOf(topic, schema);
-    const type = registryTypeOf(schema, format.decimals, isInferred && format.type === "AVRO");
+    const type = connectSchemaToRegistryType(schema, format.decimals, isInferred && format.type === "AVRO");
     const text =
       format.type === "PROTOBUF"
         ? await this.#protobufText(subject, type)
@@ -100,7 +100,7 @@ export class SchemaWriters {
             isClosed: !format.isOpen || isInferred,
           });
     const source = { schemaType: format.type, schema: text, references: [], dependencies: new Map() };
-    const change = this.#valueWriter(topic, schema, typeOfSchema(source), isInferred);
+    const change = this.#valueWriter(topic, schema, schemaToAnnotatedType(source), isInferred);
     return this.#keep(topic, schema, change, await this.#typeOf(subject, text));
   }
 
@@ -109,11 +109,11 @@ export class SchemaWriters {
     const key = `${subject} ${textOf(type)}`;
     const known = this.#numberedTexts.get(key);
     if (known !== undefined) return known;
-    const stored = await wrapRegistryOutage(this.#options.schemas.versions(subject, registryRetryOptions)).catch(
+    const stored = await withRegistryOutageAsError(this.#options.schemas.versions(subject, registryRetryOptions)).catch(
       notThere,
     );
     const versions = (stored ?? []).flatMap(({ source }) =>
-      source.schemaType === "PROTOBUF" ? [typeOfSchema(source)] : [],
+      source.schemaType === "PROTOBUF" ? [schemaToAnnotatedType(source)] : [],
     );
     const text = textOf(withFieldNumbers(type, versions.toReversed()));
     this.#numberedTexts.set(key, text);
@@ -122,11 +122,11 @@ export class SchemaWriters {
 
   async #readNewest(topic: string): Promise<void> {
     const subject = this.#subjectOf(topic, undefined);
-    const stored = await wrapRegistryOutage(
+    const stored = await withRegistryOutageAsError(
       this.#options.schemas.version(subject, "latest", registryRetryOptions),
     ).catch(notThere);
-    const type = stored && typeOfSchema(stored.source);
-    const schema = type && schemaOfType(type);
+    const type = stored && schemaToAnnotatedType(stored.source);
+    const schema = type && registryTypeToConnectSchema(type);
     if (type !== undefined && schema !== undefined) {
       const [change, omit] = [this.#valueWriter(topic, schema, type, true), createNullFieldRemover(type)];
       this.#keep(topic, schema, (value) => omit(change(value)), await this.#typeOf(subject, undefined));
@@ -147,9 +147,9 @@ export class SchemaWriters {
   #typeOf(subject: string, text: string | undefined): Promise<ValueType<unknown>> {
     const { format, registers, normalizes } = this.#options;
     const how = { register: registers, normalize: normalizes };
-    if (format.type === "AVRO") return wrapRegistryOutage(this.#registry.avro(subject, text, how));
-    if (format.type === "JSON") return wrapRegistryOutage(this.#registry.json(subject, text, how));
-    return wrapRegistryOutage(this.#registry.protobuf(subject, text, how));
+    if (format.type === "AVRO") return withRegistryOutageAsError(this.#registry.avro(subject, text, how));
+    if (format.type === "JSON") return withRegistryOutageAsError(this.#registry.json(subject, text, how));
+    return withRegistryOutageAsError(this.#registry.protobuf(subject, text, how));
   }
 
   #keep(topic: string, schema: Schema, change: (value: unknown) => unknown, type: ValueType<unknown>): Write {
@@ -177,7 +177,7 @@ function notThere(error: unknown): undefined {
 const refusals: ReadonlySet<number> = new Set([409, 422]);
 
 /** A registry that refuses a schema finds fault with the record. Everything else is an outage. */
-export async function wrapRegistryOutage<Result>(pending: Promise<Result>): Promise<Result> {
+export async function withRegistryOutageAsError<Result>(pending: Promise<Result>): Promise<Result> {
   try {
     return await pending;
   } catch (error) {

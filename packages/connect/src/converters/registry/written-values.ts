@@ -1,10 +1,10 @@
 /** Turns Connect's values into those that the registry's codecs take. Throws ConversionError. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { createDecoder, createEncoder, isExactNumber, type Type, throwIfUnconvertible } from "@samsa/values";
+import { createDecoder, createEncoder, isRawJsonNumber, type Type, throwIfUnconvertible } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import {
+  applyToJsonMethod,
   dateValueMapper,
-  jsonFormOf,
   listMapper,
   mapEntriesOf,
   structFormOf,
@@ -12,7 +12,7 @@ import {
   throwConversionError,
   type ValueMapper,
 } from "../value-mappers.ts";
-import { physicalTypeOf, typeOfDecodedValues } from "./registry-types.ts";
+import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
 
@@ -27,8 +27,8 @@ interface WriteOptions {
 
 /** `type` is that of the registered schema. */
 export function registryValueWriter(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
-  const change = presentWriterOf(schema, physicalTypeOf(type), options);
-  const formOf = schema.type === "struct" ? structFormOf : jsonFormOf;
+  const change = presentWriterOf(schema, withoutDebeziumLogicalType(type), options);
+  const formOf = schema.type === "struct" ? structFormOf : applyToJsonMethod;
   return (original) => {
     const value = options.isInferred ? formOf(original) : original;
     const given = value === undefined || (value === null && options.replacesNull) ? (schema.default ?? null) : value;
@@ -82,7 +82,7 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
     case "float32":
     case "float64": {
       const exactly = encoding(type, type);
-      return (value) => (typeof value === "bigint" || isExactNumber(value) ? exactly(value) : value);
+      return (value) => (typeof value === "bigint" || isRawJsonNumber(value) ? exactly(value) : value);
     }
     default: {
       // Readers of JSON would take a text for base64.

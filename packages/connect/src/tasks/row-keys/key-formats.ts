@@ -19,7 +19,7 @@ export type SourceOffsetLookup = (partition: SourcePartition) => SourceOffset | 
 /** One cause of other keys. It counts if both have changed, since a setting need not apply to every topic. */
 type KeyAspect = readonly [settings: unknown, effect: unknown];
 
-export interface KeyFormatSample {
+export interface RecordKeySample {
   readonly given: ConnectRecord;
   /** The result of the transforms. */
   readonly changed: ConnectRecord;
@@ -54,7 +54,7 @@ export const shortJsonHash = (value: unknown): string =>
 export const describeKeyFields = (key: unknown): string =>
   isPlainObject(key) ? `{${Object.keys(key)}}` : (key ?? null) === null ? "null" : "";
 
-export function findMatchingSettings({ written, hide }: ConnectorConfiguration, pattern: RegExp): string[][] {
+export function settingsMatchingPattern({ written, hide }: ConnectorConfiguration, pattern: RegExp): string[][] {
   const names = Object.keys(written).filter((name) => pattern.test(name));
   return names.toSorted().map((name) => [name, hide(written[name] ?? "")]);
 }
@@ -87,10 +87,10 @@ export class KeyFormatTracker {
 
   constructor(options: KeyFormatTrackerOptions) {
     this.#options = options;
-    this.#transforms = findMatchingSettings(options.configuration, /^(?:transforms|predicates)\b/);
+    this.#transforms = settingsMatchingPattern(options.configuration, /^(?:transforms|predicates)\b/);
   }
 
-  add(sample: KeyFormatSample): void {
+  add(sample: RecordKeySample): void {
     const { given, changed, version } = sample;
     const { topic } = changed;
     const route = memoize(this.#routes, `${given.topic} ${topic}`, (): Route => {

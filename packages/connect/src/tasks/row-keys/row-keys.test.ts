@@ -11,14 +11,14 @@ import { PluginRegistry } from "../../configuration/plugins.ts";
 import { noSecretProviders } from "../../configuration/secrets.ts";
 import type { Schema, SinkRecord, SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { builtInConnectors } from "../../connectors/built-in.ts";
-import { topicHasEarlierRows } from "../../connectors/debezium/earlier-rows.ts";
-import { hasMergedTables, rowChangeOf } from "../../connectors/row-changes/row-change.ts";
+import { tableTopicsHaveRecords } from "../../connectors/debezium/earlier-rows.ts";
+import { hasMergedTables, sinkRecordToRowChange } from "../../connectors/row-changes/row-change.ts";
 import type { StringMap } from "../../storage/configurations.ts";
 import { SourceOffsetStore } from "../../storage/offsets.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
 import { keyFormatsConnectorName } from "./key-formats.ts";
-import { SinkKeyChecker } from "./sink-keys.ts";
-import { SourceKeyChecker, topicRoutingOf } from "./source-keys.ts";
+import { SinkKeyFormatChecker } from "./sink-keys.ts";
+import { createTopicRouting, SourceKeyFormatChecker } from "./source-keys.ts";
 
 let node: RunningNode;
 let kafka: Kafka;
@@ -76,7 +76,7 @@ function connectors() {
       url: "postgres://a@127.0.0.1:1/a",
       ...settings,
     });
-    const keys = new SourceKeyChecker(kafka, configuration, {
+    const keys = new SourceKeyFormatChecker(kafka, configuration, {
       offsets,
       connectorName: settings.name ?? "a",
       hasConnector: (name) => name !== "deleted",
@@ -89,7 +89,7 @@ function connectors() {
     }
     const problems: string[] = [];
     for (const { partition, offset } of await keys.take((problem) => problems.push(problem))) store(partition, offset);
-    return { routing: topicRoutingOf(offsets, configuration), written, problems: problems.join() };
+    return { routing: createTopicRouting(offsets, configuration), written, problems: problems.join() };
   };
   return {
     run,
@@ -103,12 +103,13 @@ function connectors() {
       });
       const problems: string[] = [];
       const tables: unknown[] = [];
-      const keys = new SinkKeyChecker(configuration, { offsetOf, store }, (problem) => problems.push(problem));
+      const keys = new SinkKeyFormatChecker(configuration, { offsetOf, store }, (problem) => problems.push(problem));
       for (const record of records) {
         const bytes = Buffer.from(JSON.stringify(record.key.value));
         const given = { ...record, key: await configuration.converters.key.fromBytes("users", bytes) };
         tables.push(
-          rowChangeOf(keys.add(given, configuration.transform(given)!, bytes) as SinkRecord, false)?.source?.table,
+          sinkRecordToRowChange(keys.add(given, configuration.transform(given)!, bytes) as SinkRecord, false)?.source
+            ?.table,
         );
       }
       keys.written();
@@ -219,7 +220,7 @@ test("a sink applies a tombstone to the table of the preceding change event in t
 const routedTo = (topic: string): StringMap => chain({ type: "RegexRouter", regex: ".*", replacement: topic });
 const from = (topic: string, op: string): ConnectRecord => ({ ...event(op), topic });
 const isMerged = ({ written }: { readonly written: ConnectRecord[] }, format = "${topic}"): boolean =>
-  hasMergedTables(rowChangeOf(written.at(-1) as SinkRecord, false)!, format);
+  hasMergedTables(sinkRecordToRowChange(written.at(-1) as SinkRecord, false)!, format);
 
 test("a truncate record is marked as unsafe to apply if several tables write to its topic", async () => {
   const { run } = connectors();
@@ -252,9 +253,9 @@ test("a truncate record can be applied to an empty topic, even if another table 
   assert.equal(isMerged(await run(routedTo("empty"), [from("b", "t")])), false);
 });
 
-test("topicHasEarlierRows finds a table's earlier records in the topic to which a transform has routed them", async () => {
+test("tableTopicsHaveRecords finds a table's earlier records in the topic to which a transform has routed them", async () => {
   const { routing } = await connectors().run(routedTo("users"), [from("a", "r")]);
   const context = { kafka, ...routing };
-  assert.equal(await topicHasEarlierRows(context, "a"), true);
-  assert.equal(await topicHasEarlierRows(context, "b"), false);
+  assert.equal(await tableTopicsHaveRecords(context, "a"), true);
+  assert.equal(await tableTopicsHaveRecords(context, "b"), false);
 });

@@ -3,19 +3,19 @@ import { isPlainObject, printJson, printUnquotedJson } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
-import { type SourceTable, sourceTableOf } from "../../connector/source-table.ts";
+import { parseSourceTable, type SourceTable } from "../../connector/source-table.ts";
 import { tableHeaderName } from "../../connector/truncate-header.ts";
 import { plainConverter } from "../../converters/index.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
 import {
   describeKeyFields,
-  findMatchingSettings,
   KeyFormatTracker,
   type SourceOffsetLookup,
+  settingsMatchingPattern,
   shortJsonHash,
 } from "./key-formats.ts";
 
-export interface SinkKeyStorage {
+export interface SinkKeyFormatStorage {
   readonly offsetOf: SourceOffsetLookup;
   store(partition: SourcePartition, offset: SourceOffset): void;
 }
@@ -36,9 +36,9 @@ const unknownTable = (topic: string): string =>
 
 export const isRowSink = ({ connector }: ConnectorConfiguration): boolean => "decode.keys" in connector.config;
 
-export class SinkKeyChecker {
+export class SinkKeyFormatChecker {
   readonly #configuration: ConnectorConfiguration;
-  readonly #storage: SinkKeyStorage;
+  readonly #storage: SinkKeyFormatStorage;
   readonly #report: (problem: string) => void;
   readonly #target: string;
   /** Whether the target of a row depends on the table in its envelope. */
@@ -48,7 +48,7 @@ export class SinkKeyChecker {
   /** The last deletion of each partition. */
   readonly #deletions = new Map<string, { readonly key: Buffer; readonly table: SourceTable }>();
 
-  constructor(configuration: ConnectorConfiguration, storage: SinkKeyStorage, report: (problem: string) => void) {
+  constructor(configuration: ConnectorConfiguration, storage: SinkKeyFormatStorage, report: (problem: string) => void) {
     this.#configuration = configuration;
     this.#storage = storage;
     this.#report = report;
@@ -73,7 +73,7 @@ export class SinkKeyChecker {
       const { keyFormat, own } = this.#configuration;
       const { columns, value: key } = changed.key;
       const isDecodable = columns !== undefined || (typeof key === "string" && key.startsWith('"'));
-      const converter = findMatchingSettings(
+      const converter = settingsMatchingPattern(
         this.#configuration,
         /^key\.converter\.(?:schemas\.enable|schema\.content)$/,
       );
@@ -120,7 +120,7 @@ export class SinkKeyChecker {
 }
 
 function tableIn(value: unknown): SourceTable | undefined {
-  return isPlainObject(value) && typeof value.op === "string" ? sourceTableOf(value.source) : undefined;
+  return isPlainObject(value) && typeof value.op === "string" ? parseSourceTable(value.source) : undefined;
 }
 
 function isReadAsPlain({ topic, key }: ConnectRecord, bytes: Buffer | null): boolean {

@@ -10,7 +10,7 @@ import type { ConnectorConfiguration } from "../../configuration/connector-confi
 import type { SourceOffset, SourcePartition, TopicRouting } from "../../connector/index.ts";
 import { listTopicPartitions, topicHasRecords } from "../../connector/topic-records.ts";
 import { mergedTablesHeaderName, shardedTableHeaderName } from "../../connector/truncate-header.ts";
-import { encodedTypeOfSchema } from "../../connector/types.ts";
+import { encodedTypeOfConnectSchema } from "../../connector/types.ts";
 import { plainConverter } from "../../converters/index.ts";
 import type { SourceOffsetStore } from "../../storage/offsets.ts";
 import { isChangeEvent } from "../../transforms/debezium-unwrap.ts";
@@ -18,10 +18,10 @@ import type { ConnectRecord } from "../../transforms/index.ts";
 import { isTruncateEvent } from "../truncate-records.ts";
 import {
   describeKeyFields,
-  findMatchingSettings,
   type KeyFormat,
   KeyFormatTracker,
   keyFormatsConnectorName,
+  settingsMatchingPattern,
   shortJsonHash,
 } from "./key-formats.ts";
 
@@ -44,13 +44,13 @@ export interface KeyFormatToStore {
   readonly offset: SourceOffset | undefined;
 }
 
-export interface SourceKeyCheckerOptions {
+export interface SourceKeyFormatCheckerOptions {
   readonly offsets: SourceOffsetStore;
   readonly connectorName: string;
   readonly hasConnector: (name: string) => boolean;
 }
 
-export function topicRoutingOf(offsets: SourceOffsetStore, { framework }: ConnectorConfiguration): TopicRouting {
+export function createTopicRouting(offsets: SourceOffsetStore, { framework }: ConnectorConfiguration): TopicRouting {
   return {
     hasTransforms: framework.transforms.length > 0,
     routesOf: (original) =>
@@ -61,13 +61,13 @@ export function topicRoutingOf(offsets: SourceOffsetStore, { framework }: Connec
 const storedFormats = (offsets: SourceOffsetStore): SourcePartition[] =>
   offsets.of(keyFormatsConnectorName).flatMap(({ partition }) => ("target" in partition ? [] : [partition]));
 
-export class SourceKeyChecker {
+export class SourceKeyFormatChecker {
   readonly #kafka: Kafka;
   readonly #configuration: ConnectorConfiguration;
-  readonly #options: SourceKeyCheckerOptions;
+  readonly #options: SourceKeyFormatCheckerOptions;
   readonly #formats: KeyFormatTracker;
 
-  constructor(kafka: Kafka, configuration: ConnectorConfiguration, options: SourceKeyCheckerOptions) {
+  constructor(kafka: Kafka, configuration: ConnectorConfiguration, options: SourceKeyFormatCheckerOptions) {
     const { offsets } = options;
     this.#kafka = kafka;
     this.#configuration = configuration;
@@ -107,10 +107,10 @@ export class SourceKeyChecker {
       const decimals = converters.key.structs?.decimals ?? "text";
       const isPlain =
         bytes === null || bytes.equals((plainConverter.toBytes(topic, key) as Buffer | null) ?? Buffer.of());
-      const type = printType(encodedTypeOfSchema(key.schema, { decimals }));
+      const type = printType(encodedTypeOfConnectSchema(key.schema, { decimals }));
       return {
         converter: [keyFormat, isPlain || keyFormat],
-        type: [[findMatchingSettings(this.#configuration, typeSetting), decimals], type],
+        type: [[settingsMatchingPattern(this.#configuration, typeSetting), decimals], type],
       } as const;
     };
     this.#formats.add({ given, changed, version: key.schema, frame: () => this.#frameOf(bytes), aspects });

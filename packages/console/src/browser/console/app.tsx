@@ -29,7 +29,7 @@ const AddConnectorPage = lazyPage(
 const EditConnectorPage = lazyPage(
   async () => (await import("./pages/connectors/edit-connector-page.tsx")).EditConnectorPage,
 );
-const FlowPage = lazyPage(async () => (await import("./pages/flow/flow-page.tsx")).FlowPage);
+const FlowPage = lazyPage(async () => (await import("./pages/flow/flow-page.tsx")).DataFlowPage);
 const SchemasPage = lazyPage(async () => (await import("./pages/schemas/schemas-page.tsx")).SchemasPage);
 const SubjectPage = lazyPage(async () => (await import("./pages/schemas/subject-page.tsx")).SubjectPage);
 const NewSubjectPage = lazyPage(async () => (await import("./pages/schemas/new-schema-page.tsx")).NewSubjectPage);

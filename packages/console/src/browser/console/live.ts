@@ -102,7 +102,7 @@ const connection = new LiveConnection();
  * Opens a feed for work that ends by itself or is stopped, and calls `taken` with every state. After a failure it is not
  * repeated.
  */
-export function subscribeToJob<Name extends keyof LiveFeeds>(
+export function subscribeToJobFeed<Name extends keyof LiveFeeds>(
   name: Name,
   input: FeedInput<Name>,
   taken: (state: FeedState<Name>) => void,

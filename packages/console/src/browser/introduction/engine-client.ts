@@ -5,7 +5,7 @@ import type { SimulationWorkerMessage } from "./engine-worker.ts";
 /** The offline version embeds the engine in the page, because browsers do not load workers from files. */
 const embedded = document.getElementById("engine-script")?.textContent;
 /** The page was opened as a file, without a server. */
-export const isOffline = embedded != null;
+export const isPageOpenedAsFile = embedded != null;
 const script =
   embedded == null
     ? "./introduction/engine.js"

@@ -5,16 +5,16 @@
 import { callApi, RefusedError } from "../console/api.ts";
 import { basePath } from "../console/root.ts";
 import { createElement } from "./element.ts";
-import { isOffline } from "./engine-client.ts";
+import { isPageOpenedAsFile } from "./engine-client.ts";
 
 const topic = "words";
 const group = "me";
 
-export class LiveClusterElement extends HTMLElement {
+export class OwnClusterDemoElement extends HTMLElement {
   readonly #answer = createElement("div", { className: "written", role: "status" });
 
   connectedCallback(): void {
-    if (isOffline) return;
+    if (isPageOpenedAsFile) return;
     // The cluster is only asked when somebody reads this.
     this.closest("details")?.addEventListener("toggle", () => void this.#open(), { once: true });
   }

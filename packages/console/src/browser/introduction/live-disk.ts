@@ -4,13 +4,13 @@
  */
 import { type ApiResult, callApi } from "../console/api.ts";
 import { createButton, createElement } from "./element.ts";
-import { isOffline } from "./engine-client.ts";
+import { isPageOpenedAsFile } from "./engine-client.ts";
 
-export class LiveDiskElement extends HTMLElement {
+export class DiskBenchmarkElement extends HTMLElement {
   readonly #answer = createElement("div", { role: "status" });
 
   async connectedCallback(): Promise<void> {
-    if (isOffline || !(await callApi("canMeasureDisk", {}).catch(() => false))) return;
+    if (isPageOpenedAsFile || !(await callApi("canMeasureDisk", {}).catch(() => false))) return;
     const measure = createButton("Measure this machine’s disk", () => void this.#measure(measure));
     this.replaceChildren(
       createElement("h2", {}, "And on your own machine?"),

@@ -2,14 +2,14 @@
 import "../look/look.css";
 import "./introduction.css";
 import { chapterIdFromHash } from "./address.ts";
-import { FigureElement } from "./figure/figure.ts";
-import { LiveClusterElement } from "./live-cluster.ts";
-import { LiveDiskElement } from "./live-disk.ts";
+import { TutorialFigureElement } from "./figure/figure.ts";
+import { OwnClusterDemoElement } from "./live-cluster.ts";
+import { DiskBenchmarkElement } from "./live-disk.ts";
 import { applyAnimationPreference, areAnimationsOff, toggleAnimations } from "./motion.ts";
 
-customElements.define("samsa-figure", FigureElement);
-customElements.define("samsa-own-cluster", LiveClusterElement);
-customElements.define("samsa-own-disk", LiveDiskElement);
+customElements.define("samsa-figure", TutorialFigureElement);
+customElements.define("samsa-own-cluster", OwnClusterDemoElement);
+customElements.define("samsa-own-disk", DiskBenchmarkElement);
 
 function openChapter(): void {
   const wanted = chapterIdFromHash(location.hash);
@@ -18,7 +18,7 @@ function openChapter(): void {
   for (const chapter of chapters) {
     chapter.hidden = chapter !== opened;
     const figure = chapter.querySelector("samsa-figure");
-    if (!(figure instanceof FigureElement)) continue;
+    if (!(figure instanceof TutorialFigureElement)) continue;
     figure.close();
     if (chapter === opened) figure.open();
   }

@@ -1,7 +1,7 @@
 /** Cursor labels do not overlap, wherever the cursors are. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { layOutCursorLabels } from "./cursor-labels.ts";
+import { layOutConsumerMarkerLabels } from "./cursor-labels.ts";
 
 const cursorAt = (name: string, place: number) => ({
   place,
@@ -9,7 +9,7 @@ const cursorAt = (name: string, place: number) => ({
 });
 
 test("in the log view, consumer positions that are far apart each get their own label", () => {
-  const labels = layOutCursorLabels([cursorAt("mailer", 700), cursorAt("billing", 100)], 900);
+  const labels = layOutConsumerMarkerLabels([cursorAt("mailer", 700), cursorAt("billing", 100)], 900);
   assert.deepEqual(
     labels.map(({ text }) => text),
     ["billing", "mailer"],
@@ -18,12 +18,12 @@ test("in the log view, consumer positions that are far apart each get their own 
 });
 
 test("in the log view, consumers at the same position share one label, which stays inside the view", () => {
-  const two = layOutCursorLabels([cursorAt("billing", 900), cursorAt("mailer", 899)], 900);
+  const two = layOutConsumerMarkerLabels([cursorAt("billing", 900), cursorAt("mailer", 899)], 900);
   assert.deepEqual(
     two.map(({ text }) => text),
     ["billing, mailer"],
   );
-  const [three] = layOutCursorLabels(
+  const [three] = layOutConsumerMarkerLabels(
     ["a", "b", "c"].map((name) => cursorAt(name, 900)),
     900,
   );
@@ -32,7 +32,7 @@ test("in the log view, consumers at the same position share one label, which sta
 });
 
 test("in the log view, a consumer's label that overlaps the previous one is merged with it", () => {
-  const labels = layOutCursorLabels(
+  const labels = layOutConsumerMarkerLabels(
     [cursorAt("a", 60), cursorAt("long-name-of-a-group", 200), cursorAt("b", 215)],
     400,
   );
@@ -45,7 +45,7 @@ test("when the log view is narrow, consumers' labels keep their names and drop t
     place,
     cursor: { ...cursorAt(name, place).cursor, note: "1,000,000 behind" },
   });
-  const labels = layOutCursorLabels([noted("mailer", 60), noted("billing", 180)], 240);
+  const labels = layOutConsumerMarkerLabels([noted("mailer", 60), noted("billing", 180)], 240);
   assert.deepEqual(
     labels.map(({ text }) => text),
     ["mailer", "billing"],

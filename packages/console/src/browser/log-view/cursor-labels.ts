@@ -1,14 +1,14 @@
 /** Places the labels of cursors below a log. Cursors whose labels would overlap share one. */
-import type { CursorViewModel } from "./shown-log.ts";
+import type { ConsumerOffsetMarker } from "./shown-log.ts";
 
-export interface CursorPosition {
-  readonly cursor: CursorViewModel;
+export interface ConsumerMarkerPosition {
+  readonly cursor: ConsumerOffsetMarker;
   /** Pixels from the left edge of the log. */
   readonly place: number;
 }
 
-export interface CursorLabel {
-  readonly cursors: readonly CursorViewModel[];
+export interface ConsumerMarkerLabel {
+  readonly cursors: readonly ConsumerOffsetMarker[];
   readonly text: string;
   /** The left edge of the label, in pixels from that of the log. */
   readonly left: number;
@@ -21,7 +21,10 @@ const framePixels = 14;
 const namesMax = 2;
 
 /** Omits the notes if more labels fit without them. */
-export function layOutCursorLabels(places: readonly CursorPosition[], width: number): CursorLabel[] {
+export function layOutConsumerMarkerLabels(
+  places: readonly ConsumerMarkerPosition[],
+  width: number,
+): ConsumerMarkerLabel[] {
   const labels = joined(places, width);
   if (labels.length === places.length) return labels;
   const short = joined(
@@ -31,8 +34,8 @@ export function layOutCursorLabels(places: readonly CursorPosition[], width: num
   return short.length > labels.length ? short : labels;
 }
 
-function joined(places: readonly CursorPosition[], width: number): CursorLabel[] {
-  const groups: CursorPosition[][] = [];
+function joined(places: readonly ConsumerMarkerPosition[], width: number): ConsumerMarkerLabel[] {
+  const groups: ConsumerMarkerPosition[][] = [];
   for (const place of places.toSorted((a, b) => a.place - b.place)) {
     let last = [place];
     for (let before = groups.at(-1); before !== undefined; before = groups.at(-1)) {
@@ -45,7 +48,7 @@ function joined(places: readonly CursorPosition[], width: number): CursorLabel[]
   return groups.map((group) => labelOf(group, width));
 }
 
-function labelOf(group: readonly CursorPosition[], width: number): CursorLabel {
+function labelOf(group: readonly ConsumerMarkerPosition[], width: number): ConsumerMarkerLabel {
   // Sorted by name, so a label does not change when one cursor overtakes another.
   const cursors = group.map(({ cursor }) => cursor).toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const text = textOf(cursors);
@@ -54,11 +57,11 @@ function labelOf(group: readonly CursorPosition[], width: number): CursorLabel {
   return { cursors, text, left: Math.max(0, Math.min(middle - own / 2, width - own)) };
 }
 
-function rightOf({ left, text, cursors }: CursorLabel): number {
+function rightOf({ left, text, cursors }: ConsumerMarkerLabel): number {
   return left + widthOf(text, cursors.length);
 }
 
-function textOf(cursors: readonly CursorViewModel[]): string {
+function textOf(cursors: readonly ConsumerOffsetMarker[]): string {
   if (cursors.length > namesMax) return `${cursors.length} readers`;
   return cursors.map(({ name, note }) => (note === undefined ? name : `${name} ${note}`)).join(", ");
 }

@@ -1,7 +1,7 @@
 /** Draws a log as a strip on a canvas: single records if they fit, or else its segment files. */
-import { type Palette, paletteColorFor } from "./palette.ts";
+import { type LogViewPalette, paletteColorFor } from "./palette.ts";
 import { firstVisibleOffset, type OffsetScale, offsetToX, pixelsPerRecord } from "./scale.ts";
-import type { LogViewModel } from "./shown-log.ts";
+import type { PartitionLogViewModel } from "./shown-log.ts";
 
 export interface DrawingArea {
   readonly left: number;
@@ -17,8 +17,8 @@ export interface NewRecordsHighlight {
 }
 
 /** A log as drawn in one frame. While records arrive, `end` is animated towards the actual end. */
-export interface DrawnLog {
-  readonly log: LogViewModel;
+export interface LogAnimationFrame {
+  readonly log: PartitionLogViewModel;
   readonly end: number;
   readonly arrivals: readonly NewRecordsHighlight[];
 }
@@ -35,10 +35,10 @@ const copiesShare = 0.25;
 
 export function drawLog(
   context: Context,
-  drawn: DrawnLog,
+  drawn: LogAnimationFrame,
   scale: OffsetScale,
   box: DrawingArea,
-  palette: Palette,
+  palette: LogViewPalette,
 ): void {
   context.save();
   context.beginPath();
@@ -59,12 +59,12 @@ export function drawLog(
 
 class Strip {
   readonly #context: Context;
-  readonly #drawn: DrawnLog;
+  readonly #drawn: LogAnimationFrame;
   readonly #scale: OffsetScale;
   readonly #height: number;
-  readonly #palette: Palette;
+  readonly #palette: LogViewPalette;
 
-  constructor(context: Context, drawn: DrawnLog, scale: OffsetScale, height: number, palette: Palette) {
+  constructor(context: Context, drawn: LogAnimationFrame, scale: OffsetScale, height: number, palette: LogViewPalette) {
     this.#context = context;
     this.#drawn = drawn;
     this.#scale = scale;
@@ -184,10 +184,10 @@ class Strip {
 
 function drawCursors(
   context: Context,
-  { log, end }: DrawnLog,
+  { log, end }: LogAnimationFrame,
   scale: OffsetScale,
   box: DrawingArea,
-  palette: Palette,
+  palette: LogViewPalette,
 ): void {
   for (const { offset, kind } of log.cursors ?? []) {
     const place = offsetToX(Math.min(offset, end), scale, { start: log.start, end });

@@ -1,11 +1,11 @@
 /** Draws the overlays of the logs: the record under the pointer, and the line of a point in time. */
-import type { DrawingArea, DrawnLog } from "./draw-log.ts";
+import type { DrawingArea, LogAnimationFrame } from "./draw-log.ts";
 import { type OffsetScale, offsetToX, pixelsPerRecord } from "./scale.ts";
 
 /** The position of a record in its strip. */
 export function recordPixelRange(
   offset: number,
-  { log, end }: DrawnLog,
+  { log, end }: LogAnimationFrame,
   scale: OffsetScale,
 ): { left: number; width: number } {
   const left = offsetToX(offset, scale, { start: log.start, end });
@@ -23,7 +23,7 @@ export function drawHoveredRecord(
   context.strokeRect(strip.left + record.left, strip.top - 1, record.width, strip.height + 2);
 }
 
-export function timeMarkerX({ log, end }: DrawnLog, scale: OffsetScale): number {
+export function timeMarkerX({ log, end }: LogAnimationFrame, scale: OffsetScale): number {
   const place = offsetToX(log.moment ?? end, scale, { start: log.start, end });
   return Math.min(scale.width, Math.max(0, place));
 }

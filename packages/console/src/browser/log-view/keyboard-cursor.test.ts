@@ -2,9 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type HoveredRecord, moveCursorByKeyboard } from "./keyboard-cursor.ts";
-import type { LogViewModel } from "./shown-log.ts";
+import type { PartitionLogViewModel } from "./shown-log.ts";
 
-const logOf = (id: string, start: number, end: number): LogViewModel => ({ id, name: id, start, end, sentence: "" });
+const logOf = (id: string, start: number, end: number): PartitionLogViewModel => ({
+  id,
+  name: id,
+  start,
+  end,
+  sentence: "",
+});
 const logs = [logOf("a", 0, 100), logOf("empty", 5, 5), logOf("b", 1000, 1010)];
 
 function press(...keys: string[]): (string | number)[] {

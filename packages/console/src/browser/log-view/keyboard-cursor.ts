@@ -1,8 +1,8 @@
 /** Keyboard navigation between records: along a log, and to the same position in the next log. */
-import type { LogViewModel } from "./shown-log.ts";
+import type { PartitionLogViewModel } from "./shown-log.ts";
 
 export interface HoveredRecord {
-  readonly log: LogViewModel;
+  readonly log: PartitionLogViewModel;
   readonly offset: number;
 }
 
@@ -17,7 +17,7 @@ interface KeyPressed {
 
 /** Returns undefined if the key does not move the cursor. The first key selects the newest record of the first log. */
 export function moveCursorByKeyboard(
-  logs: readonly LogViewModel[],
+  logs: readonly PartitionLogViewModel[],
   pointed: HoveredRecord | undefined,
   { key, shiftKey }: KeyPressed,
   span: number,
@@ -41,6 +41,6 @@ export function moveCursorByKeyboard(
   return within(next, next.end - (log.end - pointed.offset));
 }
 
-function within(log: LogViewModel, offset: number): HoveredRecord {
+function within(log: PartitionLogViewModel, offset: number): HoveredRecord {
   return { log, offset: Math.max(log.start, Math.min(log.end - 1, offset)) };
 }

@@ -1,8 +1,8 @@
 /** One log of a view: its name, the space for its strip, its cursor labels, and its facts. */
-import { type CursorLabel, colorDotsMax, layOutCursorLabels } from "./cursor-labels.ts";
-import type { DrawnLog, NewRecordsHighlight } from "./draw-log.ts";
+import { type ConsumerMarkerLabel, colorDotsMax, layOutConsumerMarkerLabels } from "./cursor-labels.ts";
+import type { LogAnimationFrame, NewRecordsHighlight } from "./draw-log.ts";
 import { type OffsetScale, offsetToX } from "./scale.ts";
-import type { CursorViewModel, LogViewModel } from "./shown-log.ts";
+import type { ConsumerOffsetMarker, PartitionLogViewModel } from "./shown-log.ts";
 
 /** How long new records are highlighted. */
 const freshMs = 1600;
@@ -22,15 +22,15 @@ export class LogViewRow {
   readonly #labels = elementOf("div", "log-cursors");
   readonly #facts = elementOf("div", "log-facts");
   readonly #sentence = elementOf("span", "hidden-text");
-  readonly #pick: (cursor: CursorViewModel) => void;
-  #log: LogViewModel;
+  readonly #pick: (cursor: ConsumerOffsetMarker) => void;
+  #log: PartitionLogViewModel;
   #waves: Wave[] = [];
   /** The start of the animation towards the actual end. */
   #from: number;
   #sinceMs = Number.NEGATIVE_INFINITY;
   #labelsShown = "";
 
-  constructor(log: LogViewModel, pick: (cursor: CursorViewModel) => void) {
+  constructor(log: PartitionLogViewModel, pick: (cursor: ConsumerOffsetMarker) => void) {
     this.#log = log;
     this.#from = log.end;
     this.#pick = pick;
@@ -40,11 +40,11 @@ export class LogViewRow {
     this.#write();
   }
 
-  get log(): LogViewModel {
+  get log(): PartitionLogViewModel {
     return this.#log;
   }
 
-  show(log: LogViewModel, nowMs: number, moveMs: number): void {
+  show(log: PartitionLogViewModel, nowMs: number, moveMs: number): void {
     const before = this.#log;
     if (log.end !== before.end) {
       const isLonger = log.end > before.end && moveMs > 0;
@@ -57,7 +57,7 @@ export class LogViewRow {
   }
 
   /** The log as it is drawn at that time. */
-  drawnAt(nowMs: number, moveMs: number): DrawnLog {
+  drawnAt(nowMs: number, moveMs: number): LogAnimationFrame {
     this.#waves = this.#waves.filter(({ atMs }) => nowMs - atMs < freshMs);
     const arrivals = this.#waves.map(
       ({ from, to, atMs }): NewRecordsHighlight => ({ from, to, freshness: 1 - Math.max(0, nowMs - atMs) / freshMs }),
@@ -80,7 +80,7 @@ export class LogViewRow {
       cursor,
       place: Math.min(scale.width, Math.max(0, offsetToX(Math.min(cursor.offset, end), scale, { start, end }))),
     }));
-    const labels = layOutCursorLabels(places, scale.width);
+    const labels = layOutConsumerMarkerLabels(places, scale.width);
     // Elements are only replaced if their texts change, so a label can be clicked while its log moves.
     const shown = JSON.stringify(labels.map(({ cursors: those, text }) => [text, those.map(({ id }) => id)]));
     if (shown !== this.#labelsShown) this.#labels.replaceChildren(...labels.map((label) => this.#labelOf(label)));
@@ -91,7 +91,7 @@ export class LogViewRow {
     }
   }
 
-  #labelOf({ cursors, text }: CursorLabel): HTMLElement {
+  #labelOf({ cursors, text }: ConsumerMarkerLabel): HTMLElement {
     const button = document.createElement("button");
     button.type = "button";
     button.className = "log-cursor";

@@ -14,13 +14,13 @@
  * screen readers.
  */
 import "./log-view.css";
-import { type DrawingArea, type DrawnLog, drawLog } from "./draw-log.ts";
+import { type DrawingArea, drawLog, type LogAnimationFrame } from "./draw-log.ts";
 import { drawHoveredRecord, drawTimeMarker, recordPixelRange, timeMarkerX } from "./draw-marks.ts";
 import { type HoveredRecord, moveCursorByKeyboard } from "./keyboard-cursor.ts";
 import { LogViewRow } from "./log-row.ts";
 import { ThemeColors } from "./palette.ts";
 import { type OffsetScale, widestOffsetSpan, xToOffset } from "./scale.ts";
-import type { LogViewModel } from "./shown-log.ts";
+import type { PartitionLogViewModel } from "./shown-log.ts";
 
 export interface LogViewOptions {
   /** See `Scale`. `end` by default. */
@@ -42,7 +42,7 @@ const labelledLogsMax = 16;
 
 export class LogView {
   /** Called when the user selects a record, or a cursor with its next offset. */
-  onPick: ((log: LogViewModel, offset: number) => void) | undefined;
+  onPick: ((log: PartitionLogViewModel, offset: number) => void) | undefined;
   /** Called with the record under the pointer or the keyboard cursor; with undefined if there is none. */
   onPoint: ((pointed: HoveredRecord | undefined) => void) | undefined;
   readonly #element: HTMLElement;
@@ -87,7 +87,7 @@ export class LogView {
     this.#draw();
   }
 
-  show(logs: readonly LogViewModel[]): void {
+  show(logs: readonly PartitionLogViewModel[]): void {
     const nowMs = performance.now();
     const ids = new Set(logs.map(({ id }) => id));
     for (const [id, row] of this.#rows) {
@@ -112,7 +112,7 @@ export class LogView {
     this.#element.replaceChildren();
   }
 
-  #addRow(log: LogViewModel): LogViewRow {
+  #addRow(log: PartitionLogViewModel): LogViewRow {
     const row = new LogViewRow(log, ({ offset }) => this.onPick?.(row.log, offset));
     this.#rows.set(log.id, row);
     return row;
@@ -163,7 +163,7 @@ export class LogView {
     return Array.from(this.#list.children, (element) => byElement.get(element)).filter((row) => row !== undefined);
   }
 
-  #scaleOf(rows: readonly LogViewRow[], drawn: readonly DrawnLog[]): OffsetScale {
+  #scaleOf(rows: readonly LogViewRow[], drawn: readonly LogAnimationFrame[]): OffsetScale {
     const { align = "end", span } = this.#options;
     const width = rows[0]?.strip.offsetWidth ?? 0;
     const longest = widestOffsetSpan(drawn.map(({ log, end }) => ({ start: log.start, end })));

@@ -22,12 +22,12 @@ const names = [
 ] as const;
 
 type ColorName = (typeof names)[number];
-export type Palette = Readonly<Record<ColorName, string>> & { readonly font: string };
+export type LogViewPalette = Readonly<Record<ColorName, string>> & { readonly font: string };
 
 export class ThemeColors {
   readonly #probe: HTMLElement;
   #theme = "";
-  #palette: Palette | undefined;
+  #palette: LogViewPalette | undefined;
 
   /** The colours are read from the computed style of the element. */
   constructor(element: HTMLElement) {
@@ -36,7 +36,7 @@ export class ThemeColors {
     element.append(this.#probe);
   }
 
-  get palette(): Palette {
+  get palette(): LogViewPalette {
     const isDark = matchMedia("(prefers-color-scheme: dark)").matches;
     const theme = `${isDark} ${document.documentElement.dataset.theme}`;
     if (this.#palette !== undefined && theme === this.#theme) return this.#palette;
@@ -51,6 +51,6 @@ export class ThemeColors {
   }
 }
 
-export function paletteColorFor(palette: Palette, kind: number): string {
+export function paletteColorFor(palette: LogViewPalette, kind: number): string {
   return palette[`kind-${((kind - 1) % 6) + 1}` as ColorName];
 }

@@ -1,6 +1,6 @@
 /** The input of a log view, for real and simulated logs. */
 
-export interface LogViewModel {
+export interface PartitionLogViewModel {
   readonly id: string;
   /** Shown before the log: the partition's number, or a word. */
   readonly name: string;
@@ -14,11 +14,11 @@ export interface LogViewModel {
   readonly segments?: readonly number[];
   /** The log is partly in remote storage. */
   readonly stored?: StorageTierBounds | undefined;
-  readonly cursors?: readonly CursorViewModel[];
+  readonly cursors?: readonly ConsumerOffsetMarker[];
   /** The end of the log at the selected time. Later records are drawn paler. */
   readonly moment?: number | undefined;
   /** The contents of a record, for logs that are short enough to show them. */
-  readonly cellAt?: (offset: number) => CellViewModel | undefined;
+  readonly cellAt?: (offset: number) => RecordCellAppearance | undefined;
   /** Up to two short lines after the log, such as its number of records. */
   readonly facts?: readonly string[];
   /** Why the log cannot be shown, in a few words. */
@@ -35,7 +35,7 @@ export interface StorageTierBounds {
 }
 
 /** The position of a consumer or group: the next offset that it will read. */
-export interface CursorViewModel {
+export interface ConsumerOffsetMarker {
   readonly id: string;
   readonly name: string;
   readonly offset: number;
@@ -45,7 +45,7 @@ export interface CursorViewModel {
   readonly note?: string;
 }
 
-export interface CellViewModel {
+export interface RecordCellAppearance {
   readonly text: string;
   /** The colour of the record, from `--kind-1` to `--kind-6`; that of the log by default. */
   readonly kind?: number;

@@ -5,11 +5,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
-import { chapters } from "./index.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
+import { tutorialChapters } from "./index.ts";
 
 /** What the buttons do, task by task. */
-const courses: Readonly<Record<string, readonly (readonly PlayedAction[])[]>> = {
+const courses: Readonly<Record<string, readonly (readonly ChapterTestAction[])[]>> = {
   log: [
     [["append", "time"]],
     [
@@ -55,9 +55,9 @@ const courses: Readonly<Record<string, readonly (readonly PlayedAction[])[]>> = 
   tables: [[["move", "Ada garden"]], [["leave", "Ben"]], [["lose"], ["start"]]],
 };
 
-for (const name of Object.keys(chapters)) {
+for (const name of Object.keys(tutorialChapters)) {
   test(`the tasks of the introduction's chapter “${name}” can be done in any order`, async () => {
-    const chapter = chapters[name] ?? assert.fail();
+    const chapter = tutorialChapters[name] ?? assert.fail();
     const tasks = courses[name] ?? assert.fail(`nobody has written down what the tasks of ${name} do`);
     const course = tasks.flat();
     const { last } = await playChapter(chapter, course);
@@ -69,7 +69,7 @@ for (const name of Object.keys(chapters)) {
   });
 }
 
-function shuffled(course: readonly PlayedAction[]): PlayedAction[] {
+function shuffled(course: readonly ChapterTestAction[]): ChapterTestAction[] {
   const { random } = createSimulation({ seed: 1 }).world("reader");
   const left = [...course];
   return course.flatMap(() => left.splice(random.integer(left.length), 1));

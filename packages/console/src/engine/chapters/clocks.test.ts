@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SimulationFrame } from "../frame.ts";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { type ClocksChapterState, clocksChapter } from "./clocks.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(clocksChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(clocksChapter, actions);
 const records = ({ replicas }: SimulationFrame<ClocksChapterState>) => replicas[0]?.records ?? [];
 const byTime = (frame: SimulationFrame<ClocksChapterState>) =>
   records(frame)

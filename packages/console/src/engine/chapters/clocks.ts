@@ -2,7 +2,7 @@
  * Chapter 5: Ada asks and Ben answers, so everybody knows what came first. Offsets have the same order. Timestamps do
  * not, once a clock is wrong.
  */
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 import { ArithmeticConsumer } from "../value-reader.ts";
 
@@ -22,7 +22,7 @@ export interface ClocksChapterState {
   readonly benAheadMs: number;
 }
 
-export const clocksChapter: Chapter<ClocksChapterState> = {
+export const clocksChapter: TutorialChapter<ClocksChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "Produce" || api === "ListOffsets" || values.length > 0,
   async begin(stage) {

@@ -1,10 +1,10 @@
 /** Chapter 7 in Node: committed offsets, and the effect of a crash before and after the commit. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { consumersChapter } from "./consumers.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(consumersChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(consumersChapter, actions);
 
 test("consumers chapter: a consumer processes an order and commits its offset", async () => {
   const { frames, last } = await play(["work"], ["work"]);

@@ -2,7 +2,7 @@
  * Chapter 7: two groups read the same log independently. Ada cooks the orders and commits each one, and Dora does the
  * bookkeeping. When Ada's computer crashes, the result depends on what came first: the work or the commit.
  */
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 import { type Order, OrderReader } from "./order-reader.ts";
 
@@ -29,7 +29,7 @@ const commitCode = { file: "packages/coordinator/src/offsets/offset-commit.ts", 
 const fetchCode = { file: "packages/broker/src/handlers/groups/offset-fetch.ts", name: "offsetFetchHandler" };
 const command = `samsa consume ${topic} --group kitchen --max-messages 1`;
 
-export const consumersChapter: Chapter<ConsumersChapterState> = {
+export const consumersChapter: TutorialChapter<ConsumersChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "OffsetCommit" || api === "OffsetFetch" || values.length > 0,
   async begin(stage) {

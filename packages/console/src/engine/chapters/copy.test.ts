@@ -1,11 +1,11 @@
 /** Chapter 4 in Node: a snapshot, the later entries, and a replay from a wrong offset. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { copyChapter } from "./copy.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(copyChapter, actions);
-const copied: readonly PlayedAction[] = [["copy"], ["append", "+3"], ["append", "×2"]];
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(copyChapter, actions);
+const copied: readonly ChapterTestAction[] = [["copy"], ["append", "+3"], ["append", "×2"]];
 
 test("copy chapter: the figure shows the copied state and the next offset to apply", async () => {
   const { frames, last } = await play(...copied);

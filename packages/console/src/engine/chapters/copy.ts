@@ -3,7 +3,7 @@
  * starts one entry too early or too late, the two systems differ from then on.
  */
 import { text } from "@samsa/client";
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 import { parseArithmeticCommand } from "../value-commands.ts";
 import { ArithmeticConsumer } from "../value-reader.ts";
@@ -30,7 +30,7 @@ export interface CopyChapterState {
 
 const followCode = { file: "packages/console/src/engine/value-commands.ts", name: "applyArithmeticCommand" };
 
-export const copyChapter: Chapter<CopyChapterState> = {
+export const copyChapter: TutorialChapter<CopyChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "Produce" || values.length > 0,
   async begin(stage) {

@@ -4,13 +4,13 @@ import { text } from "@samsa/client";
 import { decodeRecordSnapshots } from "../decode-record-snapshots.ts";
 import type { SimulationEnvironment } from "../stage.ts";
 
-export const diaryTopic = "diary";
-export const homesTopic = "homes";
-export const hiddenHostName = "calendar";
+export const retentionExampleTopic = "diary";
+export const compactionExampleTopic = "homes";
+export const hiddenProducerHostName = "calendar";
 /** Enough for three short entries, each in a batch of its own. */
 const segmentBytes = 240;
 const retentionBytes = 500;
-export const checkIntervalMs = 200;
+export const retentionCheckIntervalMs = 200;
 const moves = [
   ["Grete", "Prague"],
   ["Franz", "Berlin"],
@@ -22,12 +22,12 @@ const moves = [
   ["Gregor", "Prague"],
 ] as const;
 
-export interface LogFile {
+export interface Base64SegmentFile {
   readonly name: string;
   readonly base64: string;
 }
 
-export class DiaryScenario {
+export class LogRetentionScenario {
   /** The next offset of the slow consumer; undefined before it has read anything. */
   next: number | undefined;
   readonly #stage: SimulationEnvironment;
@@ -38,7 +38,7 @@ export class DiaryScenario {
   constructor(stage: SimulationEnvironment) {
     this.#stage = stage;
     this.#writer = stage.client("you").producer();
-    this.#unseenWriter = stage.client(hiddenHostName).producer();
+    this.#unseenWriter = stage.client(hiddenProducerHostName).producer();
   }
 
   async begin(): Promise<void> {
@@ -47,17 +47,21 @@ export class DiaryScenario {
       .client("you")
       .admin()
       .topics.create([
-        { name: diaryTopic, partitions: 1, configs: { ...small, "retention.bytes": String(retentionBytes) } },
-        { name: homesTopic, partitions: 1, configs: { ...small, "min.cleanable.dirty.ratio": "0.01" } },
+        {
+          name: retentionExampleTopic,
+          partitions: 1,
+          configs: { ...small, "retention.bytes": String(retentionBytes) },
+        },
+        { name: compactionExampleTopic, partitions: 1, configs: { ...small, "min.cleanable.dirty.ratio": "0.01" } },
       ]);
-    for (const [key, home] of moves) await this.#writer.send(homesTopic, { key, value: `${key}: ${home}` });
+    for (const [key, home] of moves) await this.#writer.send(compactionExampleTopic, { key, value: `${key}: ${home}` });
     await this.write(2);
   }
 
   /** Resolves after the broker's next retention check. */
   async write(days: number, writer = this.#writer): Promise<void> {
-    for (let day = 0; day < days; day++) await writer.send(diaryTopic, { value: `day ${++this.#days}` });
-    await this.#stage.sleep(2 * checkIntervalMs);
+    for (let day = 0; day < days; day++) await writer.send(retentionExampleTopic, { value: `day ${++this.#days}` });
+    await this.#stage.sleep(2 * retentionCheckIntervalMs);
   }
 
   /** Writes from a host that is not drawn, so that many entries do not take long to watch. */
@@ -66,12 +70,12 @@ export class DiaryScenario {
   }
 
   get start(): number {
-    return this.#view(diaryTopic)?.logStartOffset ?? 0;
+    return this.#view(retentionExampleTopic)?.logStartOffset ?? 0;
   }
 
   /** Whether the first entry that is left is the first one of a file. */
   get isAtFileStart(): boolean {
-    return this.files(diaryTopic).some(({ name }) => Number(name.replace(".log", "")) === this.start);
+    return this.files(retentionExampleTopic).some(({ name }) => Number(name.replace(".log", "")) === this.start);
   }
 
   #view(topic: string) {
@@ -83,7 +87,7 @@ export class DiaryScenario {
     const reader = this.#stage.client("reader");
     const group = {
       group: "visitor",
-      topics: diaryTopic,
+      topics: retentionExampleTopic,
       from: "earliest",
       value: text,
       protocol: "consumer",
@@ -102,17 +106,17 @@ export class DiaryScenario {
 
   /** Enables compaction, and resolves when only the last entry of each key is left. */
   async compact(): Promise<void> {
-    const change = { type: "topic", name: homesTopic, set: { "cleanup.policy": "compact" } } as const;
+    const change = { type: "topic", name: compactionExampleTopic, set: { "cleanup.policy": "compact" } } as const;
     await this.#stage.client("you").admin().configs.alter([change]);
     const people = new Set(moves.map(([person]) => person)).size;
     await this.#stage.until(() => {
-      const files = this.files(homesTopic).map(({ base64 }) => Buffer.from(base64, "base64"));
+      const files = this.files(compactionExampleTopic).map(({ base64 }) => Buffer.from(base64, "base64"));
       return files.flatMap((bytes) => decodeRecordSnapshots(bytes)).length === people;
     });
   }
 
   /** The log's files on the broker's disk. */
-  files(topic: string): LogFile[] {
+  files(topic: string): Base64SegmentFile[] {
     const disk = this.#stage.simulation.files(simulatedHostName(1));
     const directory = `/data/${topic}-0`;
     return disk.list(directory).flatMap((name) => {

@@ -1,10 +1,10 @@
 /** Chapter 2 in Node: each action and its result. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { diskChapter } from "./disk.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(diskChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(diskChapter, actions);
 
 test("disk chapter: writing fifty random blocks takes much longer than fifty sequential ones", async () => {
   const { last } = await play(["order"], ["random"]);

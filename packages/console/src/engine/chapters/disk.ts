@@ -2,9 +2,9 @@
  * Chapter 2: the head of a disk hardly moves for sequential blocks, and moves a lot for random ones. Then the power
  * fails in the middle of an update, with and without a write-ahead log.
  */
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import type { SimulationEnvironment } from "../stage.ts";
-import { type DiskHeadView, diskBlockCount, SpinningDisk } from "./spinning-disk.ts";
+import { type DiskHeadMovement, diskBlockCount, SpinningDisk } from "./spinning-disk.ts";
 
 const written = 50;
 const places = { ada: 12, log: 50, ben: 88 } as const;
@@ -14,7 +14,7 @@ const payment = 5;
 const muchLonger = 5;
 
 export interface DiskChapterState {
-  readonly head: DiskHeadView;
+  readonly head: DiskHeadMovement;
   /** The blocks that were written last, in order. */
   readonly written: readonly number[];
   /** How long fifty blocks took; undefined before they are written. */
@@ -25,7 +25,7 @@ export interface DiskChapterState {
   readonly purses: { readonly ada: number; readonly ben: number; readonly log: string } | undefined;
 }
 
-export const diskChapter: Chapter<DiskChapterState> = {
+export const diskChapter: TutorialChapter<DiskChapterState> = {
   cluster: { nodes: {} },
   async begin(stage) {
     const scene = new Scene(stage);

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SimulationFrame } from "../frame.ts";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { type GroupsChapterState, groupsChapter } from "./groups.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(groupsChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(groupsChapter, actions);
 
 /** Which cook made each order, as `partition-offset host`. */
 function made({ state }: SimulationFrame<GroupsChapterState>): string[] {

@@ -2,18 +2,18 @@
  * Chapter 10: three cooks share the orders of a restaurant, and a second group reads all of them again. One cook
  * crashes during an order, and another one freezes.
  */
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import type { EventExplanation } from "../frame.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 import type { SimulationEnvironment } from "../stage.ts";
 import type { SimulatedOrderConsumer } from "./cook.ts";
 import {
-  bookkeeperHostName,
+  ConsumerGroupScenario,
   consumerHostNames,
   type FinishedOrder,
   ordersPartitionCount,
   ordersTopic,
-  RestaurantScenario,
+  secondGroupHostName,
 } from "./restaurant.ts";
 
 /** A member without heartbeats is removed after this time. */
@@ -38,7 +38,7 @@ export interface GroupsChapterState {
   readonly finished: readonly FinishedOrder[];
 }
 
-export const groupsChapter: Chapter<GroupsChapterState> = {
+export const groupsChapter: TutorialChapter<GroupsChapterState> = {
   cluster: {
     nodes: 1,
     settings: {
@@ -55,7 +55,7 @@ export const groupsChapter: Chapter<GroupsChapterState> = {
       .client("you")
       .admin()
       .topics.create([{ name: ordersTopic, partitions: ordersPartitionCount }]);
-    const restaurant = new RestaurantScenario(stage);
+    const restaurant = new ConsumerGroupScenario(stage);
     for (const host of consumerHostNames) restaurant.start(host);
     await stage.until(() => [...restaurant.staff.values()].every((cook) => cook.partitions.length === 1));
     stage.explain(
@@ -71,7 +71,7 @@ export const groupsChapter: Chapter<GroupsChapterState> = {
         freeze: () => freeze(stage, restaurant, frozen),
       }),
       state: () => ({
-        staff: [...consumerHostNames, bookkeeperHostName].map((host) =>
+        staff: [...consumerHostNames, secondGroupHostName].map((host) =>
           shown(host, restaurant.staff.get(host), frozen),
         ),
         finished: [...restaurant.finished],
@@ -85,7 +85,7 @@ function shown(host: string, cook: SimulatedOrderConsumer | undefined, frozen: R
   return { host, state, partitions: cook?.partitions ?? [], inHand: cook?.inHand?.value };
 }
 
-async function order(stage: SimulationEnvironment, restaurant: RestaurantScenario): Promise<void> {
+async function order(stage: SimulationEnvironment, restaurant: ConsumerGroupScenario): Promise<void> {
   stage.explain("Three orders come in, one for each partition.");
   const orders = await restaurant.order();
   await stage.until(() => orders.every((each) => restaurant.makersOf(each).length > 0));
@@ -97,12 +97,12 @@ async function order(stage: SimulationEnvironment, restaurant: RestaurantScenari
   });
 }
 
-async function again(stage: SimulationEnvironment, restaurant: RestaurantScenario): Promise<void> {
-  if (restaurant.staff.has(bookkeeperHostName))
+async function again(stage: SimulationEnvironment, restaurant: ConsumerGroupScenario): Promise<void> {
+  if (restaurant.staff.has(secondGroupHostName))
     throw new Error("Dora reads along already. Order something, and she gets it.");
   if (restaurant.ordered === 0) await restaurant.order();
   stage.explain("Dora joins as the only member of the group “books”.");
-  restaurant.start(bookkeeperHostName);
+  restaurant.start(secondGroupHostName);
   await stage.until(() => restaurant.isCounted);
   stage.finish("again", "all");
   stage.explain("Dora has got every order, from the first one on. Each group reads the log for itself.", {
@@ -111,7 +111,7 @@ async function again(stage: SimulationEnvironment, restaurant: RestaurantScenari
   });
 }
 
-async function kill(stage: SimulationEnvironment, restaurant: RestaurantScenario): Promise<void> {
+async function kill(stage: SimulationEnvironment, restaurant: ConsumerGroupScenario): Promise<void> {
   const ada = restaurant.staff.get("ada");
   if (ada === undefined) throw new Error("Ada’s computer is off already. Let her come back first.");
   stage.explain("Three more orders come in.");
@@ -129,7 +129,7 @@ async function kill(stage: SimulationEnvironment, restaurant: RestaurantScenario
   );
 }
 
-async function revive(stage: SimulationEnvironment, restaurant: RestaurantScenario): Promise<void> {
+async function revive(stage: SimulationEnvironment, restaurant: ConsumerGroupScenario): Promise<void> {
   if (restaurant.staff.has("ada")) throw new Error("Ada is here.");
   stage.explain("Ada comes back.");
   stage.simulation.restart("ada");
@@ -140,7 +140,7 @@ async function revive(stage: SimulationEnvironment, restaurant: RestaurantScenar
 
 async function freeze(
   stage: SimulationEnvironment,
-  restaurant: RestaurantScenario,
+  restaurant: ConsumerGroupScenario,
   frozen: Set<string>,
 ): Promise<void> {
   const ben = restaurant.staff.get("ben");

@@ -3,7 +3,7 @@ import { text } from "@samsa/client";
 import { type Application, Builder, json, run, type View } from "@samsa/streams";
 import type { SimulationEnvironment } from "../stage.ts";
 
-export const movesTopic = "moves";
+export const streamExampleTopic = "moves";
 const applicationId = "house";
 const host = "application";
 /** Each table has a task of its own. */
@@ -11,7 +11,7 @@ const tables = 2;
 /** Kafka Streams uses the same names for changelog topics. */
 export const changelogTopicOf = (table: "where" | "people"): string => `${applicationId}-${table}-changelog`;
 
-export class HouseScenario {
+export class StreamToTableScenario {
   /** The room of each person. */
   readonly where = new Map<string, string>();
   /** The number of people in each room. */
@@ -20,9 +20,9 @@ export class HouseScenario {
   private constructor() {}
 
   /** Resolves when the tables are complete. */
-  static async open(stage: SimulationEnvironment): Promise<HouseScenario> {
+  static async open(stage: SimulationEnvironment): Promise<StreamToTableScenario> {
     const builder = new Builder({ key: text, value: text });
-    const where = builder.table<string, string>(movesTopic, { store: "where", kind: "memory" });
+    const where = builder.table<string, string>(streamExampleTopic, { store: "where", kind: "memory" });
     const people = where
       .groupBy((room, person) => [room, person], { key: text, value: text })
       .count({ store: "people", kind: "memory", value: json<number>() });
@@ -33,7 +33,7 @@ export class HouseScenario {
     });
     // After a crash, the new instance gets no tasks until the session of the old one has expired.
     await stage.until(() => application.tasks.length === tables);
-    const house = new HouseScenario();
+    const house = new StreamToTableScenario();
     await Promise.all([follow(application, where.view, house.where), follow(application, people.view, house.people)]);
     return house;
   }

@@ -1,5 +1,5 @@
 /** The chapters of the engine, by their name in the URL. */
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import { clocksChapter } from "./clocks.ts";
 import { consumersChapter } from "./consumers.ts";
 import { copyChapter } from "./copy.ts";
@@ -13,7 +13,7 @@ import { replicasChapter } from "./replicas.ts";
 import { segmentsChapter } from "./segments.ts";
 import { tablesChapter } from "./tables.ts";
 
-export const chapters: Readonly<Record<string, Chapter<unknown>>> = {
+export const tutorialChapters: Readonly<Record<string, TutorialChapter<unknown>>> = {
   clocks: clocksChapter,
   consumers: consumersChapter,
   copy: copyChapter,

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SimulationFrame } from "../frame.ts";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { type LogChapterState, logChapter } from "./log.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(logChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(logChapter, actions);
 
 function words(frame: SimulationFrame<LogChapterState>, topic = "words"): (string | null)[] {
   return frame.replicas.find((replica) => replica.topic === topic)?.records.map(({ value }) => value) ?? [];

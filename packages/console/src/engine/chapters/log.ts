@@ -4,18 +4,18 @@
  */
 import { simulatedHostName } from "@samsa/broker/simulated";
 import { type Kafka, text } from "@samsa/client";
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import { findValueBytePosition } from "../decode-record-snapshots.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 import type { SimulationEnvironment } from "../stage.ts";
 import { supportedApiNames } from "../supported-api-names.ts";
 import {
   applyArithmeticCommand,
-  inputCharactersMax,
+  evaluateArithmeticCommands,
   parseArithmeticCommand,
-  valueAfterCommands,
+  tutorialInputLengthMax,
 } from "../value-commands.ts";
-import { swapCommandsToChangeResult } from "./swapped-commands.ts";
+import { swapNonCommutingCommands } from "./swapped-commands.ts";
 
 const topic = "words";
 const file = `/data/${topic}-0/00000000000000000000.log`;
@@ -33,7 +33,7 @@ export interface LogChapterState {
   readonly copied: { readonly topic: string; readonly swapped: readonly number[]; readonly value: number } | undefined;
 }
 
-export const logChapter: Chapter<LogChapterState> = {
+export const logChapter: TutorialChapter<LogChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "Produce" || api === "ApiVersions" || values.length > 0,
   async begin(stage) {
@@ -49,7 +49,7 @@ export const logChapter: Chapter<LogChapterState> = {
     stage.explain("The broker is the server that stores the log. This one is real: it runs here, in your browser.");
 
     async function append(word: string): Promise<void> {
-      const value = word.trim().slice(0, inputCharactersMax);
+      const value = word.trim().slice(0, tutorialInputLengthMax);
       if (value === "") throw new Error("Type a word first.");
       stage.explain(`You send “${value}” to the broker. It puts the word at the end of its log.`);
       const before = reader.value;
@@ -126,10 +126,10 @@ export const logChapter: Chapter<LogChapterState> = {
 
     async function swap(): Promise<void> {
       stage.explain("You append the same entries to a second log, but two of them have changed places.");
-      let swapped = swapCommandsToChangeResult(reader.words);
+      let swapped = swapNonCommutingCommands(reader.words);
       if (swapped === undefined) {
         for (const command of orderedCommands) await append(command);
-        swapped = swapCommandsToChangeResult(reader.words);
+        swapped = swapNonCommutingCommands(reader.words);
       }
       if (swapped === undefined) throw new Error("No swap changes V here. Append another command.");
       const name = `copy-${Number(copied?.topic.slice("copy-".length) ?? 0) + 1}`;
@@ -138,10 +138,10 @@ export const logChapter: Chapter<LogChapterState> = {
         name,
         swapped.words.map((value) => ({ value })),
       );
-      copied = { topic: name, swapped: swapped.places, value: valueAfterCommands(swapped.words) };
+      copied = { topic: name, swapped: swapped.places, value: evaluateArithmeticCommands(swapped.words) };
       stage.finish("swap", copied.value === reader.value ? "same" : "other");
       stage.explain(`The same entries in another order give V = ${copied.value}, and not ${reader.value}.`, {
-        code: { file: "packages/console/src/engine/value-commands.ts", name: "valueAfterCommands" },
+        code: { file: "packages/console/src/engine/value-commands.ts", name: "evaluateArithmeticCommands" },
         command: `samsa consume ${name} --from-beginning`,
       });
     }

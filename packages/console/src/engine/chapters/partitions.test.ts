@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SimulationFrame } from "../frame.ts";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { type PartitionsChapterState, partitionsChapter } from "./partitions.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(partitionsChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(partitionsChapter, actions);
 
 function words({ replicas }: SimulationFrame<PartitionsChapterState>): string[] {
   return replicas.map(({ records }) => records.map(({ value }) => value).join(", "));

@@ -5,7 +5,7 @@
 
 import { text } from "@samsa/client";
 import { sleep } from "@samsa/env";
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 import type { SimulationEnvironment } from "../stage.ts";
 
@@ -16,7 +16,7 @@ const lamps = ["bed", "desk", "hall", "kitchen"] as const;
 /** The initial entries. */
 const begun = ["hall", "bed", "kitchen", "bed", "desk"];
 const readingMs = 150;
-const placing = { file: "packages/protocol/src/murmur2.ts", name: "partitionOfKey" };
+const placing = { file: "packages/protocol/src/murmur2.ts", name: "murmur2PartitionForKey" };
 
 export interface ExampleLampState {
   readonly name: string;
@@ -32,7 +32,7 @@ export interface PartitionsChapterState {
   readonly read: readonly { readonly partition: number; readonly offset: number }[];
 }
 
-export const partitionsChapter: Chapter<PartitionsChapterState> = {
+export const partitionsChapter: TutorialChapter<PartitionsChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "Produce" || values.length > 0,
   async begin(stage) {

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SimulationFrame } from "../frame.ts";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { type ProducersChapterState, producersChapter } from "./producers.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(producersChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(producersChapter, actions);
 const values = ({ replicas }: SimulationFrame<ProducersChapterState>) => replicas[0]?.records.map(({ value }) => value);
 
 test("producers chapter: several records are sent and acknowledged as one batch", async () => {

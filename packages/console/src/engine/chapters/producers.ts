@@ -3,7 +3,7 @@
  * know whether the batch arrived, so it retries. The broker only recognizes the duplicate if the batch has a sequence
  * number.
  */
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 
 const topic = "orders";
@@ -22,7 +22,7 @@ export interface ProducersChapterState {
 
 const appendCode = { file: "packages/log/src/partition-log.ts", name: "append" };
 
-export const producersChapter: Chapter<ProducersChapterState> = {
+export const producersChapter: TutorialChapter<ProducersChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api }) => api === "Produce",
   async begin(stage) {

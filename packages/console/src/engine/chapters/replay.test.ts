@@ -3,10 +3,10 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { replayChapter } from "./replay.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(replayChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(replayChapter, actions);
 
 test("the introduction's replay chapter shows the state at every earlier offset of the log", async () => {
   const { last } = await play(["look", "3"], ["look", "4"]);

@@ -2,7 +2,7 @@
  * Chapter 3: a log of commands. Ada has followed them all, and any past state of hers can be replayed. Ben reads the
  * log later and gets the same value, until a command depends on something local: a random number or the time.
  */
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 import type { SimulationEnvironment } from "../stage.ts";
 import { applyArithmeticCommand } from "../value-commands.ts";
@@ -31,7 +31,7 @@ export interface ReplayChapterState {
 
 const isOwn = (command: string): command is OwnCommand => ownCommands.some((own) => own === command);
 
-export const replayChapter: Chapter<ReplayChapterState> = {
+export const replayChapter: TutorialChapter<ReplayChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "Produce" || values.length > 0,
   async begin(stage) {

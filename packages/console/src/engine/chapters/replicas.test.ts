@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SimulationFrame } from "../frame.ts";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { type ReplicasChapterState, replicasChapter } from "./replicas.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(replicasChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(replicasChapter, actions);
 
 /** The words in each replica, by node. */
 function copies({ replicas, state }: SimulationFrame<ReplicasChapterState>): string[] {

@@ -3,10 +3,10 @@
  * is isolated, and finally an unclean election makes an outdated replica the leader, which loses acknowledged records.
  */
 import { simulatedClientPort, simulatedHostName } from "@samsa/broker/simulated";
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 import type { SimulationEnvironment } from "../stage.ts";
-import { inputCharactersMax } from "../value-commands.ts";
+import { tutorialInputLengthMax } from "../value-commands.ts";
 import { ReplicatedLogsScenario } from "./replicated-logs-scenario.ts";
 
 const letters = "letters";
@@ -28,7 +28,7 @@ export interface ReplicasChapterState {
   readonly waiting: readonly string[];
 }
 
-export const replicasChapter: Chapter<ReplicasChapterState> = {
+export const replicasChapter: TutorialChapter<ReplicasChapterState> = {
   cluster: {
     nodes: 5,
     settings: {
@@ -104,7 +104,7 @@ class Scene {
   }
 
   async write(text: string): Promise<void> {
-    const word = text.trim().slice(0, inputCharactersMax);
+    const word = text.trim().slice(0, tutorialInputLengthMax);
     if (word === "") throw new Error("Type a word first.");
     this.#topic = letters;
     this.#stage.explain(`You send “${word}” to the leader.`);

@@ -6,7 +6,7 @@ import { type ConsumedOrder, SimulatedOrderConsumer } from "./cook.ts";
 export const ordersTopic = "orders";
 export const ordersPartitionCount = 3;
 export const consumerHostNames = ["ada", "ben", "cleo"] as const;
-export const bookkeeperHostName = "dora";
+export const secondGroupHostName = "dora";
 const dishes = ["soup", "salad", "rice", "pizza", "curry", "pie", "pasta", "stew", "cake"];
 const cookingMs = 600;
 const countingMs = 250;
@@ -17,7 +17,7 @@ export interface FinishedOrder extends Place {
   readonly host: string;
 }
 
-export class RestaurantScenario {
+export class ConsumerGroupScenario {
   readonly staff = new Map<string, SimulatedOrderConsumer>();
   /** In order of completion. */
   readonly finished: FinishedOrder[] = [];
@@ -31,7 +31,7 @@ export class RestaurantScenario {
   }
 
   start(host: string): SimulatedOrderConsumer {
-    const isCook = host !== bookkeeperHostName;
+    const isCook = host !== secondGroupHostName;
     const cook = new SimulatedOrderConsumer(this.#stage, {
       host,
       group: isCook ? "kitchen" : "books",
@@ -62,14 +62,14 @@ export class RestaurantScenario {
 
   /** Whether the bookkeeper, if there is one, has read every order. */
   get isCounted(): boolean {
-    const counted = this.finished.filter(({ host }) => host === bookkeeperHostName).length;
-    return !this.staff.has(bookkeeperHostName) || counted >= this.#ordered;
+    const counted = this.finished.filter(({ host }) => host === secondGroupHostName).length;
+    return !this.staff.has(secondGroupHostName) || counted >= this.#ordered;
   }
 
   /** The cooks who have made this order: more than one if it was processed twice. */
   makersOf({ partition, offset }: Place): string[] {
     return this.finished
-      .filter((done) => done.host !== bookkeeperHostName && done.partition === partition && done.offset === offset)
+      .filter((done) => done.host !== secondGroupHostName && done.partition === partition && done.offset === offset)
       .map(({ host }) => host);
   }
 

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SimulationFrame } from "../frame.ts";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { type SegmentsChapterState, segmentsChapter } from "./segments.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(segmentsChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(segmentsChapter, actions);
 
 function shown({ replicas, state }: SimulationFrame<SegmentsChapterState>) {
   const replica = replicas.find(({ topic }) => topic === state.topic);

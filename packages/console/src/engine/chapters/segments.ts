@@ -2,10 +2,17 @@
  * Chapter 8: a diary is stored in small files, and the oldest one is deleted when the log is too large. A second log is
  * compacted to the last entry of each key. A consumer that stays away too long misses deleted entries.
  */
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 import type { SimulationEnvironment } from "../stage.ts";
-import { checkIntervalMs, DiaryScenario, diaryTopic, hiddenHostName, homesTopic, type LogFile } from "./diary.ts";
+import {
+  type Base64SegmentFile,
+  compactionExampleTopic,
+  hiddenProducerHostName,
+  LogRetentionScenario,
+  retentionCheckIntervalMs,
+  retentionExampleTopic,
+} from "./diary.ts";
 
 /** The days that one action writes. They fit into one file. */
 const daysOfAction = 3;
@@ -17,14 +24,14 @@ export interface SegmentsChapterState {
   /** The next offset of the slow consumer. */
   readonly next: number | undefined;
   /** The log's files, after the user has requested them. */
-  readonly files: readonly LogFile[];
+  readonly files: readonly Base64SegmentFile[];
 }
 
-export const segmentsChapter: Chapter<SegmentsChapterState> = {
+export const segmentsChapter: TutorialChapter<SegmentsChapterState> = {
   cluster: {
     nodes: 1,
     settings: {
-      "log.retention.check.interval.ms": String(checkIntervalMs),
+      "log.retention.check.interval.ms": String(retentionCheckIntervalMs),
       "log.segment.delete.delay.ms": "0",
       "log.cleaner.backoff.ms": "300",
       "group.consumer.heartbeat.interval.ms": "200",
@@ -32,15 +39,15 @@ export const segmentsChapter: Chapter<SegmentsChapterState> = {
     },
   },
   shows: ({ api, from, to, values }) =>
-    (api === "Produce" || values.length > 0) && from !== hiddenHostName && to !== hiddenHostName,
+    (api === "Produce" || values.length > 0) && from !== hiddenProducerHostName && to !== hiddenProducerHostName,
   async begin(stage) {
-    const kept = new DiaryScenario(stage);
+    const kept = new LogRetentionScenario(stage);
     await kept.begin();
     stage.explain(
       "This log is a diary. It is stored in files with room for three entries each, and new entries go into the last file.",
     );
-    let topic = diaryTopic;
-    let files: readonly LogFile[] = [];
+    let topic = retentionExampleTopic;
+    let files: readonly Base64SegmentFile[] = [];
     const about =
       (shown: string, work: () => Promise<void>): (() => Promise<void>) =>
       () => {
@@ -50,9 +57,9 @@ export const segmentsChapter: Chapter<SegmentsChapterState> = {
       };
     return {
       actions: runActionsInSequence({
-        write: about(diaryTopic, () => write(stage, kept)),
-        leave: about(diaryTopic, () => leave(stage, kept)),
-        compact: about(homesTopic, () => compact(stage, kept)),
+        write: about(retentionExampleTopic, () => write(stage, kept)),
+        leave: about(retentionExampleTopic, () => leave(stage, kept)),
+        compact: about(compactionExampleTopic, () => compact(stage, kept)),
         async save() {
           files = kept.files(topic);
           stage.finish("save");
@@ -67,7 +74,7 @@ export const segmentsChapter: Chapter<SegmentsChapterState> = {
   },
 };
 
-async function write(stage: SimulationEnvironment, kept: DiaryScenario): Promise<void> {
+async function write(stage: SimulationEnvironment, kept: LogRetentionScenario): Promise<void> {
   const before = kept.start;
   stage.explain("You write one entry after the other.");
   await kept.write(daysOfAction);
@@ -77,7 +84,7 @@ async function write(stage: SimulationEnvironment, kept: DiaryScenario): Promise
       "The last file was full, so the broker has started a new one. Its name is the number of its first entry.",
       {
         code: { file: "packages/log/src/partition-state.ts", name: "roll" },
-        command: `samsa configs alter topic ${diaryTopic} --add-config segment.bytes=1048576`,
+        command: `samsa configs alter topic ${retentionExampleTopic} --add-config segment.bytes=1048576`,
       },
     );
     return;
@@ -90,12 +97,12 @@ async function write(stage: SimulationEnvironment, kept: DiaryScenario): Promise
       : `The diary had more than 500 bytes even without its oldest file, so the broker has deleted that file. Entry ${kept.start} is the first one now.`,
     {
       code: { file: "packages/log/src/retention/log-start.ts", name: "enforceRetention" },
-      command: `samsa configs alter topic ${diaryTopic} --add-config retention.bytes=500`,
+      command: `samsa configs alter topic ${retentionExampleTopic} --add-config retention.bytes=500`,
     },
   );
 }
 
-async function leave(stage: SimulationEnvironment, kept: DiaryScenario): Promise<void> {
+async function leave(stage: SimulationEnvironment, kept: LogRetentionScenario): Promise<void> {
   stage.explain("The reader reads an entry.");
   const last = await kept.readOne();
   await stage.tell(`The reader has read entry ${last}, and goes on holiday. It will continue with entry ${last + 1}.`);
@@ -113,7 +120,7 @@ async function leave(stage: SimulationEnvironment, kept: DiaryScenario): Promise
   );
 }
 
-async function compact(stage: SimulationEnvironment, kept: DiaryScenario): Promise<void> {
+async function compact(stage: SimulationEnvironment, kept: LogRetentionScenario): Promise<void> {
   await stage.tell("This is another log. It says who has moved where. Each person has a colour.");
   stage.explain("The broker looks for entries that are out of date.");
   await kept.compact();
@@ -122,7 +129,7 @@ async function compact(stage: SimulationEnvironment, kept: DiaryScenario): Promi
     "The broker has deleted every entry for which there is a newer one about the same person. The others keep their numbers.",
     {
       code: { file: "packages/log/src/compaction/compaction.ts", name: "run" },
-      command: `samsa configs alter topic ${homesTopic} --add-config cleanup.policy=compact`,
+      command: `samsa configs alter topic ${compactionExampleTopic} --add-config cleanup.policy=compact`,
     },
   );
 }

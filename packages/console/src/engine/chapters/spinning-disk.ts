@@ -12,7 +12,7 @@ const turnUs = 4000;
 const acrossUs = 8000;
 
 /** In blocks and milliseconds. */
-export interface DiskHeadView {
+export interface DiskHeadMovement {
   readonly from: number;
   readonly to: number;
   readonly leavesMs: number;
@@ -40,7 +40,7 @@ export class SpinningDisk {
     return this.#stage.simulation.world(host).files.syncDirectory("/");
   }
 
-  get head(): DiskHeadView {
+  get head(): DiskHeadMovement {
     const { from, to, leavesUs, arrivesUs } = this.#stage.simulation.files(host).headMovement;
     return { from: from / blockBytes, to: to / blockBytes, leavesMs: leavesUs / 1000, arrivesMs: arrivesUs / 1000 };
   }

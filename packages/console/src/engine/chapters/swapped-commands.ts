@@ -1,19 +1,20 @@
 /** Finds two commands in a log whose order affects the result. */
-import { parseArithmeticCommand, valueAfterCommands } from "../value-commands.ts";
+import { evaluateArithmeticCommands, parseArithmeticCommand } from "../value-commands.ts";
 
-export interface SwappedCommands {
+export interface SwappedArithmeticCommands {
   readonly words: readonly string[];
   /** The indexes of the swapped commands. */
   readonly places: readonly [number, number];
 }
 
 /** Prefers the last two. Returns undefined if no swap changes the result. */
-export function swapCommandsToChangeResult(words: readonly string[]): SwappedCommands | undefined {
+export function swapNonCommutingCommands(words: readonly string[]): SwappedArithmeticCommands | undefined {
   const places = words.flatMap((word, place) => (parseArithmeticCommand(word) === undefined ? [] : [place]));
   for (let at = places.length - 1; at > 0; at--) {
     const [first = 0, second = 0] = [places[at - 1], places[at]];
     const swapped = words.with(first, words[second] ?? "").with(second, words[first] ?? "");
-    if (valueAfterCommands(swapped) !== valueAfterCommands(words)) return { words: swapped, places: [first, second] };
+    if (evaluateArithmeticCommands(swapped) !== evaluateArithmeticCommands(words))
+      return { words: swapped, places: [first, second] };
   }
   return undefined;
 }

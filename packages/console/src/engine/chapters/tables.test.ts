@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SimulationFrame } from "../frame.ts";
-import { type PlayedAction, playChapter } from "../played-chapter.ts";
+import { type ChapterTestAction, playChapter } from "../played-chapter.ts";
 import { type TablesChapterState, tablesChapter } from "./tables.ts";
 
-const play = (...actions: readonly PlayedAction[]) => playChapter(tablesChapter, actions);
+const play = (...actions: readonly ChapterTestAction[]) => playChapter(tablesChapter, actions);
 
 /** The entries of a topic, as `Ada kitchen`. */
 function stream({ replicas }: SimulationFrame<TablesChapterState>, topic: string): string[] {

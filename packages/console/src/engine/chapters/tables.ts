@@ -2,9 +2,9 @@
  * Chapter 12: a stream of moves becomes a table of where everybody is, and the changes of a table are a stream again.
  * When the application crashes, its tables are restored from that stream.
  */
-import type { Chapter } from "../chapter.ts";
+import type { TutorialChapter } from "../chapter.ts";
 import type { SimulationEnvironment } from "../stage.ts";
-import { changelogTopicOf, HouseScenario, movesTopic } from "./house.ts";
+import { changelogTopicOf, StreamToTableScenario, streamExampleTopic } from "./house.ts";
 
 const persons = ["Ada", "Ben", "Cleo"] as const;
 const rooms = ["kitchen", "garden", "library"] as const;
@@ -29,7 +29,7 @@ export interface TablesChapterState {
   readonly people: readonly (readonly [room: string, count: number])[];
 }
 
-export const tablesChapter: Chapter<TablesChapterState> = {
+export const tablesChapter: TutorialChapter<TablesChapterState> = {
   cluster: {
     nodes: 1,
     settings: {
@@ -64,7 +64,7 @@ class Scene {
   readonly #producer;
   /** The room of each person according to the moves that were sent. */
   readonly #sent = new Map<string, string>();
-  #house: HouseScenario | undefined;
+  #house: StreamToTableScenario | undefined;
   #isStarting = false;
   /** The tasks whose moves were sent while the application was down. */
   readonly #missed = new Set<"move" | "leave">();
@@ -87,8 +87,8 @@ class Scene {
     await this.#stage
       .client("you")
       .admin()
-      .topics.create([{ name: movesTopic, partitions: 1 }]);
-    this.#house = await HouseScenario.open(this.#stage);
+      .topics.create([{ name: streamExampleTopic, partitions: 1 }]);
+    this.#house = await StreamToTableScenario.open(this.#stage);
     for (const [person, room] of begun) {
       await this.#send(person, room);
       await this.#isShown();
@@ -99,7 +99,7 @@ class Scene {
   }
 
   async #send(person: string, room: string | null): Promise<void> {
-    await this.#producer.send(movesTopic, { key: person, value: room });
+    await this.#producer.send(streamExampleTopic, { key: person, value: room });
     if (room === null) this.#sent.delete(person);
     else this.#sent.set(person, room);
     if (this.#house === undefined) this.#missed.add(room === null ? "leave" : "move");
@@ -118,7 +118,7 @@ class Scene {
     if (before === room) throw new Error(`${person} is in the ${room} already. Choose another room.`);
     this.#stage.explain(`You append to the log that ${person} goes to the ${room}.`);
     await this.#send(person, room);
-    const command = `echo '${person}:${room}' | samsa produce ${movesTopic} --property parse.key=true --property key.separator=:`;
+    const command = `echo '${person}:${room}' | samsa produce ${streamExampleTopic} --property parse.key=true --property key.separator=:`;
     if (this.#house === undefined) {
       this.#stage.explain(
         "The log has the move. But no application is running that could update the tables. Start a new one.",
@@ -144,7 +144,7 @@ class Scene {
     if (!this.#sent.has(person)) throw new Error(`${person} is not in the house. Send ${person} to a room first.`);
     this.#stage.explain(`You append to the log that ${person} leaves.`);
     await this.#send(person, null);
-    const command = `echo '${person}:-' | samsa produce ${movesTopic} --property parse.key=true --property key.separator=: --property null.marker=-`;
+    const command = `echo '${person}:-' | samsa produce ${streamExampleTopic} --property parse.key=true --property key.separator=: --property null.marker=-`;
     if (this.#house === undefined) {
       this.#stage.explain(
         `The log says that ${person} has left. But no application is running that could update the tables. Start a new one.`,
@@ -170,7 +170,7 @@ class Scene {
     this.#stage.explain("In a moment, the application crashes.");
     await this.#isShown();
     await this.#stage.sleep(committedMs);
-    HouseScenario.kill(this.#stage);
+    StreamToTableScenario.kill(this.#stage);
     this.#house = undefined;
     this.#missed.clear();
     this.#stage.explain(
@@ -182,9 +182,9 @@ class Scene {
     if (this.#house !== undefined || this.#isStarting)
       throw new Error("The application is running. Let it crash first.");
     this.#isStarting = true;
-    HouseScenario.revive(this.#stage);
+    StreamToTableScenario.revive(this.#stage);
     await this.#stage.tell("A new application starts. Its tables are empty, and it reads the logs from the broker.");
-    this.#house = await HouseScenario.open(this.#stage);
+    this.#house = await StreamToTableScenario.open(this.#stage);
     this.#isStarting = false;
     await this.#isShown();
     for (const task of ["lose", ...this.#missed]) this.#stage.finish(task, task === "lose" ? "back" : undefined);

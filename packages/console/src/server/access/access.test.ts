@@ -8,12 +8,12 @@ import { listUsers } from "../operations/list-users.ts";
 import { removeRule } from "../operations/remove-rule.ts";
 import { removeUser } from "../operations/remove-user.ts";
 import { setPassword } from "../operations/set-password.ts";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 
 before(async () => {
-  running = await startConsoleNode({
+  running = await startConsoleTestNode({
     topics: { orders: 1 },
     properties: {
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -54,7 +54,7 @@ test("the console's permission check names the ACL that allows or denies the ope
 });
 
 test("without an authorizer, the permission check allows everything", async () => {
-  await using open = await startConsoleNode();
+  await using open = await startConsoleTestNode();
   const question = { ...orders, operation: "READ", principal: "User:alice" } as const;
   assert.equal((await explainAccess.handle(open.context, question)).because, "no-authorizer");
   assert.equal(await listRules.handle(open.context, {}), null);

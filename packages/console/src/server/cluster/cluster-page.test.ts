@@ -8,7 +8,7 @@ import { describeReplicas } from "../operations/describe-replicas.ts";
 import { findHangingTransactions } from "../operations/find-hanging-transactions.ts";
 import { listOpenTransactions } from "../operations/list-open-transactions.ts";
 import { listReassignments } from "../operations/list-reassignments.ts";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 import {
   hangingProducerId,
   leaveTransactionOpen,
@@ -16,10 +16,10 @@ import {
 } from "../testing/forgotten-transaction.ts";
 
 const hourMs = 3_600_000;
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 
 before(async () => {
-  running = await startConsoleNode({ topics: { orders: 2, hung: 1 }, properties: noTransactionVerificationConfig });
+  running = await startConsoleTestNode({ topics: { orders: 2, hung: 1 }, properties: noTransactionVerificationConfig });
 });
 
 after(() => running?.[Symbol.asyncDispose]());

@@ -9,7 +9,7 @@ interface Sample {
   readonly counters: ReadonlyMap<string, number>;
 }
 
-export class EdgeRates {
+export class DataFlowRateTracker {
   #samples: Sample[] = [];
 
   /** Returns the rates per second. A counter has none if it is new, or if it was reset. */

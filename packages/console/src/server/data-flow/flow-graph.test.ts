@@ -1,11 +1,11 @@
 /** The selection of a part of the data flow, and the rates of its edges. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { EdgeRates } from "./edge-rates.ts";
-import { type FlowGraph, selectLineageSubgraph } from "./flow-graph.ts";
+import { DataFlowRateTracker } from "./edge-rates.ts";
+import { type DataFlowGraph, selectLineageSubgraph } from "./flow-graph.ts";
 
 /** Each pair of letters is an edge. */
-function graphOf(pairs: string): FlowGraph {
+function graphOf(pairs: string): DataFlowGraph {
   return {
     nodes: Array.from(new Set(pairs.replaceAll(" ", "")), (id) => ({ id, kind: "topic", name: id, problem: null })),
     edges: pairs.split(" ").map(([from = "", to = ""]) => ({ from, to, lag: null, recordsPerSecond: null })),
@@ -38,7 +38,7 @@ test("in the data flow graph, a large lineage displaces no failed node", () => {
 });
 
 test("in the data flow graph, an edge's rate covers the last minute, and is unknown for a new or reset counter", () => {
-  const rates = new EdgeRates();
+  const rates = new DataFlowRateTracker();
   const rateAt = (seconds: number, count: number) => rates.add(seconds * 1000, new Map([["edge", count]])).get("edge");
   assert.deepEqual(
     [rateAt(0, 100), rateAt(10, 200), rateAt(20, 200), rateAt(70, 200), rateAt(75, 0), rateAt(80, 10), rateAt(500, 20)],

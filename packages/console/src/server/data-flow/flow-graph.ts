@@ -1,24 +1,24 @@
 /** The data flow of a cluster as a directed graph, and the selection of a part that fits into a picture. */
 
-export type FlowNodeKind = "connector" | "topic" | "query" | "application" | "group" | "table";
+export type DataFlowNodeKind = "connector" | "topic" | "query" | "application" | "group" | "table";
 
-export interface FlowProblem {
+export interface DataFlowNodeProblem {
   readonly severity: "failure" | "warning";
   /** One or two words, such as "Failed". */
   readonly label: string;
   readonly reason: string;
 }
 
-export interface FlowNode {
+export interface DataFlowNode {
   /** The kind and the name, such as `topic:orders`. A table has the name of its topic here. */
   readonly id: string;
-  readonly kind: FlowNodeKind;
+  readonly kind: DataFlowNodeKind;
   readonly name: string;
-  readonly problem: FlowProblem | null;
+  readonly problem: DataFlowNodeProblem | null;
 }
 
 /** Records move from one node to the other. One of them is a topic. */
-export interface FlowEdge {
+export interface DataFlowEdge {
   readonly from: string;
   readonly to: string;
   /** Null until it is measured, and for a topic with several writers. */
@@ -27,22 +27,23 @@ export interface FlowEdge {
   readonly lag: number | null;
 }
 
-export interface FlowGraph {
-  readonly nodes: readonly FlowNode[];
-  readonly edges: readonly FlowEdge[];
+export interface DataFlowGraph {
+  readonly nodes: readonly DataFlowNode[];
+  readonly edges: readonly DataFlowEdge[];
 }
 
-export interface FlowSubgraph extends FlowGraph {
+export interface DataFlowSubgraph extends DataFlowGraph {
   /** The number of nodes that belong to the part, including those beyond the limit. */
   readonly total: number;
 }
 
-export const flowNodeId = (kind: FlowNodeKind, name: string): string => `${kind}:${name}`;
+export const flowNodeId = (kind: DataFlowNodeKind, name: string): string => `${kind}:${name}`;
 
-const severityOf = ({ problem }: FlowNode): number => (problem === null ? 0 : problem.severity === "failure" ? 2 : 1);
+const severityOf = ({ problem }: DataFlowNode): number =>
+  problem === null ? 0 : problem.severity === "failure" ? 2 : 1;
 
 /** Failures first, then by name. */
-export function compareFlowNodesBySeverity(a: FlowNode, b: FlowNode): number {
+export function compareFlowNodesBySeverity(a: DataFlowNode, b: DataFlowNode): number {
   return severityOf(b) - severityOf(a) || (a.name === b.name ? 0 : a.name < b.name ? -1 : 1);
 }
 
@@ -51,10 +52,10 @@ export function compareFlowNodesBySeverity(a: FlowNode, b: FlowNode): number {
  * out, because one group that reads all topics would connect everything. Earlier seeds and nearer nodes have priority.
  */
 export function selectLineageSubgraph(
-  { nodes, edges }: FlowGraph,
+  { nodes, edges }: DataFlowGraph,
   seeds: readonly string[],
   nodesMax: number,
-): FlowSubgraph {
+): DataFlowSubgraph {
   const directions = [
     { edgesOf: Map.groupBy(edges, ({ to }) => to), end: "from", visited: new Set<string>() },
     { edgesOf: Map.groupBy(edges, ({ from }) => from), end: "to", visited: new Set<string>() },

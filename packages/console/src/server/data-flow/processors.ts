@@ -1,11 +1,11 @@
 /** Describes connectors, queries, groups and tables in the same way: a node with the topics that it reads and writes. */
 import type { ConnectorSummary, TableSummary } from "../context.ts";
 import type { PersistentQuerySummary } from "../sql-server.ts";
-import { type FlowNode, type FlowNodeKind, type FlowProblem, flowNodeId } from "./flow-graph.ts";
-import type { GroupWithTopics, TopicProgress } from "./read-groups.ts";
+import { type DataFlowNode, type DataFlowNodeKind, type DataFlowNodeProblem, flowNodeId } from "./flow-graph.ts";
+import type { GroupTopicProgress, GroupWithTopics } from "./read-groups.ts";
 
-export interface FlowProcessor extends FlowNode {
-  readonly inputs: ReadonlyMap<string, TopicProgress>;
+export interface DataFlowProcessor extends DataFlowNode {
+  readonly inputs: ReadonlyMap<string, GroupTopicProgress>;
   readonly outputs: readonly string[];
   /** The lag of a source connector behind its system, in records. */
   readonly outputLag?: number | null | undefined;
@@ -20,28 +20,28 @@ export interface ClusterWorkloads {
   readonly topics: readonly string[];
 }
 
-const unknown: TopicProgress = { position: null, lag: null };
+const unknown: GroupTopicProgress = { position: null, lag: null };
 /** Reasons may be stack traces. The node's own page has all of it. */
 const reasonLengthMax = 500;
 const streamsTopicSuffix = /-(?:changelog|repartition)$/;
 
-function nodeOf(kind: FlowNodeKind, name: string, problem: FlowProblem | null): FlowNode {
+function nodeOf(kind: DataFlowNodeKind, name: string, problem: DataFlowNodeProblem | null): DataFlowNode {
   return { id: flowNodeId(kind, name), kind, name, problem };
 }
 
-function problemOf(severity: FlowProblem["severity"], label: string, reason: string): FlowProblem {
+function problemOf(severity: DataFlowNodeProblem["severity"], label: string, reason: string): DataFlowNodeProblem {
   const [line = ""] = reason.split("\n");
   return { severity, label, reason: line.length > reasonLengthMax ? `${line.slice(0, reasonLengthMax)}…` : line };
 }
 
 /** The group of a connector or a query is not a node of its own. */
-export function buildFlowProcessors({
+export function buildDataFlowProcessors({
   connectors,
   queries,
   tables,
   groups,
   topics,
-}: ClusterWorkloads): FlowProcessor[] {
+}: ClusterWorkloads): DataFlowProcessor[] {
   const groupsById = new Map(groups.map((group) => [group.groupId, group]));
   const inputsOf = (groupId: string | null, names: readonly string[], lag: number | null | undefined) => {
     const read = groupId === null ? undefined : groupsById.get(groupId)?.topics;
@@ -52,7 +52,7 @@ export function buildFlowProcessors({
   const owned = new Set([...connectors, ...queries].map(({ groupId }) => groupId));
   const streamsTopics = topics.filter((topic) => streamsTopicSuffix.test(topic));
   return [
-    ...connectors.map((connector): FlowProcessor => {
+    ...connectors.map((connector): DataFlowProcessor => {
       const { name, type, topics: own, deadLetterTopic, groupId, progress } = connector;
       const node = nodeOf("connector", name, connectorProblem(connector));
       if (type !== "sink") return { ...node, inputs: new Map(), outputs: own, outputLag: progress?.behindRecords };
@@ -86,7 +86,7 @@ export function isStreamsInternalTopic(applicationId: string, topic: string): bo
   return topic.startsWith(`${applicationId}-`) && streamsTopicSuffix.test(topic);
 }
 
-function connectorProblem({ state, reasons, isStalled }: ConnectorSummary): FlowProblem | null {
+function connectorProblem({ state, reasons, isStalled }: ConnectorSummary): DataFlowNodeProblem | null {
   const [reason = ""] = reasons;
   if (state === "FAILED") return problemOf("failure", "Failed", reason);
   if (state === "RESTARTING") return problemOf("failure", "Retrying", reason);
@@ -96,18 +96,18 @@ function connectorProblem({ state, reasons, isStalled }: ConnectorSummary): Flow
   return isStalled ? problemOf("warning", "Behind", "Records have been waiting for its target system.") : null;
 }
 
-function queryProblem({ state, failure, rowErrors: [newest] }: PersistentQuerySummary): FlowProblem | null {
+function queryProblem({ state, failure, rowErrors: [newest] }: PersistentQuerySummary): DataFlowNodeProblem | null {
   if (state === "ERROR") return problemOf("failure", "Failed", failure ?? "");
   if (state === "PAUSED") return problemOf("warning", "Paused", "It processes nothing until it is resumed.");
   return newest === undefined ? null : problemOf("warning", "Row errors", newest.message);
 }
 
-function tableProblem({ problem, warnings: [warning] = [] }: TableSummary): FlowProblem | null {
+function tableProblem({ problem, warnings: [warning] = [] }: TableSummary): DataFlowNodeProblem | null {
   if (problem !== null) return problemOf("failure", "Problem", problem);
   return warning === undefined ? null : problemOf("warning", "Warning", warning);
 }
 
-function groupProblem({ hasMembers, topics }: GroupWithTopics): FlowProblem | null {
+function groupProblem({ hasMembers, topics }: GroupWithTopics): DataFlowNodeProblem | null {
   const isUnread = !hasMembers && [...topics.values()].some(({ lag }) => (lag ?? 0) > 0);
   return isUnread ? problemOf("warning", "No members", "Records are waiting, and no consumer reads them.") : null;
 }

@@ -6,17 +6,17 @@
 import type { Admin } from "@samsa/client";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf, httpStatusForError } from "../failure.ts";
-import { shareRecentResult } from "../platform/shared-reading.ts";
+import { cacheRecentResult } from "../platform/shared-reading.ts";
 import { visibleTables } from "../platform/visible-tables.ts";
 import { isInternalTopic } from "../topics/internal-topics.ts";
-import { EdgeRates } from "./edge-rates.ts";
-import { type FlowGraph, type FlowNode, flowNodeId } from "./flow-graph.ts";
-import { buildFlowProcessors, type FlowProcessor, isStreamsInternalTopic } from "./processors.ts";
+import { DataFlowRateTracker } from "./edge-rates.ts";
+import { type DataFlowGraph, type DataFlowNode, flowNodeId } from "./flow-graph.ts";
+import { buildDataFlowProcessors, type DataFlowProcessor, isStreamsInternalTopic } from "./processors.ts";
 import { readApplicationOutputs, readGroups } from "./read-groups.ts";
 
 type Topic = Awaited<ReturnType<Admin["topics"]["list"]>>[number];
 
-export interface ClusterFlow extends FlowGraph {
+export interface ClusterDataFlow extends DataFlowGraph {
   /** Why parts may be missing. */
   readonly missing: readonly string[];
 }
@@ -29,13 +29,13 @@ interface CountedEdge {
   readonly counter: number | null;
 }
 
-const ratesOfLogins = new WeakMap<ConsoleContext, EdgeRates>();
+const ratesOfLogins = new WeakMap<ConsoleContext, DataFlowRateTracker>();
 
-export const readClusterFlow = shareRecentResult(async (context): Promise<ClusterFlow> => {
+export const readClusterDataFlow = cacheRecentResult(async (context): Promise<ClusterDataFlow> => {
   const missing = new Set<string>();
   const { topics, processors } = await readProcessors(context, (reason) => missing.add(reason));
   const edges = await edgesOf(context.admin, topics, processors);
-  const rates = ratesOfLogins.get(context) ?? new EdgeRates();
+  const rates = ratesOfLogins.get(context) ?? new DataFlowRateTracker();
   ratesOfLogins.set(context, rates);
   const keyOf = ({ from, to }: CountedEdge) => `${from} ${to}`;
   const counters = edges.flatMap((edge) => (edge.counter === null ? [] : [[keyOf(edge), edge.counter] as const]));
@@ -69,7 +69,13 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
     optional("queries", sql?.queries()),
     optional("tables", visibleTables(context)),
   ]);
-  const processors = buildFlowProcessors({ groups, connectors, queries, tables, topics: all.map(({ name }) => name) });
+  const processors = buildDataFlowProcessors({
+    groups,
+    connectors,
+    queries,
+    tables,
+    topics: all.map(({ name }) => name),
+  });
   const applications = processors.filter(({ kind }) => kind === "application").map(({ name }) => name);
   const topics = all.filter(
     (topic) => !isInternalTopic(topic) && !applications.some((id) => isStreamsInternalTopic(id, topic.name)),
@@ -86,7 +92,7 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
 async function edgesOf(
   admin: Admin,
   topics: readonly Topic[],
-  processors: readonly FlowProcessor[],
+  processors: readonly DataFlowProcessor[],
 ): Promise<CountedEdge[]> {
   const visible = new Set(topics.map(({ name }) => name));
   const writers = Map.groupBy(
@@ -133,7 +139,7 @@ async function endOffsetSums(admin: Admin, topics: readonly Topic[]): Promise<Re
   return sums;
 }
 
-function topicNode({ name, partitions }: Topic): FlowNode {
+function topicNode({ name, partitions }: Topic): DataFlowNode {
   const offline = partitions.filter(({ leader }) => leader < 0).length;
   const reason = `Partitions without a leader: ${offline} of ${partitions.length}.`;
   const problem = offline === 0 ? null : ({ severity: "failure", label: "Offline", reason } as const);

@@ -1,7 +1,7 @@
 /** The topics that each group reads, with its lag, and those that streams applications write. */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import { errorMessageOf, httpStatusForError } from "../failure.ts";
-import { describeAnyGroup } from "../groups/describe-any-group.ts";
+import { describeGroupOfAnyType } from "../groups/describe-any-group.ts";
 import { fetchShareGroupPositions } from "../groups/group-positions.ts";
 
 /** Groups with members come first. */
@@ -9,7 +9,7 @@ const groupsMax = 5000;
 /** Share groups, and groups without committed offsets, need requests of their own. */
 const singleGroupsMax = 100;
 
-export interface TopicProgress {
+export interface GroupTopicProgress {
   /** The sum of the committed offsets. */
   readonly position: number | null;
   readonly lag: number | null;
@@ -19,7 +19,7 @@ export interface GroupWithTopics {
   readonly groupId: string;
   readonly isStreamsGroup: boolean;
   readonly hasMembers: boolean;
-  readonly topics: ReadonlyMap<string, TopicProgress>;
+  readonly topics: ReadonlyMap<string, GroupTopicProgress>;
 }
 
 interface Position extends TopicPartition {
@@ -61,11 +61,11 @@ export async function readGroups(admin: Admin, notify: (reason: string) => void)
 }
 
 async function positionsOfMembers(admin: Admin, groupId: string, isShared: boolean): Promise<readonly Position[]> {
-  const assigned = (await describeAnyGroup(admin, groupId)).members.flatMap(({ partitions }) => partitions);
+  const assigned = (await describeGroupOfAnyType(admin, groupId)).members.flatMap(({ partitions }) => partitions);
   return isShared ? fetchShareGroupPositions(admin, groupId, assigned) : assigned;
 }
 
-function progressByTopic(positions: readonly Position[]): ReadonlyMap<string, TopicProgress> {
+function progressByTopic(positions: readonly Position[]): ReadonlyMap<string, GroupTopicProgress> {
   const sum = (values: readonly (number | null | undefined)[]) =>
     values.reduce<number | null>((total, value) => (value == null ? total : (total ?? 0) + value), null);
   return new Map(

@@ -4,17 +4,17 @@ import { type Admin, KafkaError } from "@samsa/client";
 type Described = Awaited<ReturnType<Admin["groups"]["describe"]>>[number];
 type OtherGroup = Omit<Exclude<Described, { readonly error: KafkaError }>, "error">;
 
-export type AnyGroup = Omit<OtherGroup, "type"> & { readonly type: OtherGroup["type"] | "share" };
+export type GroupDescriptionOfAnyType = Omit<OtherGroup, "type"> & { readonly type: OtherGroup["type"] | "share" };
 
 /** Rejects with GROUP_ID_NOT_FOUND if there is no such group. */
-export async function describeAnyGroup(admin: Admin, groupId: string): Promise<AnyGroup> {
+export async function describeGroupOfAnyType(admin: Admin, groupId: string): Promise<GroupDescriptionOfAnyType> {
   const [described] = await admin.groups.describe([groupId]);
   if (described !== undefined && described.error === undefined) return described;
   return (await describeShareGroup(admin, groupId)) ?? Promise.reject(described?.error);
 }
 
 /** Returns undefined if there is no such share group, or if the brokers do not support them. */
-async function describeShareGroup(admin: Admin, groupId: string): Promise<AnyGroup | undefined> {
+async function describeShareGroup(admin: Admin, groupId: string): Promise<GroupDescriptionOfAnyType | undefined> {
   const [described] = await admin.shareGroups.describe([groupId]);
   if (described === undefined || isShareGroupNotFoundError(described.error)) return undefined;
   if (described.error !== undefined) throw described.error;

@@ -11,12 +11,12 @@ import { planReset } from "../operations/plan-reset.ts";
 import { readGroupLags } from "../operations/read-group-lags.ts";
 import { removeGroupMember } from "../operations/remove-group-member.ts";
 import { resetGroup } from "../operations/reset-group.ts";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 
 before(async () => {
-  running = await startConsoleNode({ topics: { orders: 2 } });
+  running = await startConsoleTestNode({ topics: { orders: 2 } });
   const producer = running.context.kafka.producer();
   for (let index = 0; index < 10; index++) producer.send("orders", { value: `${index}`, partition: index < 7 ? 0 : 1 });
   await producer.flush();

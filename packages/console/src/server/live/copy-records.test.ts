@@ -1,17 +1,17 @@
 /** Copies records between topics of a real node. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { partitionOfKey } from "@samsa/client/internals";
+import { murmur2PartitionForKey } from "@samsa/client/internals";
 import { readRecords } from "../operations/read-records.ts";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 import { collectFeedStates } from "../testing/follow-feed.ts";
 import { copyRecords } from "./copy-records.ts";
 
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 
 before(async () => {
   const topics = { dead: 2, orders: 3, small: 1, again: 2 };
-  running = await startConsoleNode({ topics, properties: { "log.message.timestamp.type": "CreateTime" } });
+  running = await startConsoleTestNode({ topics, properties: { "log.message.timestamp.type": "CreateTime" } });
   const producer = running.context.kafka.producer();
   for (let index = 0; index < 3000; index++)
     producer.send("dead", {
@@ -48,7 +48,7 @@ test("search matches are copied to another topic, partitioned by key, with heade
   const copies = await recordsOf("orders", 3);
   assert.equal(copies.length, 1000);
   for (const { partition, key, index, headers, timestamp } of copies) {
-    assert.equal(partition, partitionOfKey(Buffer.from(key), 3));
+    assert.equal(partition, murmur2PartitionForKey(Buffer.from(key), 3));
     assert.equal(key, `customer-${index % 7}`);
     assert.deepEqual(
       headers.map(({ name, value }) => [name, value?.size]),

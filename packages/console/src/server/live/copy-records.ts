@@ -7,7 +7,7 @@ import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
 import { defineLiveFeed } from "../operation.ts";
 import { fetchPartitionIds } from "../records/partitions-of.ts";
-import { peekNextSource, type RecordWithPartition } from "../records/read-page.ts";
+import { findSourceWithNextRecord, type RecordWithPartition } from "../records/read-page.ts";
 import { openSelectedRecords, recordSelectionSchema } from "../selection/selected-records.ts";
 import { produceRecordCopies } from "../selection/write-copies.ts";
 
@@ -64,7 +64,7 @@ export const copyRecords = defineLiveFeed({
     try {
       let together: RecordWithPartition[] = [];
       while (!signal.aborted) {
-        const source = await peekNextSource(sources, "newer");
+        const source = await findSourceWithNextRecord(sources, "newer");
         if (source?.head === undefined) break;
         together.push({ partition: source.partition, record: source.head });
         source.take();

@@ -1,16 +1,16 @@
 /** Finds the newest record with a key on a real node. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { partitionOfKey } from "@samsa/client/internals";
+import { murmur2PartitionForKey } from "@samsa/client/internals";
 import type { RecordDto } from "../records/to-record-dto.ts";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 import { collectFeedStates } from "../testing/follow-feed.ts";
 import { findByKey } from "./find-by-key.ts";
 
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 
 before(async () => {
-  running = await startConsoleNode({ topics: { keyed: 4 } });
+  running = await startConsoleTestNode({ topics: { keyed: 4 } });
 });
 
 after(() => running?.[Symbol.asyncDispose]());
@@ -37,7 +37,7 @@ test("the console's search by key finds the newest record with that key", async 
 test("the console's search by key finds a key that another partitioner wrote to other partitions", async () => {
   const producer = running.context.kafka.producer();
   const key = "moved";
-  const own = partitionOfKey(Buffer.from(key), 4);
+  const own = murmur2PartitionForKey(Buffer.from(key), 4);
   const [newer = 0, older = 0] = [0, 1, 2, 3].filter((partition) => partition !== own);
   await producer.send("keyed", { key, value: "newer", partition: newer, timestamp: 2000 });
   await producer.send("keyed", { key, value: "older", partition: older, timestamp: 1000 });

@@ -5,7 +5,7 @@ import { isolationSchema } from "../operations/read-records.ts";
 import { findNewestRecordByKey } from "../records/newest-with-key.ts";
 import { fetchPartitionIds } from "../records/partitions-of.ts";
 import { prefetchRecordSchemas } from "../records/record-schemas.ts";
-import { TimeSlicer } from "../records/time-slicer.ts";
+import { EventLoopYielder } from "../records/time-slicer.ts";
 import { type RecordDto, toRecordDto } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
 
@@ -31,7 +31,7 @@ export const findByKey = defineLiveFeed({
       reader: new TopicReader(context, { topic, isolation, signal }),
       key: Buffer.from(key, "base64"),
       partitions: await fetchPartitionIds(context, topic),
-      turns: new TimeSlicer(context.clock),
+      turns: new EventLoopYielder(context.clock),
       progress: (searched, total) => {
         state = { ...state, searched, total };
         push(state);

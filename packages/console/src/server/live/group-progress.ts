@@ -4,7 +4,7 @@ import { Deadline } from "@samsa/client/internals";
 import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf } from "../failure.ts";
-import { type AnyGroup, describeAnyGroup } from "../groups/describe-any-group.ts";
+import { describeGroupOfAnyType, type GroupDescriptionOfAnyType } from "../groups/describe-any-group.ts";
 import { fetchGroupPositions, fetchShareGroupPositions, type GroupPosition } from "../groups/group-positions.ts";
 import { type ConsumeAndProduceRates, forecastLag, GroupOffsetTrends, type LagForecast } from "../groups/rates.ts";
 import { RecordAgeCache } from "../groups/record-ages.ts";
@@ -24,7 +24,7 @@ export interface PartitionProgress extends GroupPosition {
 
 export interface GroupProgress {
   /** Null if the coordinator does not respond; `trouble` has the reason. */
-  readonly group: AnyGroup | null;
+  readonly group: GroupDescriptionOfAnyType | null;
   readonly partitions: readonly PartitionProgress[];
   /** The rates over all partitions together; null until there is enough data. */
   readonly rates: ConsumeAndProduceRates | null;
@@ -42,7 +42,7 @@ export const groupProgress = defineLiveFeed({
     const rates = new GroupOffsetTrends();
     const waiting = new RecordAgeCache(admin, clock);
     const look = async (): Promise<GroupProgress> => {
-      const group = await describeAnyGroup(admin, name);
+      const group = await describeGroupOfAnyType(admin, name);
       const read = group.members.flatMap(({ partitions }) => partitions);
       const isShared = group.type === "share";
       const positions = await (isShared ? fetchShareGroupPositions : fetchGroupPositions)(admin, name, read);

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { RecordOrigin } from "@samsa/client";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 import { collectFeedStates } from "../testing/follow-feed.ts";
 import { type RecordSearchState, search } from "./search.ts";
 
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 
 before(async () => {
-  running = await startConsoleNode({
+  running = await startConsoleTestNode({
     topics: { words: 2, codecs: 1, many: 1, aborted: 1, large: 1, schemas: 1, numbers: 1 },
   });
 });

@@ -6,7 +6,7 @@ import type { RawRecord } from "@samsa/client/internals";
 import { Type } from "typebox";
 import { defineLiveFeed } from "../operation.ts";
 import { isolationSchema } from "../operations/read-records.ts";
-import { TimeSlicer } from "../records/time-slicer.ts";
+import { EventLoopYielder } from "../records/time-slicer.ts";
 import {
   type PartitionPosition,
   partitionPositionSchema,
@@ -49,7 +49,7 @@ export const search = defineLiveFeed({
   async run(context, input, push: (state: RecordSearchState) => void, signal) {
     const numberFallback = { isUsed: false };
     const query = { ...compileSearchQuery(input, context), numberFallback };
-    const turns = new TimeSlicer(context.clock);
+    const turns = new EventLoopYielder(context.clock);
     const reader = new TopicReader(context, { ...input, signal });
     const keep = (partition: number, record: RawRecord) => toRecordDto(partition, record, context.schemas);
     const matches = await searchNewestFirst(reader, input, { query, countMax: foundMax, turns, keep });

@@ -1,14 +1,14 @@
 /** Follows the records of a real node. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 import { collectFeedStates } from "../testing/follow-feed.ts";
 import { tail } from "./tail.ts";
 
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 
 before(async () => {
-  running = await startConsoleNode({ topics: { live: 2, fast: 1 } });
+  running = await startConsoleTestNode({ topics: { live: 2, fast: 1 } });
 });
 
 after(() => running?.[Symbol.asyncDispose]());

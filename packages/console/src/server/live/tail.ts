@@ -2,12 +2,12 @@
 import { Type } from "typebox";
 import { defineLiveFeed } from "../operation.ts";
 import { isolationSchema } from "../operations/read-records.ts";
-import { followRecords, mergeNewRecords, type NewRecords } from "../records/live-records.ts";
+import { followRecords, mergeTailedRecords, type TailedRecords } from "../records/live-records.ts";
 import { partitionPositionSchema } from "../records/to-record-dto.ts";
 
 export const tail = defineLiveFeed({
   input: Type.Object({ topic: Type.String(), from: Type.Array(partitionPositionSchema), isolation: isolationSchema }),
-  run: (context, input, push: (state: NewRecords) => void, signal) =>
+  run: (context, input, push: (state: TailedRecords) => void, signal) =>
     followRecords(context, { ...input, signal }, push),
-  join: mergeNewRecords,
+  join: mergeTailedRecords,
 });

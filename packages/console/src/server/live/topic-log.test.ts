@@ -6,14 +6,14 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { offsetsAtTime } from "../operations/offsets-at-time.ts";
 import { topicTimes } from "../operations/topic-times.ts";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 import { collectFeedStates } from "../testing/follow-feed.ts";
 import { type TopicLog, topicLog } from "./topic-log.ts";
 
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 
 before(async () => {
-  running = await startConsoleNode({ topics: { orders: 2, crowded: 1, empty: 1, queued: 1 } });
+  running = await startConsoleTestNode({ topics: { orders: 2, crowded: 1, empty: 1, queued: 1 } });
   const producer = running.context.kafka.producer();
   for (let index = 0; index < 30; index++)
     producer.send("orders", { value: `${index}`, partition: index < 20 ? 0 : 1, timestamp: 1000 + index });
@@ -79,7 +79,7 @@ test("a topic page's live data covers a thousand groups with few requests", asyn
 });
 
 test("while no broker responds, the topic page keeps its data and gets the reason", async () => {
-  await using other = await startConsoleNode({ topics: { kept: 1 } });
+  await using other = await startConsoleTestNode({ topics: { kept: 1 } });
   let stopping: Promise<void> | undefined;
   const states = await collectFeedStates(topicLog, other.context, { topic: "kept" }, ({ trouble }) => {
     stopping ??= other.node.stop();
@@ -120,7 +120,7 @@ test("a tiered topic page's live data distinguishes local and remote offsets", a
     "log.retention.check.interval.ms": "100",
   };
   try {
-    await using tiered = await startConsoleNode({ properties });
+    await using tiered = await startConsoleTestNode({ properties });
     const { kafka, admin } = tiered.context;
     const configs = {
       ...{ "remote.storage.enable": "true", "retention.ms": "-1" },

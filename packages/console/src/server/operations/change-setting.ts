@@ -2,7 +2,7 @@
 import { Type } from "typebox";
 import { collectItemErrors } from "../item-errors.ts";
 import { defineApiOperation } from "../operation.ts";
-import { configPermissions, configResourceSchema } from "../topics/config-input.ts";
+import { configResourceSchema, requiredConfigPermissions } from "../topics/config-input.ts";
 
 export const changeSetting = defineApiOperation({
   access: "write",
@@ -12,7 +12,7 @@ export const changeSetting = defineApiOperation({
     /** Null resets the setting. */
     value: Type.Union([Type.String(), Type.Null()]),
   }),
-  needs: (resource) => configPermissions(resource, "AlterConfigs"),
+  needs: (resource) => requiredConfigPermissions(resource, "AlterConfigs"),
   handle: async ({ admin }, { type, name, setting, value }) =>
     collectItemErrors(
       await admin.configs.alter([

@@ -1,13 +1,13 @@
 /** All settings of a topic, a broker or a group, with their values, sources and descriptions. */
 import { Type } from "typebox";
 import { defineApiOperation } from "../operation.ts";
-import { configPermissions, configResourceSchema } from "../topics/config-input.ts";
+import { configResourceSchema, requiredConfigPermissions } from "../topics/config-input.ts";
 import { htmlToPlainText } from "../topics/plain-text.ts";
 
 export const describeSettings = defineApiOperation({
   access: "read",
   input: Type.Object(configResourceSchema),
-  needs: (resource) => configPermissions(resource, "DescribeConfigs"),
+  needs: (resource) => requiredConfigPermissions(resource, "DescribeConfigs"),
   async handle({ admin }, resource) {
     const [described] = await admin.configs.describe([resource], { documentation: true });
     if (described?.error !== undefined) throw described.error;

@@ -2,12 +2,12 @@
 import { Type } from "typebox";
 import { defineApiOperation } from "../operation.ts";
 import { topicsOfSubjects } from "../platform/subject-topics.ts";
-import { requireRegistry, subjectPermissionsOf } from "../schema-registry.ts";
+import { requiredSubjectPermissions, requireRegistry } from "../schema-registry.ts";
 
 export const describeSubject = defineApiOperation({
   access: "read",
   input: Type.Object({ subject: Type.String({ minLength: 1 }) }),
-  needs: ({ subject }) => subjectPermissionsOf("Describe", subject),
+  needs: ({ subject }) => requiredSubjectPermissions("Describe", subject),
   async handle(context, { subject }) {
     const registry = requireRegistry(context);
     const [versions, compatibility, topics] = await Promise.all([

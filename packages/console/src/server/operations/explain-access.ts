@@ -1,6 +1,6 @@
 /** Whether a user may do something, and what decides it: a rule, or a setting of the brokers. */
 import { KafkaError } from "@samsa/client";
-import { type AccessExplanation, explainAccess as decide, resourcesForAccessQuery } from "@samsa/metadata/acls";
+import { type AccessExplanation, aclResourcesForAccessQuery, explainAccess as decide } from "@samsa/metadata/acls";
 import { Type } from "typebox";
 import { allowsEveryoneWithoutAcl } from "../access/allows-everyone-without-acl.ts";
 import { aclOperationSchema, aclResourceSchema, principalSchema } from "../access/rule-input.ts";
@@ -28,7 +28,7 @@ export const explainAccess = defineApiOperation({
     const none = { rule: null, elsewhere: [] };
     try {
       const lists = await Promise.all(
-        resourcesForAccessQuery(question).map((each) => admin.acls.list({ ...each, patternType: "MATCH" })),
+        aclResourcesForAccessQuery(question).map((each) => admin.acls.list({ ...each, patternType: "MATCH" })),
       );
       const { isAllowed, rule, elsewhere } = decide(lists.flat(), question);
       if (isAllowed === null) return { isAllowed: await allowsEveryoneWithoutAcl(admin), because: "no-rule", ...none };

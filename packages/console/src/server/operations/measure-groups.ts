@@ -1,6 +1,6 @@
 /** The members and the lag of the groups that are visible on the page. */
 import { Type } from "typebox";
-import { describeAnyGroup } from "../groups/describe-any-group.ts";
+import { describeGroupOfAnyType } from "../groups/describe-any-group.ts";
 import { fetchGroupLag, type GroupLag } from "../groups/group-lag.ts";
 import { defineApiOperation } from "../operation.ts";
 
@@ -19,7 +19,7 @@ export const measureGroups = defineApiOperation({
     return Promise.all(
       groups.map(async (name) => {
         const [members, lag] = await Promise.all([
-          describeAnyGroup(admin, name).then(
+          describeGroupOfAnyType(admin, name).then(
             (group) => group.members.length,
             () => null,
           ),

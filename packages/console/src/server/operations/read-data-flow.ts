@@ -1,7 +1,7 @@
 /** The part of the data flow for a picture: that of one node, that of a search, or everything that is connected. */
 import { Type } from "typebox";
 import { compareFlowNodesBySeverity, selectLineageSubgraph } from "../data-flow/flow-graph.ts";
-import { readClusterFlow } from "../data-flow/read-flow.ts";
+import { readClusterDataFlow } from "../data-flow/read-flow.ts";
 import { defineApiOperation } from "../operation.ts";
 
 /** A larger picture is neither legible nor laid out quickly. */
@@ -16,7 +16,7 @@ export const readDataFlow = defineApiOperation({
     find: Type.Optional(Type.String({ maxLength: 1000 })),
   }),
   async handle(context, { focus, find = "" }) {
-    const flow = await readClusterFlow(context);
+    const flow = await readClusterDataFlow(context);
     const words = find.toLowerCase().split(/\s+/).filter(Boolean);
     const connected = new Set(flow.edges.flatMap(({ from, to }) => [from, to]));
     const seeds = flow.nodes

@@ -5,13 +5,13 @@ import { balancerMoves } from "../cluster/balancer-moves.ts";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf, httpStatusForError } from "../failure.ts";
 import { defineApiOperation } from "../operation.ts";
-import { shareRecentResult } from "../platform/shared-reading.ts";
+import { cacheRecentResult } from "../platform/shared-reading.ts";
 import { visibleTables } from "../platform/visible-tables.ts";
 
 export const readHealth = defineApiOperation({
   access: "read",
   input: Type.Object({}),
-  handle: shareRecentResult(async (context) => {
+  handle: cacheRecentResult(async (context) => {
     const [state, workloads] = await Promise.all([readClusterState(context.kafka), readWorkloads(context)]);
     const all = checkHealth(state, workloads);
     // A user's missing permission is no problem of the cluster.

@@ -1,7 +1,7 @@
 /** What a topic, a connector, a query, a group or a table gets its data from, and what it passes it to. */
 import { Type } from "typebox";
 import { compareFlowNodesBySeverity, flowNodeId } from "../data-flow/flow-graph.ts";
-import { readClusterFlow } from "../data-flow/read-flow.ts";
+import { readClusterDataFlow } from "../data-flow/read-flow.ts";
 import { defineApiOperation } from "../operation.ts";
 
 /** The others are only counted. */
@@ -11,7 +11,7 @@ export const readNeighbours = defineApiOperation({
   access: "read",
   input: Type.Object({ kind: Type.Enum(["connector", "topic", "query", "group", "table"]), name: Type.String() }),
   async handle(context, { kind, name }) {
-    const { nodes, edges } = await readClusterFlow(context);
+    const { nodes, edges } = await readClusterDataFlow(context);
     // A streams application has the page of its group.
     const ids = [flowNodeId(kind, name), ...(kind === "group" ? [flowNodeId("application", name)] : [])];
     const id = nodes.find((node) => ids.includes(node.id))?.id ?? null;

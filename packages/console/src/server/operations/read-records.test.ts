@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { countConsumableRecords } from "../records/count-consumable-records.ts";
 import type { PartitionPosition, RecordDto } from "../records/to-record-dto.ts";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 import { findPositions } from "./find-positions.ts";
 import { readRecords } from "./read-records.ts";
 
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 
 before(async () => {
-  running = await startConsoleNode({
+  running = await startConsoleTestNode({
     topics: { orders: 3, kinds: 1, empty: 2, schemas: 1 },
     properties: { "log.cleaner.backoff.ms": "50" },
   });

@@ -1,7 +1,7 @@
 /** One version of a subject. */
 import { Type } from "typebox";
 import { defineApiOperation } from "../operation.ts";
-import { requireRegistry, subjectPermissionsOf } from "../schema-registry.ts";
+import { requiredSubjectPermissions, requireRegistry } from "../schema-registry.ts";
 
 export const readSchema = defineApiOperation({
   access: "read",
@@ -9,6 +9,6 @@ export const readSchema = defineApiOperation({
     subject: Type.String({ minLength: 1 }),
     version: Type.Union([Type.Integer({ minimum: 1 }), Type.Literal("latest")]),
   }),
-  needs: ({ subject }) => subjectPermissionsOf("Describe", subject),
+  needs: ({ subject }) => requiredSubjectPermissions("Describe", subject),
   handle: async (context, { subject, version }) => requireRegistry(context).read(subject, version),
 });

@@ -7,7 +7,7 @@ const reuseMs = { min: 1500, max: 30_000 };
 
 type Reading<Result> = (context: ConsoleContext) => Promise<Result>;
 
-export function shareRecentResult<Result>(read: Reading<Result>): Reading<Result> {
+export function cacheRecentResult<Result>(read: Reading<Result>): Reading<Result> {
   const latest = new WeakMap<ConsoleContext, { readonly result: Promise<Result>; untilMs: number }>();
   return (context) => {
     const { clock } = context;

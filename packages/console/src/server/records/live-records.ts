@@ -3,7 +3,7 @@
  * to the newest ones.
  */
 
-import type { PartitionState, RawRecord } from "@samsa/client/internals";
+import type { ConsumedPartitionState, RawRecord } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import type { ConsoleContext } from "../context.ts";
 import { prefetchRecordSchemas } from "./record-schemas.ts";
@@ -17,14 +17,14 @@ const bufferBytes = 16 * 1024 * 1024;
 const partitionBytes = 256 * 1024;
 const waitMsMax = 500;
 
-export interface NewRecords {
+export interface TailedRecords {
   readonly records: readonly RecordDto[];
   /** The number of offsets that were skipped because the log grows too fast. */
   readonly skipped: number;
 }
 
 /** Keeps the newest records of both. */
-export function mergeNewRecords(older: NewRecords, newer: NewRecords): NewRecords {
+export function mergeTailedRecords(older: TailedRecords, newer: TailedRecords): TailedRecords {
   const all = [...older.records, ...newer.records];
   const left = Math.max(0, all.length - liveRecordsMax);
   return { records: all.slice(left), skipped: older.skipped + newer.skipped + left };
@@ -38,14 +38,14 @@ export interface FollowRecordsOptions extends TopicReaderOptions {
 export async function followRecords(
   context: ConsoleContext,
   { from, ...options }: FollowRecordsOptions,
-  push: (state: NewRecords) => void,
+  push: (state: TailedRecords) => void,
 ): Promise<void> {
   const { topic, isolation = "read_committed", signal } = options;
   // Rejects immediately if the topic does not exist.
   const bounds = await new TopicReader(context, options).bounds(from.map(({ partition }) => partition));
   let arrived = Promise.withResolvers<void>();
   const failures: unknown[] = [];
-  const lost = new Set<PartitionState>();
+  const lost = new Set<ConsumedPartitionState>();
   const notice = (): void => arrived.resolve();
   const reader = context.kafka.partitionReader(
     { isolation, bufferBytes, partitionBytes, maxWaitMs: waitMsMax },
@@ -92,7 +92,7 @@ export async function followRecords(
 async function findAgain(
   context: ConsoleContext,
   options: TopicReaderOptions,
-  lost: Set<PartitionState>,
+  lost: Set<ConsumedPartitionState>,
 ): Promise<void> {
   if (lost.size === 0) return;
   const partitions = [...lost];
@@ -108,7 +108,7 @@ interface TakenRecord {
   readonly timeMs: number;
 }
 
-function takeNewest(states: readonly PartitionState[], isReadCommitted: boolean) {
+function takeNewest(states: readonly ConsumedPartitionState[], isReadCommitted: boolean) {
   const taken: TakenRecord[] = [];
   let skipped = 0;
   for (const state of states) {

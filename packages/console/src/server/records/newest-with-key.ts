@@ -4,10 +4,10 @@
  * The partition that the default partitioner chooses for the key is searched first, and the others only if the key is
  * not in it. With a custom partitioner, a newer record may be in another partition.
  */
-import { partitionOfKey, type RawRecord } from "@samsa/client/internals";
+import { murmur2PartitionForKey, type RawRecord } from "@samsa/client/internals";
 import { BackwardRecordSource } from "./backward-record-source.ts";
 import { fetchBytesPerPartition } from "./open-record-sources.ts";
-import type { TimeSlicer } from "./time-slicer.ts";
+import type { EventLoopYielder } from "./time-slicer.ts";
 import type { PartitionBounds, RecordReader } from "./topic-reader.ts";
 
 export interface FoundRecord {
@@ -19,7 +19,7 @@ export interface KeySearchOptions {
   readonly reader: RecordReader;
   readonly key: Buffer;
   readonly partitions: readonly number[];
-  readonly turns: TimeSlicer;
+  readonly turns: EventLoopYielder;
   /** Called occasionally with the number of offsets that were searched, and of all offsets. */
   readonly progress: (searched: number, total: number) => void;
 }
@@ -31,7 +31,7 @@ export async function findNewestRecordByKey(options: KeySearchOptions): Promise<
   const { reader, key, partitions, progress } = options;
   const bounds = await reader.bounds(partitions);
   const total = [...bounds.values()].reduce((sum, { start, end }) => sum + end - start, 0);
-  const own = partitionOfKey(key, partitions.length);
+  const own = murmur2PartitionForKey(key, partitions.length);
   let searched = 0;
   const searchOne = async (partition: number): Promise<FoundRecord | undefined> => {
     const { start, end } = bounds.get(partition) as PartitionBounds;

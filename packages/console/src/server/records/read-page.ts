@@ -13,7 +13,7 @@ export interface RecordWithPartition {
 }
 
 /** Returns the source with the next record, without removing it; undefined if all sources are at their end. */
-export async function peekNextSource(
+export async function findSourceWithNextRecord(
   sources: readonly RecordSource[],
   direction: PagingDirection,
 ): Promise<RecordSource | undefined> {
@@ -50,7 +50,7 @@ export async function readRecordPage(
   let isAtEnd = false;
   try {
     for (;;) {
-      const source = await peekNextSource(sources, direction);
+      const source = await findSourceWithNextRecord(sources, direction);
       const record = source?.head;
       isAtEnd = source === undefined;
       if (source === undefined || record === undefined || records.length === limit) break;

@@ -5,7 +5,7 @@
 import type { FastifyInstance } from "fastify";
 import type { ConsoleContext } from "../context.ts";
 import { httpStatusForError, toErrorDto } from "../failure.ts";
-import type { ContextResolver } from "../sign-in/access.ts";
+import type { ConsoleContextResolver } from "../sign-in/access.ts";
 import { findRecord } from "./find-record.ts";
 
 interface Address {
@@ -16,7 +16,7 @@ interface Address {
   readonly header?: string;
 }
 
-export function registerRecordDownloadRoutes(server: FastifyInstance, contextOf: ContextResolver): void {
+export function registerRecordDownloadRoutes(server: FastifyInstance, contextOf: ConsoleContextResolver): void {
   for (const path of ["/record/:topic/:partition/:offset/:part", "/record/:topic/:partition/:offset/:part/:header"])
     server.get<{ Params: Address }>(path, async (request, reply) => {
       const { params } = request;

@@ -1,6 +1,6 @@
 /** Keys and values that name a schema in a registry: the page shows and searches them as JSON. */
 import { KafkaError } from "@samsa/client";
-import { prepareDeserialization, type RawRecord, recordOriginOf } from "@samsa/client/internals";
+import { createRecordOrigin, prepareDeserialization, type RawRecord } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import type { ConsoleContext, SchemaDecodedValue, SchemaReader } from "../context.ts";
 
@@ -57,7 +57,7 @@ export async function prefetchRecordSchemas(
 }
 
 /** Lets a search continue without the schemas of keys and values that may be 64-bit integers. */
-export interface NumberFallback {
+export interface SchemalessNumberFallback {
   /** Whether some were searched as bytes because the registry has failed. The user must be told. */
   isUsed: boolean;
 }
@@ -68,7 +68,7 @@ const mayBeNumber = (bytes: Buffer): boolean => bytes.length === 8;
 export async function prefetchSearchSchemas(
   context: Pick<ConsoleContext, "schemas" | "clock">,
   records: readonly RawRecord[],
-  fallback: NumberFallback | undefined,
+  fallback: SchemalessNumberFallback | undefined,
 ): Promise<void> {
   if (fallback === undefined) return prefetchRecordSchemas(context, records, { isSearch: true });
   await prefetchRecordSchemas(context, records, { isSearch: true, isSelected: (bytes) => !mayBeNumber(bytes) });
@@ -85,7 +85,7 @@ export function decodeWithSchema(
   schemas: SchemaReader | undefined,
 ): SchemaDecodedValue | undefined {
   const bytes = record[part];
-  return bytes === null ? undefined : schemas?.read(bytes, recordOriginOf(schemas, part, record.headers));
+  return bytes === null ? undefined : schemas?.read(bytes, createRecordOrigin(schemas, part, record.headers));
 }
 
 /** Returns the record with JSON in place of what names a schema. */

@@ -3,7 +3,7 @@ import type { Clock } from "@samsa/env";
 
 const turnMsMax = 10;
 
-export class TimeSlicer {
+export class EventLoopYielder {
   readonly #clock: Clock;
   #beganMs: number;
 

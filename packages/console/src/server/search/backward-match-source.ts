@@ -2,27 +2,27 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { type BackwardReadChunk, readPartitionBackwards } from "../records/read-backwards.ts";
 import { findMatchesInBatches } from "./find-in-batches.ts";
-import type { MatchSourceOptions } from "./forward-match-source.ts";
+import type { SearchMatchSourceOptions } from "./forward-match-source.ts";
 
 export interface SearchMatch {
   readonly offset: number;
   readonly timestamp: number;
 }
 
-export interface BackwardMatchSourceOptions<Kept extends SearchMatch> extends MatchSourceOptions {
+export interface BackwardSearchSourceOptions<Kept extends SearchMatch> extends SearchMatchSourceOptions {
   /** What is kept of a match until it is taken. */
   readonly keep: (partition: number, record: RawRecord) => Kept;
   /** The search ends after this many matches in all partitions, so older ones need not be kept. */
   readonly countMax: number;
 }
 
-export class BackwardMatchSource<Kept extends SearchMatch> {
+export class BackwardSearchMatchSource<Kept extends SearchMatch> {
   readonly partition: number;
   /** All matches from here on were found. */
   searched: number;
   /** The approximate timestamp at that offset. */
   time = Number.POSITIVE_INFINITY;
-  readonly #options: BackwardMatchSourceOptions<Kept>;
+  readonly #options: BackwardSearchSourceOptions<Kept>;
   readonly #readings: AsyncGenerator<BackwardReadChunk>;
   #coming: Promise<IteratorResult<BackwardReadChunk>> | undefined;
   /** The matches in the current range, in log order. */
@@ -32,7 +32,7 @@ export class BackwardMatchSource<Kept extends SearchMatch> {
   /** The last one is taken next. */
   #ready: Kept[] = [];
 
-  constructor(options: BackwardMatchSourceOptions<Kept>) {
+  constructor(options: BackwardSearchSourceOptions<Kept>) {
     this.#options = options;
     this.partition = options.partition;
     this.searched = options.end;

@@ -19,7 +19,7 @@ import {
   visitRecords,
 } from "@samsa/protocol/records";
 import { decodeRecordToJson, prefetchRecordSchemas, prefetchSearchSchemas } from "../records/record-schemas.ts";
-import type { TimeSlicer } from "../records/time-slicer.ts";
+import type { EventLoopYielder } from "../records/time-slicer.ts";
 import type { FetchResult } from "../records/topic-reader.ts";
 import { decompressBatchRecords } from "./inflate-batch.ts";
 import type { SearchQuery, TextSearchQuery } from "./query.ts";
@@ -50,7 +50,7 @@ export async function findMatchesInBatches(
   { bytes, aborted, from: readFrom }: FetchResult,
   { partition, from, end }: SearchOffsetRange,
   query: SearchQuery,
-  turns: TimeSlicer,
+  turns: EventLoopYielder,
   found: (record: RawRecord) => void,
 ): Promise<void> {
   const take: Take = (record, readable = record) => {
@@ -75,7 +75,7 @@ async function findInBatch(
   batches: Buffer,
   { at, end }: BatchLocation,
   query: SearchQuery,
-  turns: TimeSlicer,
+  turns: EventLoopYielder,
   found: Take,
 ): Promise<void> {
   const stored = batches.subarray(at + recordBatchHeaderBytes, end);
@@ -127,7 +127,7 @@ function mayNameSchema(view: RecordView): boolean {
 }
 
 /** The windows overlap, so that a text across the boundary is found. */
-async function isSomewhereIn(bytes: Buffer, pattern: TextPattern, turns: TimeSlicer): Promise<boolean> {
+async function isSomewhereIn(bytes: Buffer, pattern: TextPattern, turns: EventLoopYielder): Promise<boolean> {
   for (let at = 0; at < bytes.length; at += windowBytes) {
     if (pattern.isIn(bytes, at, Math.min(bytes.length, at + windowBytes + pattern.bytesMax))) return true;
     if (turns.isOver) await turns.next();

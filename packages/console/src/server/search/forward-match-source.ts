@@ -4,12 +4,12 @@
  */
 import { nextFetchOffset, type RawRecord } from "@samsa/client/internals";
 import type { RecordSource } from "../records/record-source.ts";
-import type { TimeSlicer } from "../records/time-slicer.ts";
+import type { EventLoopYielder } from "../records/time-slicer.ts";
 import type { FetchResult, RecordReader } from "../records/topic-reader.ts";
 import { findMatchesInBatches } from "./find-in-batches.ts";
 import type { SearchQuery } from "./query.ts";
 
-export interface MatchSourceOptions {
+export interface SearchMatchSourceOptions {
   readonly reader: Pick<RecordReader, "read">;
   readonly partition: number;
   readonly from: number;
@@ -18,20 +18,20 @@ export interface MatchSourceOptions {
   readonly query: SearchQuery;
   /** The maximum size of a fetch. */
   readonly bytesMax: number;
-  readonly turns: TimeSlicer;
+  readonly turns: EventLoopYielder;
 }
 
-export class ForwardMatchSource implements RecordSource {
+export class ForwardSearchMatchSource implements RecordSource {
   readonly partition: number;
   position: number;
-  readonly #options: MatchSourceOptions;
+  readonly #options: SearchMatchSourceOptions;
   /** `#ready` has all matches from `position` up to here. */
   #searched: number;
   #coming: Promise<FetchResult | undefined> | undefined;
   #ready: RawRecord[] = [];
   #index = 0;
 
-  constructor(options: MatchSourceOptions) {
+  constructor(options: SearchMatchSourceOptions) {
     this.#options = options;
     this.partition = options.partition;
     this.position = options.from;

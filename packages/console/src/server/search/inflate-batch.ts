@@ -5,11 +5,11 @@
 import {
   type Compression,
   compression,
+  createDecompressionTask,
   createIncrementalDecompressor,
   decompress,
-  decompressTask,
 } from "@samsa/protocol/records";
-import type { TimeSlicer } from "../records/time-slicer.ts";
+import type { EventLoopYielder } from "../records/time-slicer.ts";
 
 /** A batch that decompresses to more is refused, as in consumers. */
 const inflatedBytesMax = 2 ** 30;
@@ -17,7 +17,11 @@ const inflatedBytesMax = 2 ** 30;
 const smallBytesMax = 16 * 1024;
 const stepBytes = 4 * 1024 * 1024;
 
-export async function decompressBatchRecords(codec: Compression, stored: Buffer, turns: TimeSlicer): Promise<Buffer> {
+export async function decompressBatchRecords(
+  codec: Compression,
+  stored: Buffer,
+  turns: EventLoopYielder,
+): Promise<Buffer> {
   if (codec === compression.NONE) return stored;
   if (stored.length <= smallBytesMax) return decompress(codec, stored, { bytesMax: inflatedBytesMax });
   if (codec === compression.GZIP || codec === compression.ZSTD) return inflateElsewhere(codec, stored);
@@ -32,7 +36,7 @@ export async function decompressBatchRecords(codec: Compression, stored: Buffer,
 
 function inflateElsewhere(codec: typeof compression.GZIP | typeof compression.ZSTD, stored: Buffer): Promise<Buffer> {
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
-  decompressTask(codec, stored, inflatedBytesMax).start((error, inflated) => {
+  createDecompressionTask(codec, stored, inflatedBytesMax).start((error, inflated) => {
     if (inflated === undefined) reject(error);
     else resolve(inflated);
   });

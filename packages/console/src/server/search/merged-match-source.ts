@@ -3,12 +3,12 @@
  * and the order of a partition never changes.
  */
 import type { PartitionPosition } from "../records/to-record-dto.ts";
-import type { BackwardMatchSource, SearchMatch } from "./backward-match-source.ts";
+import type { BackwardSearchMatchSource, SearchMatch } from "./backward-match-source.ts";
 
-export class MergedMatchSource<Kept extends SearchMatch> {
-  readonly #partitions: readonly BackwardMatchSource<Kept>[];
+export class MergedSearchMatchSource<Kept extends SearchMatch> {
+  readonly #partitions: readonly BackwardSearchMatchSource<Kept>[];
 
-  constructor(partitions: readonly BackwardMatchSource<Kept>[]) {
+  constructor(partitions: readonly BackwardSearchMatchSource<Kept>[]) {
     this.#partitions = partitions;
     for (const each of partitions) each.ask();
   }
@@ -51,8 +51,8 @@ export class MergedMatchSource<Kept extends SearchMatch> {
     await this.#behind(this.#newest()?.head?.timestamp ?? Number.NEGATIVE_INFINITY)?.search();
   }
 
-  #newest(): BackwardMatchSource<Kept> | undefined {
-    let newest: BackwardMatchSource<Kept> | undefined;
+  #newest(): BackwardSearchMatchSource<Kept> | undefined {
+    let newest: BackwardSearchMatchSource<Kept> | undefined;
     for (const each of this.#partitions)
       if (each.head !== undefined && each.head.timestamp >= (newest?.head?.timestamp ?? Number.NEGATIVE_INFINITY))
         newest = each;
@@ -60,8 +60,8 @@ export class MergedMatchSource<Kept extends SearchMatch> {
   }
 
   /** Returns the partition that has to be searched first, because it may have a later match. */
-  #behind(timestamp: number): BackwardMatchSource<Kept> | undefined {
-    let behind: BackwardMatchSource<Kept> | undefined;
+  #behind(timestamp: number): BackwardSearchMatchSource<Kept> | undefined {
+    let behind: BackwardSearchMatchSource<Kept> | undefined;
     for (const each of this.#partitions) {
       const mayHaveLater = each.head === undefined && each.left > 0 && each.time > timestamp;
       if (mayHaveLater && (behind === undefined || each.time > behind.time)) behind = each;

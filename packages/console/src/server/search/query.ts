@@ -2,7 +2,7 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { type Static, Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
-import type { NumberFallback } from "../records/record-schemas.ts";
+import type { SchemalessNumberFallback } from "../records/record-schemas.ts";
 import { parseJsonOrNull } from "../records/record-value.ts";
 import { compileJsonMemberPattern } from "./json-members.ts";
 import { compileRecordFilter } from "./record-filter.ts";
@@ -29,7 +29,7 @@ export interface SearchQuery {
   /** Finds the schemas of records, which are then searched as JSON. */
   readonly context: Pick<ConsoleContext, "schemas" | "clock"> | undefined;
   /** Saving and copying have none, because they cannot say that matches may be missing. */
-  readonly numberFallback?: NumberFallback;
+  readonly numberFallback?: SchemalessNumberFallback;
   /** A further condition for records with all texts, in the form in which they are read. */
   readonly matches: ((partition: number, record: RawRecord) => boolean) | undefined;
 }

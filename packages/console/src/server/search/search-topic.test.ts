@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import fc from "fast-check";
-import { TimeSlicer } from "../records/time-slicer.ts";
+import { EventLoopYielder } from "../records/time-slicer.ts";
 import { toRecordDto } from "../records/to-record-dto.ts";
 import { FakePartition, FakeReader } from "../testing/fake-log.ts";
 import { arbitraryLogEvent } from "../testing/log-steps.ts";
@@ -11,7 +11,7 @@ import { compileSearchQuery } from "./query.ts";
 import { searchNewestFirst } from "./search-topic.ts";
 
 test("pages of search matches contain every record once, newest first in each partition", async () => {
-  const turns = new TimeSlicer(createRealWorld({ logger: silentLogger }).clock);
+  const turns = new EventLoopYielder(createRealWorld({ logger: silentLogger }).clock);
   const logs = fc.array(fc.array(arbitraryLogEvent, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
   const sizes = { pages: fc.integer({ min: 1, max: 12 }), bytes: fc.integer({ min: 1, max: 600 }) };
   await fc.assert(

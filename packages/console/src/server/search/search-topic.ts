@@ -3,8 +3,12 @@
 import { fetchBytesPerPartition } from "../records/open-record-sources.ts";
 import type { PartitionPosition } from "../records/to-record-dto.ts";
 import type { RecordReader } from "../records/topic-reader.ts";
-import { BackwardMatchSource, type BackwardMatchSourceOptions, type SearchMatch } from "./backward-match-source.ts";
-import { MergedMatchSource } from "./merged-match-source.ts";
+import {
+  BackwardSearchMatchSource,
+  type BackwardSearchSourceOptions,
+  type SearchMatch,
+} from "./backward-match-source.ts";
+import { MergedSearchMatchSource } from "./merged-match-source.ts";
 
 export interface SearchedRange {
   readonly from: readonly PartitionPosition[];
@@ -15,19 +19,19 @@ export interface SearchedRange {
 export async function searchNewestFirst<Kept extends SearchMatch>(
   reader: RecordReader,
   { from, until = [] }: SearchedRange,
-  options: Pick<BackwardMatchSourceOptions<Kept>, "query" | "countMax" | "turns" | "keep">,
-): Promise<MergedMatchSource<Kept>> {
+  options: Pick<BackwardSearchSourceOptions<Kept>, "query" | "countMax" | "turns" | "keep">,
+): Promise<MergedSearchMatchSource<Kept>> {
   const starts = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const ends = new Map(until.map(({ partition, offset }) => [partition, offset]));
   const bounds = await reader.bounds([...starts.keys()]);
   const bytesMax = fetchBytesPerPartition(bounds.size);
-  return new MergedMatchSource(
+  return new MergedSearchMatchSource(
     Array.from(bounds, ([partition, { start, end }]) => {
       const range = {
         from: Math.max(start, starts.get(partition) ?? start),
         end: Math.min(end, ends.get(partition) ?? end),
       };
-      return new BackwardMatchSource({ ...options, ...range, reader, partition, bytesMax });
+      return new BackwardSearchMatchSource({ ...options, ...range, reader, partition, bytesMax });
     }),
   );
 }

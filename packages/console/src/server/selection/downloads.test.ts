@@ -5,14 +5,14 @@ import type { Clock } from "@samsa/env";
 import type { FastifyInstance } from "fastify";
 import type { SchemaReader } from "../context.ts";
 import { createConsoleServer } from "../server.ts";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 import type { ExportInput } from "./export-download.ts";
 
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 let server: FastifyInstance;
 
 before(async () => {
-  running = await startConsoleNode({
+  running = await startConsoleTestNode({
     topics: { things: 2, cells: 1, matches: 2, typed: 1 },
     properties: { "message.max.bytes": "20000000", "replica.fetch.max.bytes": "20000000" },
   });

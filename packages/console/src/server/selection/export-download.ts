@@ -8,11 +8,11 @@ import { type Static, Type } from "typebox";
 import { Value } from "typebox/value";
 import type { ConsoleContext } from "../context.ts";
 import { httpStatusForError, toErrorDto } from "../failure.ts";
-import { peekNextSource } from "../records/read-page.ts";
+import { findSourceWithNextRecord } from "../records/read-page.ts";
 import { prefetchRecordSchemas } from "../records/record-schemas.ts";
 import type { RecordSource } from "../records/record-source.ts";
-import { TimeSlicer } from "../records/time-slicer.ts";
-import type { ContextResolver } from "../sign-in/access.ts";
+import { EventLoopYielder } from "../records/time-slicer.ts";
+import type { ConsoleContextResolver } from "../sign-in/access.ts";
 import { type ExportFormat, exportContentTypes, exportHeaderLine, formatExportLine } from "./export-format.ts";
 import { openSelectedRecords, recordSelectionSchema } from "./selected-records.ts";
 
@@ -27,7 +27,7 @@ export type ExportInput = Static<typeof exportInput>;
 /** Records are sent in chunks of about this length. */
 const pieceLength = 64 * 1024;
 
-export function registerExportRoutes(server: FastifyInstance, contextOf: ContextResolver): void {
+export function registerExportRoutes(server: FastifyInstance, contextOf: ConsoleContextResolver): void {
   server.get<{ Querystring: { input?: string } }>("/export", async (request, reply) => {
     const input = inputOf(request.query.input);
     const context = contextOf(request);
@@ -38,7 +38,7 @@ export function registerExportRoutes(server: FastifyInstance, contextOf: Context
     try {
       const { sources } = await openSelectedRecords(context, input, ending.signal);
       // A missing permission only shows in the first fetch, and the status cannot change once the download is sent.
-      await peekNextSource(sources, "newer");
+      await findSourceWithNextRecord(sources, "newer");
       const name = topic.replaceAll(/[^\w.-]/g, "_");
       return reply
         .header("content-disposition", `attachment; filename="${name}.${format}"`)
@@ -65,10 +65,10 @@ async function* piecesOf(
   limit: number,
   context: ConsoleContext,
 ): AsyncGenerator<string> {
-  const turns = new TimeSlicer(context.clock);
+  const turns = new EventLoopYielder(context.clock);
   let piece = exportHeaderLine(format);
   for (let count = 0; count < limit; count++) {
-    const source = await peekNextSource(sources, "newer");
+    const source = await findSourceWithNextRecord(sources, "newer");
     if (source?.head === undefined) break;
     await prefetchRecordSchemas(context, [source.head]);
     piece += formatExportLine(format, { partition: source.partition, record: source.head }, context.schemas);

@@ -4,10 +4,10 @@ import type { ConsoleContext } from "../context.ts";
 import { isolationSchema } from "../operations/read-records.ts";
 import { fetchBytesPerPartition, openRecordSources } from "../records/open-record-sources.ts";
 import type { RecordSource } from "../records/record-source.ts";
-import { TimeSlicer } from "../records/time-slicer.ts";
+import { EventLoopYielder } from "../records/time-slicer.ts";
 import { partitionPositionSchema } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
-import { ForwardMatchSource } from "../search/forward-match-source.ts";
+import { ForwardSearchMatchSource } from "../search/forward-match-source.ts";
 import { compileSearchQuery, hasSearchCriteria, searchQuerySchema } from "../search/query.ts";
 import { searchNewestFirst } from "../search/search-topic.ts";
 
@@ -41,7 +41,7 @@ export async function openSelectedRecords(
   signal: AbortSignal,
 ): Promise<SelectedRecords> {
   const reader = new TopicReader(context, { topic, isolation, signal });
-  const turns = new TimeSlicer(context.clock);
+  const turns = new EventLoopYielder(context.clock);
   const requested = compileSearchQuery(query, context);
   const starts = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const ends = new Map(until.map(({ partition, offset }) => [partition, offset]));
@@ -64,7 +64,9 @@ export async function openSelectedRecords(
   if (hasSearchCriteria(query))
     return {
       total,
-      sources: ranges.map((range) => new ForwardMatchSource({ ...range, reader, query: requested, bytesMax, turns })),
+      sources: ranges.map(
+        (range) => new ForwardSearchMatchSource({ ...range, reader, query: requested, bytesMax, turns }),
+      ),
     };
   const [begin, end] = [
     ranges.map((range) => ({ partition: range.partition, offset: range.from })),

@@ -2,19 +2,19 @@
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { ConsoleContext } from "../context.ts";
 import { readSessionCookie } from "./session-cookie.ts";
-import type { Session, SessionStore } from "./sessions.ts";
+import type { ConsoleSession, SessionStore } from "./sessions.ts";
 
-export type SessionResolver = (request: FastifyRequest) => Session;
-export type ContextResolver = (request: FastifyRequest) => ConsoleContext;
+export type SessionResolver = (request: FastifyRequest) => ConsoleSession;
+export type ConsoleContextResolver = (request: FastifyRequest) => ConsoleContext;
 
 export function createSharedSessionResolver(context: ConsoleContext): SessionResolver {
-  const session: Session = { context, ended: new AbortController().signal };
+  const session: ConsoleSession = { context, ended: new AbortController().signal };
   return () => session;
 }
 
 /** Rejects requests without a session. */
 export function requireSession(server: FastifyInstance, sessions: SessionStore): SessionResolver {
-  const signedIn = new WeakMap<FastifyRequest, Session>();
+  const signedIn = new WeakMap<FastifyRequest, ConsoleSession>();
   server.addHook("onRequest", async (request, reply) => {
     const session = sessions.of(readSessionCookie(request, sessions.cluster));
     if (session === undefined)

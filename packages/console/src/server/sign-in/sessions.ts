@@ -37,12 +37,12 @@ export interface Authenticator {
   enter(credentials: Credentials, address: string): Promise<UserConnection>;
 }
 
-export interface Session {
+export interface ConsoleSession {
   readonly context: ConsoleContext;
   readonly ended: AbortSignal;
 }
 
-interface OpenSession extends Session {
+interface OpenSession extends ConsoleSession {
   readonly visit: UserConnection;
   readonly ending: AbortController;
   readonly sinceMs: number;
@@ -104,7 +104,7 @@ export class SessionStore {
   }
 
   /** Returns undefined if there is no such session, or if it has ended. */
-  of(secret: string): Session | undefined {
+  of(secret: string): ConsoleSession | undefined {
     const session = this.#sessions.get(secret);
     if (session !== undefined) session.usedMs = this.#sharedContext.clock.monotonicMs();
     return session;

@@ -4,12 +4,12 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { type RunningNode, type StartNodeOptions, startNode } from "samsa";
 import type { ConsoleContext } from "../context.ts";
 
-export interface ConsoleNode extends AsyncDisposable {
+export interface ConsoleTestNode extends AsyncDisposable {
   readonly node: RunningNode;
   readonly context: ConsoleContext;
 }
 
-export async function startConsoleNode(options: StartNodeOptions = {}): Promise<ConsoleNode> {
+export async function startConsoleTestNode(options: StartNodeOptions = {}): Promise<ConsoleTestNode> {
   const node = await startNode(options);
   const kafka = new Kafka({ brokers: node.bootstrapServers });
   return {

@@ -9,7 +9,7 @@ export const configResourceSchema = {
 };
 
 /** Broker settings need permissions for the cluster. */
-export function configPermissions(
+export function requiredConfigPermissions(
   { type, name }: { readonly type: "topic" | "broker" | "group"; readonly name: string },
   operation: "AlterConfigs" | "DescribeConfigs",
 ): RequiredPermissions {

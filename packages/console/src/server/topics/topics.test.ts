@@ -12,12 +12,12 @@ import { emptyTopic } from "../operations/empty-topic.ts";
 import { measureTopics } from "../operations/measure-topics.ts";
 import { readThroughput } from "../operations/read-throughput.ts";
 import { readTopicSizes } from "../operations/read-topic-sizes.ts";
-import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
+import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 
-let running: ConsoleNode;
+let running: ConsoleTestNode;
 
 before(async () => {
-  running = await startConsoleNode({ topics: { orders: 2 } });
+  running = await startConsoleTestNode({ topics: { orders: 2 } });
   const producer = running.context.kafka.producer();
   const nowMs = Date.now();
   // Twenty records with a timestamp three minutes ago, and five with the current time.

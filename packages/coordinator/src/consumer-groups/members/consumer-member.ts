@@ -8,8 +8,8 @@ import { isSameSet } from "../../groups/assignment.ts";
 import { specialMemberEpoch } from "../../groups/members/member-epoch.ts";
 import { hasSameClientDetails, type ModernGroupMember } from "../../groups/modern-group.ts";
 import {
+  type AssignmentEpochsByPartition,
   emptyPartitionEpochs,
-  type PartitionEpochs,
   partitionEpochsFromRecord,
 } from "../../groups/partition-epochs.ts";
 
@@ -32,9 +32,9 @@ export interface ConsumerMember extends ModernGroupMember {
   readonly classic: ClassicMetadata | null;
   /** One of `consumerMemberState`; later versions of Kafka may add others. */
   readonly state: number;
-  readonly assigned: PartitionEpochs;
+  readonly assigned: AssignmentEpochsByPartition;
   /** Partitions that the member must revoke; no other member gets them before that. */
-  readonly revoking: PartitionEpochs;
+  readonly revoking: AssignmentEpochsByPartition;
 }
 
 export function newConsumerMember(id: string): ConsumerMember {

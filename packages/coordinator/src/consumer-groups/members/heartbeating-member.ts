@@ -15,7 +15,7 @@ import { type ConsumerMember, newConsumerMember } from "./consumer-member.ts";
 import { replaceConsumerMember } from "./replace-member.ts";
 import { fencedInstanceIdError, unknownInstanceIdError } from "./static-members.ts";
 
-export function groupForHeartbeat(
+export function findOrCreateHeartbeatGroup(
   state: GroupCoordinatorState,
   request: ConsumerGroupHeartbeatRequest,
   change: PendingGroupChange,
@@ -42,7 +42,7 @@ function joinedGroup(
   return groupNotFoundError(groupId, present, "consumer", "Consumer group");
 }
 
-export function memberForHeartbeat(
+export function findOrCreateHeartbeatMember(
   state: GroupCoordinatorState,
   group: ConsumerGroup,
   request: ConsumerGroupHeartbeatRequest,
@@ -84,7 +84,7 @@ function unreleased(present: ConsumerMember, memberId: string, instanceId: strin
 }
 
 /** Returns the member updated with this heartbeat. Omitted fields do not change. */
-export function memberAfterHeartbeat(
+export function applyHeartbeatToMember(
   member: ConsumerMember,
   request: ConsumerGroupHeartbeatRequest,
   { clientId, clientHost }: RequestContext,

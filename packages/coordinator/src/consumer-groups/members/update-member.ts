@@ -17,7 +17,7 @@ import {
 import { reconcileMember, type TargetAssignment } from "../reconciliation.ts";
 import { type RegexSubscription, updateRegexSubscription } from "../regexes/topic-regexes.ts";
 import { subscribedTopicsOfMember, subscribedTopicsOfMembers } from "../subscribed-topics.ts";
-import { membersIncludingUpdated, targetAssignmentFor } from "../target-assignment.ts";
+import { listMembersWithUpdate, resolveTargetAssignment } from "../target-assignment.ts";
 import {
   type ConsumerMember,
   consumerMemberState,
@@ -35,7 +35,7 @@ export interface MemberUpdate extends RegexSubscription {
 export function updateConsumerMember(update: MemberUpdate, change: PendingGroupChange): ConsumerMember | ApiError {
   const subscription = updateSubscription(update, change);
   if (isApiError(subscription)) return subscription;
-  const target = targetAssignmentFor(update, subscription.groupEpoch, change);
+  const target = resolveTargetAssignment(update, subscription.groupEpoch, change);
   return reconcile(update, target, subscription.hasChanged, change);
 }
 
@@ -56,7 +56,7 @@ export function updateSubscription(
 }
 
 function updateEpoch({ state, group, member }: MemberUpdate, hasChanged: boolean, change: PendingGroupChange): number {
-  const topicNames = () => subscribedTopicsOfMembers(membersIncludingUpdated(group, member), group.regexes);
+  const topicNames = () => subscribedTopicsOfMembers(listMembersWithUpdate(group, member), group.regexes);
   const epoch = updateGroupEpoch(
     state,
     group,

@@ -1,7 +1,7 @@
 /** Downgrades a consumer group to a classic group when its last member with the new protocol leaves (KIP-848). */
 import { ClassicGroup } from "../../classic-groups/classic-group.ts";
 import { type ClassicMember, emptyBuffer, memberProtocolMetadata } from "../../classic-groups/classic-member.ts";
-import { rebalanceWithoutRequest, renewMemberSession } from "../../classic-groups/rebalance.ts";
+import { rebalanceInBackground, renewMemberSession } from "../../classic-groups/rebalance.ts";
 import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
 import { emptyAssignment } from "../../groups/assignment.ts";
 import type { PendingGroupChange } from "../../groups/group-change.ts";
@@ -93,5 +93,5 @@ function takeOver(state: GroupCoordinatorState, { id, members }: ClassicGroup, n
     member.protocols = members.get(member.id)?.protocols ?? member.protocols;
     renewMemberSession(state, group, member);
   }
-  if (needsRebalance) rebalanceWithoutRequest(state, group);
+  if (needsRebalance) rebalanceInBackground(state, group);
 }

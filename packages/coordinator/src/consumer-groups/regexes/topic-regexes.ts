@@ -10,7 +10,7 @@ import type { PendingGroupChange } from "../../groups/group-change.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
 import { resolvedRegexTombstone } from "../consumer-group-records.ts";
 import type { ConsumerMember } from "../members/consumer-member.ts";
-import { membersIncludingUpdated } from "../target-assignment.ts";
+import { listMembersWithUpdate } from "../target-assignment.ts";
 import { invalidRegexError } from "./regex-error.ts";
 import { isResolvingRegexes, resolveTopicRegexes } from "./regex-lookup.ts";
 
@@ -52,7 +52,7 @@ function lookUpWhenDue(subscription: RegexSubscription, isNew: boolean, change: 
   const lastMs = group.regexes.values().next().value?.timestampMs ?? Number.NEGATIVE_INFINITY;
   const now = state.services.nowMs();
   if (now <= lastMs + lookUpIntervalMinMs) return;
-  const regexes = new Set(membersIncludingUpdated(group, member).map(({ topicRegex }) => topicRegex));
+  const regexes = new Set(listMembersWithUpdate(group, member).map(({ topicRegex }) => topicRegex));
   regexes.delete("");
   const isDue =
     isNew ||

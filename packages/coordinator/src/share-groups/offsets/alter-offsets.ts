@@ -9,7 +9,7 @@ import type { GroupCoordinatorState } from "../../group-coordinator/group-state.
 import { type ApiError, isApiError } from "../../groups/api-error.ts";
 import type { GroupRecord } from "../../groups/group-record.ts";
 import type { CoordinatorOperation } from "../../runtime/coordinator-operation.ts";
-import { toSafeOffset } from "../../share-state/share-state-record.ts";
+import { int64ToOffset } from "../../share-state/share-state-record.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
 import {
@@ -45,7 +45,7 @@ export const alterShareOffsets: CoordinatorOperation<
         altered.set(topic.id, { name: topicName, partitions: new Set(startOffsets.keys()) });
         for (const [partition, startOffset] of startOffsets) {
           const key = { groupId, topicId: topic.id, partition };
-          newStates.push({ ...key, stateEpoch: group.epoch, startOffset: toSafeOffset(startOffset) });
+          newStates.push({ ...key, stateEpoch: group.epoch, startOffset: int64ToOffset(startOffset) });
         }
       }
       return {

@@ -14,8 +14,8 @@ import type { GroupRecord } from "../../groups/group-record.ts";
 import type { CoordinatorOperation } from "../../runtime/coordinator-operation.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
-import { allPartitionsOfTopics } from "../states/begin-deletion.ts";
-import { sharePartitionKeysOf, statePartitionMetadataRecord } from "../states/state-topics.ts";
+import { listAllPartitionsOfTopics } from "../states/begin-deletion.ts";
+import { listSharePartitionKeys, statePartitionMetadataRecord } from "../states/state-topics.ts";
 import { findShareGroupOrError, unknownPartitionError } from "./administered-group.ts";
 
 export interface DeleteShareOffsetsResult {
@@ -49,11 +49,11 @@ export const deleteShareOffsets: CoordinatorOperation<
       const topicId = image.topics.topic(topicName)?.id;
       const initialized = states.initialized.get(topicId ?? "");
       // Retries an earlier deletion that was not completed.
-      const left = states.deleting.has(topicId ?? "") ? allPartitionsOfTopics(state, [topicId ?? ""]) : undefined;
+      const left = states.deleting.has(topicId ?? "") ? listAllPartitionsOfTopics(state, [topicId ?? ""]) : undefined;
       const toDelete = initialized === undefined ? left : new Map([[topicId ?? "", initialized]]);
       if (topicId === undefined) responses.push({ topicName, topicId: zeroUuid, ...unknownPartitionError });
       else if (toDelete === undefined) responses.push({ topicName, topicId: zeroUuid, ...nothingToDelete });
-      else topics.push({ topicId, topicName, states: sharePartitionKeysOf(groupId, toDelete) });
+      else topics.push({ topicId, topicName, states: listSharePartitionKeys(groupId, toDelete) });
     }
     const ids = new Set(topics.map(({ topicId }) => topicId));
     const initialized = new Map([...states.initialized].filter(([topicId]) => !ids.has(topicId)));

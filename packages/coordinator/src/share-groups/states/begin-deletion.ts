@@ -10,9 +10,9 @@ import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
 import {
   emptyStatePartitionMetadata,
+  listSharePartitionKeys,
   mergePartitionSets,
   type PartitionsWithShareState,
-  sharePartitionKeysOf,
   statePartitionMetadataRecord,
   type TopicWithShareState,
 } from "./state-topics.ts";
@@ -39,7 +39,7 @@ export const beginShareGroupDeletion: CoordinatorOperation<
     const { initialized, initializing, deleting } = group.states;
     const topics = mergePartitionSets(
       mergePartitionSets(initialized, initializing),
-      allPartitionsOfTopics(state, deleting),
+      listAllPartitionsOfTopics(state, deleting),
     );
     const record = statePartitionMetadataRecord(
       groupId,
@@ -48,14 +48,14 @@ export const beginShareGroupDeletion: CoordinatorOperation<
     );
     return {
       records: [record],
-      response: { errorCode: errorCode.NONE, states: sharePartitionKeysOf(groupId, topics) },
+      response: { errorCode: errorCode.NONE, states: listSharePartitionKeys(groupId, topics) },
     };
   },
   refuse: (_groupId, error) => ({ errorCode: error, states: [] }),
 };
 
 /** Returns all partitions, because it is unknown which of them an earlier deletion has missed. */
-export function allPartitionsOfTopics(
+export function listAllPartitionsOfTopics(
   { services }: GroupCoordinatorState,
   topicIds: Iterable<string>,
 ): PartitionsWithShareState {

@@ -8,9 +8,9 @@ import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import type { ShareGroup } from "../share-group.ts";
 import {
   emptyStatePartitionMetadata,
+  listSharePartitionKeys,
   mergePartitionSets,
   type PartitionsWithShareState,
-  sharePartitionKeysOf,
   statePartitionMetadataRecord,
   type TopicWithShareState,
 } from "./state-topics.ts";
@@ -36,7 +36,7 @@ export function initializeMissingShareStates(
   const missing = missingStates(state, group, topicNames);
   if (missing.size === 0) return [];
   change.records.push(initializingPartitionsRecord(state, group, missing));
-  return sharePartitionKeysOf(group.id, missing).map((key) => ({ ...key, stateEpoch: epoch, startOffset: -1 }));
+  return listSharePartitionKeys(group.id, missing).map((key) => ({ ...key, stateEpoch: epoch, startOffset: -1 }));
 }
 
 /** Partitions that are being initialized are skipped until the retry interval has passed without a response. */

@@ -5,7 +5,7 @@ import type { GroupRecord } from "../../groups/group-record.ts";
 import type { CoordinatorOperation } from "../../runtime/coordinator-operation.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
-import { sharePartitionKeysOf } from "./state-topics.ts";
+import { listSharePartitionKeys } from "./state-topics.ts";
 
 export interface InitializedPartitions {
   readonly errorCode: number;
@@ -22,7 +22,7 @@ export const listInitializedSharePartitions: CoordinatorOperation<
   handle({ groups }, groupId) {
     const group = groups.get(groupId);
     const initialized = group instanceof ShareGroup ? group.states?.initialized : undefined;
-    const partitions = sharePartitionKeysOf(groupId, initialized ?? new Map());
+    const partitions = listSharePartitionKeys(groupId, initialized ?? new Map());
     return { records: [], response: { errorCode: errorCode.NONE, partitions } };
   },
   refuse: (_groupId, error) => ({ errorCode: error, partitions: [] }),

@@ -102,7 +102,7 @@ export function subtractPartitionSets(
   return left;
 }
 
-export function sharePartitionKeysOf(groupId: string, topics: PartitionsWithShareState): SharePartitionKey[] {
+export function listSharePartitionKeys(groupId: string, topics: PartitionsWithShareState): SharePartitionKey[] {
   return [...topics].flatMap(([topicId, { partitions }]) =>
     Array.from(partitions, (partition) => ({ groupId, topicId, partition })),
   );

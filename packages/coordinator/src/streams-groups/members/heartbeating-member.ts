@@ -12,7 +12,7 @@ import { includesAllTasks, type TasksByKind, taskKinds } from "../tasks.ts";
 import { clientTagsToMap, newStreamsMember, type StreamsMember } from "./streams-member.ts";
 
 /** An empty classic group is replaced by the new group, which keeps its offsets. */
-export function groupForHeartbeat(
+export function findOrCreateHeartbeatGroup(
   state: GroupCoordinatorState,
   { groupId, memberEpoch: epoch }: StreamsGroupHeartbeatRequest,
   change: PendingGroupChange,
@@ -28,7 +28,7 @@ export function groupForHeartbeat(
   return groupNotFoundError(groupId, present, "streams", "Streams group");
 }
 
-export function memberForHeartbeat(
+export function findOrCreateHeartbeatMember(
   group: StreamsGroup,
   { memberId, memberEpoch: epoch }: StreamsGroupHeartbeatRequest,
   owned: TasksByKind | null,
@@ -45,7 +45,7 @@ function epochError(member: StreamsMember, epoch: number, owned: TasksByKind | n
 }
 
 /** Returns the member updated with this heartbeat. Omitted fields do not change. */
-export function memberAfterHeartbeat(
+export function applyHeartbeatToMember(
   member: StreamsMember,
   request: StreamsGroupHeartbeatRequest,
   { clientId, clientHost }: RequestContext,

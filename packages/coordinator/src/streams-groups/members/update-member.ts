@@ -52,7 +52,7 @@ export function updateStreamsGroupEpoch(update: MemberUpdate, change: PendingGro
 }
 
 /** Returns the member's target assignment, which is recomputed for a new group epoch. */
-export function targetAssignmentFor(
+export function resolveTargetAssignment(
   update: MemberUpdate,
   groupEpoch: GroupEpoch,
   statuses: StreamsGroupStatus[],

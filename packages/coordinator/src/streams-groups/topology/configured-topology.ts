@@ -9,16 +9,16 @@ import { javaStringHashCode } from "../../runtime/java-hash.ts";
 import { type InvalidTopology, type StreamsGroupStatus, streamsStatusCode } from "../statuses.ts";
 import { decidePartitionCounts } from "./partition-counts.ts";
 import {
-  requiredTopicsOfTopology,
+  listRequiredTopics,
+  listSourceTopics,
+  type StreamsGroupTopology,
   type Subtopology,
   sortedSubtopologies,
-  sourceTopicsOf,
-  type Topology,
 } from "./topology.ts";
 
 export interface ConfiguredTopology {
   /** The topology with the partition counts of its internal topics; undefined if they cannot be computed. */
-  readonly topology: Topology | undefined;
+  readonly topology: StreamsGroupTopology | undefined;
   /** Sub-topology id → number of tasks, sorted by id. */
   readonly taskCounts: ReadonlyMap<string, number>;
   readonly topicsToCreate: readonly CreateTopicsRequestCreatableTopic[];
@@ -29,7 +29,10 @@ export interface ConfiguredTopology {
 /** The most topics named in a status message. */
 const namesShownMax = 3;
 
-export function configureTopology(topology: Topology, topics: TopicsImage): ConfiguredTopology | InvalidTopology {
+export function configureTopology(
+  topology: StreamsGroupTopology,
+  topics: TopicsImage,
+): ConfiguredTopology | InvalidTopology {
   const existingCount = (topic: string): number | undefined => topics.topic(topic)?.partitions.size;
   const missingSources = topology.subtopologies
     .flatMap(({ sourceTopics }) => sourceTopics)
@@ -45,7 +48,7 @@ export function configureTopology(topology: Topology, topics: TopicsImage): Conf
 }
 
 function withCounts(
-  topology: Topology,
+  topology: StreamsGroupTopology,
   existingCount: (topic: string) => number | undefined,
   counts: ReadonlyMap<string, number>,
 ): ConfiguredTopology {
@@ -58,7 +61,7 @@ function withCounts(
       ])
       .map((topic) => [topic.name, topic]),
   );
-  for (const name of requiredTopicsOfTopology(topology)) {
+  for (const name of listRequiredTopics(topology)) {
     const [expected, found] = [ownTopics.get(name)?.partitions, existingCount(name)];
     if (expected === undefined || found === undefined || expected === found) continue;
     const detail = `Existing topic ${name} has different number of partitions: expected ${expected}, found ${found}`;
@@ -68,7 +71,7 @@ function withCounts(
     ({ name }) => existingCount(name) === undefined,
   );
   const tasksOf = (subtopology: Subtopology): number =>
-    Math.max(...sourceTopicsOf(subtopology).map((topic) => existingCount(topic) ?? counts.get(topic) ?? 0));
+    Math.max(...listSourceTopics(subtopology).map((topic) => existingCount(topic) ?? counts.get(topic) ?? 0));
   return {
     topology: { epoch: topology.epoch, subtopologies },
     taskCounts: new Map(subtopologies.map((subtopology) => [subtopology.subtopologyId, tasksOf(subtopology)])),

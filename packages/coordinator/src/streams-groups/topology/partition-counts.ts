@@ -7,7 +7,7 @@ import { errorCode } from "@samsa/protocol";
 import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
 import { javaStringHashCode } from "../../runtime/java-hash.ts";
 import { type InvalidTopology, type StreamsGroupStatus, streamsStatusCode } from "../statuses.ts";
-import { type Subtopology, sourceTopicsOf, type Topology } from "./topology.ts";
+import { listSourceTopics, type StreamsGroupTopology, type Subtopology } from "./topology.ts";
 
 /** Returns a topic's partition count, or undefined if the topic does not exist. */
 type ExistingCount = (topic: string) => number | undefined;
@@ -17,7 +17,7 @@ type PartitionCounts = ReadonlyMap<string, number>;
 
 /** All external source topics must exist. */
 export function decidePartitionCounts(
-  topology: Topology,
+  topology: StreamsGroupTopology,
   existingCount: ExistingCount,
 ): PartitionCounts | StreamsGroupStatus | InvalidTopology {
   // If the topology allows several results, Kafka's depends on this order.
@@ -43,7 +43,7 @@ export function decidePartitionCounts(
     }
   }
   for (const subtopology of subtopologies) {
-    const sources = sourceTopicsOf(subtopology);
+    const sources = listSourceTopics(subtopology);
     if (sources.length === 0) return invalid(`No source topics found for subtopology ${subtopology.subtopologyId}`);
     const tasks = Math.max(...sources.map(countOf));
     for (const { name } of subtopology.stateChangelogTopics) counts.set(name, tasks);

@@ -8,39 +8,39 @@ import {
   streamsGroupTopologyValue,
 } from "@samsa/protocol/messages/streams-group-topology-value";
 
-export type Topology = StreamsGroupTopologyValue;
+export type StreamsGroupTopology = StreamsGroupTopologyValue;
 export type Subtopology = StreamsGroupTopologyValueSubtopology;
 
 /** Returns the source topics of a sub-topology: external topics and the application's own repartition topics. */
-export function sourceTopicsOf({ sourceTopics, repartitionSourceTopics }: Subtopology): string[] {
+export function listSourceTopics({ sourceTopics, repartitionSourceTopics }: Subtopology): string[] {
   return [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)];
 }
 
 /** Returns all topics that must exist before tasks can run. */
-export function requiredTopicsOfTopology({ subtopologies }: Topology): Set<string> {
+export function listRequiredTopics({ subtopologies }: StreamsGroupTopology): Set<string> {
   return new Set(
     subtopologies.flatMap((subtopology) => [
-      ...sourceTopicsOf(subtopology),
+      ...listSourceTopics(subtopology),
       ...subtopology.stateChangelogTopics.map(({ name }) => name),
     ]),
   );
 }
 
 /** Source topic → sub-topology id. */
-export function subtopologyIdsBySourceTopic({ subtopologies }: Topology): ReadonlyMap<string, string> {
+export function subtopologyIdsBySourceTopic({ subtopologies }: StreamsGroupTopology): ReadonlyMap<string, string> {
   return new Map(
     subtopologies.flatMap((subtopology) =>
-      sourceTopicsOf(subtopology).map((topic) => [topic, subtopology.subtopologyId] as const),
+      listSourceTopics(subtopology).map((topic) => [topic, subtopology.subtopologyId] as const),
     ),
   );
 }
 
 /** Compares topologies; the order of the sub-topologies does not matter. */
-export function isSameTopology(a: Topology, b: Topology): boolean {
+export function isSameTopology(a: StreamsGroupTopology, b: StreamsGroupTopology): boolean {
   return bytesOf(a).equals(bytesOf(b));
 }
 
-function bytesOf(topology: Topology): Buffer {
+function bytesOf(topology: StreamsGroupTopology): Buffer {
   const { lowestVersion } = streamsGroupTopologyValue;
   return encodeMessage(streamsGroupTopologyValue, lowestVersion, {
     ...topology,
@@ -48,6 +48,6 @@ function bytesOf(topology: Topology): Buffer {
   });
 }
 
-export function sortedSubtopologies({ subtopologies }: Topology): Subtopology[] {
+export function sortedSubtopologies({ subtopologies }: StreamsGroupTopology): Subtopology[] {
   return [...subtopologies].sort((a, b) => (a.subtopologyId < b.subtopologyId ? -1 : 1));
 }

@@ -11,10 +11,10 @@ import { computeTopicMetadataHash } from "../../groups/metadata-hash.ts";
 import type { StreamsGroup } from "../streams-group.ts";
 import { topologyRecord } from "../streams-group-records.ts";
 import { type ConfiguredTopology, configureTopology } from "./configured-topology.ts";
-import { isSameTopology, requiredTopicsOfTopology, type Topology } from "./topology.ts";
+import { isSameTopology, listRequiredTopics, type StreamsGroupTopology } from "./topology.ts";
 
 export interface UpdatedTopology {
-  readonly topology: Topology;
+  readonly topology: StreamsGroupTopology;
   readonly configured: ConfiguredTopology;
   readonly metadataHash: Int64;
 }
@@ -33,7 +33,7 @@ export function updateTopology(
   if (before !== undefined && checkedTopics === image.topics) {
     return { topology, configured: before, metadataHash: group.metadataHash };
   }
-  const hash = computeTopicMetadataHash(requiredTopicsOfTopology(topology), image);
+  const hash = computeTopicMetadataHash(listRequiredTopics(topology), image);
   const configured =
     before !== undefined && hash === group.metadataHash ? before : configureTopology(topology, image.topics);
   if ("error" in configured) return configured.error;
@@ -48,7 +48,7 @@ export function updateTopology(
 function topologyOf(
   { topology: present }: StreamsGroup,
   brought: StreamsGroupHeartbeatRequest["topology"],
-): Topology | ApiError {
+): StreamsGroupTopology | ApiError {
   const topology = present ?? brought;
   if (topology === null) return { code: errorCode.UNKNOWN_SERVER_ERROR, message: "The streams group has no topology." };
   const isOther = brought !== null && brought.epoch >= topology.epoch && !isSameTopology(topology, brought);

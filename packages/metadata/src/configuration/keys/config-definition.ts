@@ -7,7 +7,7 @@
 import assert from "node:assert";
 import { type ConfigKeyFacts, configKeys } from "@samsa/protocol/config-keys";
 import { type ConfigParseResult, type ConfigType, type ConfigValue, parseConfigText } from "./config-value.ts";
-import { type ConfigValidator, configValidatorOf, isDeduplicatedListKey } from "./constraint.ts";
+import { type ConfigValidator, createConfigValidator, isDeduplicatedListKey } from "./constraint.ts";
 import { samsaTopicKeyDefinitions } from "./samsa-topic-keys.ts";
 
 export type ConfigScope = ConfigKeyFacts["scope"];
@@ -39,7 +39,7 @@ export class ConfigKey {
   constructor(facts: ConfigKeyFacts) {
     this.facts = facts;
     this.type = typeOf(facts);
-    this.#constraint = configValidatorOf(facts, this.type);
+    this.#constraint = createConfigValidator(facts, this.type);
   }
 
   get name(): string {

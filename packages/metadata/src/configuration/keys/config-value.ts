@@ -20,7 +20,7 @@ export type ConfigParseResult =
   | { readonly value?: undefined; readonly error: string };
 
 /** Kafka's message for an invalid value. */
-export function invalidConfigValueMessage(name: string, value: string, reason: string): string {
+export function formatInvalidConfigValueError(name: string, value: string, reason: string): string {
   return `Invalid value ${value} for configuration ${name}: ${reason}`;
 }
 
@@ -33,26 +33,26 @@ const wholeNumberRanges: Readonly<Record<"INT" | "LONG" | "SHORT", readonly [big
 /** Java's String.trim removes every character up to the space, but not all Unicode white space. */
 const trimmable = /^[\0- ]+|[\0- ]+$/g;
 
-/** Parses `text` by the key's type alone; `configValidatorOf` checks whether the value is valid. */
+/** Parses `text` by the key's type alone; `createConfigValidator` checks whether the value is valid. */
 export function parseConfigText(key: ConfigNameAndType, text: string): ConfigParseResult {
   const trimmed = text.replace(trimmable, "");
   switch (key.type) {
     case "BOOLEAN": {
       const lower = trimmed.toLowerCase();
       if (lower === "true" || lower === "false") return { value: lower === "true" };
-      return { error: invalidConfigValueMessage(key.name, text, "Expected value to be either true or false") };
+      return { error: formatInvalidConfigValueError(key.name, text, "Expected value to be either true or false") };
     }
     case "SHORT":
     case "INT":
     case "LONG": {
       const value = parseWholeNumber(trimmed, wholeNumberRanges[key.type]);
       if (value !== undefined) return { value };
-      return { error: invalidConfigValueMessage(key.name, text, `Not a number of type ${key.type}`) };
+      return { error: formatInvalidConfigValueError(key.name, text, `Not a number of type ${key.type}`) };
     }
     case "DOUBLE": {
       const value = parseDouble(trimmed);
       if (value !== undefined) return { value };
-      return { error: invalidConfigValueMessage(key.name, text, "Not a number of type DOUBLE") };
+      return { error: formatInvalidConfigValueError(key.name, text, "Not a number of type DOUBLE") };
     }
     case "LIST":
       return { value: trimmed === "" ? [] : trimmed.split(/[ \t\n\v\f\r]*,[ \t\n\v\f\r]*/) };

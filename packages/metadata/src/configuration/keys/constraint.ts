@@ -7,7 +7,7 @@
  */
 import assert from "node:assert";
 import type { ConfigKeyFacts } from "@samsa/protocol/config-keys";
-import { type ConfigType, type ConfigValue, formatJavaDouble, invalidConfigValueMessage } from "./config-value.ts";
+import { type ConfigType, type ConfigValue, formatInvalidConfigValueError, formatJavaDouble } from "./config-value.ts";
 import { parseDurationMs } from "./duration.ts";
 import { checkQuorumBootstrapServers, checkQuorumVoters } from "./quorum-addresses.ts";
 
@@ -51,7 +51,7 @@ export function isDeduplicatedListKey(key: ConfigKeyFacts): boolean {
 }
 
 /** Returns the validator for a key of the given type. */
-export function configValidatorOf(key: ConfigKeyFacts, type: ConfigType): ConfigValidator {
+export function createConfigValidator(key: ConfigKeyFacts, type: ConfigType): ConfigValidator {
   const expression = key.valid ?? hiddenExpressions.get(key.name);
   switch (type) {
     case "LIST":
@@ -87,7 +87,7 @@ function numberCheck(key: ConfigKeyFacts, expression: string): Check<number | bi
     return (name, value) =>
       (value >= Number(lowest) && value <= Number(highest)) || value === Number(other)
         ? undefined
-        : invalidConfigValueMessage(
+        : formatInvalidConfigValueError(
             name,
             show(value),
             `Value must be between ${lowest} and ${highest} or equal to ${other}`,
@@ -97,9 +97,10 @@ function numberCheck(key: ConfigKeyFacts, expression: string): Check<number | bi
   assert(range?.[1] !== undefined, `${key.name}: unknown expression "${expression}"`);
   const [, lowest, highest] = range;
   return (name, value) => {
-    if (value < Number(lowest)) return invalidConfigValueMessage(name, show(value), `Value must be at least ${lowest}`);
+    if (value < Number(lowest))
+      return formatInvalidConfigValueError(name, show(value), `Value must be at least ${lowest}`);
     if (highest !== undefined && value > Number(highest))
-      return invalidConfigValueMessage(name, show(value), `Value must be no more than ${highest}`);
+      return formatInvalidConfigValueError(name, show(value), `Value must be no more than ${highest}`);
     return undefined;
   };
 }
@@ -108,14 +109,14 @@ function stringCheck(name: string, expression: string): Check<string> {
   if (expression === "non-null string") return () => undefined;
   if (expression === "non-empty string")
     return (name, value) =>
-      value === "" ? invalidConfigValueMessage(name, value, "String must be non-empty") : undefined;
+      value === "" ? formatInvalidConfigValueError(name, value, "String must be non-empty") : undefined;
   const anyCase = /^\(case insensitive\) \[(.*)\]$/.exec(expression)?.[1];
   if (anyCase !== undefined) {
     const choices = new Set(anyCase.split(", "));
     return (name, value) =>
       choices.has(value.toUpperCase())
         ? undefined
-        : invalidConfigValueMessage(name, value, `String must be one of (case insensitive): ${anyCase}`);
+        : formatInvalidConfigValueError(name, value, `String must be one of (case insensitive): ${anyCase}`);
   }
   const choiceText = /^\[(.*)\]$/.exec(expression)?.[1];
   assert(choiceText !== undefined, `unknown expression "${expression}"`);
@@ -128,7 +129,7 @@ function choiceCheck(choices: readonly string[]): Check<string> {
   return (name, value) =>
     choices.includes(value) && value !== "null"
       ? undefined
-      : invalidConfigValueMessage(name, value, `String must be one of: ${choices.join(", ")}`);
+      : formatInvalidConfigValueError(name, value, `String must be one of: ${choices.join(", ")}`);
 }
 
 /** `auto.offset.reset` and similar keys: one of the choices, or a non-negative ISO-8601 duration (KIP-1106). */
@@ -139,7 +140,11 @@ function offsetResetCheck(choices: readonly string[]): Check<string> {
     const duration = /^by_duration:(.*)$/s.exec(value)?.[1];
     if (words.includes(value) || (duration !== undefined && (parseDurationMs(duration) ?? -1) >= 0)) return undefined;
     const reason = `The value must be either ${wordText} or of the format 'by_duration:<PnDTnHnMn.nS${words.includes("none") ? "." : ""}>'.`;
-    return invalidConfigValueMessage(name, value, `Invalid value \`${value}\` for configuration ${name}. ${reason}`);
+    return formatInvalidConfigValueError(
+      name,
+      value,
+      `Invalid value \`${value}\` for configuration ${name}. ${reason}`,
+    );
   };
 }
 
@@ -155,7 +160,7 @@ function listCheck(key: ConfigKeyFacts, expression: string | undefined): Check<r
   if (sizeMax !== undefined)
     return (name, value) =>
       value.length > Number(sizeMax)
-        ? invalidConfigValueMessage(name, `[${value.join(", ")}]`, `exceeds maximum list size of [${sizeMax}].`)
+        ? formatInvalidConfigValueError(name, `[${value.join(", ")}]`, `exceeds maximum list size of [${sizeMax}].`)
         : undefined;
   const choiceText = /^\[(.*)\]$/.exec(expression)?.[1];
   assert(choiceText !== undefined, `${key.name}: unknown expression "${expression}"`);
@@ -183,7 +188,7 @@ function atLeastOne(name: string, value: readonly string[]): string | undefined 
 function checkThrottledReplicas(name: string, value: readonly string[]): string | undefined {
   if (value.length === 0 || (value[0] ?? "").trim() === "*" || value.every((entry) => /^\d+:\d+$/.test(entry.trim())))
     return undefined;
-  return invalidConfigValueMessage(
+  return formatInvalidConfigValueError(
     name,
     `[${value.join(", ")}]`,
     `${name} must be the literal '*' or a list of replicas in the following format: [partitionId]:[brokerId],[partitionId]:[brokerId],...`,

@@ -15,7 +15,7 @@ import {
   type SaslMechanism,
 } from "./listener-settings.ts";
 import { readTokenValidationConfig, type TokenValidationConfig } from "./token-check.ts";
-import { readTokenSource, type TokenSource } from "./token-source.ts";
+import { type OauthTokenSource, readOauthTokenSource } from "./token-source.ts";
 
 export interface ListenerSaslConfig {
   readonly mechanisms: readonly SaslMechanism[];
@@ -33,7 +33,7 @@ export type InterNodeLogin =
       readonly username: string;
       readonly password: string;
     }
-  | { readonly mechanism: "OAUTHBEARER"; readonly source: TokenSource };
+  | { readonly mechanism: "OAUTHBEARER"; readonly source: OauthTokenSource };
 
 /** How this node logs in to other nodes; undefined where no login is needed. */
 export interface InterNodeLogins {
@@ -109,7 +109,7 @@ function ownTokens(config: BrokerConfig, listener: string, options: ReadonlyMap<
   const handler = config.texts.get(
     `listener.name.${listener.toLowerCase()}.oauthbearer.sasl.login.callback.handler.class`,
   );
-  return readTokenSource(handler, options, (key) =>
+  return readOauthTokenSource(handler, options, (key) =>
     rawListenerSetting(config, key, { listener, mechanism: "OAUTHBEARER" }),
   );
 }

@@ -51,7 +51,7 @@ export interface UnsignedTokenConfig {
   readonly lifetimeSeconds: number;
 }
 
-export type TokenSource = (TokenEndpointConfig | TokenFileConfig | UnsignedTokenConfig) & {
+export type OauthTokenSource = (TokenEndpointConfig | TokenFileConfig | UnsignedTokenConfig) & {
   /** SASL extensions that are sent with the token: name → value. */
   readonly extensions: ReadonlyMap<string, string>;
 };
@@ -60,11 +60,11 @@ export type TokenSource = (TokenEndpointConfig | TokenFileConfig | UnsignedToken
  * `handler`: `sasl.login.callback.handler.class`. `options`: the options of the login module. Throws
  * `ConfigurationError`.
  */
-export function readTokenSource(
+export function readOauthTokenSource(
   handler: string | undefined,
   options: ReadonlyMap<string, string>,
   textOf: ConfigLookup,
-): TokenSource {
+): OauthTokenSource {
   const name = handler?.trim() || unsignedHandler;
   if (name === unsignedHandler)
     return { ...unsignedToken(options), extensions: withPrefix(options, "unsecuredLoginExtension_") };

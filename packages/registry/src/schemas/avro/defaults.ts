@@ -1,15 +1,15 @@
 /** Whether a JSON value can be the default of a field. */
 
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from "../json-text.ts";
-import type { WorkBudget } from "../work-budget.ts";
+import type { SchemaComplexityLimiter } from "../work-budget.ts";
 import type { AvroField, AvroType } from "./avro-type.ts";
 
 /** Throws InvalidSchema if the check exceeds its limits, because a value may match many branches of nested unions. */
-export function isDefaultValid(type: AvroType, value: JsonValue, effort: WorkBudget): boolean {
+export function isDefaultValid(type: AvroType, value: JsonValue, effort: SchemaComplexityLimiter): boolean {
   return effort.deeper(() => fits(type, value, effort));
 }
 
-function fits(type: AvroType, value: JsonValue, effort: WorkBudget): boolean {
+function fits(type: AvroType, value: JsonValue, effort: SchemaComplexityLimiter): boolean {
   switch (type.kind) {
     case "null":
       return value === null;

@@ -2,7 +2,7 @@
 
 import type { JsonNumber, JsonObject, JsonValue } from "../json-text.ts";
 import { InvalidSchema } from "../schema.ts";
-import { WorkBudget } from "../work-budget.ts";
+import { SchemaComplexityLimiter } from "../work-budget.ts";
 import { type AvroField, type AvroType, type AvroUnionType, avroFullName, isAvroNamedType } from "./avro-type.ts";
 import { fieldValueInRecordDefault, isDefaultValid } from "./defaults.ts";
 
@@ -36,7 +36,7 @@ export function unionBranchName(type: AvroType): string {
 
 /** Returns a new plain value. Undefined if there is no default, or an invalid one, which older registries stored. */
 export function avroFieldDefaultValue({ type, default: json }: AvroField): unknown {
-  const effort = new WorkBudget();
+  const effort = new SchemaComplexityLimiter();
   try {
     return json !== undefined && isDefaultValid(type, json, effort) ? plainValue(type, json, effort) : undefined;
   } catch (error) {
@@ -45,7 +45,7 @@ export function avroFieldDefaultValue({ type, default: json }: AvroField): unkno
   }
 }
 
-function plainValue(type: AvroType, json: JsonValue, effort: WorkBudget): unknown {
+function plainValue(type: AvroType, json: JsonValue, effort: SchemaComplexityLimiter): unknown {
   switch (type.kind) {
     case "int":
     case "long": {

@@ -3,7 +3,7 @@
 import { messageOf } from "@samsa/env";
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue, parseSchemaJson } from "../json-text.ts";
 import { InvalidSchema, type SchemaSource } from "../schema.ts";
-import { WorkBudget } from "../work-budget.ts";
+import { SchemaComplexityLimiter } from "../work-budget.ts";
 import {
   type AvroEnumType,
   type AvroField,
@@ -46,7 +46,7 @@ interface ReaderOptions {
 class Reader {
   readonly #named: Map<string, AvroNamedType>;
   readonly #options: ReaderOptions;
-  readonly #effort = new WorkBudget();
+  readonly #effort = new SchemaComplexityLimiter();
 
   constructor(named: Map<string, AvroNamedType>, options: ReaderOptions) {
     this.#named = named;

@@ -1,7 +1,7 @@
 /** Compares the items of arrays: those with fixed positions, and all others. */
 import type { Incompatibility } from "../schema.ts";
 import { isJsonSchema, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
-import type { ComparisonContext } from "./json-rule.ts";
+import type { JsonSchemaComparisonContext } from "./json-rule.ts";
 
 interface Items {
   /** The schemas by position; undefined if all items have the same schema. */
@@ -13,7 +13,7 @@ export function compareArraySchemas(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   const read = itemsOf(reader);
   const written = itemsOf(writer);
@@ -57,7 +57,7 @@ function compareContains(
   { contains: read }: JsonSchemaObject,
   { contains: written }: JsonSchemaObject,
   path: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   if (!isJsonSchema(read)) return [];
   if (isJsonSchema(written)) return comparing.compare(read, written, `${path}/contains`);

@@ -2,13 +2,13 @@
 import type { Incompatibility } from "../schema.ts";
 import { ruleNameOfKeyword } from "./compare-values.ts";
 import { isJsonSchema, isJsonSchemaObject, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
-import type { ComparisonContext } from "./json-rule.ts";
+import type { JsonSchemaComparisonContext } from "./json-rule.ts";
 
 export function compareObjectSchemas(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   const read = schemasOf(reader.properties);
   const written = schemasOf(writer.properties);
@@ -51,7 +51,7 @@ function additionalOf(schema: JsonSchemaObject): unknown {
 function othersOf(
   schema: JsonSchemaObject,
   name: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ): "anything" | "nothing" | readonly JsonSchema[] {
   const additional = additionalOf(schema);
   const patterns = schemasOf(schema.patternProperties);
@@ -66,7 +66,7 @@ function addedProperty(
   schema: JsonSchema,
   writer: JsonSchemaObject,
   path: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   const before = othersOf(writer, name, comparing);
   if (before === "nothing" || schema === true || Object.keys(schema).length === 0) return [];
@@ -88,7 +88,7 @@ function removedProperty(
   schema: JsonSchema,
   reader: JsonSchemaObject,
   path: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   const now = othersOf(reader, name, comparing);
   if (now === "anything") return [];
@@ -131,7 +131,7 @@ function compareAdditional(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   const [read = true, written = true] = [additionalOf(reader), additionalOf(writer)];
   const location = `${path}/additionalProperties`;
@@ -149,7 +149,7 @@ function comparePatternProperties(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   const written = schemasOf(writer.patternProperties);
   return [...schemasOf(reader.patternProperties)].flatMap(([pattern, schema]) => {
@@ -162,7 +162,7 @@ function comparePropertyNames(
   { propertyNames: read }: JsonSchemaObject,
   { propertyNames: written = true }: JsonSchemaObject,
   path: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   return isJsonSchema(read) && isJsonSchema(written) ? comparing.compare(read, written, `${path}/propertyNames`) : [];
 }
@@ -173,7 +173,7 @@ function compareDependencies(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   return dependencyKeywords.flatMap((keyword) => {
     const read = reader[keyword];

@@ -12,7 +12,7 @@ import { compareArraySchemas } from "./compare-items.ts";
 import { compareObjectSchemas } from "./compare-objects.ts";
 import { compareValueConstraints } from "./compare-values.ts";
 import { isJsonSchema, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
-import type { ComparisonContext, CompatibilityRule } from "./json-rule.ts";
+import type { CompatibilityRule, JsonSchemaComparisonContext } from "./json-rule.ts";
 import type { ParsedJsonSchema } from "./json-schema.ts";
 import { PropertyPatternMatcher } from "./property-pattern-matcher.ts";
 
@@ -31,7 +31,7 @@ export function findJsonIncompatibilities(
 ): readonly Incompatibility[] {
   const comparison = new SchemaComparison<JsonSchema>();
   const patterns = new PropertyPatternMatcher();
-  const comparing: ComparisonContext = {
+  const comparing: JsonSchemaComparisonContext = {
     compare,
     matches(pattern, name) {
       comparison.step();
@@ -139,7 +139,7 @@ function compareNot(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  { compare }: ComparisonContext,
+  { compare }: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   if (!isJsonSchema(reader.not)) return [];
   // What is excluded now must have been excluded before.

@@ -2,7 +2,7 @@
 import type { Incompatibility } from "../schema.ts";
 import type { JsonSchema, JsonSchemaObject } from "./json-documents.ts";
 
-export interface ComparisonContext {
+export interface JsonSchemaComparisonContext {
   /** Returns why `reader` does not accept everything that `writer` accepted. */
   compare(reader: JsonSchema, writer: JsonSchema, path: string): readonly Incompatibility[];
   /** Whether a name matches a pattern. Throws InvalidSchema if the comparison exceeds its limits. */
@@ -13,5 +13,5 @@ export type CompatibilityRule = (
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: ComparisonContext,
+  comparing: JsonSchemaComparisonContext,
 ) => readonly Incompatibility[];

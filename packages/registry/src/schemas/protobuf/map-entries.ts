@@ -11,12 +11,12 @@ export function isMapEntry(type: protobuf.ReflectionObject | null): type is prot
 }
 
 /** Replaces `repeated TagsEntry tags` by `map<K, V> tags`. */
-export function withMapFields(statements: readonly ProtoStatement[]): readonly ProtoStatement[] {
+export function withProtoMapSyntax(statements: readonly ProtoStatement[]): readonly ProtoStatement[] {
   const entries = new Map(statements.filter(declaresEntry).map(({ tokens, body = [] }) => [tokens.at(-1), body]));
   return statements.map(({ tokens, body }) => {
     const entry = tokens[0] === "repeated" ? entries.get(tokens[1]) : undefined;
     const [key, value] = ["key", "value"].map((name) => entry && typeOfField(entry, name));
-    if (key === undefined || value === undefined) return { tokens, body: body && withMapFields(body) };
+    if (key === undefined || value === undefined) return { tokens, body: body && withProtoMapSyntax(body) };
     return { tokens: ["map", "<", key, ",", value, ">", ...tokens.slice(2)], body };
   });
 }

@@ -5,7 +5,7 @@ import { checkSchemaTextSize, stripBom } from "../json-text.ts";
 import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.ts";
 import { descriptorToProtoText, serializeFileDescriptor } from "./descriptors.ts";
 import { addWellKnownImport } from "./known-imports.ts";
-import { withMapFields } from "./map-entries.ts";
+import { withProtoMapSyntax } from "./map-entries.ts";
 import { checkMessageSizes } from "./message-sizes.ts";
 import { normalizeProto } from "./normalize-proto.ts";
 import { type ProtoStatement, parseProtoStatements, printProtoStatements, protoKeywordOf } from "./proto-statements.ts";
@@ -32,7 +32,7 @@ export function parseProtobuf(
   const file = readFiles(text, references);
   const statements = parseProtoStatements(text);
   const hasEntries = [text, ...references.values()].some((each) => each.includes("map_entry"));
-  const mapsIn = (each: string) => printProtoStatements(withMapFields(parseProtoStatements(each)));
+  const mapsIn = (each: string) => printProtoStatements(withProtoMapSyntax(parseProtoStatements(each)));
   const { root } = hasEntries
     ? readFiles(mapsIn(text), new Map(Array.from(references, ([name, each]) => [name, mapsIn(each)])))
     : file;

@@ -1,5 +1,10 @@
 /** Writes Avro schemas, with the annotations that Confluent's AvroConverter writes and reads. */
-import { type AnnotatedField, type AnnotatedStruct, type AnnotatedType, mapEntryFieldsOf } from "../annotated-type.ts";
+import {
+  type AnnotatedField,
+  type AnnotatedStruct,
+  type AnnotatedType,
+  mapTypeToEntryStruct,
+} from "../annotated-type.ts";
 import {
   DeclaredTypeNames,
   type SchemaGenerationOptions,
@@ -55,7 +60,7 @@ class AvroWriter {
     if (type.kind === "map" && type.encoding === "entries")
       return {
         type: "array",
-        items: this.#record(mapEntryFieldsOf(type), path, mapEntry),
+        items: this.#record(mapTypeToEntryStruct(type), path, mapEntry),
         ...mapEntry,
         ...annotations,
       };

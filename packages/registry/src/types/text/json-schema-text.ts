@@ -1,5 +1,5 @@
 /** Writes JSON Schemas, with the annotations that Confluent's JsonSchemaConverter writes and reads. */
-import { type AnnotatedStruct, type AnnotatedType, mapEntryFieldsOf } from "../annotated-type.ts";
+import { type AnnotatedStruct, type AnnotatedType, mapTypeToEntryStruct } from "../annotated-type.ts";
 import { type SchemaGenerationOptions, unsupportedTypeError } from "./names.ts";
 
 /** JSON's type, and Connect's if JSON has fewer. */
@@ -57,7 +57,7 @@ function bareSchemaOf(type: AnnotatedType, options: SchemaGenerationOptions): Re
   if (type.kind === "struct") return objectOf(type, options);
   if (type.kind === "list") return { type: "array", items: nullable(type.items, type.areItemsRequired, options) };
   if (type.kind === "map" && type.encoding === "entries")
-    return { type: "array", "connect.type": "map", items: objectOf(mapEntryFieldsOf(type), options) };
+    return { type: "array", "connect.type": "map", items: objectOf(mapTypeToEntryStruct(type), options) };
   if (type.kind === "map") {
     const additionalProperties = nullable(type.values, type.areValuesRequired, options);
     return { type: "object", "connect.type": "map", additionalProperties };

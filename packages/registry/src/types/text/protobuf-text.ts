@@ -1,5 +1,10 @@
 /** Writes Protobuf files, with the messages and options that Confluent's ProtobufConverter writes and reads. */
-import { type AnnotatedField, type AnnotatedStruct, type AnnotatedType, mapEntryFieldsOf } from "../annotated-type.ts";
+import {
+  type AnnotatedField,
+  type AnnotatedStruct,
+  type AnnotatedType,
+  mapTypeToEntryStruct,
+} from "../annotated-type.ts";
 import {
   DeclaredTypeNames,
   type SchemaGenerationOptions,
@@ -97,7 +102,7 @@ class ProtobufFile {
     const single = (inner: AnnotatedType) => this.#singleType(inner.base ?? inner, name, scope);
     if (type.kind === "list") return `repeated ${single(type.items)}`;
     if (type.kind === "map" && type.encoding === "entries")
-      return `repeated ${this.message(mapEntryFieldsOf(type), `${this.#nameFor(name)}Entry`, scope)}`;
+      return `repeated ${this.message(mapTypeToEntryStruct(type), `${this.#nameFor(name)}Entry`, scope)}`;
     if (type.kind === "map") return `map<${single(type.keys)}, ${single(type.values)}>`;
     const isScalar = type.kind !== "struct" && importedMessageOf(type) === undefined;
     return `${isScalar && isRequired !== true ? "optional " : ""}${single(type)}`;

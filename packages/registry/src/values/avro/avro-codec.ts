@@ -2,13 +2,13 @@
 import { parseAvro } from "../../schemas/avro/index.ts";
 import { findSchemaIncompatibilities } from "../../schemas/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
-import { type Decoder, describeValue, type Encoder, isBytes } from "../codec.ts";
+import { describeValue, isBytes, type SchemaValueDecoder, type SchemaValueEncoder } from "../codec.ts";
 import { resetInvalidUtf8Text } from "../invalid-utf8.ts";
 import { toAvscType } from "./library-types.ts";
 import { createAvroValueResolver } from "./resolved-values.ts";
 import { avscValueConverter } from "./written-values.ts";
 
-export function avroEncoder(source: SchemaSource): Encoder {
+export function avroEncoder(source: SchemaSource): SchemaValueEncoder {
   const { type } = parseAvro(source, { isStored: true });
   if (type.kind === "bytes") return rawBytes;
   const library = toAvscType(type);
@@ -27,7 +27,7 @@ export function avroEncoder(source: SchemaSource): Encoder {
 }
 
 /** If `reader` is undefined, values are returned as they were written. Throws if the schemas are incompatible. */
-export function avroDecoder(writer: SchemaSource, reader: SchemaSource | undefined): Decoder {
+export function avroDecoder(writer: SchemaSource, reader: SchemaSource | undefined): SchemaValueDecoder {
   const written = parseAvro(writer, { isStored: true });
   const read = reader === undefined ? written : parseAvro(reader, { isStored: true });
   // The canonical text has only the names of referenced types.
@@ -43,7 +43,7 @@ export function avroDecoder(writer: SchemaSource, reader: SchemaSource | undefin
 }
 
 /** A schema that is only `bytes` is written without the length, like by other clients. */
-const rawBytes: Encoder & Decoder = {
+const rawBytes: SchemaValueEncoder & SchemaValueDecoder = {
   encode(value, prefix) {
     if (!isBytes(value)) throw new Error(`the value is ${describeValue(value)}; the schema has bytes there`);
     return Buffer.concat([prefix, value]);

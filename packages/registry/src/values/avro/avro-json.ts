@@ -13,8 +13,8 @@ import {
 import { parseAvro } from "../../schemas/avro/index.ts";
 import { isUnionWrapped, javaScriptKindsByAvroKind, unionBranchName } from "../../schemas/avro/plain-values.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
-import { type Decoder, isBytes } from "../codec.ts";
-import { bytesOfJson, floatOfJson, isIntegerText, mapProperties } from "../json-forms.ts";
+import { isBytes, type SchemaValueDecoder } from "../codec.ts";
+import { isIntegerText, jsonToBytes, jsonToFloat, mapObjectValues } from "../json-forms.ts";
 
 import { javaScriptKindOf } from "./written-values.ts";
 
@@ -26,20 +26,20 @@ export function jsonToAvroValue(type: AvroType, json: unknown, path = ""): unkno
       return ofUnion(type, json, path);
     case "bytes":
     case "fixed":
-      return bytesOfJson(json);
+      return jsonToBytes(json);
     case "long":
       // Smaller ones are never printed as strings.
       return isIntegerText(json) && !Number.isSafeInteger(Number(json)) ? BigInt(json) : json;
     case "float":
     case "double":
-      return floatOfJson(json);
+      return jsonToFloat(json);
     case "array":
       return Array.isArray(json)
         ? json.map((item, index) => jsonToAvroValue(type.items, item, `${path}${index}.`))
         : json;
     case "map":
       return isPlainObject(json)
-        ? mapProperties(json, (key, item) => jsonToAvroValue(type.values, item, `${path}${key}.`))
+        ? mapObjectValues(json, (key, item) => jsonToAvroValue(type.values, item, `${path}${key}.`))
         : json;
     case "record":
       return isPlainObject(json) ? ofRecord(type, json, path) : json;
@@ -50,7 +50,7 @@ export function jsonToAvroValue(type: AvroType, json: unknown, path = ""): unkno
 
 function ofRecord({ fields }: AvroRecordType, json: PlainObject, path: string): unknown {
   const types = new Map(fields.map((field) => [field.name, field.type]));
-  return mapProperties(json, (name, item) => {
+  return mapObjectValues(json, (name, item) => {
     const type = types.get(name);
     if (type === undefined) throw new Error(`the schema has no field ${path}${name}`);
     return jsonToAvroValue(type, item, `${path}${name}.`);
@@ -96,7 +96,7 @@ function isBareValue(branch: AvroType | undefined, name: string | undefined, inn
 }
 
 /** Bytes, NaN and infinities are printed as strings. They name their branch if a string would belong to another one. */
-export function withNamedBranches(decoder: Decoder, source: SchemaSource): Decoder {
+export function withNamedUnionBranches(decoder: SchemaValueDecoder, source: SchemaSource): SchemaValueDecoder {
   const { type } = parseAvro(source, { isStored: true });
   return { decode: (bytes, start) => nameBranches(type, decoder.decode(bytes, start)) };
 }
@@ -109,7 +109,7 @@ function nameBranches(type: AvroType, value: unknown): unknown {
     case "array":
       return (value as readonly unknown[]).map((item) => nameBranches(type.items, item));
     case "map":
-      return mapProperties(value as PlainObject, (_, item) => nameBranches(type.values, item));
+      return mapObjectValues(value as PlainObject, (_, item) => nameBranches(type.values, item));
     case "record":
       return Object.fromEntries(
         type.fields.map((field) => [field.name, nameBranches(field.type, (value as PlainObject)[field.name])]),
@@ -122,7 +122,7 @@ function nameBranches(type: AvroType, value: unknown): unknown {
 function nameBranch(union: AvroUnionType, value: unknown): unknown {
   const { branches } = union;
   if (isUnionWrapped(union))
-    return mapProperties(value as PlainObject, (name, inner) =>
+    return mapObjectValues(value as PlainObject, (name, inner) =>
       nameBranches(branches.find((each) => unionBranchName(each) === name) as AvroType, inner),
     );
   const branch = bareBranchOf(union, value) as AvroType;

@@ -1,6 +1,6 @@
 /** Checks a value against its schema, and returns it as the library writes it: with defaults, and Maps as objects. */
 
-import { isExactNumber, setOwnField } from "@samsa/values";
+import { isRawJsonNumber, setOwnField } from "@samsa/values";
 import type {
   AvroField,
   AvroPrimitiveName,
@@ -189,7 +189,7 @@ function ofBareUnion(type: AvroUnionType, records: Records): Prepare {
 export function javaScriptKindOf(value: unknown): JavaScriptKind {
   if (value === null) return "null";
   if (Array.isArray(value)) return "array";
-  if (typeof value === "object") return isBytes(value) ? "bytes" : isExactNumber(value) ? "number" : "object";
+  if (typeof value === "object") return isBytes(value) ? "bytes" : isRawJsonNumber(value) ? "number" : "object";
   return typeof value === "bigint" ? "number" : (typeof value as JavaScriptKind);
 }
 

@@ -8,12 +8,12 @@ import {
   parseProtobuf,
 } from "../../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
-import type { Decoder, Encoder } from "../codec.ts";
+import type { SchemaValueDecoder, SchemaValueEncoder } from "../codec.ts";
 import { recordInvalidUtf8Text, resetInvalidUtf8Text } from "../invalid-utf8.ts";
 import { fromProtobufMessage, toProtobufMessage } from "./protobuf-fields.ts";
-import { refuseOtherWireType, type SkippedFieldListener } from "./skipped-fields.ts";
+import { type SkippedFieldListener, throwOnWireTypeMismatch } from "./skipped-fields.ts";
 
-export interface ProtobufEncoder extends Encoder {
+export interface ProtobufEncoder extends SchemaValueEncoder {
   /** The message's indexes in its file. */
   readonly indexes: readonly number[];
 }
@@ -50,8 +50,8 @@ export interface ProtobufReader {
 export function protobufDecoders(
   writer: SchemaSource,
   reader: ProtobufReader | undefined,
-  onSkipped: SkippedFieldListener = refuseOtherWireType,
-): (indexes: readonly number[]) => Decoder {
+  onSkipped: SkippedFieldListener = throwOnWireTypeMismatch,
+): (indexes: readonly number[]) => SchemaValueDecoder {
   const written = parseProtobuf(writer);
   const read = reader === undefined ? undefined : messageTypeByName(parseProtobuf(reader.source), reader.messageName);
   return (indexes) => {

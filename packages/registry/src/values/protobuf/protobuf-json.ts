@@ -5,7 +5,7 @@
 import { floorDivide, isPlainObject, type PlainObject, parseIsoTimestamp } from "@samsa/values";
 import protobuf from "protobufjs";
 import { isMapEntry } from "../../schemas/protobuf/index.ts";
-import { bytesOfJson, floatOfJson, isIntegerText, mapProperties } from "../json-forms.ts";
+import { isIntegerText, jsonToBytes, jsonToFloat, mapObjectValues } from "../json-forms.ts";
 import { findProtobufField } from "./protobuf-fields.ts";
 
 /** Throws for invalid base64. The encoder refuses all other mismatches. */
@@ -15,7 +15,7 @@ export function jsonToProtobufValue(type: protobuf.Type, json: unknown): unknown
   if (standard !== undefined) return standard;
   const message = /^[A-Z]\w+Value$/.test(name) && name !== "ListValue" && !isPlainObject(json) ? { value: json } : json;
   if (!isPlainObject(message)) return message;
-  return mapProperties(message, (property, item) => {
+  return mapObjectValues(message, (property, item) => {
     const field = findProtobufField(type, property)?.resolve();
     return field === undefined ? item : ofField(field, item);
   });
@@ -25,7 +25,7 @@ function ofField(field: protobuf.Field, json: unknown): unknown {
   const single = (item: unknown) => ofSingle(field, item);
   if (field.repeated && isMapEntry(field.resolvedType) && isPlainObject(json))
     return Object.entries(json).map(([key, value]) => single({ key, value }));
-  if (field.map) return isPlainObject(json) ? mapProperties(json, (_, item) => single(item)) : json;
+  if (field.map) return isPlainObject(json) ? mapObjectValues(json, (_, item) => single(item)) : json;
   return field.repeated ? (Array.isArray(json) ? json.map(single) : json) : single(json);
 }
 
@@ -33,8 +33,8 @@ function ofSingle({ type, resolvedType }: protobuf.Field, json: unknown): unknow
   if (json === null && resolvedType?.fullName !== ".google.protobuf.Value") return null;
   if (resolvedType instanceof protobuf.Type) return jsonToProtobufValue(resolvedType, json);
   if (resolvedType !== null || type === "string") return json;
-  if (type === "bytes") return bytesOfJson(json);
-  if (type === "float" || type === "double") return floatOfJson(json);
+  if (type === "bytes") return jsonToBytes(json);
+  if (type === "float" || type === "double") return jsonToFloat(json);
   if (type === "bool") return json === "true" || (json !== "false" && json);
   if (!isIntegerText(json)) return json;
   return type.endsWith("64") ? BigInt(json) : Number(json);
@@ -73,12 +73,12 @@ function isValue(json: unknown): boolean {
   return isPlainObject(json) && /^(null|number|string|bool|struct|list)(Value|_value)$/.test(Object.keys(json).join());
 }
 
-const structOf = (json: PlainObject): unknown => ({ fields: mapProperties(json, (_, item) => anyValueOf(item)) });
+const structOf = (json: PlainObject): unknown => ({ fields: mapObjectValues(json, (_, item) => anyValueOf(item)) });
 
 function anyValueOf(json: unknown): unknown {
   if (json === null) return { nullValue: "NULL_VALUE" };
   if (Array.isArray(json)) return { listValue: { values: json.map(anyValueOf) } };
   if (isPlainObject(json)) return { structValue: structOf(json) };
   if (typeof json === "string") return { stringValue: json };
-  return typeof json === "boolean" ? { boolValue: json } : { numberValue: floatOfJson(json) };
+  return typeof json === "boolean" ? { boolValue: json } : { numberValue: jsonToFloat(json) };
 }

@@ -6,7 +6,7 @@ export function connectorTypeOf(worker: Worker, className: string | undefined): 
   return worker.plugins.connector(className ?? "")?.type ?? "unknown";
 }
 
-export function connectorInfoOf(worker: Worker, name: string) {
+export function buildConnectorInfo(worker: Worker, name: string) {
   const { config, tasks } = worker.connector(name);
   return {
     name,
@@ -25,7 +25,7 @@ function stateOf({ state, trace, workerId, version }: ConnectorOrTaskStatus) {
   };
 }
 
-export function connectorStatusOf(worker: Worker, name: string) {
+export function buildConnectorStatus(worker: Worker, name: string) {
   const found = worker.storage.configurations.get(name);
   if (found === undefined) throw new ConnectError(404, `No status found for connector ${name}`);
   const { statuses } = worker.storage;
@@ -44,13 +44,16 @@ type Counts = ReturnType<Worker["counts"]>;
 type CountsByConnector = Readonly<Record<string, { readonly counts: Counts }>>;
 
 /** What the tasks of all workers have done, by connector. */
-export async function taskCountsOfAllWorkers({ worker, look }: ConnectRestRequest): Promise<(name: string) => Counts> {
+export async function fetchTaskMetricsOfAllWorkers({
+  worker,
+  look,
+}: ConnectRestRequest): Promise<(name: string) => Counts> {
   const others = await look<CountsByConnector>("/connectors?expand=counts");
   return (name) => [...worker.counts(name), ...others.flatMap((other) => other[name]?.counts ?? [])];
 }
 
 /** How much each connector has done, and how far behind it is. Kafka Connect has no such answer. */
-export async function connectorProgressOf(worker: Worker, name: string, counts: Counts) {
+export async function buildConnectorProgress(worker: Worker, name: string, counts: Counts) {
   const { config, tasks } = worker.connector(name);
   const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
   // The lag is unknown unless every task runs and knows its own.

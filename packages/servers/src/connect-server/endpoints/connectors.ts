@@ -1,11 +1,11 @@
 /** `/connectors`: what there is, and its configurations. */
 import { ConnectError, type TargetState, toStringMap } from "@samsa/connect";
-import { noContentResponse, okResponse, type RegisterRoutes } from "../call.ts";
+import { type ConnectRouteRegistration, noContentResponse, okResponse } from "../call.ts";
 import {
-  connectorInfoOf,
-  connectorProgressOf,
-  connectorStatusOf,
-  taskCountsOfAllWorkers,
+  buildConnectorInfo,
+  buildConnectorProgress,
+  buildConnectorStatus,
+  fetchTaskMetricsOfAllWorkers,
 } from "./connector-responses.ts";
 
 const initialStates: Readonly<Record<string, TargetState>> = {
@@ -15,18 +15,18 @@ const initialStates: Readonly<Record<string, TargetState>> = {
 };
 const known: ReadonlySet<string> = new Set(["name", "config", "initial_state"]);
 
-export const serveConnectors: RegisterRoutes = (route) => {
+export const serveConnectors: ConnectRouteRegistration = (route) => {
   route("GET", "/connectors", async (call) => {
     const { worker } = call;
     const expanded = new Set(call.query("expand"));
     if (expanded.size === 0) return okResponse(worker.names);
-    const countsOf = expanded.has("progress") ? await taskCountsOfAllWorkers(call) : undefined;
+    const countsOf = expanded.has("progress") ? await fetchTaskMetricsOfAllWorkers(call) : undefined;
     const entries = worker.names.map(async (name) => [
       name,
       {
-        ...(expanded.has("info") ? { info: connectorInfoOf(worker, name) } : {}),
-        ...(expanded.has("status") ? { status: connectorStatusOf(worker, name) } : {}),
-        ...(countsOf === undefined ? {} : { progress: await connectorProgressOf(worker, name, countsOf(name)) }),
+        ...(expanded.has("info") ? { info: buildConnectorInfo(worker, name) } : {}),
+        ...(expanded.has("status") ? { status: buildConnectorStatus(worker, name) } : {}),
+        ...(countsOf === undefined ? {} : { progress: await buildConnectorProgress(worker, name, countsOf(name)) }),
         // For other workers, which add up those of all.
         ...(expanded.has("counts") ? { counts: worker.counts(name) } : {}),
       },
@@ -50,11 +50,11 @@ export const serveConnectors: RegisterRoutes = (route) => {
     await worker.configure(name, config, { mustBeNew: true, initialState });
     return {
       status: 201,
-      body: { ...connectorInfoOf(worker, name), tasks: [] },
+      body: { ...buildConnectorInfo(worker, name), tasks: [] },
       location: `/connectors/${encoded(name)}`,
     };
   });
-  route("GET", "/connectors/:name", async ({ worker, name }) => okResponse(connectorInfoOf(worker, name)));
+  route("GET", "/connectors/:name", async ({ worker, name }) => okResponse(buildConnectorInfo(worker, name)));
   route("DELETE", "/connectors/:name", async ({ worker, name }) => {
     await worker.delete(name);
     return noContentResponse;
@@ -62,7 +62,7 @@ export const serveConnectors: RegisterRoutes = (route) => {
   route("GET", "/connectors/:name/config", async ({ worker, name }) => okResponse(worker.connector(name).config));
   route("PUT", "/connectors/:name/config", async ({ worker, name, body }) => {
     const isNew = await worker.configure(name, toStringMap(body));
-    const info = connectorInfoOf(worker, name);
+    const info = buildConnectorInfo(worker, name);
     if (!isNew) return okResponse(info);
     return { status: 201, body: { ...info, tasks: [] }, location: `/connectors/${encoded(name)}` };
   });
@@ -71,7 +71,7 @@ export const serveConnectors: RegisterRoutes = (route) => {
     const removed = new Set(Object.keys(body).filter((key) => body[key] === null));
     const kept = Object.entries({ ...config, ...toStringMap(body) }).filter(([key]) => !removed.has(key));
     await worker.configure(name, Object.fromEntries(kept));
-    return okResponse(connectorInfoOf(worker, name));
+    return okResponse(buildConnectorInfo(worker, name));
   });
 };
 

@@ -1,9 +1,9 @@
 /** `/admin/loggers`: the levels of the worker's log. */
 import { ConnectError, parseLoggerLevel } from "@samsa/connect";
 import { loggerLevels } from "@samsa/env";
-import { noContentResponse, okResponse, type RegisterRoutes } from "../call.ts";
+import { type ConnectRouteRegistration, noContentResponse, okResponse } from "../call.ts";
 
-export const serveLoggers: RegisterRoutes = (route) => {
+export const serveLoggers: ConnectRouteRegistration = (route) => {
   route("GET", "/admin/loggers", async ({ worker: { loggers } }) =>
     okResponse(Object.fromEntries(loggers.names.map((name) => [name, loggers.shown(name)]))),
   );

@@ -1,9 +1,9 @@
 /** `/connectors/NAME/offsets`: how far a connector is, and how to change it. */
 import { asJsonObject, ConnectError, type OffsetEntry } from "@samsa/connect";
-import { type ConnectRestRequest, okResponse, type RegisterRoutes } from "../call.ts";
+import { type ConnectRestRequest, type ConnectRouteRegistration, okResponse } from "../call.ts";
 import { connectorTypeOf } from "./connector-responses.ts";
 
-export const serveConnectorOffsets: RegisterRoutes = (route) => {
+export const serveConnectorOffsets: ConnectRouteRegistration = (route) => {
   const path = "/connectors/:name/offsets";
   route("GET", path, async (call) => {
     const { connector, type } = target(call);

@@ -1,8 +1,8 @@
 /** `/connector-plugins`: the connectors that there are, and their settings. */
-import { ConnectError, describePlugin, describeValidation, toStringMap } from "@samsa/connect";
-import { okResponse, type RegisterRoutes } from "../call.ts";
+import { buildConfigValidationResult, ConnectError, describePlugin, toStringMap } from "@samsa/connect";
+import { type ConnectRouteRegistration, okResponse } from "../call.ts";
 
-export const servePlugins: RegisterRoutes = (route) => {
+export const servePlugins: ConnectRouteRegistration = (route) => {
   route("GET", "/connector-plugins", async (call) =>
     okResponse(call.worker.plugins.list(!call.flag("connectorsOnly", true))),
   );
@@ -22,6 +22,6 @@ export const servePlugins: RegisterRoutes = (route) => {
         `Included connector type ${config["connector.class"]} does not match request type ${plugin.slice(0, 200)}`,
       );
     const { configuration, errors } = await worker.validate(config);
-    return okResponse({ ...describeValidation(configuration, errors), name: plugin });
+    return okResponse({ ...buildConfigValidationResult(configuration, errors), name: plugin });
   });
 };

@@ -3,14 +3,14 @@ import { ConnectError, type TargetState } from "@samsa/connect";
 import {
   acceptedResponse,
   type ConnectRestRequest,
+  type ConnectRouteRegistration,
   noContentResponse,
   okResponse,
-  type RegisterRoutes,
 } from "../call.ts";
-import { connectorInfoOf, connectorStatusOf } from "./connector-responses.ts";
+import { buildConnectorInfo, buildConnectorStatus } from "./connector-responses.ts";
 
-export const serveConnectorStates: RegisterRoutes = (route) => {
-  route("GET", "/connectors/:name/status", async ({ worker, name }) => okResponse(connectorStatusOf(worker, name)));
+export const serveConnectorStates: ConnectRouteRegistration = (route) => {
+  route("GET", "/connectors/:name/status", async ({ worker, name }) => okResponse(buildConnectorStatus(worker, name)));
   const target = (path: string, state: TargetState, response: typeof noContentResponse) =>
     route("PUT", `/connectors/:name/${path}`, async ({ worker, name }) => {
       await worker.setTarget(name, state);
@@ -23,7 +23,7 @@ export const serveConnectorStates: RegisterRoutes = (route) => {
     const { worker, name } = call;
     const includeTasks = call.flag("includeTasks");
     const onlyFailed = call.flag("onlyFailed");
-    const before = worker.storage.configurations.get(name) && connectorStatusOf(worker, name);
+    const before = worker.storage.configurations.get(name) && buildConnectorStatus(worker, name);
     await worker.restart({ connector: name, includeTasks, onlyFailed });
     if (!includeTasks && !onlyFailed) return noContentResponse;
     const isAtRest = worker.connector(name).target !== "STARTED";
@@ -46,13 +46,13 @@ export const serveConnectorStates: RegisterRoutes = (route) => {
     return okResponse(tasks.map((config, task) => ({ id: { connector: name, task }, config })));
   });
   route("GET", "/connectors/:name/tasks/:task/status", async (call) => {
-    const task = connectorStatusOf(call.worker, call.name).tasks.find(({ id }) => String(id) === call.param("task"));
+    const task = buildConnectorStatus(call.worker, call.name).tasks.find(({ id }) => String(id) === call.param("task"));
     if (task === undefined) throw new ConnectError(404, `No status found for task ${taskName(call)}`);
     return okResponse(task);
   });
   route("POST", "/connectors/:name/tasks/:task/restart", async (call) => {
     const { worker, name } = call;
-    const found = connectorInfoOf(worker, name).tasks.find(({ task }) => String(task) === call.param("task"));
+    const found = buildConnectorInfo(worker, name).tasks.find(({ task }) => String(task) === call.param("task"));
     if (found === undefined) throw new ConnectError(404, `Unknown task: ${taskName(call)}`);
     await worker.restartTask(name, found.task);
     return noContentResponse;

@@ -7,12 +7,12 @@ import {
   connectorFailureReasons,
   countTasksByWorker,
   type ListedConnector,
+  mostSevereConnectorState,
   oldestUnwrittenRecordAgeMs,
   type PluginSetting,
   pluginConfigPath,
   serverUrl,
   WorkerResponseError,
-  worstConnectorState,
 } from "@samsa/commands/connect-service";
 import {
   type ConfigValidationResult,
@@ -30,7 +30,7 @@ import {
   createConnectAuthorizer,
 } from "../../connect-server/permissions.ts";
 import { redactSecretsForViewer } from "../../connect-server/viewer-responses.ts";
-import { createUpstreamAccessResolver } from "../../http-security/upstream-access.ts";
+import { createServerAccessResolver } from "../../http-security/upstream-access.ts";
 import { ConnectorTopics } from "./connector-topics.ts";
 
 export interface ConsoleConnectOptions {
@@ -61,14 +61,14 @@ const requests: Readonly<Record<Action, readonly [method: string, path: string]>
  * `signsIn`: users need the permissions on the cluster that Samsa's workers require, whatever the worker checks itself.
  * Throws `StartError` if the address is invalid.
  */
-export function createConnectUpstream(
+export function createConsoleConnectClient(
   { url: written, tls }: ConsoleConnectOptions,
   signsIn: boolean,
 ): Pick<SharedConsoleContext, "connect" | "connectFor"> {
   const url = serverUrl(written);
   if (url === null)
     throw new StartError("The address of the Connect worker is invalid; expected a URL such as http://localhost:8083");
-  const accessOf = createUpstreamAccessResolver(url, tls);
+  const accessOf = createServerAccessResolver(url, tls);
   if (!signsIn) return { connect: workerAt(new ConnectRestClient(url.origin, accessOf()), allowAllAuthorizer) };
   return {
     connectFor: (user, kafka) =>
@@ -176,7 +176,7 @@ function shownConnector(connector: ExpandedConnector, topics: readonly string[],
   const { status, progress, info: { config = {} } = {} } = connector;
   const plugin = config["connector.class"] ?? "";
   const isSink = status.type === "sink";
-  const state = worstConnectorState(connector);
+  const state = mostSevereConnectorState(connector);
   return {
     name: status.name,
     type: status.type,

@@ -14,8 +14,8 @@ import { UserSessions } from "../../http-security/user-sessions.ts";
 import { createSqlServer } from "../../sql-server/server.ts";
 import { loadAcls } from "../../sql-server/users/load-acls.ts";
 import { createAuthenticator } from "../../sql-server/users/login.ts";
-import { createRegistryUpstream } from "./schema-registry.ts";
-import { createSqlUpstream } from "./sql-server.ts";
+import { createConsoleRegistryClient } from "./schema-registry.ts";
+import { createConsoleSqlClient } from "./sql-server.ts";
 
 /** Returns the texts and the values of all rows. */
 async function outputOf(server: SqlServer, statements: string, isReadOnly = false): Promise<string[]> {
@@ -59,7 +59,7 @@ test("the console's clients of SQL and the registry apply the user's permissions
   const clients = { admin: clientOf("admin"), mia: clientOf("mia") };
   const userOf = (name: string) => ({ name, password: "secret", address: "127.0.0.1" });
   const sqlOf = (name: keyof typeof clients, url: string) =>
-    createSqlUpstream({ url }).sqlFor?.(clients[name], userOf(name)) ?? assert.fail();
+    createConsoleSqlClient({ url }).sqlFor?.(clients[name], userOf(name)) ?? assert.fail();
   const acl = { principal: "User:mia", resourceType: "TOPIC", resourceName: "pay", operation: "DESCRIBE" } as const;
   await clients.admin.admin().acls.create([acl]);
   await clients.admin.producer().send("pay", { value: '{"id":9007199254740993,"price":12.30,"note":"a salary"}' });
@@ -129,7 +129,7 @@ test("the console's clients of SQL and the registry apply the user's permissions
     async () => {
       // The SQL server stands for a registry: a request that reaches it fails in another way.
       const registry =
-        createRegistryUpstream({ url: openUrl }).registryFor?.(clients.mia, userOf("mia")) ?? assert.fail();
+        createConsoleRegistryClient({ url: openUrl }).registryFor?.(clients.mia, userOf("mia")) ?? assert.fail();
       const schema = { subject: "pay-value", schemaType: "AVRO" as const, schema: '"int"', references: [] };
       const references = [{ name: "R", subject: "other-value", version: 1 }];
       for (const request of [

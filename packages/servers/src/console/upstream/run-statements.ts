@@ -6,11 +6,11 @@ import { StartError } from "@samsa/commands/calling";
 import {
   formatKsqlEntityOrJson,
   getJsonField,
+  parseQueryStreamRow,
   parseResultColumns,
-  parseRowMessage,
   type SqlRestClient,
-  StatementReader,
-  throwIfErrorMessage,
+  SqlStatementSplitter,
+  throwIfQueryStreamError,
 } from "@samsa/commands/sql-service";
 import type { SqlOutput, SqlRunOptions } from "@samsa/console/server";
 import { parseStatements } from "@samsa/sql/statements";
@@ -73,7 +73,7 @@ export async function* runSqlStatements(
 }
 
 function stepsOf(statements: string, { fromBeginning, isReadOnly }: SqlRunOptions): Step[] {
-  const reader = new StatementReader();
+  const reader = new SqlStatementSplitter();
   const inputs = [...reader.add(`${statements}\n`), ...reader.end()];
   if (inputs.length > statementsMax)
     throw new StartError(
@@ -112,7 +112,7 @@ async function* select(
   isPush: boolean,
 ): AsyncGenerator<SqlOutput> {
   for await (const messages of service.query(text, state, signal)) {
-    const rows = messages.flatMap((message) => parseRowMessage(message) ?? []);
+    const rows = messages.flatMap((message) => parseQueryStreamRow(message) ?? []);
     const schema = getJsonField(getJsonField(messages[0], "header"), "schema");
     if (typeof schema === "string")
       yield { kind: "columns", names: parseResultColumns(schema).map(({ title }) => title), isPush };
@@ -124,7 +124,7 @@ async function* select(
     for (const message of messages) {
       const warning = getJsonField(message, "warning");
       if (typeof warning === "string") yield { kind: "warning", text: warning };
-      throwIfErrorMessage(message);
+      throwIfQueryStreamError(message);
     }
   }
 }

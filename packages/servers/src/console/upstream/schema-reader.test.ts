@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
-import { createSchemaReaderUpstream } from "./schema-reader.ts";
+import { createConsoleSchemaReader } from "./schema-reader.ts";
 
 test("a value with a JSON Schema keeps all digits of its numbers when it is decoded and encoded again", async (context) => {
   const registry = new FakeRegistry();
   const port = await registry.listen(createRealWorld({ logger: silentLogger }));
   context.after(() => registry.close());
   registry.add("pay-value", '{"type":"object"}', { schemaType: "JSON" });
-  const schemas = createSchemaReaderUpstream({ url: `http://127.0.0.1:${port}` }, false).schemas ?? assert.fail();
+  const schemas = createConsoleSchemaReader({ url: `http://127.0.0.1:${port}` }, false).schemas ?? assert.fail();
   const json = '{"id":9007199254740993,"amount":1.234567890123456789012,"price":12.30}';
   const bytes = await schemas.write("pay-value", json);
   await schemas.prepare(bytes);
@@ -21,7 +21,7 @@ test("the console's schema reader fails if the registry refuses the login, but n
   const registry = new FakeRegistry();
   const port = await registry.listen(createRealWorld({ logger: silentLogger }));
   context.after(() => registry.close());
-  const schemas = createSchemaReaderUpstream({ url: `http://127.0.0.1:${port}` }, false).schemas ?? assert.fail();
+  const schemas = createConsoleSchemaReader({ url: `http://127.0.0.1:${port}` }, false).schemas ?? assert.fail();
   const bytes = Buffer.of(0, 0, 0, 0, 1, 2);
   registry.intercept = () => [401, { error_code: 401, message: "Unauthorized" }];
   await assert.rejects(async () => schemas.prepare(bytes), /Unauthorized/);
@@ -36,7 +36,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   const registry = new FakeRegistry();
   const port = await registry.listen(createRealWorld({ logger: silentLogger }));
   context.after(() => registry.close());
-  const schemas = createSchemaReaderUpstream({ url: `http://127.0.0.1:${port}` }, false).schemas ?? assert.fail();
+  const schemas = createConsoleSchemaReader({ url: `http://127.0.0.1:${port}` }, false).schemas ?? assert.fail();
   const addProtobuf = (subject: string, messages: string) =>
     registry.add(subject, `syntax = "proto3"; package shop; ${messages}`, { schemaType: "PROTOBUF" });
   const writeEdited = async (subject: string, json: string, id: number, hex: string) => {

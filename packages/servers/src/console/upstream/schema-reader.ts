@@ -5,7 +5,7 @@ import type { SchemaReader, SharedConsoleContext, SignedInUser } from "@samsa/co
 import { createRealWorld, messageOf, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { RegistryApi, RegistryError, type RegistryOptions, resolveRegistryOptions } from "@samsa/registry/api";
-import { encodeEditedValue, createJsonTextSerializer } from "@samsa/registry/text-writer";
+import { createJsonTextSerializer, encodeEditedValue } from "@samsa/registry/text-writer";
 import { hasSchemaId, readSchemaPrefix } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { isLoopback } from "../../http-security/open-listener.ts";
@@ -36,7 +36,7 @@ function takesUserLogins(url: string): boolean {
   return !url.includes("@") && urls.every(({ protocol, hostname }) => protocol === "https:" || isLoopback(hostname));
 }
 
-export function createSchemaReaderUpstream(
+export function createConsoleSchemaReader(
   options: ConsoleRegistryOptions,
   signsIn: boolean,
 ): Pick<SharedConsoleContext, "schemas" | "schemasFor"> {

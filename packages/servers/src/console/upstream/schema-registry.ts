@@ -21,7 +21,9 @@ type Registered = Awaited<ReturnType<SchemaRegistry["read"]>>;
 
 const errorCodes = { subjectNotFound: 40401, compatibilityNotConfigured: 40408, invalidSchema: 42201 };
 
-export function createRegistryUpstream(options: ConsoleRegistryOptions): Pick<SharedConsoleContext, "registryFor"> {
+export function createConsoleRegistryClient(
+  options: ConsoleRegistryOptions,
+): Pick<SharedConsoleContext, "registryFor"> {
   return { registryFor: (kafka, user) => registryAt(registryOptionsForUser(options, user), kafka, user?.name) };
 }
 

@@ -20,7 +20,7 @@ import type {
   SourcesEntity,
 } from "@samsa/sql/entities";
 import { createConnectAuthorizer } from "../../connect-server/permissions.ts";
-import { createUpstreamAccessResolver } from "../../http-security/upstream-access.ts";
+import { createServerAccessResolver } from "../../http-security/upstream-access.ts";
 import { forwardedHeaders } from "./forwarded-headers.ts";
 import { runSqlStatements } from "./run-statements.ts";
 
@@ -36,7 +36,7 @@ const timeoutMs = 10_000;
 const noSession = { properties: new Map(), variables: new Map(), commandSequenceNumber: -1 };
 
 /** Throws `StartError` if the address is invalid. */
-export function createSqlUpstream({
+export function createConsoleSqlClient({
   url: written,
   tls,
   voucher,
@@ -44,7 +44,7 @@ export function createSqlUpstream({
   const url = serverUrl(written);
   if (url === null)
     throw new StartError("The address of the SQL server is invalid; expected a URL such as http://localhost:8088");
-  const accessOf = createUpstreamAccessResolver(url, tls);
+  const accessOf = createServerAccessResolver(url, tls);
   return {
     sqlFor(kafka, user) {
       const access = accessOf(user);

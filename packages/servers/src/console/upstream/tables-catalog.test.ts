@@ -14,7 +14,7 @@ import { UserSessions } from "../../http-security/user-sessions.ts";
 import { createAuthenticator } from "../../tables-server/login.ts";
 import { createTablesServer } from "../../tables-server/server.ts";
 import { createConsoleHttpServer } from "../http-server.ts";
-import { createTablesUpstream } from "./tables-catalog.ts";
+import { createConsoleCatalogClient } from "./tables-catalog.ts";
 
 const users = { admin: "admin", mia: "secret" };
 const headers = { host: "127.0.0.1", origin: "http://127.0.0.1", "content-type": "application/json" };
@@ -116,8 +116,14 @@ test("users see the tables whose topics they may read, with any write error", as
 
 test("the console finds no table while the Iceberg catalog is not listening, and rejects an invalid catalog URL", async () => {
   // Nothing listens at the first port of this machine.
-  const { tables } = createTablesUpstream({ url: "http://127.0.0.1:1", address: "http://shop.example:8181" }, false);
+  const { tables } = createConsoleCatalogClient(
+    { url: "http://127.0.0.1:1", address: "http://shop.example:8181" },
+    false,
+  );
   assert.equal(tables?.address, "http://shop.example:8181");
   assert.equal(await tables?.read("orders"), null);
-  assert.throws(() => createTablesUpstream({ url: "http://:x" }, false), /address of the tables' catalog is invalid/);
+  assert.throws(
+    () => createConsoleCatalogClient({ url: "http://:x" }, false),
+    /address of the tables' catalog is invalid/,
+  );
 });

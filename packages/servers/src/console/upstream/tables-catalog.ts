@@ -4,7 +4,7 @@ import { serverUrl } from "@samsa/commands/connect-service";
 import { CatalogResponseError, CatalogUnreachableError, TablesRestClient } from "@samsa/commands/tables-service";
 import type { SharedConsoleContext, SignedInUser, TablesCatalog } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
-import { createUpstreamAccessResolver } from "../../http-security/upstream-access.ts";
+import { createServerAccessResolver } from "../../http-security/upstream-access.ts";
 
 export interface ConsoleTablesOptions {
   /** May contain a login, which then all users share. */
@@ -17,14 +17,14 @@ export interface ConsoleTablesOptions {
 }
 
 /** Throws `StartError` if the address is invalid. */
-export function createTablesUpstream(
+export function createConsoleCatalogClient(
   { url: written, tls, address, isListening = () => true }: ConsoleTablesOptions,
   signsIn: boolean,
 ): Pick<SharedConsoleContext, "tables" | "tablesFor"> {
   const url = serverUrl(written);
   if (url === null)
     throw new StartError("The address of the tables' catalog is invalid; expected a URL such as http://localhost:8181");
-  const accessOf = createUpstreamAccessResolver(url, tls);
+  const accessOf = createServerAccessResolver(url, tls);
   const catalogFor = (user?: SignedInUser): TablesCatalog => {
     const service = new TablesRestClient(url.origin, accessOf(user));
     const ifRunning = async <Result>(request: () => Promise<Result>): Promise<Result | null> =>

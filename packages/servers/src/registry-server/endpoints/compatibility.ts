@@ -7,11 +7,11 @@ import {
   toStoredSchemaContent,
 } from "@samsa/registry/server";
 import { parseSchemaVersion, type RegistryRestRequest } from "../call.ts";
-import type { RegisterRoutes } from "../routes.ts";
+import type { RegistryRouteRegistration } from "../routes.ts";
 import { authorizeSchemaRequest } from "../schema-request.ts";
 import { requireSchemaVersion } from "./versions.ts";
 
-export const serveCompatibility: RegisterRoutes = (route) => {
+export const serveCompatibilityRoutes: RegistryRouteRegistration = (route) => {
   route("POST", "/compatibility/subjects/:subject/versions", async (call) => judge(call, undefined));
   route("POST", "/compatibility/subjects/:subject/versions/:version", async (call) => {
     const version = parseSchemaVersion(call.param("version"));

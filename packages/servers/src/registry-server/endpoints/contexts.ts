@@ -1,7 +1,7 @@
 /** `/contexts`: the names of all contexts with schemas that the user may read. */
-import type { RegisterRoutes } from "../routes.ts";
+import type { RegistryRouteRegistration } from "../routes.ts";
 
-export const serveContexts: RegisterRoutes = (route) => {
+export const serveSchemaContextRoutes: RegistryRouteRegistration = (route) => {
   route("GET", "/contexts", async (call) => {
     const { state } = call.parts;
     const subjects = [...state.subjects];

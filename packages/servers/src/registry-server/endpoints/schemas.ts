@@ -1,10 +1,10 @@
 /** `/schemas`: finds schemas by id, as consumers do, and lists all of them. */
 import { RegistryError, type SchemaVersion, type SchemaWithId } from "@samsa/registry/server";
 import type { RegistryRestRequest } from "../call.ts";
-import { RawJsonResponse, type RegisterRoutes } from "../routes.ts";
+import { RawJsonResponse, type RegistryRouteRegistration } from "../routes.ts";
 import { formatSchemaText, schemaContentResponse, versionResponse } from "../schema-response.ts";
 
-export const serveSchemas: RegisterRoutes = (route) => {
+export const serveSchemaRoutes: RegistryRouteRegistration = (route) => {
   route("GET", "/schemas", async (call) => {
     const { state } = call.parts;
     const prefix = call.text("subjectPrefix") ?? "";

@@ -17,9 +17,9 @@ import {
   setMode,
 } from "@samsa/registry/server";
 import type { RegistryRestRequest } from "../call.ts";
-import type { RegisterRoutes } from "../routes.ts";
+import type { RegistryRouteRegistration } from "../routes.ts";
 
-export const serveSettings: RegisterRoutes = (route) => {
+export const serveConfigAndModeRoutes: RegistryRouteRegistration = (route) => {
   for (const path of ["/config", "/config/:subject"]) {
     route("GET", path, async (call) => {
       const subject = await settingsOf(call, "DESCRIBE");

@@ -1,13 +1,13 @@
 /** `/subjects`: lists subjects, finds a schema under a subject, and deletes subjects. */
 import { deleteSubject, lookUpSchema, RegistryError } from "@samsa/registry/server";
-import type { RegisterRoutes } from "../routes.ts";
+import type { RegistryRouteRegistration } from "../routes.ts";
 import { authorizeSchemaRequest } from "../schema-request.ts";
 import { versionResponse } from "../schema-response.ts";
 
 /** All contexts. */
 const everything = ":*:";
 
-export const serveSubjects: RegisterRoutes = (route) => {
+export const serveSubjectRoutes: RegistryRouteRegistration = (route) => {
   route("GET", "/subjects", async (call) => {
     const { state } = call.parts;
     const prefix = call.text("subjectPrefix") ?? (call.param("context") === "" ? everything : call.inContext(""));

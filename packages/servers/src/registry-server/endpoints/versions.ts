@@ -10,11 +10,11 @@ import {
 } from "@samsa/registry/server";
 import type { RegistryRestRequest } from "../call.ts";
 import { parseSchemaVersion } from "../call.ts";
-import { RawJsonResponse, type RegisterRoutes } from "../routes.ts";
+import { RawJsonResponse, type RegistryRouteRegistration } from "../routes.ts";
 import { authorizeSchemaRequest } from "../schema-request.ts";
 import { formatSchemaText, versionResponse } from "../schema-response.ts";
 
-export const serveVersions: RegisterRoutes = (route) => {
+export const serveSubjectVersionRoutes: RegistryRouteRegistration = (route) => {
   route("GET", "/subjects/:subject/versions", async (call) => {
     const { subject } = call;
     await call.permissions.require("DESCRIBE", [subject]);

@@ -7,7 +7,7 @@ import type { RowInserter, SqlEngine } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import { readBodyLines } from "../body-lines.ts";
 import type { SqlServerContext } from "../context.ts";
-import { type KsqlErrorBody, ksqlErrorBodyOf } from "../failure.ts";
+import { type KsqlErrorBody, toKsqlErrorBody } from "../failure.ts";
 import { delimitedMediaType, jsonMediaType, negotiateMediaType } from "../media-types.ts";
 import { decodeLine, parseInsertRow, parseJsonObject, requireStringField } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
@@ -52,7 +52,7 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, response
     try {
       return await engine.inserter(target);
     } catch (error) {
-      throw KafkaError.is(error) ? error : new RequestRefused(400, ksqlErrorBodyOf(error).message);
+      throw KafkaError.is(error) ? error : new RequestRefused(400, toKsqlErrorBody(error).message);
     }
   }
 }
@@ -91,8 +91,8 @@ class Acknowledgements {
  * An internal error that does not come from the cluster is caused by the row itself, so it is reported as status 400.
  */
 function failureOfRow(error: unknown): KsqlErrorBody {
-  const failure = ksqlErrorBodyOf(error);
+  const failure = toKsqlErrorBody(error);
   return failure.error_code >= 50_000 && !KafkaError.is(error)
-    ? ksqlErrorBodyOf(new RequestRefused(400, failure.message))
+    ? toKsqlErrorBody(new RequestRefused(400, failure.message))
     : failure;
 }

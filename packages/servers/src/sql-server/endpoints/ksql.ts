@@ -1,7 +1,7 @@
 /** `POST /ksql`: runs statements in order and returns a result for each. SELECT and PRINT have their own endpoints. */
 import { type Entity, parseStatements } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
-import type { SqlCaller, SqlServerContext } from "../context.ts";
+import type { SqlCallerContext, SqlServerContext } from "../context.ts";
 import { jsonMediaType, ksqlMediaType, negotiateMediaType } from "../media-types.ts";
 import { type JsonBody, requireStringField, sessionFromRequestBody } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
@@ -34,7 +34,7 @@ export function serveKsql(server: FastifyInstance, { callerOf, limits }: SqlServ
     return reply.header("content-type", mediaType).send(Buffer.from(JSON.stringify(entities)));
   });
 
-  function keep(entity: Entity, outcomes: SqlCaller["outcomes"]): void {
+  function keep(entity: Entity, outcomes: SqlCallerContext["outcomes"]): void {
     if (entity["@type"] !== "currentStatus" || entity.commandSequenceNumber < 0) return;
     outcomes.delete(entity.commandId);
     outcomes.set(entity.commandId, entity.commandStatus);

@@ -5,9 +5,9 @@
 import { formatSqlType, type QueryResult, rowToJson } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
-import { ksqlErrorBodyOf } from "../failure.ts";
+import { toKsqlErrorBody } from "../failure.ts";
 import { delimitedMediaType, jsonMediaType, negotiateMediaType } from "../media-types.ts";
-import { printTopicFormat } from "../printed-lines.ts";
+import { printTopicResponseFormat } from "../printed-lines.ts";
 import { type JsonBody, requireStringField, sessionFromRequestBody } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
 import { type RowsResponseFormat, streamResponseItems, streamRows } from "../send-items.ts";
@@ -23,7 +23,7 @@ export function serveQueryStream(server: FastifyInstance, { callerOf, responses 
       const form = mediaType === jsonMediaType ? rowsInArray(result) : rowsInLines(result);
       await streamRows(reply, response, result, form);
     } else if (mediaType === delimitedMediaType)
-      await streamResponseItems(reply, response, { items: result.lines, form: printTopicFormat });
+      await streamResponseItems(reply, response, { items: result.lines, form: printTopicResponseFormat });
     else {
       response.stop("PRINT returns lines.");
       throw new RequestRefused(
@@ -42,7 +42,7 @@ function rowsInLines(result: QueryResult): RowsResponseFormat {
     item: ({ columns, isDeletion }) => (isDeletion ? "" : `${rowToJson(columns, types)}\n`),
     message: (object) => `${object}\n`,
     end: () => "",
-    failure: (error) => `${JSON.stringify(ksqlErrorBodyOf(error))}\n`,
+    failure: (error) => `${JSON.stringify(toKsqlErrorBody(error))}\n`,
   };
 }
 
@@ -54,7 +54,7 @@ function rowsInArray(result: QueryResult): RowsResponseFormat {
     item: ({ columns, isDeletion }) => (isDeletion ? "" : `,\n${rowToJson(columns, types)}`),
     message: (object) => `,\n${object}`,
     end: () => "]\n",
-    failure: (error) => `,\n${JSON.stringify(ksqlErrorBodyOf(error))}]\n`,
+    failure: (error) => `,\n${JSON.stringify(toKsqlErrorBody(error))}]\n`,
   };
 }
 

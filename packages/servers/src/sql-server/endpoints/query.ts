@@ -2,9 +2,9 @@
 import { formatSqlType, type QueryResult, type ResultRow, rowToJson } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
-import { ksqlErrorBodyOf } from "../failure.ts";
+import { toKsqlErrorBody } from "../failure.ts";
 import { jsonMediaType, ksqlMediaType, negotiateMediaType } from "../media-types.ts";
-import { printTopicFormat } from "../printed-lines.ts";
+import { printTopicResponseFormat } from "../printed-lines.ts";
 import { type JsonBody, requireStringField, sessionFromRequestBody } from "../request-body.ts";
 import { type RowsResponseFormat, streamResponseItems, streamRows } from "../send-items.ts";
 
@@ -16,7 +16,7 @@ export function serveQuery(server: FastifyInstance, { callerOf, responses }: Sql
     const response = responses.open(request, reply);
     const result = await callerOf(request).engine.query(text, session, response);
     if (result.type === "lines")
-      await streamResponseItems(reply, response, { items: result.lines, form: printTopicFormat });
+      await streamResponseItems(reply, response, { items: result.lines, form: printTopicResponseFormat });
     else await streamRows(reply, response, result, (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType));
   });
 }
@@ -34,7 +34,7 @@ function rowsAlone(result: QueryResult, mediaType: string): RowsResponseFormat {
     item: (row) => `,\n${itemOf(row)}`,
     message: (object) => `,\n${object}`,
     end: () => "]\n",
-    failure: (error) => `,\n${JSON.stringify({ errorMessage: ksqlErrorBodyOf(error) })}]\n`,
+    failure: (error) => `,\n${JSON.stringify({ errorMessage: toKsqlErrorBody(error) })}]\n`,
   };
 }
 
@@ -52,7 +52,7 @@ function rowsWithMessage(result: QueryResult, mediaType: string): RowsResponseFo
     },
     message: (object) => `${object},\n`,
     end: () => `${JSON.stringify({ finalMessage: count < limit ? "Query Completed" : "Limit Reached" })}]\n`,
-    failure: (error) => `${JSON.stringify({ errorMessage: ksqlErrorBodyOf(error) })}]\n`,
+    failure: (error) => `${JSON.stringify({ errorMessage: toKsqlErrorBody(error) })}]\n`,
   };
 }
 

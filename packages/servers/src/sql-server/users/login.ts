@@ -4,7 +4,7 @@ import type { SqlEngine, SqlService } from "@samsa/sql";
 import type { FastifyRequest } from "fastify";
 import { createConnectAuthorizer } from "../../connect-server/permissions.ts";
 import { authenticateRequest, type RequestSession } from "../../http-security/authenticate-request.ts";
-import type { User } from "../../http-security/user.ts";
+import type { ClusterUser } from "../../http-security/user.ts";
 import type { UserSessions } from "../../http-security/user-sessions.ts";
 import type { ConnectClientFactory } from "../connect-requester.ts";
 import { createQueryForwarder, type QueryForwarderOptions } from "../sql-requester.ts";
@@ -17,7 +17,7 @@ export interface SqlSession extends Disposable {
 /** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
 export type Authenticator = (request: FastifyRequest) => Promise<SqlSession>;
 
-export interface UpstreamOptions {
+export interface SqlForwardingOptions {
   readonly tls: QueryForwarderOptions["tls"];
   readonly connectRequesterFor?: ConnectClientFactory | undefined;
 }
@@ -25,9 +25,9 @@ export interface UpstreamOptions {
 export function createAuthenticator(
   service: SqlService,
   sessions: UserSessions,
-  { tls, connectRequesterFor }: UpstreamOptions,
+  { tls, connectRequesterFor }: SqlForwardingOptions,
 ): Authenticator {
-  const engines = new WeakMap<User, SqlService>();
+  const engines = new WeakMap<ClusterUser, SqlService>();
   const engineOf = ({ user, credentials, forwardedFor }: RequestSession, authorization: string): SqlService => {
     const known = engines.get(user);
     if (known !== undefined) return known;

@@ -8,7 +8,7 @@ import type { CompiledExpression } from "../compiled.ts";
 
 type Evaluate = CompiledExpression["evaluate"];
 
-export interface FunctionToApply {
+export interface ScalarFunctionInvocation {
   readonly call: (...values: SqlValue[]) => SqlValue;
   /** If false, a NULL argument makes the result NULL without a call. */
   readonly takesNull: boolean;
@@ -16,7 +16,7 @@ export interface FunctionToApply {
   readonly fail: (error: unknown) => void;
 }
 
-export function applyFunction(applied: FunctionToApply, values: readonly CompiledExpression[]): Evaluate {
+export function applyFunction(applied: ScalarFunctionInvocation, values: readonly CompiledExpression[]): Evaluate {
   const evaluators = values.map(({ evaluate }) => evaluate);
   const [first, second] = evaluators;
   if (first !== undefined && evaluators.length === 1) return withOne(applied, first);
@@ -24,7 +24,7 @@ export function applyFunction(applied: FunctionToApply, values: readonly Compile
   return withAny(applied, evaluators);
 }
 
-function withOne({ call, takesNull, fail }: FunctionToApply, first: Evaluate): Evaluate {
+function withOne({ call, takesNull, fail }: ScalarFunctionInvocation, first: Evaluate): Evaluate {
   return (row) => {
     const one = first(row);
     if (one === null && !takesNull) return null;
@@ -37,7 +37,7 @@ function withOne({ call, takesNull, fail }: FunctionToApply, first: Evaluate): E
   };
 }
 
-function withTwo({ call, takesNull, fail }: FunctionToApply, first: Evaluate, second: Evaluate): Evaluate {
+function withTwo({ call, takesNull, fail }: ScalarFunctionInvocation, first: Evaluate, second: Evaluate): Evaluate {
   return (row) => {
     const one = first(row);
     const other = second(row);
@@ -51,7 +51,7 @@ function withTwo({ call, takesNull, fail }: FunctionToApply, first: Evaluate, se
   };
 }
 
-function withAny({ call, takesNull, fail }: FunctionToApply, evaluators: readonly Evaluate[]): Evaluate {
+function withAny({ call, takesNull, fail }: ScalarFunctionInvocation, evaluators: readonly Evaluate[]): Evaluate {
   return (row) => {
     const values = evaluators.map((evaluate) => evaluate(row));
     if (!takesNull && values.includes(null)) return null;

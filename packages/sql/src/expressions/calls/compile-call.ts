@@ -13,7 +13,7 @@ import { widerType } from "../../values/widening.ts";
 import { coerceToType, withConversion } from "../coerce.ts";
 import { type CompiledExpression, compiledLiteral, nullOperandError } from "../compiled.ts";
 import type { ExpressionCompiler } from "../compiler.ts";
-import { nullOperandMessage, withNullOperandReporting } from "../null-operands.ts";
+import { nullOperandWarning, withNullOperandReporting } from "../null-operands.ts";
 import { applyFunction } from "./apply-function.ts";
 import { type CallArgument, type SignatureMatch, timeUnitMs } from "./signatures.ts";
 import { type LambdaPattern, resolveTypePattern } from "./type-pattern.ts";
@@ -168,7 +168,7 @@ export function compileCall(call: FunctionCall, compiler: ExpressionCompiler): C
     fail: (error: unknown) => {
       // The name of a TypeError shows that the function is faulty, not its arguments.
       const reason = Error.isError(error) && error.name === "TypeError" ? String(error) : messageOf(error);
-      reportValueLoss(error === nullOperandError ? nullOperandMessage : `${definition.name} failed: ${reason}`);
+      reportValueLoss(error === nullOperandError ? nullOperandWarning : `${definition.name} failed: ${reason}`);
     },
   };
   const compiled = { type: types.result, evaluate: applyFunction(applied, values) };

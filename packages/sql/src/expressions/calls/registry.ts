@@ -12,8 +12,8 @@ import {
   type FunctionSignature,
   formatSignature,
   matchSignature,
+  parseFunctionSignature,
   type SignatureMatch,
-  signatureOf,
 } from "./signatures.ts";
 
 /**
@@ -36,7 +36,7 @@ export class FunctionRegistry {
   constructor(builtIn: readonly SqlFunction[], userDefined: readonly SqlFunction[] = []) {
     const builtInNames = new Set(builtIn.map(({ name }) => name));
     for (const definition of [...builtIn, ...userDefined]) {
-      const signature = signatureOf(definition);
+      const signature = parseFunctionSignature(definition);
       if (userDefined.includes(definition) && builtInNames.has(signature.definition.name))
         this.#overloads.set(signature, formatSignature({ ...signature, result: undefined }));
       const others = this.#signatures.get(signature.definition.name);

@@ -42,7 +42,7 @@ export interface SignatureMatch {
 /** The cost of each kind of conversion. The sum of cheaper ones must stay below the next. */
 const costs = { letter: 1, step: 100, textToMoment: 10_000, repeated: 1_000_000 };
 
-export function signatureOf(definition: SqlFunction): FunctionSignature {
+export function parseFunctionSignature(definition: SqlFunction): FunctionSignature {
   const repeated = definition.parameters.findIndex((parameter) => parameter.endsWith("..."));
   const { result } = definition;
   return {

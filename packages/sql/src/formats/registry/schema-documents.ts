@@ -1,7 +1,7 @@
 /** Decodes keys and values that name their schema in a registry. */
 import type { RecordOrigin } from "@samsa/client";
 import type { SchemaType } from "@samsa/registry/schemas";
-import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
+import { type AnnotatedType, schemaToAnnotatedType } from "@samsa/registry/types";
 import {
   avroDecoder,
   decodeMessageIndexes,
@@ -38,7 +38,7 @@ export function schemaReadOptionsOf(stored: StoredSchema, indexes?: readonly num
   const found = known.get(name);
   if (found !== undefined) return found;
   const { source } = stored;
-  const type = typeOfSchema(source, indexes);
+  const type = schemaToAnnotatedType(source, indexes);
   const isAvro = source.schemaType === "AVRO";
   const decoder = isAvro ? avroDecoder(source, undefined) : indexes && protobufDecoders(source, undefined)(indexes);
   const reading = { type, decode: (data: Buffer) => (decoder ? decoder.decode(data, 0) : parseExactJson(data)) };

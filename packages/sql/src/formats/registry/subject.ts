@@ -5,11 +5,11 @@
 
 import type { RecordOrigin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
-import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
+import { type AnnotatedType, schemaToAnnotatedType } from "@samsa/registry/types";
 import { createSchemaWriter, readSchemaPrefix, SlabAllocator, type StoredSchema } from "@samsa/registry/values";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { type DecodedDocument, documentReader, memoizeByType, withHeaderTypes } from "../documents.ts";
+import { createDocumentRowReader, type DecodedDocument, memoizeByType, withHeaderTypes } from "../documents.ts";
 import { jsonFormat } from "../json.ts";
 import type { FormatColumn, FormatReadOptions, FormatSettings, RegistryFormatName, RowFormat } from "../row-format.ts";
 import { typedRowWriter } from "../typed/typed-writers.ts";
@@ -54,7 +54,7 @@ export class RegistrySubject {
 
   /** Throws if a Protobuf schema has no message with the full name of the settings. */
   typeOf({ source }: StoredSchema): AnnotatedType {
-    return typeOfSchema(source, this.#settings.fullName);
+    return schemaToAnnotatedType(source, this.#settings.fullName);
   }
 
   /** Fetches the schema that is written. Rejects if the columns do not fit it. */
@@ -90,7 +90,7 @@ export class RegistrySubject {
     const isJson = this.#settings.name === "JSON_SR";
     // The constructor of the JSON format refuses columns that JSON does not support.
     if (isJson) jsonFormat(columns, isWrapped);
-    const read = documentReader(columns, isWrapped, options);
+    const read = createDocumentRowReader(columns, isWrapped, options);
     return {
       decode: isJson
         ? this.#jsonReader(columns, isWrapped, options)

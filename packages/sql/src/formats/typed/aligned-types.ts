@@ -7,23 +7,23 @@ import { type Field, matchFieldIndexes } from "@samsa/values";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 
 /** Returns the type that describes the same plain values, in the structure of `column`. */
-export function typeAlignedToColumn(written: AnnotatedType, column: SqlType): AnnotatedType {
+export function alignTypeToColumn(written: AnnotatedType, column: SqlType): AnnotatedType {
   const type = viewOf(written, column.kind);
   if (type.kind === "list" && column.kind === "ARRAY")
-    return { ...type, items: typeAlignedToColumn(type.items, column.items) };
+    return { ...type, items: alignTypeToColumn(type.items, column.items) };
   if (type.kind === "map" && column.kind === "MAP")
     return {
       ...type,
-      keys: typeAlignedToColumn(type.keys, column.keys),
-      values: typeAlignedToColumn(type.values, column.values),
+      keys: alignTypeToColumn(type.keys, column.keys),
+      values: alignTypeToColumn(type.values, column.values),
     };
   if (type.kind === "struct" && column.kind === "STRUCT")
     return { ...type, fields: alignedFields(type.fields, column.fields) };
   if (type.kind !== "union") return type;
-  if (column.kind === "STRUCT" && fieldsOfColumns(type.branches, column.fields).some((each) => each !== undefined))
+  if (column.kind === "STRUCT" && matchFieldsToColumns(type.branches, column.fields).some((each) => each !== undefined))
     return { ...type, branches: alignedFields(type.branches, column.fields) };
   const branches = type.branches.map((branch) => {
-    const aligned = typeAlignedToColumn(branch.type, column);
+    const aligned = alignTypeToColumn(branch.type, column);
     return aligned.kind === nestedKindsByColumnKind[column.kind] ? { ...branch, type: aligned } : branch;
   });
   return { ...type, branches };
@@ -33,7 +33,7 @@ export function typeAlignedToColumn(written: AnnotatedType, column: SqlType): An
 export const namesBranches = (column: SqlType, type: AnnotatedType): boolean =>
   column.kind === "STRUCT" &&
   type.kind === "union" &&
-  !fieldsOfColumns(type.branches, column.fields).includes(undefined);
+  !matchFieldsToColumns(type.branches, column.fields).includes(undefined);
 
 export const nestedKindsByColumnKind: Partial<Record<SqlType["kind"], AnnotatedType["kind"]>> = {
   ARRAY: "list",
@@ -42,15 +42,15 @@ export const nestedKindsByColumnKind: Partial<Record<SqlType["kind"], AnnotatedT
 };
 
 function alignedFields(fields: readonly AnnotatedField[], columns: readonly StructField[]): AnnotatedField[] {
-  const columnsByField = new Map(fieldsOfColumns(fields, columns).map((field, at) => [field, columns[at]]));
+  const columnsByField = new Map(matchFieldsToColumns(fields, columns).map((field, at) => [field, columns[at]]));
   return fields.map((field) => {
     const own = columnsByField.get(field);
-    return own === undefined ? field : { ...field, type: typeAlignedToColumn(field.type, own.type) };
+    return own === undefined ? field : { ...field, type: alignTypeToColumn(field.type, own.type) };
   });
 }
 
 /** The field of each column; undefined if there is none. */
-export function fieldsOfColumns<F extends Field>(
+export function matchFieldsToColumns<F extends Field>(
   fields: readonly F[],
   columns: readonly Pick<StructField, "name">[],
 ): (F | undefined)[] {

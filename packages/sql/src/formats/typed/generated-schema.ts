@@ -5,12 +5,12 @@ import type { SqlType } from "../../values/sql-type.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
 
 /** How Protobuf represents NULL: by an optional field, or by one of Google's wrapper messages. */
-export type NullableRepresentation = "OPTIONAL" | "WRAPPER";
+export type ProtobufNullRepresentation = "OPTIONAL" | "WRAPPER";
 
 export interface SchemaGenerationOptions {
   readonly fullName?: string | undefined;
   /** Without one, Protobuf writes NULL as 0 or an empty text. */
-  readonly nullable?: NullableRepresentation | undefined;
+  readonly nullable?: ProtobufNullRepresentation | undefined;
   /** Protobuf's own `map`, instead of ksqlDB's list of entries. */
   readonly hasOwnMaps?: boolean | undefined;
   /** Whether the whole value may be null. */

@@ -2,7 +2,7 @@
 import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
-import { fieldsOfColumns, namesBranches } from "./aligned-types.ts";
+import { matchFieldsToColumns, namesBranches } from "./aligned-types.ts";
 
 type Check = (value: SqlValue, report: (misfit: string) => void) => void;
 
@@ -31,7 +31,7 @@ export function createNullLossCheck(column: SqlType, type: AnnotatedType, path =
   const [branch] = type.kind === "union" && !namesBranches(column, type) ? type.branches : [];
   if (branch !== undefined) return createNullLossCheck(column, branch.type, path);
   if (column.kind !== "STRUCT" || (type.kind !== "struct" && type.kind !== "union")) return undefined;
-  const fields = fieldsOfColumns(type.kind === "struct" ? type.fields : type.branches, column.fields);
+  const fields = matchFieldsToColumns(type.kind === "struct" ? type.fields : type.branches, column.fields);
   const checks = column.fields.flatMap(({ name, type: own }, index) => {
     const field = fields[index];
     const check = field && ofField(own, field, path === "" ? name : `${path}->${name}`);

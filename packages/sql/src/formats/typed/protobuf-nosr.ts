@@ -1,9 +1,9 @@
 /** PROTOBUF_NOSR: a Protobuf message without a schema id. Its fields are the columns, numbered from 1. */
-import { typeOfSchema } from "@samsa/registry/types";
+import { schemaToAnnotatedType } from "@samsa/registry/types";
 import { protobufDecoders, protobufEncoder, SlabAllocator } from "@samsa/registry/values";
 import { bigintType, type SqlType } from "../../values/sql-type.ts";
 import type { FormatColumn, FormatReadOptions, RowFormat } from "../row-format.ts";
-import { generateSchema, type NullableRepresentation } from "./generated-schema.ts";
+import { generateSchema, type ProtobufNullRepresentation } from "./generated-schema.ts";
 import { createValueLossCheck } from "./typed-check.ts";
 import { typedColumnsReader, typedValueReader } from "./typed-readers.ts";
 import { typedRowWriter } from "./typed-writers.ts";
@@ -15,7 +15,7 @@ const noPrefix = Buffer.alloc(0);
 export function protobufNosrFormat(
   columns: readonly FormatColumn[],
   isWrapped: boolean,
-  nullable: NullableRepresentation | undefined,
+  nullable: ProtobufNullRepresentation | undefined,
   options: FormatReadOptions,
 ): RowFormat {
   const [single] = columns;
@@ -24,11 +24,11 @@ export function protobufNosrFormat(
   const source = generateSchema("PROTOBUF", whole, { nullable });
   const encoder = protobufEncoder(source, undefined);
   const readSource = generateSchema("PROTOBUF", withWideIntegers(whole), { nullable });
-  const type = typeOfSchema(readSource);
+  const type = schemaToAnnotatedType(readSource);
   const decoder = protobufDecoders(readSource, undefined, skippedFieldReporter(options))([0]);
   const readMessage = message && typedValueReader(type, message.type, message.name);
   const readColumns = typedColumnsReader(type, columns);
-  const write = typedRowWriter(typeOfSchema(source), columns, message === undefined);
+  const write = typedRowWriter(schemaToAnnotatedType(source), columns, message === undefined);
   const check = createValueLossCheck(type, whole, "", options);
   const slab = new SlabAllocator();
   return {

@@ -13,7 +13,7 @@ import {
 import { findCast, findScalarCast, identityConversion, type ValueConversion } from "../../values/casts.ts";
 import { formatSqlType, type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
-import { fieldsOfColumns, typeAlignedToColumn } from "./aligned-types.ts";
+import { alignTypeToColumn, matchFieldsToColumns } from "./aligned-types.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
 
 /** Throws an Error with the path, the original and the reason if the value does not fit. */
@@ -27,7 +27,7 @@ export type ColumnReaderWrapper = (read: PlainValueReader, index: number) => Pla
 
 /** `path` names the value in errors. */
 export function typedValueReader(written: AnnotatedType, column: SqlType, path: string): PlainValueReader {
-  const from = typeAlignedToColumn(written, column);
+  const from = alignTypeToColumn(written, column);
   const exact = exactType(from, column);
   const decode = createDecoder(from, valueTypeOfSqlType(exact));
   const finish = findCast(exact, column, lastStep) ?? identityConversion;
@@ -49,7 +49,7 @@ export function typedColumnsReader(
   columns: readonly StructField[],
   guard: ColumnReaderWrapper = (read) => read,
 ): ColumnsReader {
-  const fields = fieldsOfColumns(written.kind === "struct" ? written.fields : [], columns);
+  const fields = matchFieldsToColumns(written.kind === "struct" ? written.fields : [], columns);
   const readers = columns.map(({ name, type }, index) => {
     const field = fields[index];
     return (
@@ -73,7 +73,7 @@ function exactType(from: Type, column: SqlType): SqlType {
   if (from.kind === "list" && column.kind === "ARRAY") return { ...column, items: exactType(from.items, column.items) };
   if (from.kind === "map" && column.kind === "MAP") return { ...column, values: exactType(from.values, column.values) };
   if (from.kind !== "struct" || column.kind !== "STRUCT") return column;
-  const fields = fieldsOfColumns(from.fields, column.fields);
+  const fields = matchFieldsToColumns(from.fields, column.fields);
   const exact = column.fields.map((own, index) => {
     const type = fields[index]?.type;
     return type === undefined ? own : { ...own, type: exactType(type, own.type) };
@@ -91,6 +91,6 @@ const beyondTimestamps = "is outside the range of TIMESTAMP";
 
 /** Returns why no value of the type can be read into the column; undefined if some can. */
 export function findColumnTypeMismatch(written: AnnotatedType, { name, type }: StructField): string | undefined {
-  const reason = findTypeMismatch(typeAlignedToColumn(written, type), valueTypeOfSqlType(type));
+  const reason = findTypeMismatch(alignTypeToColumn(written, type), valueTypeOfSqlType(type));
   return reason && `The column ${name} is ${formatSqlType(type)}, but ${reason}.`;
 }

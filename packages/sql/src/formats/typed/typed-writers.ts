@@ -3,7 +3,7 @@ import { type AnnotatedField, type AnnotatedType, createNullFieldRemover } from 
 import { createConverter, createEncoder, findTypeMismatch, throwIfUnconvertible } from "@samsa/values";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { fieldsOfColumns, namesBranches, nestedKindsByColumnKind, typeAlignedToColumn } from "./aligned-types.ts";
+import { alignTypeToColumn, matchFieldsToColumns, namesBranches, nestedKindsByColumnKind } from "./aligned-types.ts";
 import { createNullLossCheck } from "./lost-nulls.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
 
@@ -18,7 +18,7 @@ export function typedRowWriter(
 ): (row: Row, from: number, report?: (misfit: string) => void) => unknown {
   const struct: SqlType = { kind: "STRUCT", fields: columns };
   const whole = isWrapped ? struct : (columns[0]?.type ?? struct);
-  const aligned = typeAlignedToColumn(schema, whole);
+  const aligned = alignTypeToColumn(schema, whole);
   if (isWrapped && aligned.kind !== "struct" && aligned.kind !== "json")
     throw new Error("it has no fields, so it needs WRAP_SINGLE_VALUE = FALSE");
   const target = writtenTypeOf(whole, aligned, "");
@@ -67,7 +67,7 @@ function writtenFields(
   all: readonly AnnotatedField[],
   path: string,
 ): AnnotatedField[] {
-  const fields = fieldsOfColumns(all, columns);
+  const fields = matchFieldsToColumns(all, columns);
   const types = new Map<AnnotatedField, AnnotatedType>();
   for (const [index, { name, type }] of columns.entries()) {
     const field = fields[index];
@@ -93,7 +93,7 @@ function writtenBranches(
   let failure: unknown;
   for (const branch of branches) {
     try {
-      const aligned = typeAlignedToColumn(branch.type, column);
+      const aligned = alignTypeToColumn(branch.type, column);
       if (aligned.kind !== nestedKindsByColumnKind[column.kind]) continue;
       const type = writtenTypeOf(column, aligned, path);
       requireConvertible(column, type, path);

@@ -1,7 +1,7 @@
 /** Compares the fields of a record with the columns. A field without a column is ignored, unless that loses data. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import type { SqlType } from "../../values/sql-type.ts";
-import { fieldsOfColumns, nestedKindsByColumnKind, typeAlignedToColumn } from "./aligned-types.ts";
+import { alignTypeToColumn, matchFieldsToColumns, nestedKindsByColumnKind } from "./aligned-types.ts";
 
 export interface FieldMismatchOptions {
   /** Rows replace each other if their primary keys become equal, so these must not lose anything. */
@@ -48,14 +48,14 @@ export function* schemaMismatchReports(
   column: SqlType,
   path: string,
 ): Generator<string> {
-  const type = typeAlignedToColumn(written, column);
+  const type = alignTypeToColumn(written, column);
   if (type.kind === "list" && column.kind === "ARRAY")
     yield* schemaMismatchReports(check, type.items, column.items, `${path}[]`);
   if (type.kind === "map" && column.kind === "MAP")
     yield* schemaMismatchReports(check, type.values, column.values, `${path}[]`);
   if (
     type.kind === "union" &&
-    (column.kind !== "STRUCT" || !fieldsOfColumns(type.branches, column.fields).some(Boolean))
+    (column.kind !== "STRUCT" || !matchFieldsToColumns(type.branches, column.fields).some(Boolean))
   ) {
     const reports = type.branches
       .filter((branch) => branch.type.kind === nestedKindsByColumnKind[column.kind])
@@ -66,7 +66,7 @@ export function* schemaMismatchReports(
   }
   if (column.kind !== "STRUCT" || (type.kind !== "struct" && type.kind !== "union")) return;
   const members = type.kind === "struct" ? type.fields : type.branches;
-  const fields = fieldsOfColumns(members, column.fields);
+  const fields = matchFieldsToColumns(members, column.fields);
   const read = new Set(fields);
   const missing = column.fields.filter((_, index) => fields[index] === undefined).map(({ name }) => name);
   const unread = members.filter((field) => !read.has(field)).map(({ name }) => name);

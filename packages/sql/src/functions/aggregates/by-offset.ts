@@ -25,7 +25,7 @@ const variants: readonly Variant[] = [
   { parameters: ["T", "INT", "BOOLEAN"], isList: true },
 ];
 
-export function byOffsetFunctions({ clock }: Pick<World, "clock">): readonly AggregateFunction[] {
+export function latestAndEarliestFunctions({ clock }: Pick<World, "clock">): readonly AggregateFunction[] {
   let last = 0;
   const nextNumber = () => {
     last = Math.max(last + 1, clock.nowMs() * rowsEachMs);

@@ -1,5 +1,5 @@
 /** Functions that take a lambda, and call it for each item of an array or each entry of a map. */
-import { mapOfEntries } from "../../values/maps.ts";
+import { createSqlMap } from "../../values/maps.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
@@ -46,7 +46,7 @@ export const lambdaFunctions: readonly SqlFunction[] = [
         if (result.has(changed)) throw new Error(`The lambda returned the key ${String(changed)} twice.`);
         result.set(changed, changeValue(key, value));
       }
-      return mapOfEntries(result);
+      return createSqlMap(result);
     },
   ),
   scalar(

@@ -1,7 +1,7 @@
 /** Functions of maps. */
 
 import { compareValues } from "../../values/comparing.ts";
-import { findEqualMapKey, mapOfEntries } from "../../values/maps.ts";
+import { createSqlMap, findEqualMapKey } from "../../values/maps.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { reportValueLoss } from "../../values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
@@ -17,7 +17,7 @@ export const mapFunctions: readonly SqlFunction[] = [
     (keys: Items, values: Items) => {
       if (keys.length !== values.length)
         reportValueLoss(`AS_MAP has ${keys.length} keys and ${values.length} values, so the last ones are dropped.`);
-      return mapOfEntries(keys.slice(0, values.length).map((key, index) => [key, values[index] ?? null]));
+      return createSqlMap(keys.slice(0, values.length).map((key, index) => [key, values[index] ?? null]));
     },
     { description: "A map with the keys of one array and the values of another." },
   ),

@@ -1,7 +1,7 @@
 /** The functions for VARCHAR only. Those that also work on BYTES are in `text-or-bytes.ts`. */
 
 import { createHash } from "node:crypto";
-import { mapOfEntries } from "../../values/maps.ts";
+import { createSqlMap } from "../../values/maps.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { reportValueLoss } from "../../values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
@@ -101,7 +101,7 @@ function splitToMap(text: string, betweenEntries: string, betweenKeyAndValue: st
         `The entry '${entry}' needs exactly one '${betweenKeyAndValue}', so it is ${more === undefined ? "dropped" : "cut"}.`,
       );
   }
-  return mapOfEntries(entries);
+  return createSqlMap(entries);
 }
 
 /** Trims the same characters as Java's `trim`: everything up to U+0020. */

@@ -1,17 +1,17 @@
 /** The current rows of a stream or table, from all its records. */
 import { messageOf } from "@samsa/env";
-import { bufferOf } from "@samsa/values";
+import { toBufferView } from "@samsa/values";
 import type { SerializedKey } from "../../graph/flow.ts";
 import type { ProcessingLog } from "../../graph/graph-context.ts";
-import { keyValueType, loadRecordSchemas, type RecordHeader } from "../../graph/row-reader.ts";
+import { loadRecordSchemas, type RecordHeader, serializedKeyType } from "../../graph/row-reader.ts";
 import {
-  isRowTruncated,
-  keylessRowMessage,
+  isRowDeletedByTruncate,
+  keylessRowWarning,
   type PartitionAndTimestamp,
   type RowChange,
   SourceChangeDecoder,
 } from "../../graph/source-changes.ts";
-import { hasOpaqueKeyBytes, sourceKeyValueType } from "../../graph/source-keys.ts";
+import { hasIrreproducibleKeyBytes, sourceKeyValueType } from "../../graph/source-keys.ts";
 import type { ReadStep } from "../../plan/steps.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
@@ -32,9 +32,9 @@ type Batches = AsyncIterable<readonly StoredRecord[]> | Iterable<readonly Stored
 const batchMax = 500;
 
 /** For a table, returns only the latest row of each key, without deleted ones. */
-export async function* rowsOfRecords(step: ReadStep, records: Batches, log: ProcessingLog): RowBatches {
+export async function* decodeRecordsToRows(step: ReadStep, records: Batches, log: ProcessingLog): RowBatches {
   const { source } = step;
-  if (source.kind === "TABLE" && hasOpaqueKeyBytes(source)) {
+  if (source.kind === "TABLE" && hasIrreproducibleKeyBytes(source)) {
     yield* inBatches(await latestRows(step, records, log));
     return;
   }
@@ -59,7 +59,8 @@ function changeReader(
 ) => Promise<void> {
   const changes = new SourceChangeDecoder(step, log);
   // `latestRecords` has checked the keys of a table.
-  const keys = step.source.kind === "TABLE" ? keyValueType(step.source.window) : sourceKeyValueType(step.source, log);
+  const keys =
+    step.source.kind === "TABLE" ? serializedKeyType(step.source.window) : sourceKeyValueType(step.source, log);
   return async (batch, apply) => {
     for (const stored of batch) {
       const { value, timestamp } = stored;
@@ -84,11 +85,11 @@ function changeReader(
 /** Such keys are only known after decoding, and a row may depend on the one before it. */
 async function latestRows(step: ReadStep, records: Batches, log: ProcessingLog): Promise<Row[]> {
   const latest = new Map<string, PartitionAndTimestamp & { readonly row: Row }>();
-  const keys = keyValueType(step.source.window);
+  const keys = serializedKeyType(step.source.window);
   const textOf = (key: SerializedKey): string => latin1(keys.encode(key));
   const changesOf = changeReader(step, log, (key) => latest.get(textOf(key))?.row);
   const truncate = (position: PartitionAndTimestamp): void => {
-    for (const [key, each] of latest) if (isRowTruncated(each, position)) latest.delete(key);
+    for (const [key, each] of latest) if (isRowDeletedByTruncate(each, position)) latest.delete(key);
     if (latest.size === 0) return;
     const reason = `The table was truncated. Rows of other partitions with the same timestamp remain: ${latest.size}.`;
     log({ doing: `reading a record of ${step.source.topic}`, reason });
@@ -110,11 +111,11 @@ async function latestRecords(source: DataSource, records: Batches, log: Processi
     for (const record of batch)
       if (record.key !== null)
         update(latest, latin1(keys.encode(keys.decode(record.key))), record.value === null ? null : record, source);
-      else if (record.value !== null) log({ doing: `reading a record of ${source.topic}`, reason: keylessRowMessage });
+      else if (record.value !== null) log({ doing: `reading a record of ${source.topic}`, reason: keylessRowWarning });
   return [...latest.values()];
 }
 
-const latin1 = (bytes: string | Uint8Array): string => bufferOf(bytes as Uint8Array).toString("latin1");
+const latin1 = (bytes: string | Uint8Array): string => toBufferView(bytes as Uint8Array).toString("latin1");
 
 function update<Item>(latest: Map<string, Item>, key: string, item: Item | null, { name }: DataSource): void {
   // Deleting the key first keeps the rows in the order of their latest update.

@@ -17,8 +17,8 @@ import {
   recordPositionColumns,
 } from "./forward-query.ts";
 import { type LookupKey, lookupKeysOf } from "./key-lookup.ts";
-import { rowsOfRecords } from "./record-rows.ts";
-import { tableStoreOf } from "./store-rows.ts";
+import { decodeRecordsToRows } from "./record-rows.ts";
+import { findTableStore } from "./store-rows.ts";
 
 /** Rows that are returned in one batch. */
 const storedBatchMax = 500;
@@ -86,7 +86,7 @@ async function* storedRows(
   { source, time }: ReadStep,
   { queries, keys, remoteKeyLookup, log }: RowsRequest,
 ): RowBatches {
-  const store = tableStoreOf(source, queries);
+  const store = findTableStore(source, queries);
   const rows = (keys && (await store.ofKeys(keys, remoteKeyLookup))) ?? store.all();
   const { timeAt } = createRowReader(source);
   let batch: Row[] = [];
@@ -104,5 +104,5 @@ async function* storedRows(
 
 function topicRows(step: ReadStep, { kafka, signal, log }: TopicRowsOptions): RowBatches {
   const records = readTopicRecords(kafka, new Map([[step.source.topic, "earliest"]]), { endsWithLast: true, signal });
-  return rowsOfRecords(step, records, log);
+  return decodeRecordsToRows(step, records, log);
 }

@@ -12,7 +12,7 @@ import type { LookupKey } from "./key-lookup.ts";
 const forwardedKeysMax = 100;
 
 /** Throws KafkaError REBALANCE_IN_PROGRESS if no query on this server writes the table. */
-export function tableStoreOf(source: DataSource, queries: ReadonlyMap<string, RunningQuery>): TableStore {
+export function findTableStore(source: DataSource, queries: ReadonlyMap<string, RunningQuery>): TableStore {
   for (const { target, application, graph } of queries.values())
     if (target === source && application !== undefined && graph.rows !== undefined)
       return new TableStore(source, application, graph.rows);

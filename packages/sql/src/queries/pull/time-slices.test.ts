@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { withTimeSlices } from "./time-slices.ts";
+import { withEventLoopYields } from "./time-slices.ts";
 
 async function* many(): AsyncGenerator<number> {
   for (let number = 0; number < 100_000; number++) yield number;
@@ -18,7 +18,7 @@ test("a pull query that reads many rows yields to the event loop", async () => {
   };
   setImmediate(count);
   let sum = 0;
-  for await (const number of withTimeSlices(many(), clock)) sum += number;
+  for await (const number of withEventLoopYields(many(), clock)) sum += number;
   isDone = true;
   assert.equal(sum, (100_000 * 99_999) / 2);
   assert(timeSlice > 3, `${timeSlice} turns`);

@@ -4,7 +4,7 @@ import type { Clock } from "@samsa/env";
 /** How long a query may work before it yields. */
 const sliceMs = 5;
 
-export class TimeSlice {
+export class EventLoopYielder {
   readonly #clock: Clock;
   #endMs: number;
 
@@ -25,11 +25,11 @@ export class TimeSlice {
 }
 
 /** For items that each take little time, such as arrays of some hundred rows. */
-export async function* withTimeSlices<Item>(
+export async function* withEventLoopYields<Item>(
   items: AsyncIterable<Item>,
   clock: Clock,
 ): AsyncGenerator<Item, void, undefined> {
-  const timeSlice = new TimeSlice(clock);
+  const timeSlice = new EventLoopYielder(clock);
   for await (const item of items) {
     yield item;
     if (timeSlice.isOver) await timeSlice.next();

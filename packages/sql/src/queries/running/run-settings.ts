@@ -2,7 +2,7 @@
 import type { RunOptions } from "@samsa/streams";
 import { settingValueOf } from "../../catalogue/settings.ts";
 
-export function streamsRunOptionsOf(
+export function toStreamsRunOptions(
   properties: ReadonlyMap<string, string>,
 ): Pick<RunOptions, "guarantee" | "commitIntervalMs"> {
   const guarantee = settingValueOf(properties, "processing.guarantee");

@@ -7,12 +7,12 @@ import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { buildQueryTopology, type QueryTopology } from "../../graph/query-graph.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
-import { topicAccessOf } from "../../users/authorship.ts";
+import { topicsAccessedByQuery } from "../../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
-import { streamsRunOptionsOf } from "./run-settings.ts";
+import { toStreamsRunOptions } from "./run-settings.ts";
 
 export interface QueryEnvironment {
   /** Each application opens its own connections with these options. */
@@ -126,7 +126,7 @@ export class RunningQuery {
 
   #refusalBy(judge: TopicAccessAuthorizer): string | undefined {
     const { author } = this.#query;
-    return author && judge(author, topicAccessOf(this.#query, this.target));
+    return author && judge(author, topicsAccessedByQuery(this.#query, this.target));
   }
 
   /** What is written has the newest schema of its topic. */
@@ -190,7 +190,7 @@ export class RunningQuery {
     const { kafka, prefix, stateDirectory, endpoint } = this.#environment;
     return {
       ...kafka,
-      ...streamsRunOptionsOf(this.#query.properties),
+      ...toStreamsRunOptions(this.#query.properties),
       applicationId: applicationIdOf(prefix, this.#query.id),
       stateDirectory,
       startTimeoutMs,

@@ -6,8 +6,8 @@ import type { DataSource } from "../../sources/source.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
 import type { SourceDescription } from "../entities.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection-context.ts";
-import { queryInfoOf } from "./query-info.ts";
-import { fieldInfosOf } from "./schema-info.ts";
+import { toQueryInfo } from "./query-info.ts";
+import { toFieldInfos } from "./schema-info.ts";
 import { fetchTopicMetrics, type TopicMetrics } from "./topic-metrics.ts";
 
 export async function describeSources(
@@ -31,9 +31,9 @@ function describePlain(source: DataSource, context: IntrospectionContext): Sourc
   return {
     name,
     windowType: window?.type ?? null,
-    readQueries: readers.map((query) => queryInfoOf(query, context)),
-    writeQueries: writers.map((query) => queryInfoOf(query, context)),
-    fields: fieldInfosOf(columns),
+    readQueries: readers.map((query) => toQueryInfo(query, context)),
+    writeQueries: writers.map((query) => toQueryInfo(query, context)),
+    fields: toFieldInfos(columns),
     type: kind,
     timestamp: timestamp?.column ?? "",
     statistics: "",

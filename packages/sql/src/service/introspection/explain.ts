@@ -3,7 +3,7 @@ import { Builder } from "@samsa/streams";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../../catalogue/apply-statement.ts";
 import { findQuery } from "../../catalogue/catalogue.ts";
 import { sourcesReadByStep } from "../../catalogue/new-query.ts";
-import { offsetResetOf } from "../../catalogue/settings.ts";
+import { autoOffsetResetSetting } from "../../catalogue/settings.ts";
 import { buildTopologyOfStep } from "../../graph/build-graph.ts";
 import { processorNameGenerator } from "../../graph/graph-context.ts";
 import { printStatement } from "../../parser/print-statement.ts";
@@ -17,7 +17,7 @@ import { StatementError } from "../../statement-error.ts";
 import type { DescribedQuery } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { describePlannedQuery, describeQuery } from "./query-info.ts";
-import { schemaInfoOf } from "./schema-info.ts";
+import { toSchemaInfo } from "./schema-info.ts";
 
 /** Throws StatementError if the statement is invalid, or has no query. */
 export function explainStatement({ what }: ExplainStatement, context: IntrospectionContext): DescribedQuery {
@@ -40,11 +40,11 @@ function explainSelect(select: SelectStatement, { state, functions, session }: I
     id: "",
     statementText: `${printStatement(select)};`,
     windowType: window?.type ?? null,
-    fields: columns.map(({ name, type }) => ({ name, schema: schemaInfoOf(type) })),
+    fields: columns.map(({ name, type }) => ({ name, schema: toSchemaInfo(type) })),
     sources: [...new Set(sourcesReadByStep(step).map(({ name }) => name))],
     sinks: [],
     // A pull query has no graph.
-    topology: isPush ? topologyOf(step, offsetResetOf(session.properties)) : "",
+    topology: isPush ? topologyOf(step, autoOffsetResetSetting(session.properties)) : "",
     executionPlan: printPlanSteps(step),
     overriddenProperties: Object.fromEntries(session.properties),
     state: null,

@@ -3,7 +3,7 @@ import { findSource } from "../../catalogue/catalogue.ts";
 import type { ExplainStatement, Statement } from "../../parser/statement.ts";
 import type { DescribeFunctionOrConnector, DescribeStatement } from "../../parser/statements/describe.ts";
 import type { ShowStatement } from "../../parser/statements/show.ts";
-import type { EntityBody, SourceDescriptions } from "../entities.ts";
+import type { KsqlEntityBody, SourceDescriptions } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
 import { explainStatement } from "./explain.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
@@ -33,7 +33,7 @@ export function isIntrospectionStatement(statement: Statement): statement is Int
 export async function executeIntrospection(
   statement: IntrospectionStatement,
   context: IntrospectionContext,
-): Promise<EntityBody> {
+): Promise<KsqlEntityBody> {
   switch (statement.type) {
     case "show":
       return show(statement, context);
@@ -47,7 +47,7 @@ export async function executeIntrospection(
   }
 }
 
-async function show(statement: ShowStatement, context: IntrospectionContext): Promise<EntityBody> {
+async function show(statement: ShowStatement, context: IntrospectionContext): Promise<KsqlEntityBody> {
   const { isExtended } = statement;
   const { kafka, state, functions, session } = context;
   switch (statement.what) {

@@ -5,11 +5,11 @@ import { buildQueryTopology } from "../../graph/query-graph.ts";
 import { printPlanSteps } from "../../plan/print-steps.ts";
 import type { DescribedQuery, QueryDisplayState, QueryError, QueryInfo } from "../entities.ts";
 import { type IntrospectionContext, type QueryStatus, queryStatusOf } from "./introspection-context.ts";
-import { fieldInfosOf } from "./schema-info.ts";
+import { toFieldInfos } from "./schema-info.ts";
 
 type WithState = Pick<IntrospectionContext, "state">;
 
-export function queryInfoOf(query: PersistentQuery, { state: { catalogue, queries } }: WithState): QueryInfo {
+export function toQueryInfo(query: PersistentQuery, { state: { catalogue, queries } }: WithState): QueryInfo {
   const { id, statement, into, isKeeper } = query;
   const status = queries.get(id);
   const state = shownState(status);
@@ -51,7 +51,7 @@ export function describePlannedQuery(query: PersistentQuery, { sources }: Catalo
     id: "",
     statementText: `${statement};`,
     windowType: plan.window?.type ?? null,
-    fields: fieldInfosOf(target.columns),
+    fields: toFieldInfos(target.columns),
     sources: [...new Set(reads)],
     sinks: isKeeper ? [] : [into],
     topology: buildQueryTopology(query, target, () => {}).builder.describe(),

@@ -3,30 +3,30 @@ import type { SourceColumn } from "../../sources/source.ts";
 import { formatSqlType, type SqlType } from "../../values/sql-type.ts";
 import type { FieldInfo, SchemaInfo } from "../entities.ts";
 
-export function schemaInfoOf(type: SqlType): SchemaInfo {
+export function toSchemaInfo(type: SqlType): SchemaInfo {
   const plain = { type: type.kind, fields: null, memberSchema: null };
   switch (type.kind) {
     case "DECIMAL":
       return { ...plain, parameters: { precision: type.precision, scale: type.scale } };
     case "ARRAY":
-      return { ...plain, memberSchema: schemaInfoOf(type.items) };
+      return { ...plain, memberSchema: toSchemaInfo(type.items) };
     case "MAP":
-      return { ...plain, memberSchema: schemaInfoOf(type.values) };
+      return { ...plain, memberSchema: toSchemaInfo(type.values) };
     case "STRUCT":
-      return { ...plain, fields: type.fields.map((field) => ({ name: field.name, schema: schemaInfoOf(field.type) })) };
+      return { ...plain, fields: type.fields.map((field) => ({ name: field.name, schema: toSchemaInfo(field.type) })) };
     default:
       return { ...plain, type: formatSqlType(type) };
   }
 }
 
 /** Key columns first. */
-export function fieldInfosOf(columns: readonly SourceColumn[]): FieldInfo[] {
+export function toFieldInfos(columns: readonly SourceColumn[]): FieldInfo[] {
   const keys = columns.filter(({ role }) => role === "key");
   return [...keys, ...columns.filter((column) => !keys.includes(column))].map(fieldInfo);
 }
 
 function fieldInfo({ name, type, role }: SourceColumn): FieldInfo {
-  const field = { name, schema: schemaInfoOf(type) };
+  const field = { name, schema: toSchemaInfo(type) };
   if (role === "value") return field;
   if (role === "key") return { ...field, type: "KEY" };
   return { ...field, type: "HEADER", ...(role === "headers" ? {} : { headerKey: role.header }) };

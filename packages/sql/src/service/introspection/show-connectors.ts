@@ -2,7 +2,7 @@
 import type { DescribeFunctionOrConnector } from "../../parser/statements/describe.ts";
 import type { ShowStatement } from "../../parser/statements/show.ts";
 import { StatementError } from "../../statement-error.ts";
-import { ConnectApi, missingConnectorMessage } from "../connect-api.ts";
+import { ConnectApi, missingConnectorErrorText } from "../connect-api.ts";
 import type { ConnectorDescription, ConnectorPlugins, ConnectorStateInfo, ConnectorsEntity } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
@@ -48,7 +48,7 @@ export async function describeConnector(
   const { name } = statement.name;
   const api = new ConnectApi(statement, context.sendToConnect);
   const names = await api.names();
-  if (!names.includes(name)) throw new StatementError(statement.name, missingConnectorMessage(name, names));
+  if (!names.includes(name)) throw new StatementError(statement.name, missingConnectorErrorText(name, names));
   const { info, status, topics } = await api.describe(name);
   const sources = [...context.state.catalogue.sources.values()].filter(({ topic }) => topics.includes(topic));
   return {

@@ -1,7 +1,7 @@
 /** SHOW QUERIES: the persistent queries with their state on this server, and its push queries. */
 import type { QueriesEntity, QueryDescriptions, QueryInfo } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
-import { describeQuery, queryInfoOf } from "./query-info.ts";
+import { describeQuery, toQueryInfo } from "./query-info.ts";
 
 export function showQueries(isExtended: boolean, context: IntrospectionContext): QueriesEntity | QueryDescriptions {
   const { state, shown } = context;
@@ -14,5 +14,5 @@ export function showQueries(isExtended: boolean, context: IntrospectionContext):
   const push = Array.from(shown.push, ([id, queryString]): QueryInfo => {
     return { id, queryString, sinks: [], sinkKafkaTopics: [], state: "RUNNING", queryType: "PUSH" };
   });
-  return { "@type": "queries", queries: [...persistent.map((query) => queryInfoOf(query, context)), ...push] };
+  return { "@type": "queries", queries: [...persistent.map((query) => toQueryInfo(query, context)), ...push] };
 }

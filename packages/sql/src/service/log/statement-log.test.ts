@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { KafkaError } from "@samsa/client";
 import { type Random, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { type NewStatement, StatementLog } from "./statement-log.ts";
+import { StatementLog, type StatementToLog } from "./statement-log.ts";
 import type { StatementTopic } from "./statement-topic.ts";
 
 /** Waits for a random number of event loop turns. */
@@ -70,7 +70,7 @@ class Server {
 
   constructor(topic: ModelTopic, random = randomOf(0)) {
     this.topic = topic.connect();
-    const replay = ({ statement, properties }: NewStatement): "made" | "there already" => {
+    const replay = ({ statement, properties }: StatementToLog): "made" | "there already" => {
       if (this.names.has(statement)) return "there already";
       this.names.set(statement, properties.by ?? "");
       return "made";

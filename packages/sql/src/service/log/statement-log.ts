@@ -6,7 +6,7 @@
 import { KafkaError } from "@samsa/client";
 import { type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, type Random } from "@samsa/env";
-import { newestStatementVersion, type StatementVersion } from "../../sources/statement-version.ts";
+import { newestSqlSemanticsVersion, type SqlSemanticsVersion } from "../../sources/statement-version.ts";
 import type { StatementAuthor } from "../../users/user.ts";
 import type { StatementTopic } from "./statement-topic.ts";
 
@@ -19,7 +19,7 @@ interface Envelope {
   readonly id: string;
 }
 
-export interface NewStatement {
+export interface StatementToLog {
   /** As SQL. */
   readonly statement: string;
   /** The properties of the session. */
@@ -32,12 +32,12 @@ export interface NewStatement {
   readonly author?: StatementAuthor;
 }
 
-export interface LoggedStatement extends NewStatement {
-  readonly version: StatementVersion;
+export interface LoggedStatement extends StatementToLog {
+  readonly version: SqlSemanticsVersion;
 }
 
 interface Command extends Envelope, LoggedStatement {
-  readonly version: StatementVersion;
+  readonly version: SqlSemanticsVersion;
 }
 
 export interface StatementLogOptions<Outcome> {
@@ -98,14 +98,14 @@ export class StatementLog<Outcome> {
    * Resolves with the outcome of the statement; undefined if `check` returned none. `check` validates it against the
    * current state, and rejects if it is invalid. It is called again whenever another statement came first.
    */
-  async write(check: () => Promise<NewStatement | undefined>): Promise<ReplayedStatement<Outcome> | undefined> {
+  async write(check: () => Promise<StatementToLog | undefined>): Promise<ReplayedStatement<Outcome> | undefined> {
     for (;;) {
       if (this.#obstacle !== undefined) throw this.#obstacle;
       const after = this.#last;
       const statement = await check();
       if (statement === undefined) return undefined;
       const id = this.#options.random.bytes(16).toString("hex");
-      const replayed = await this.#append({ version: newestStatementVersion, after, id, ...statement });
+      const replayed = await this.#append({ version: newestSqlSemanticsVersion, after, id, ...statement });
       if (replayed !== undefined) return replayed;
     }
   }
@@ -211,5 +211,5 @@ function shuttingDown(): Error {
 }
 
 function isReadable(command: Envelope): command is Command {
-  return [1, 2, newestStatementVersion].includes(command.version);
+  return [1, 2, newestSqlSemanticsVersion].includes(command.version);
 }

@@ -3,11 +3,11 @@ import type { Type } from "@samsa/values";
 import { hasWrappedColumns } from "../../formats/create-format.ts";
 import {
   hasMongoDocumentStrings,
-  mongoDocumentStringsMessage,
+  mongoDocumentStringsErrorText,
   operationColumnName,
 } from "../../formats/database-format.ts";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
-import { fieldsOfColumns } from "../../formats/typed/aligned-types.ts";
+import { matchFieldsToColumns } from "../../formats/typed/aligned-types.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import { formatSqlType, type SqlType } from "../../values/sql-type.ts";
 import type { SampleRecord } from "./newest-records.ts";
@@ -28,10 +28,10 @@ export async function findColumnWarnings(
   if (!(hasFields || hasTimes) || !hasWrappedColumns(valueFormat, columns, "value")) return [];
   const found = await new TopicTypeDetector(topic, await recordsOf(topic), registry).of("value", valueFormat);
   const needsRows = envelope === "DEBEZIUM" || (envelope !== undefined && source.kind === "TABLE");
-  if (needsRows && hasMongoDocumentStrings(found?.plain)) return [mongoDocumentStringsMessage];
+  if (needsRows && hasMongoDocumentStrings(found?.plain)) return [mongoDocumentStringsErrorText];
   const type = envelope === "DEBEZIUM" ? found?.row : found?.type;
   if (type?.kind !== "struct") return [];
-  const fields = fieldsOfColumns(type.fields, columns);
+  const fields = matchFieldsToColumns(type.fields, columns);
   const cut = columns.filter((column, index) => isCut(fields[index]?.type, column.type));
   const missing = hasFields ? columns.filter((_, index) => fields[index] === undefined) : [];
   const names = (list: typeof columns): string => list.map(({ name }) => name).join(", ");
@@ -48,7 +48,7 @@ function isCut(type: Type | undefined, column: SqlType): boolean {
   if (type.kind === "list" && column.kind === "ARRAY") return isCut(type.items, column.items);
   if (type.kind === "map" && column.kind === "MAP") return isCut(type.values, column.values);
   if (type.kind === "struct" && column.kind === "STRUCT") {
-    const fields = fieldsOfColumns(type.fields, column.fields);
+    const fields = matchFieldsToColumns(type.fields, column.fields);
     return column.fields.some((field, index) => isCut(fields[index]?.type, field.type));
   }
   return "digits" in type && type.digits > 3 && (column.kind === "TIME" || column.kind === "TIMESTAMP");

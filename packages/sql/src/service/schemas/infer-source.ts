@@ -8,7 +8,7 @@ import type { DefaultFormats } from "../../catalogue/define-source.ts";
 import { isRegistryFormat } from "../../formats/create-format.ts";
 import {
   hasMongoDocumentStrings,
-  mongoDocumentStringsMessage,
+  mongoDocumentStringsErrorText,
   operationColumnName,
 } from "../../formats/database-format.ts";
 import type { FormatName } from "../../formats/row-format.ts";
@@ -24,7 +24,7 @@ import { readSourceProperties, type SourceProperties } from "../../sources/sourc
 import { StatementError } from "../../statement-error.ts";
 import { type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 import type { SampleRecord } from "./newest-records.ts";
-import { type KeyOrValueType, TopicTypeDetector } from "./topic-types.ts";
+import { type DetectedKeyOrValueType, TopicTypeDetector } from "./topic-types.ts";
 
 export interface SchemaInferenceContext {
   readonly catalogue: Catalogue;
@@ -111,7 +111,7 @@ function nothingFound(name: string, topic: string, format: FormatName | undefine
 
 async function envelopeOf(
   { columns }: CreateSource,
-  value: KeyOrValueType,
+  value: DetectedKeyOrValueType,
   types: TopicTypeDetector,
   keyFormat: FormatName | undefined,
 ): Promise<ChangeEnvelopeKind | undefined> {
@@ -128,13 +128,13 @@ const fieldsOf = (type: Type | undefined) => (type?.kind === "struct" ? type.fie
 
 function valueColumns(
   { kind }: CreateSource,
-  { format, type, row, plain }: KeyOrValueType,
+  { format, type, row, plain }: DetectedKeyOrValueType,
   { isWrapped, valueSchemaId }: SourceProperties,
   envelope: ChangeEnvelopeKind | undefined,
 ): StructField[] {
   const options = { keepsCase: valueSchemaId !== undefined, isJson: format.startsWith("JSON") };
   if (isWrapped === false) return [{ name: "ROWVAL", type: sqlTypeOfValueType(type, options) }];
-  if (envelope === "DEBEZIUM" && hasMongoDocumentStrings(plain)) throw new Error(mongoDocumentStringsMessage);
+  if (envelope === "DEBEZIUM" && hasMongoDocumentStrings(plain)) throw new Error(mongoDocumentStringsErrorText);
   const fields = fieldsOf(envelope === "DEBEZIUM" ? row : type) ?? [];
   if (fields.length === 0)
     throw new Error(

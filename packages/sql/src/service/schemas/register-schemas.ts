@@ -7,7 +7,7 @@ import { hasWrappedColumns, isRegistryFormat, type RecordPart } from "../../form
 import { formatOfSchema, schemaTypesByFormat } from "../../formats/registry/schema-documents.ts";
 import type { RegistrySubject } from "../../formats/registry/subject.ts";
 import type { FormatColumn, FormatSettings, RegistryFormatName } from "../../formats/row-format.ts";
-import { fieldsOfColumns } from "../../formats/typed/aligned-types.ts";
+import { matchFieldsToColumns } from "../../formats/typed/aligned-types.ts";
 import { generateSchema } from "../../formats/typed/generated-schema.ts";
 import { sqlTypeOfValueType } from "../../formats/typed/sql-types.ts";
 import { findColumnTypeMismatch } from "../../formats/typed/typed-readers.ts";
@@ -130,7 +130,7 @@ function checkColumns(own: PartOfSource, stored: StoredSchema): void {
       refuse(
         `It has no fields, so it needs a single column${part === "value" ? " and WRAP_SINGLE_VALUE = FALSE" : ""}.`,
       );
-    const fields = fieldsOfColumns(type.kind === "struct" ? type.fields : [], columns);
+    const fields = matchFieldsToColumns(type.kind === "struct" ? type.fields : [], columns);
     for (const [index, column] of columns.entries()) {
       const written = isStruct ? fields[index]?.type : type;
       const reason =

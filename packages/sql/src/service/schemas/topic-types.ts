@@ -5,8 +5,8 @@ import {
   type Field,
   getOwnField,
   isDebeziumEnvelope,
-  isExactNumber,
   isPlainObject,
+  isRawJsonNumber,
   type PlainObject,
   type RecordTypes,
   rowTypeOfEnvelope,
@@ -22,11 +22,11 @@ import { formatOfSchema, tryDecodeWithRegistry } from "../../formats/registry/sc
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { RegistrySubject } from "../../formats/registry/subject.ts";
 import type { FormatName, FormatSettings } from "../../formats/row-format.ts";
-import { lastHeaderValue, recordOriginOf } from "../../graph/row-reader.ts";
+import { lastHeaderValue, recordOriginFromHeaders } from "../../graph/row-reader.ts";
 import type { SampleRecord } from "./newest-records.ts";
 
 /** The keys or the values of a topic. */
-export interface KeyOrValueType {
+export interface DetectedKeyOrValueType {
   readonly format: FormatName;
   readonly type: AnnotatedType;
   /** The type of the rows, if the values are Debezium's envelopes. */
@@ -63,7 +63,7 @@ export class TopicTypeDetector {
   }
 
   /** Undefined if the part has neither a schema nor JSON. Rejects if its schema is of another format than the given. */
-  async of(part: RecordPart, given: DeclaredFormat): Promise<KeyOrValueType | undefined> {
+  async of(part: RecordPart, given: DeclaredFormat): Promise<DetectedKeyOrValueType | undefined> {
     const { name } = given;
     const ofSchema = name === undefined || isRegistryFormat(name) ? await this.#ofRegistry(part, given) : undefined;
     if (ofSchema !== undefined) return this.#withHeader(part, ofSchema);
@@ -73,12 +73,12 @@ export class TopicTypeDetector {
   async #ofRegistry(
     part: RecordPart,
     given: DeclaredFormat,
-  ): Promise<(DecodedDocument & Pick<KeyOrValueType, "format">) | undefined> {
+  ): Promise<(DecodedDocument & Pick<DetectedKeyOrValueType, "format">) | undefined> {
     const [registry, { newest }, { name, schemaId }] = [this.#registry, this, given];
     if (name === undefined && !registry.isConfigured) return undefined;
     const bytes = newest?.[part] ?? undefined;
     const document =
-      bytes && (await tryDecodeWithRegistry(registry, bytes, recordOriginOf(part, newest?.headers ?? [])));
+      bytes && (await tryDecodeWithRegistry(registry, bytes, recordOriginFromHeaders(part, newest?.headers ?? [])));
     if (name === undefined && newest !== undefined && schemaId === undefined) return document;
     const subjectName = `${this.#topic}-${part}`;
     const stored = await (schemaId === undefined ? registry.latest(subjectName) : registry.fetch(schemaId));
@@ -90,8 +90,8 @@ export class TopicTypeDetector {
 
   #withHeader(
     part: RecordPart,
-    { format, type: schema = text, plain }: DecodedDocument & Pick<KeyOrValueType, "format">,
-  ): KeyOrValueType {
+    { format, type: schema = text, plain }: DecodedDocument & Pick<DetectedKeyOrValueType, "format">,
+  ): DetectedKeyOrValueType {
     const { [part]: own, envelope } = this.header ?? {};
     const row = part === "value" ? (envelope ? own : rowTypeOfOldEnvelope(plain)) : undefined;
     const declared = row === undefined ? own : debeziumEnvelopeType(row);
@@ -99,7 +99,7 @@ export class TopicTypeDetector {
     return { format, type, row: rowTypeOfEnvelope(type), plain };
   }
 
-  #ofJson(part: RecordPart): KeyOrValueType | undefined {
+  #ofJson(part: RecordPart): DetectedKeyOrValueType | undefined {
     const documentOf = createJsonDocumentParser();
     const documents = this.#records.map(({ [part]: bytes }) => {
       try {
@@ -161,9 +161,9 @@ function scalarType(values: readonly unknown[]): Type {
   const present = values.filter((value) => (value ?? null) !== null);
   if (present.length === 0) return text;
   if (present.every((value) => typeof value === "boolean")) return { kind: "boolean" };
-  if (!present.every((value) => typeof value === "number" || typeof value === "bigint" || isExactNumber(value)))
+  if (!present.every((value) => typeof value === "number" || typeof value === "bigint" || isRawJsonNumber(value)))
     return text;
-  const texts = present.map((value) => (isExactNumber(value) ? value.rawJSON : String(value)));
+  const texts = present.map((value) => (isRawJsonNumber(value) ? value.rawJSON : String(value)));
   if (!texts.every((each) => /^-?\d+$/.test(each))) return texts.every(fitsDouble) ? { kind: "float64" } : text;
   return texts.every((each) => BigInt.asIntN(64, BigInt(each)) === BigInt(each)) ? { kind: "int64" } : text;
 }

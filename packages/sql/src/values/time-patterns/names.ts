@@ -4,7 +4,7 @@ const months = "January February March April May June July August September Octo
 const days = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");
 const quarters = ["1st quarter", "2nd quarter", "3rd quarter", "4th quarter"];
 
-export interface CalendarNames {
+export interface CalendarFieldNames {
   /** The number of the first name. */
   readonly first: number;
   readonly long: readonly string[];
@@ -16,9 +16,9 @@ export interface CalendarNames {
 const shortened = (long: readonly string[]) => long.map((name) => name.slice(0, 3));
 const initials = (long: readonly string[]) => long.map((name) => name.slice(0, 1));
 
-const monthNames: CalendarNames = { first: 1, long: months, short: shortened(months), narrow: initials(months) };
-const dayNames: CalendarNames = { first: 1, long: days, short: shortened(days), narrow: initials(days) };
-const quarterNames: CalendarNames = {
+const monthNames: CalendarFieldNames = { first: 1, long: months, short: shortened(months), narrow: initials(months) };
+const dayNames: CalendarFieldNames = { first: 1, long: days, short: shortened(days), narrow: initials(days) };
+const quarterNames: CalendarFieldNames = {
   first: 1,
   long: quarters,
   short: ["Q1", "Q2", "Q3", "Q4"],
@@ -26,7 +26,7 @@ const quarterNames: CalendarNames = {
 };
 
 /** By pattern letter. */
-export const calendarNamesByLetter: ReadonlyMap<string, CalendarNames> = new Map([
+export const calendarNamesByLetter: ReadonlyMap<string, CalendarFieldNames> = new Map([
   ["M", monthNames],
   ["L", monthNames],
   ["E", dayNames],
@@ -43,7 +43,7 @@ export function isTextPatternField(letter: string, count: number): boolean {
   return calendarNamesByLetter.has(letter) && (count >= 3 || "EGa".includes(letter));
 }
 
-export function namesForPatternWidth({ long, short, narrow }: CalendarNames, count: number): readonly string[] {
+export function namesForPatternWidth({ long, short, narrow }: CalendarFieldNames, count: number): readonly string[] {
   if (count === 5) return narrow;
   return count === 4 ? long : short;
 }

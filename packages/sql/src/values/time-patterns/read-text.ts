@@ -11,7 +11,7 @@ export type TimeFieldParser = (text: string, at: number, fields: ParsedTimeField
 
 const digitsMax = 19;
 
-export function patternParserOf(parts: readonly TimePatternPart[]): TimeFieldParser {
+export function compileTimePatternParser(parts: readonly TimePatternPart[]): TimeFieldParser {
   const readers = parts.map((part, index) => {
     if (part.kind === "literal") return literalReader(part.text);
     return part.kind === "optional" ? optionalReader(part.parts) : fieldReader(part, digitsBehind(parts, index));
@@ -35,7 +35,7 @@ function literalReader(literal: string): TimeFieldParser {
 }
 
 function optionalReader(parts: readonly TimePatternPart[]): TimeFieldParser {
-  const read = patternParserOf(parts);
+  const read = compileTimePatternParser(parts);
   return (text, at, fields) => {
     const found: ParsedTimeFields = new Map();
     const end = read(text, at, found);

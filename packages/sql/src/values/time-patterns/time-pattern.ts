@@ -5,7 +5,7 @@
 import { LocalDate } from "@js-joda/core";
 import { parseDateWithPattern } from "./read-date.ts";
 import { parseTimePattern } from "./read-pattern.ts";
-import { patternParserOf, type TimeFieldParser } from "./read-text.ts";
+import { compileTimePatternParser, type TimeFieldParser } from "./read-text.ts";
 import { resolveEpochDay, resolveTimeOfDayMs, resolveTimeZone } from "./resolve-fields.ts";
 import { parseTimeZone, utcOffsetOfLocalTime, utcOffsetSecondsAt } from "./time-zones.ts";
 import { formatDateTime } from "./write-text.ts";
@@ -63,7 +63,7 @@ export class TimePattern {
   }
 
   #read(text: string): ReadonlyMap<string, number | string> {
-    this.#reader ??= patternParserOf(this.#parts);
+    this.#reader ??= compileTimePatternParser(this.#parts);
     const fields = new Map<string, number | string>();
     const end = this.#reader(text, 0, fields);
     if (end !== text.length) throw new Error(`'${text}' does not match the pattern.`);

@@ -248,7 +248,7 @@ class TransactionalOutput implements StreamsProducer {
   }
 }
 
-/** A step cannot be stopped in the middle of a call, so its results are never refused. `TaskOutput` limits them. */
+/** A step cannot be stopped in the middle of a call, so its results are never refused. `TaskRecordCollector` limits them. */
 function unlimitedProducer(kafka: Kafka, options: ProducerOptions<Bytes, Bytes>): Producer<Bytes, Bytes> {
   const producer = kafka.producer(options);
   producer.liftWaitingLimit();

@@ -3,16 +3,20 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { StreamsProducer } from "./output.ts";
 import { RejectedOutputRecords } from "./rejected-output-records.ts";
-import { TaskOutput } from "./task-output.ts";
+import { TaskRecordCollector } from "./task-output.ts";
 
 test("a streams task with much uncommitted output requests a commit before the commit interval ends", async () => {
   const sent = { topic: "out", partition: 0, offset: 0, timestamp: 0 };
   let commits = 0;
-  const output = new TaskOutput({ send: async () => sent } as Partial<StreamsProducer> as StreamsProducer, [], {
-    refused: new RejectedOutputRecords(),
-    handleFailure() {},
-    requestCommit: () => void commits++,
-  });
+  const output = new TaskRecordCollector(
+    { send: async () => sent } as Partial<StreamsProducer> as StreamsProducer,
+    [],
+    {
+      refused: new RejectedOutputRecords(),
+      handleFailure() {},
+      requestCommit: () => void commits++,
+    },
+  );
   const value = Buffer.alloc(1024 * 1024);
   const record = { topic: "out", partition: undefined, key: null, value, timestamp: 0, headers: [] };
   const write = (): void => output.send(record, "a step", undefined);

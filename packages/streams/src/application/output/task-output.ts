@@ -2,7 +2,7 @@
 import type { SentRecord } from "@samsa/client";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
 import { StepError } from "../../runtime/step-error.ts";
-import type { RestoredStore } from "../tasks/store-restorer.ts";
+import type { StoreToRestore } from "../tasks/store-restorer.ts";
 import type { StreamsProducer } from "./output.ts";
 import type { RejectedOutputRecords } from "./rejected-output-records.ts";
 
@@ -13,25 +13,25 @@ const unflushedBytesMax = 2 * writtenBytesMax;
 /** The approximate memory of a waiting record without its key, value and headers. */
 const recordOverheadBytes = 100;
 
-export interface TaskOutputOptions {
+export interface TaskRecordCollectorOptions {
   readonly refused: RejectedOutputRecords;
   /** Throws if the application must end. */
   readonly handleFailure: (error: StepError) => void;
   readonly requestCommit: () => void;
 }
 
-export class TaskOutput {
+export class TaskRecordCollector {
   readonly #output: StreamsProducer;
-  readonly #stores: readonly RestoredStore[];
+  readonly #stores: readonly StoreToRestore[];
   readonly #changelogs: ReadonlySet<string>;
   /** The last record sent to each changelog since the last commit, by topic. */
   readonly #last = new Map<string, Promise<SentRecord>>();
-  readonly #options: TaskOutputOptions;
+  readonly #options: TaskRecordCollectorOptions;
   #writtenBytes = 0;
   #unflushedBytes = 0;
   #flushing: Promise<void> | undefined;
 
-  constructor(output: StreamsProducer, stores: readonly RestoredStore[], options: TaskOutputOptions) {
+  constructor(output: StreamsProducer, stores: readonly StoreToRestore[], options: TaskRecordCollectorOptions) {
     this.#output = output;
     this.#options = options;
     this.#stores = stores;

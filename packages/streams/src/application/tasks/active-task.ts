@@ -2,15 +2,15 @@
  * A task that processes records. Its stores are restored first; afterwards it reads its topics, and each commit
  * includes its offsets.
  */
-import type { CommittedOffset, OffsetToCommit, PartitionReader, PartitionState } from "@samsa/client/internals";
+import type { CommittedOffset, ConsumedPartitionState, OffsetToCommit, PartitionReader } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { decodeOffsetMetadata, type OffsetMetadata, unknownTimeMs } from "../../formats/index.ts";
 import type { TopicRecord } from "../../records/topic-record.ts";
-import type { Task } from "../../runtime/task.ts";
+import type { StreamTask } from "../../runtime/task.ts";
 import type { TaskState } from "../../stores/task-state.ts";
 import { encodeOffsetMetadataWithinLimit } from "../offset-metadata-text.ts";
-import type { TaskOutput } from "../output/task-output.ts";
+import type { TaskRecordCollector } from "../output/task-output.ts";
 import type { ProcessedOffset } from "../repartition-purge.ts";
 import type { StartOffset, UncommittedProgress } from "../start-offsets.ts";
 import { RepartitionedTableBarrier, type RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
@@ -22,9 +22,9 @@ const queuedBytesMax = 1024 * 1024;
 export interface ActiveTaskDependencies {
   readonly name: string;
   readonly partition: number;
-  readonly task: Task;
+  readonly task: StreamTask;
   readonly state: TaskState;
-  readonly output: TaskOutput;
+  readonly output: TaskRecordCollector;
   readonly reader: PartitionReader;
   readonly logger: Logger;
   /** Called when there may be more to process. */
@@ -35,9 +35,9 @@ export interface ActiveTaskDependencies {
 
 export class ActiveTask {
   readonly #parts: ActiveTaskDependencies;
-  readonly #inputs: PartitionState[];
+  readonly #inputs: ConsumedPartitionState[];
   /** The inputs whose next record waits for something that its types need, or at the barrier. */
-  readonly #preparing = new Set<PartitionState>();
+  readonly #preparing = new Set<ConsumedPartitionState>();
   readonly #barrier: RepartitionedTableBarrier | undefined;
   #failure: { readonly error: unknown } | undefined;
   /** The committed offset of each topic. */
@@ -71,7 +71,7 @@ export class ActiveTask {
     return this.#parts.partition;
   }
 
-  get task(): Task {
+  get task(): StreamTask {
     return this.#parts.task;
   }
 
@@ -127,7 +127,7 @@ export class ActiveTask {
   }
 
   /** Adds the fetched records. Returns false if there are none. */
-  #fill(input: PartitionState): boolean {
+  #fill(input: ConsumedPartitionState): boolean {
     const { task, reader } = this.#parts;
     const { topic, partition } = input;
     let count = 0;
@@ -154,7 +154,7 @@ export class ActiveTask {
   }
 
   /** Pauses the input, so that its fetched records cannot use up the memory that the tables need. */
-  async #holdBack(input: PartitionState, record: TopicRecord): Promise<void> {
+  async #holdBack(input: ConsumedPartitionState, record: TopicRecord): Promise<void> {
     const { task, reader } = this.#parts;
     input.isPaused = true;
     reader.wake();
@@ -165,7 +165,7 @@ export class ActiveTask {
   }
 
   /** Until then nothing more is taken from this input, so its records stay in order. */
-  #addWhenPrepared(input: PartitionState, record: TopicRecord, preparing: Promise<unknown>): void {
+  #addWhenPrepared(input: ConsumedPartitionState, record: TopicRecord, preparing: Promise<unknown>): void {
     const { task, wake } = this.#parts;
     this.#preparing.add(input);
     preparing
@@ -185,7 +185,7 @@ export class ActiveTask {
    * Transaction markers and aborted records never reach the task. They count as processed when everything before them
    * was taken.
    */
-  #passHidden(): Task {
+  #passHidden(): StreamTask {
     const { task } = this.#parts;
     for (const input of this.#inputs)
       if (task.queuedOf(input.topic) === 0 && !this.#preparing.has(input))
@@ -246,7 +246,7 @@ export class ActiveTask {
 }
 
 /** An undefined end means that the broker has not responded yet. */
-function isAtEnd({ fetchOffset, lastStableOffset, hasReady }: PartitionState): boolean {
+function isAtEnd({ fetchOffset, lastStableOffset, hasReady }: ConsumedPartitionState): boolean {
   return !hasReady && lastStableOffset >= 0 && (fetchOffset ?? 0) >= lastStableOffset;
 }
 

@@ -3,26 +3,26 @@ import type { Kafka } from "@samsa/client";
 import type { PartitionReader } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { changelogTopicName, resolveTopicName } from "../../graph/internal-topics.ts";
-import { subTopologiesOf } from "../../graph/sub-topologies.ts";
+import { splitIntoSubTopologies } from "../../graph/sub-topologies.ts";
 import type { Topology, TopologyStep } from "../../graph/topology.ts";
 import { type AssignedTask, formatTaskId } from "../../group/assigned-task.ts";
 import type { GlobalTables } from "../../runtime/global-tables.ts";
-import { Task } from "../../runtime/task.ts";
-import { MemoryState } from "../../stores/memory/memory-storage.ts";
+import { StreamTask } from "../../runtime/task.ts";
+import { InMemoryTaskState } from "../../stores/memory/memory-storage.ts";
 import type { StateStorage, TaskState } from "../../stores/task-state.ts";
 import type { StandbyTask } from "../instance.ts";
 import type { StreamsProducer } from "../output/output.ts";
-import { TaskOutput, type TaskOutputOptions } from "../output/task-output.ts";
+import { TaskRecordCollector, type TaskRecordCollectorOptions } from "../output/task-output.ts";
 import type { StartOffsets } from "../start-offsets.ts";
 import { ActiveTask } from "./active-task.ts";
 import type { PartitionTailers } from "./partition-tailers.ts";
 import type { RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
-import { type RestoredStore, StoreRestorer } from "./store-restorer.ts";
+import { StoreRestorer, type StoreToRestore } from "./store-restorer.ts";
 
 /** A smaller difference may come from the senders' clocks. */
 const aheadMsMax = 60 * 60 * 1000;
 
-export interface TaskOpenerOptions extends TaskOutputOptions {
+export interface TaskOpenerOptions extends TaskRecordCollectorOptions {
   readonly kafka: Kafka;
   readonly logger: Logger;
   readonly topology: Topology;
@@ -45,7 +45,7 @@ export class TaskOpener {
 
   constructor(options: TaskOpenerOptions) {
     this.#options = options;
-    this.#subTopologies = subTopologiesOf(options.topology.steps);
+    this.#subTopologies = splitIntoSubTopologies(options.topology.steps);
   }
 
   /** Resolves when the task can continue where its last owner stopped. `kept` has its stores if they are still open. */
@@ -57,7 +57,7 @@ export class TaskOpener {
     const stores = this.#storesOf(steps);
     const state = kept ?? (await openState(storage, name, steps));
     try {
-      const output = new TaskOutput(this.#options.output, stores, this.#options);
+      const output = new TaskRecordCollector(this.#options.output, stores, this.#options);
       const task = this.#newTask(assigned, steps, state, output);
       // Read the offsets first: that waits for a transaction of the last owner, and only then are the ends of the
       // changelogs final.
@@ -123,7 +123,7 @@ export class TaskOpener {
     return steps;
   }
 
-  #storesOf(steps: readonly TopologyStep[]): RestoredStore[] {
+  #storesOf(steps: readonly TopologyStep[]): StoreToRestore[] {
     const { topology, applicationId } = this.#options;
     const names = new Set(steps.flatMap((step) => (step.kind === "processor" ? step.stores : [])));
     return [...names].flatMap((name) => {
@@ -133,9 +133,14 @@ export class TaskOpener {
     });
   }
 
-  #newTask({ partition }: AssignedTask, steps: readonly TopologyStep[], state: TaskState, output: TaskOutput): Task {
+  #newTask(
+    { partition }: AssignedTask,
+    steps: readonly TopologyStep[],
+    state: TaskState,
+    output: TaskRecordCollector,
+  ): StreamTask {
     const { topology, applicationId, logger, kafka, globalTables, wake, requestCommit, callMsMax } = this.#options;
-    return new Task(topology, steps, {
+    return new StreamTask(topology, steps, {
       applicationId,
       partition,
       logger,
@@ -155,5 +160,5 @@ export class TaskOpener {
 /** Tasks without stores need no directory. */
 async function openState(storage: StateStorage, task: string, steps: readonly TopologyStep[]): Promise<TaskState> {
   const hasStores = steps.some((step) => step.kind === "processor" && step.stores.length > 0);
-  return hasStores ? storage.openTask(task) : new MemoryState();
+  return hasStores ? storage.openTask(task) : new InMemoryTaskState();
 }

@@ -6,11 +6,11 @@
  */
 import type { Kafka } from "@samsa/client";
 import {
+  type ConsumedPartitionState,
   Deadline,
   listOffsetsForTimestamp,
   listOffsetsTimestamps,
   type PartitionReader,
-  type PartitionState,
   type RawRecord,
 } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
@@ -57,7 +57,7 @@ export class PartitionTailers {
   readonly #clock: Clock;
   readonly #failed: (error: unknown) => void;
   readonly #reader: PartitionReader;
-  readonly #followers = new Map<PartitionState, OneFollower>();
+  readonly #followers = new Map<ConsumedPartitionState, OneFollower>();
   #isScheduled = false;
 
   constructor(kafka: Kafka, logger: Logger, failed: (error: unknown) => void) {
@@ -65,7 +65,7 @@ export class PartitionTailers {
     this.#logger = logger;
     this.#clock = kafka.cluster.world.clock;
     this.#failed = failed;
-    const restart = (state: PartitionState): void => this.#followers.get(state)?.restart();
+    const restart = (state: ConsumedPartitionState): void => this.#followers.get(state)?.restart();
     this.#reader = kafka.partitionReader(
       { isolation: "read_committed", bufferBytes },
       // The copy may have records that were truncated from the changelog.
@@ -104,7 +104,7 @@ export class PartitionTailers {
     return found?.offset ?? 0;
   }
 
-  async #restart(follower: OneFollower, state: PartitionState): Promise<void> {
+  async #restart(follower: OneFollower, state: ConsumedPartitionState): Promise<void> {
     this.#logger.warn("A store's position is out of range in its changelog: restoring the store from the start", {
       partition: state.name,
     });
@@ -157,7 +157,7 @@ interface FollowerHooks {
 
 class OneFollower implements PartitionTailer {
   readonly followed: TailedPartition;
-  readonly #state: PartitionState;
+  readonly #state: ConsumedPartitionState;
   readonly #hooks: FollowerHooks;
   #position: number;
   /** True while the applied records are invalid and the first offset is being looked up. */
@@ -166,7 +166,7 @@ class OneFollower implements PartitionTailer {
   #preparing: RawRecord | undefined;
   #waiting: { readonly offset: number; readonly resolve: () => void }[] = [];
 
-  constructor(followed: TailedPartition, state: PartitionState, hooks: FollowerHooks) {
+  constructor(followed: TailedPartition, state: ConsumedPartitionState, hooks: FollowerHooks) {
     this.followed = followed;
     this.#state = state;
     this.#hooks = hooks;

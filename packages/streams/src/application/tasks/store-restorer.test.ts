@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { keyValueStore } from "../../stores/key-value-store.ts";
-import { MemoryState } from "../../stores/memory/memory-storage.ts";
+import { InMemoryTaskState } from "../../stores/memory/memory-storage.ts";
 import type { TaskState } from "../../stores/task-state.ts";
 import type { PartitionTailer, PartitionTailers, TailedPartition } from "./partition-tailers.ts";
 import { StoreRestorer } from "./store-restorer.ts";
@@ -23,7 +23,7 @@ function begin(follow: PartitionTailers["follow"], state: TaskState, signal: Abo
 }
 
 test("restoring large rows from a changelog commits the state store before the restore ends", async () => {
-  const state = new MemoryState();
+  const state = new InMemoryTaskState();
   const followed: TailedPartition[] = [];
   const follow = async (each: TailedPartition): Promise<PartitionTailer> => {
     followed.push(each);
@@ -54,6 +54,6 @@ test("a streams task that is revoked while its restore starts leaves no changelo
     taken.abort();
     return { ...follower, close: () => void open-- };
   };
-  await assert.rejects(begin(follow, new MemoryState(), taken.signal), { name: "AbortError" });
+  await assert.rejects(begin(follow, new InMemoryTaskState(), taken.signal), { name: "AbortError" });
   assert.equal(open, 0);
 });

@@ -4,7 +4,7 @@
 import type { Kafka } from "@samsa/client";
 import { Deadline, listOffsetsForTimestamp, listOffsetsTimestamps } from "@samsa/client/internals";
 import type { StoreDefinition } from "../../stores/store-definition.ts";
-import { restoreRow } from "../../stores/store-definition.ts";
+import { restoreRowFromChangelog } from "../../stores/store-definition.ts";
 import type { TaskState } from "../../stores/task-state.ts";
 import {
   type PartitionTailer,
@@ -13,7 +13,7 @@ import {
   taskOpenTimeoutMs,
 } from "./partition-tailers.ts";
 
-export interface RestoredStore {
+export interface StoreToRestore {
   readonly name: string;
   readonly definition: StoreDefinition;
   readonly changelog: string;
@@ -28,7 +28,7 @@ const bytesPerCommit = 8 * 1024 * 1024;
 
 export class StoreRestorer {
   readonly #state: TaskState;
-  readonly #followers = new Map<RestoredStore, PartitionTailer>();
+  readonly #followers = new Map<StoreToRestore, PartitionTailer>();
   #isClosed = false;
   #recordsToCommit = 0;
   #bytesToCommit = 0;
@@ -42,7 +42,7 @@ export class StoreRestorer {
   static async begin(
     followers: PartitionTailers,
     state: TaskState,
-    stores: readonly RestoredStore[],
+    stores: readonly StoreToRestore[],
     partition: number,
     signal: AbortSignal,
   ): Promise<StoreRestorer> {
@@ -108,12 +108,12 @@ export class StoreRestorer {
 
   #follow(
     followers: PartitionTailers,
-    { name, definition, changelog }: RestoredStore,
+    { name, definition, changelog }: StoreToRestore,
     partition: number,
     signal: AbortSignal,
   ): Promise<PartitionTailer> {
     const rows = this.#state.openRows(name, definition);
-    const restore = definition.restore ?? restoreRow;
+    const restore = definition.restore ?? restoreRowFromChangelog;
     const followed: TailedPartition = {
       topic: changelog,
       partition,

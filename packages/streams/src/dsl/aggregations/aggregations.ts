@@ -1,14 +1,14 @@
 /** Aggregates the records of each key, or of each window of a key. `RowKey` is the type of the result's keys. */
 import { int64, type ValueType } from "@samsa/client";
 import {
-  type Aggregation,
+  type AggregationDefinition,
   type Aggregator,
   aggregateOperator,
   countAggregator,
   customAggregator,
   reduceAggregator,
 } from "../../operators/aggregate.ts";
-import { materializedTableRows } from "../../operators/tables/table-rows.ts";
+import { materializedValueGetter } from "../../operators/tables/table-rows.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import type { Materialized } from "../options.ts";
@@ -17,20 +17,20 @@ import type { AggregationStep, StreamGrouping } from "./group.ts";
 
 /** How totals are computed and stored: by key, or by window. */
 export type AggregationStrategy<Key, Value, RowKey> = <Total>(
-  aggregation: Aggregation<Key, Value, Total>,
+  aggregation: AggregationDefinition<Key, Value, Total>,
   types: RecordTypes<Key, Total>,
 ) => AggregationStep<RowKey, Total>;
 
 /** One total for each key. */
 export function createKeyedAggregationStep<Key, Value, Total>(
-  aggregation: Aggregation<Key, Value, Total>,
+  aggregation: AggregationDefinition<Key, Value, Total>,
   types: RecordTypes<Key, Total>,
 ): AggregationStep<Key, Total> {
   return {
     operator: aggregateOperator(aggregation),
     storeDefinition: keyValueStore(types),
     rowKey: types.key,
-    rows: materializedTableRows(aggregation.store),
+    rows: materializedValueGetter(aggregation.store),
   };
 }
 

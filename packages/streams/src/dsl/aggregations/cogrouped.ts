@@ -5,7 +5,7 @@
 import { KafkaError } from "@samsa/client";
 import { requireSynchronous } from "../../checks/synchronous.ts";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
-import { type Aggregation, customAggregator } from "../../operators/aggregate.ts";
+import { type AggregationDefinition, customAggregator } from "../../operators/aggregate.ts";
 import type { SessionWindows } from "../../operators/session-aggregate.ts";
 import type { SlidingWindows } from "../../operators/sliding-aggregate.ts";
 import { passThroughOperator } from "../../operators/stateless.ts";
@@ -16,7 +16,7 @@ import { type Materialized, withDefaultTypes } from "../options.ts";
 import { addRepartition, createRepartitionNames } from "../repartition.ts";
 import { Table } from "../table.ts";
 import { createKeyedAggregationStep } from "./aggregations.ts";
-import type { AggregationStep, GroupedStep } from "./group.ts";
+import type { AggregationStep, GroupedStreamStep } from "./group.ts";
 import type { Grouped } from "./grouped.ts";
 import { sessionAggregationStrategy, type WindowOptions, windowedAggregationStrategy } from "./windowed-aggregation.ts";
 
@@ -24,7 +24,7 @@ type Add<Key, Value, Total> = (total: Total, value: Value, key: Key) => Total;
 
 /** A stream that adds to the total, with its own type of values. */
 interface Part<Key, Total> {
-  readonly step: GroupedStep<Key, unknown>;
+  readonly step: GroupedStreamStep<Key, unknown>;
   readonly add: Add<Key, unknown, Total>;
 }
 
@@ -35,13 +35,13 @@ export class Cogrouped<Key, Total> {
   readonly #topology: TopologyBuilder;
   readonly #parts: readonly Part<Key, Total>[];
   /** The sources of the repartition topics. All totals share them. */
-  readonly #sources: Map<GroupedStep<Key, unknown>, string>;
+  readonly #sources: Map<GroupedStreamStep<Key, unknown>, string>;
 
   /** @internal */
   constructor(
     topology: TopologyBuilder,
     parts: readonly Part<Key, Total>[] = [],
-    sources: Map<GroupedStep<Key, unknown>, string> = new Map(),
+    sources: Map<GroupedStreamStep<Key, unknown>, string> = new Map(),
   ) {
     this.#topology = topology;
     this.#parts = parts;
@@ -88,7 +88,10 @@ export class Cogrouped<Key, Total> {
   }
 
   #total<RowKey>(
-    totalsBy: (how: Aggregation<Key, unknown, Total>, types: RecordTypes<Key, Total>) => AggregationStep<RowKey, Total>,
+    totalsBy: (
+      how: AggregationDefinition<Key, unknown, Total>,
+      types: RecordTypes<Key, Total>,
+    ) => AggregationStep<RowKey, Total>,
     initial: () => Total,
     options: Materialized<Key, Total>,
   ): Table<RowKey, Total> {
@@ -127,7 +130,7 @@ export class Cogrouped<Key, Total> {
   }
 
   /** Returns the name of the step that reads the repartition topic. */
-  #repartitioned(step: GroupedStep<Key, unknown>, store: string): string {
+  #repartitioned(step: GroupedStreamStep<Key, unknown>, store: string): string {
     const isTaken = this.#parts.some((part) => part.step !== step && part.step.hasNewKey && !part.step.repartitionName);
     if (isTaken && step.repartitionName === undefined)
       throw new KafkaError(

@@ -2,14 +2,14 @@
 import type { ValueType } from "@samsa/client";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import type { OperatorFactory } from "../../operators/operator.ts";
-import type { TableRows } from "../../operators/tables/table-rows.ts";
+import type { TableValueGetter } from "../../operators/tables/table-rows.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import type { StoreDefinition } from "../../stores/store-definition.ts";
 import { type KnownRecordTypes, type Materialized, withDefaultTypes } from "../options.ts";
 import { addRepartition, createRepartitionNames } from "../repartition.ts";
 import { Table } from "../table.ts";
 
-export interface GroupedStep<Key, Value> extends KnownRecordTypes<Key, Value> {
+export interface GroupedStreamStep<Key, Value> extends KnownRecordTypes<Key, Value> {
   readonly name: string;
   readonly hasNewKey: boolean;
   /** The given name of the repartition topic. If undefined, the topic is named after the store. */
@@ -22,18 +22,18 @@ export interface AggregationStep<RowKey, Total> {
   readonly storeDefinition: StoreDefinition;
   readonly rowKey: RecordTypes<RowKey, Total>["key"];
   /** For steps that look up totals. */
-  readonly rows: TableRows<RowKey, Total>;
+  readonly rows: TableValueGetter<RowKey, Total>;
   /** How long after its end a window accepts late records; undefined if no window closes. */
   readonly graceMs?: number;
 }
 
 export class StreamGrouping<Key, Value> {
   readonly #topology: TopologyBuilder;
-  readonly step: GroupedStep<Key, Value>;
+  readonly step: GroupedStreamStep<Key, Value>;
   /** The source of the repartition topic, if that has a given name. All aggregations of this group share it. */
   #sharedSource: string | undefined;
 
-  constructor(topology: TopologyBuilder, step: GroupedStep<Key, Value>) {
+  constructor(topology: TopologyBuilder, step: GroupedStreamStep<Key, Value>) {
     this.#topology = topology;
     this.step = step;
   }

@@ -3,10 +3,10 @@ import { int64, type ValueType } from "@samsa/client";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import { countAggregator, customAggregator, reduceAggregator } from "../../operators/aggregate.ts";
 import { type TableAggregation, tableAggregateOperator } from "../../operators/tables/table-aggregate.ts";
-import { materializedTableRows } from "../../operators/tables/table-rows.ts";
+import { materializedValueGetter } from "../../operators/tables/table-rows.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
-import { changeValueType } from "../change-value-type.ts";
+import { rowChangeValueType } from "../change-value-type.ts";
 import { type Materialized, withDefaultTypes } from "../options.ts";
 import { Table } from "../table.ts";
 
@@ -69,7 +69,7 @@ export class GroupedTable<Key, Value> {
       ...types,
       name,
       enableSendingOldValues: () => true,
-      rows: () => materializedTableRows(store),
+      rows: () => materializedValueGetter(store),
     });
   }
 
@@ -81,7 +81,7 @@ export class GroupedTable<Key, Value> {
     const source = names.step("KSTREAM-SOURCE-", given === undefined ? undefined : `${given}-source`);
     if (this.#sharedSource !== undefined) return this.#topology.shareSource(source, this.#sharedSource);
     const topic = `${repartitionName ?? store}-repartition`;
-    const types = { key, value: changeValueType(value) };
+    const types = { key, value: rowChangeValueType(value) };
     repartitionTopics.add(topic);
     this.#topology.addSink(sink, name, topic, types);
     this.#topology.addSource(source, [topic], types);

@@ -6,7 +6,7 @@ import type { TimeWindows } from "../../operators/window-aggregate.ts";
 import type { Windowed } from "../../stores/window-store.ts";
 import { Aggregations, createKeyedAggregationStep } from "./aggregations.ts";
 import { Cogrouped } from "./cogrouped.ts";
-import { type GroupedStep, StreamGrouping } from "./group.ts";
+import { type GroupedStreamStep, StreamGrouping } from "./group.ts";
 import { SessionAggregations } from "./session-aggregations.ts";
 import { sessionAggregationStrategy, type WindowOptions, windowedAggregationStrategy } from "./windowed-aggregation.ts";
 
@@ -15,7 +15,7 @@ export class Grouped<Key, Value> extends Aggregations<Key, Value, Key> {
   readonly #group: StreamGrouping<Key, Value>;
 
   /** @internal */
-  constructor(topology: TopologyBuilder, step: GroupedStep<Key, Value>) {
+  constructor(topology: TopologyBuilder, step: GroupedStreamStep<Key, Value>) {
     const group = new StreamGrouping(topology, step);
     super(group, createKeyedAggregationStep);
     this.#topology = topology;
@@ -39,7 +39,7 @@ export class Grouped<Key, Value> extends Aggregations<Key, Value, Key> {
   }
 
   /** @internal */
-  get step(): GroupedStep<Key, Value> {
+  get step(): GroupedStreamStep<Key, Value> {
     return this.#group.step;
   }
 }

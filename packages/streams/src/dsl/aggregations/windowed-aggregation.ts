@@ -6,7 +6,7 @@ import {
   sessionAggregateOperator,
 } from "../../operators/session-aggregate.ts";
 import { type SlidingWindows, slidingAggregateOperator } from "../../operators/sliding-aggregate.ts";
-import { sessionTableRows, windowTableRows } from "../../operators/tables/table-rows.ts";
+import { sessionValueGetter, windowedValueGetter } from "../../operators/tables/table-rows.ts";
 import { type TimeWindows, unlimitedWindowEndMs, windowAggregateOperator } from "../../operators/window-aggregate.ts";
 import type { EmitStrategy } from "../../operators/window-output.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
@@ -47,7 +47,7 @@ export function windowedAggregationStrategy<Key, Value>(
           : slidingAggregateOperator(windows, aggregation, emit),
       storeDefinition: defineWindowStore({ key, value: types.value, sizeMs, retentionMs: keptMs }),
       rowKey: timeWindowed(types.key, sizeMs),
-      rows: windowTableRows(store),
+      rows: windowedValueGetter(store),
       ...(isUnlimited ? {} : { graceMs }),
     };
   };
@@ -75,7 +75,7 @@ export function sessionAggregationStrategy<Key, Value>(
       operator: sessionAggregateOperator(windows, aggregation, emit),
       storeDefinition: { ...definition, changelog: { cleanup: "compact,delete", retentionMs: keptMs } },
       rowKey: key,
-      rows: sessionTableRows(store),
+      rows: sessionValueGetter(store),
       graceMs,
     };
   };

@@ -11,10 +11,10 @@ import {
   subscriptionReceiveOperator,
   subscriptionSendOperator,
 } from "../../operators/joins/foreign-key-join.ts";
-import { serializeWithOriginalError } from "../../records/record-bytes.ts";
+import { serializeWithoutWrappingError } from "../../records/record-bytes.ts";
 import {
   defineSubscriptionStore,
-  type RowSubscription,
+  type LeftRowSubscription,
   subscriptionValueType,
 } from "../../stores/joins/subscription-store.ts";
 import { type Materialized, withDefaultTypes } from "../options.ts";
@@ -41,9 +41,9 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   const isLeft = kind === "left";
   const own = withDefaultTypes(left, "the left table of a foreign-key join", topology);
   const foreign = withDefaultTypes(right, "the right table of a foreign-key join", topology);
-  const valueBytes = (row: Value): Buffer => serializeWithOriginalError(own.value, row);
+  const valueBytes = (row: Value): Buffer => serializeWithoutWrappingError(own.value, row);
   const isSameKey = (one: ForeignKey, other: ForeignKey): boolean =>
-    serializeWithOriginalError(foreign.key, one).equals(serializeWithOriginalError(foreign.key, other));
+    serializeWithoutWrappingError(foreign.key, one).equals(serializeWithoutWrappingError(foreign.key, other));
   right.enableSendingOldValues(true);
   left.enableSendingOldValues(true);
 
@@ -54,7 +54,7 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   const subscriptionTypes = { key: foreign.key, value: subscriptionValueType(own.key) };
   topology.repartitionTopics.add(subscriptions);
   topology.addProcessor(subscriber, [left.name], subscriptionSendOperator({ on, isSameKey, valueBytes, isLeft }));
-  const partitionOf = partitionWithoutWindow<ForeignKey, RowSubscription<Key>>(foreign.key);
+  const partitionOf = partitionWithoutWindow<ForeignKey, LeftRowSubscription<Key>>(foreign.key);
   topology.addSink(subscriptionSink, subscriber, subscriptions, subscriptionTypes, partitionOf);
   topology.addSource(subscriptionSource, [subscriptions], subscriptionTypes);
 
@@ -107,7 +107,7 @@ function responseType<Other>(type: ValueType<Other>): ValueType<ForeignKeyRespon
     encode: ({ hash, foreignValue }) =>
       encodeSubscriptionResponse({
         hash,
-        foreignValue: foreignValue === null ? null : serializeWithOriginalError(type, foreignValue),
+        foreignValue: foreignValue === null ? null : serializeWithoutWrappingError(type, foreignValue),
       }),
     decode(bytes) {
       const { hash, foreignValue } = decodeSubscriptionResponse(bytes);

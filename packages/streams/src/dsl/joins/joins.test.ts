@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { nullable, text } from "@samsa/client";
-import { partitionOfKey } from "@samsa/client/internals";
+import { murmur2PartitionForKey } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import {
@@ -17,8 +17,8 @@ import {
   type Stream,
   tumbling,
 } from "../../index.ts";
-import { Task } from "../../runtime/task.ts";
-import { MemoryRows } from "../../stores/memory/memory-rows.ts";
+import { StreamTask } from "../../runtime/task.ts";
+import { InMemoryStoreRows } from "../../stores/memory/memory-rows.ts";
 import { TestClock } from "../../testing/test-clock.ts";
 
 const texts = { key: text, value: text };
@@ -162,17 +162,17 @@ test("after a restart, a stream join still emits its pending unmatched records, 
   const left = builder.stream("left", texts);
   left.leftJoin(right, pair, { withinMs: 10, graceMs: 0 }).to("out", texts);
   const { topology } = builder;
-  const rows = new Map([...topology.stores].map(([name, { groupBytes }]) => [name, new MemoryRows(groupBytes)]));
+  const rows = new Map([...topology.stores].map(([name, { groupBytes }]) => [name, new InMemoryStoreRows(groupBytes)]));
   const start = (): ((topic: string, key: string, value: string, timestamp: number) => string[]) => {
     const out: string[] = [];
-    const task = new Task(topology, topology.steps, {
+    const task = new StreamTask(topology, topology.steps, {
       applicationId: "app",
       partition: 0,
       logger: silentLogger,
       clock: new TestClock(),
       wake: () => {},
       requestCommit: () => {},
-      openRows: (name, { groupBytes }) => rows.get(name) ?? new MemoryRows(groupBytes),
+      openRows: (name, { groupBytes }) => rows.get(name) ?? new InMemoryStoreRows(groupBytes),
       send: ({ topic, key, value }) => void (topic === "out" && out.push(`${key} ${value}`)),
     });
     return (topic, key, value, timestamp) => {
@@ -275,7 +275,7 @@ test("a foreign-key join with a windowed table sends the lookups for all windows
     [0, 10, 20].map((startMs) =>
       partitionOf?.({ key: { key, startMs, endMs: startMs + 10 }, value: null, timestamp: 0, headers: [] }, 100),
     );
-  assert.deepEqual(partitionsOf("alice"), Array(3).fill(partitionOfKey(Buffer.from("alice"), 100)));
+  assert.deepEqual(partitionsOf("alice"), Array(3).fill(murmur2PartitionForKey(Buffer.from("alice"), 100)));
 });
 
 test("a join can look up a global table by any derived key, and the table's rows can be queried", async () => {

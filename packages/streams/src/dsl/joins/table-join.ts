@@ -1,12 +1,12 @@
 /** The three steps of a join between two tables. */
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import {
-  joinedTableRows,
+  joinedValueGetter,
   type TableJoinSide,
   tableJoinMergeOperator,
   tableTableJoinOperator,
 } from "../../operators/joins/table-table-join.ts";
-import { materializedTableRows } from "../../operators/tables/table-rows.ts";
+import { materializedValueGetter } from "../../operators/tables/table-rows.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import { type Materialized, withDefaultTypes } from "../options.ts";
 import type { TableStep } from "../table.ts";
@@ -62,6 +62,7 @@ export function addTableJoin<Key, Left, Right, Result>(
       old.isSent = true;
       return true;
     },
-    rows: () => (store === undefined ? joinedTableRows(leftSide, leftRows, rightRows) : materializedTableRows(store)),
+    rows: () =>
+      store === undefined ? joinedValueGetter(leftSide, leftRows, rightRows) : materializedValueGetter(store),
   };
 }

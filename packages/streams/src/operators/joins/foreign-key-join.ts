@@ -6,9 +6,9 @@
 import { requireSynchronous } from "../../checks/synchronous.ts";
 import { murmur3, type SubscriptionInstruction } from "../../formats/index.ts";
 import type { RowChange, StreamRecord } from "../../records/stream-record.ts";
-import type { RowSubscription, SubscriptionStore } from "../../stores/joins/subscription-store.ts";
+import type { LeftRowSubscription, SubscriptionStore } from "../../stores/joins/subscription-store.ts";
 import type { OperatorFactory } from "../operator.ts";
-import type { TableRows } from "../tables/table-rows.ts";
+import type { TableValueGetter } from "../tables/table-rows.ts";
 
 export interface SubscriptionSendOptions<Key, Value, ForeignKey> {
   /** Returns the key of the right row; null or undefined if there is none. */
@@ -43,7 +43,7 @@ export function subscriptionSendOperator<Key, Value, ForeignKey>(
       if (!isLeft && change.value !== null && now === null) skip("a row without a foreign key cannot be joined");
       const hash = change.value === null ? null : murmur3(valueBytes(change.value));
       for (const [foreignKey, instruction] of instructions(subscribing, before, now)) {
-        const value: RowSubscription<Key> = { instruction, hash, primaryKey: key, primaryPartition: partition };
+        const value: LeftRowSubscription<Key> = { instruction, hash, primaryKey: key, primaryPartition: partition };
         forward({ ...record, key: foreignKey, value });
       }
     },
@@ -67,7 +67,7 @@ function instructions<Key, Value, ForeignKey>(
 /** Right side: stores the subscriptions. */
 export function subscriptionReceiveOperator<ForeignKey, Key>(
   storeName: string,
-): OperatorFactory<ForeignKey | null, RowSubscription<Key>> {
+): OperatorFactory<ForeignKey | null, LeftRowSubscription<Key>> {
   return ({ forward, skip, store }) => {
     const subscriptions = store<SubscriptionStore<ForeignKey, Key>>(storeName);
     return {
@@ -89,8 +89,8 @@ export function subscriptionReceiveOperator<ForeignKey, Key>(
 
 /** Right side: responds to each new subscription. */
 export function subscriptionJoinOperator<ForeignKey, Key, Other>(
-  others: TableRows<ForeignKey, Other>,
-): OperatorFactory<ForeignKey | null, RowSubscription<Key>> {
+  others: TableValueGetter<ForeignKey, Other>,
+): OperatorFactory<ForeignKey | null, LeftRowSubscription<Key>> {
   return (context) => {
     const find = others.open(context);
     return {
@@ -126,14 +126,14 @@ export function foreignTableJoinOperator<ForeignKey, Other>(
 
 function response<Key, Other>(
   record: StreamRecord,
-  { hash, primaryKey, primaryPartition }: RowSubscription<Key>,
+  { hash, primaryKey, primaryPartition }: LeftRowSubscription<Key>,
   foreignValue: Other | null,
 ): StreamRecord<Key, ForeignKeyResponse<Other>> {
   return { ...record, key: primaryKey, value: { hash, foreignValue, primaryPartition } };
 }
 
 export interface ResponseJoinOptions<Key, Value, Other, Result> {
-  readonly rows: TableRows<Key, Value>;
+  readonly rows: TableValueGetter<Key, Value>;
   readonly joiner: (value: Value | null, other: Other | null) => Result;
   readonly valueBytes: (value: Value) => Buffer;
   readonly isLeft: boolean;

@@ -7,7 +7,7 @@ import type { StreamRecord } from "../../records/stream-record.ts";
 import type { GraceBuffer, GraceBufferRecord } from "../../stores/joins/grace-buffer.ts";
 import { ObservedStreamTime } from "../observed-stream-time.ts";
 import type { OperatorFactory, Origin } from "../operator.ts";
-import type { TableRows } from "../tables/table-rows.ts";
+import type { TableValueGetter } from "../tables/table-rows.ts";
 
 /** How long records wait, in stream time, for late updates of the table. */
 export interface JoinGracePeriod {
@@ -16,7 +16,7 @@ export interface JoinGracePeriod {
 }
 
 export interface StreamTableJoinOptions<Key, Value, RowKey, Row, Result> {
-  readonly rows: TableRows<RowKey, Row>;
+  readonly rows: TableValueGetter<RowKey, Row>;
   /** Returns the key of the row to join; null or undefined if there is none. */
   readonly on: (value: Value, key: Key) => RowKey | null | undefined;
   readonly joiner: (value: Value, row: Row | null, key: Key) => Result;

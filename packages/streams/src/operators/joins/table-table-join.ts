@@ -5,7 +5,7 @@ import { requireSynchronous } from "../../checks/synchronous.ts";
 import type { RowChange } from "../../records/stream-record.ts";
 import type { KeyValueStore } from "../../stores/key-value-store.ts";
 import type { OperatorFactory } from "../operator.ts";
-import type { TableRows } from "../tables/table-rows.ts";
+import type { TableValueGetter } from "../tables/table-rows.ts";
 
 /** One side of a join: `Own` are its rows, `Other` those of the other table. */
 export interface TableJoinSide<Own, Other, Result> {
@@ -17,7 +17,7 @@ export interface TableJoinSide<Own, Other, Result> {
 
 export function tableTableJoinOperator<Key, Own, Other, Result>(
   side: TableJoinSide<Own, Other, Result>,
-  others: TableRows<Key, Other>,
+  others: TableValueGetter<Key, Other>,
   old: { readonly isSent: boolean },
 ): OperatorFactory<Key, RowChange<Own>> {
   return (context) => {
@@ -56,11 +56,11 @@ export function tableJoinMergeOperator<Key, Result>(
 }
 
 /** Computes the results from the rows of both tables if they are not stored. */
-export function joinedTableRows<Key, Own, Other, Result>(
+export function joinedValueGetter<Key, Own, Other, Result>(
   side: TableJoinSide<Own, Other, Result>,
-  own: TableRows<Key, Own>,
-  others: TableRows<Key, Other>,
-): TableRows<Key, Result> {
+  own: TableValueGetter<Key, Own>,
+  others: TableValueGetter<Key, Other>,
+): TableValueGetter<Key, Result> {
   return {
     stores: [...new Set([...own.stores, ...others.stores])],
     open(context) {

@@ -4,10 +4,10 @@
 import { requireSynchronous } from "../../checks/synchronous.ts";
 import type { RowChange } from "../../records/stream-record.ts";
 import type { KeyValueStore } from "../../stores/key-value-store.ts";
-import type { Aggregation } from "../aggregate.ts";
+import type { AggregationDefinition } from "../aggregate.ts";
 import type { OperatorFactory } from "../operator.ts";
 
-export interface TableAggregation<Key, Value, Total> extends Aggregation<Key, Value, Total> {
+export interface TableAggregation<Key, Value, Total> extends AggregationDefinition<Key, Value, Total> {
   readonly subtract: (total: Total, value: Value, key: Key) => Total;
 }
 

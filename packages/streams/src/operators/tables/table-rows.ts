@@ -7,7 +7,7 @@ import type { OperatorContext } from "../operator.ts";
 /** `asOfMs` selects the version at that time, if the table keeps versions. */
 export type RowLookup<Key, Value> = (key: Key, asOfMs?: number) => ValueAndTimestamp<Value> | null;
 
-export interface TableRows<Key, Value> {
+export interface TableValueGetter<Key, Value> {
   /** The stores that a step needs for the lookup. */
   readonly stores: readonly string[];
   /** The store with exactly these rows, if there is one. */
@@ -15,7 +15,7 @@ export interface TableRows<Key, Value> {
   readonly open: (context: OperatorContext) => RowLookup<Key, Value>;
 }
 
-export function materializedTableRows<Key, Value>(storeName: string): TableRows<Key, Value> {
+export function materializedValueGetter<Key, Value>(storeName: string): TableValueGetter<Key, Value> {
   return {
     stores: [storeName],
     view: storeName,
@@ -26,7 +26,7 @@ export function materializedTableRows<Key, Value>(storeName: string): TableRows<
   };
 }
 
-export function versionedTableRows<Key, Value>(storeName: string): TableRows<Key, Value> {
+export function versionedValueGetter<Key, Value>(storeName: string): TableValueGetter<Key, Value> {
   return {
     stores: [storeName],
     view: storeName,
@@ -37,7 +37,7 @@ export function versionedTableRows<Key, Value>(storeName: string): TableRows<Key
   };
 }
 
-export function windowTableRows<Key, Value>(storeName: string): TableRows<Windowed<Key>, Value> {
+export function windowedValueGetter<Key, Value>(storeName: string): TableValueGetter<Windowed<Key>, Value> {
   return {
     stores: [storeName],
     view: storeName,
@@ -49,7 +49,7 @@ export function windowTableRows<Key, Value>(storeName: string): TableRows<Window
 }
 
 /** The timestamp of a session is its end, whichever record came last. */
-export function sessionTableRows<Key, Value>(storeName: string): TableRows<Windowed<Key>, Value> {
+export function sessionValueGetter<Key, Value>(storeName: string): TableValueGetter<Windowed<Key>, Value> {
   return {
     stores: [storeName],
     view: storeName,
@@ -64,10 +64,10 @@ export function sessionTableRows<Key, Value>(storeName: string): TableRows<Windo
 }
 
 /** `map` returns null if there is no such row. */
-export function mappedTableRows<Key, Value, Result>(
-  rows: TableRows<Key, Value>,
+export function mappedValueGetter<Key, Value, Result>(
+  rows: TableValueGetter<Key, Value>,
   map: (value: Value, key: Key) => Result | null,
-): TableRows<Key, Result> {
+): TableValueGetter<Key, Result> {
   return {
     stores: rows.stores,
     open(context) {

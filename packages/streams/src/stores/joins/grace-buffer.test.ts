@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
-import { MemoryRows } from "../memory/memory-rows.ts";
+import { InMemoryStoreRows } from "../memory/memory-rows.ts";
 import { defineGraceBuffer } from "./grace-buffer.ts";
 
 const records = 5000;
@@ -13,8 +13,8 @@ test("the join's grace buffer releases each record once, in timestamp order, als
   const { random } = createSimulation({ seed: 1 }).world("held");
   const definition = defineGraceBuffer({ key: text, value: text });
   let looks = 0;
-  class WatchedRows extends MemoryRows {
-    override between(...range: Parameters<MemoryRows["between"]>): ReturnType<MemoryRows["between"]> {
+  class WatchedRows extends InMemoryStoreRows {
+    override between(...range: Parameters<InMemoryStoreRows["between"]>): ReturnType<InMemoryStoreRows["between"]> {
       looks++;
       return super.between(...range);
     }

@@ -6,7 +6,7 @@
  */
 import type { ValueType } from "@samsa/client";
 import { decodeWindowStoreKey, encodeWindowStoreKey } from "../../formats/index.ts";
-import { serializeWithOriginalError } from "../../records/record-bytes.ts";
+import { serializeWithoutWrappingError } from "../../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../../records/stream-record.ts";
 import type { ValueAndTimestamp } from "../key-value-store.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
@@ -106,7 +106,7 @@ export function defineJoinWindowStore<Key, Value>(
 function numberedKey<Key>(type: ValueType<Key>): ValueType<JoinWindowKey<Key>> {
   return {
     encode: ({ key, timestamp: startMs, sequence }) =>
-      encodeWindowStoreKey({ key: serializeWithOriginalError(type, key), startMs, sequence }),
+      encodeWindowStoreKey({ key: serializeWithoutWrappingError(type, key), startMs, sequence }),
     decode(bytes) {
       const { key, startMs: timestamp, sequence } = decodeWindowStoreKey(bytes);
       return { key: type.decode(key), timestamp, sequence };

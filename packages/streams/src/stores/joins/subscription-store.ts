@@ -8,13 +8,13 @@ import {
   type ForeignKeySubscription,
   subscriptionKeyPrefix,
 } from "../../formats/index.ts";
-import { serializeValue, serializeWithOriginalError } from "../../records/record-bytes.ts";
+import { serializeValue, serializeWithoutWrappingError } from "../../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../../records/stream-record.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
 import { StoreSerde } from "../store-serde.ts";
 
 /** The subscription of one left row. */
-export interface RowSubscription<Key> extends Omit<ForeignKeySubscription, "primaryKey"> {
+export interface LeftRowSubscription<Key> extends Omit<ForeignKeySubscription, "primaryKey"> {
   readonly primaryKey: Key;
 }
 
@@ -23,12 +23,12 @@ export interface ForeignAndPrimaryKey<ForeignKey, Key> {
   readonly primaryKey: Key;
 }
 
-type StoredTypes<ForeignKey, Key> = RecordTypes<ForeignAndPrimaryKey<ForeignKey, Key>, RowSubscription<Key>>;
+type StoredTypes<ForeignKey, Key> = RecordTypes<ForeignAndPrimaryKey<ForeignKey, Key>, LeftRowSubscription<Key>>;
 
 const lengthBytes = 4;
 
 export class SubscriptionStore<ForeignKey, Key> {
-  readonly #bytes: StoreSerde<ForeignAndPrimaryKey<ForeignKey, Key>, RowSubscription<Key>>;
+  readonly #bytes: StoreSerde<ForeignAndPrimaryKey<ForeignKey, Key>, LeftRowSubscription<Key>>;
   readonly #foreignKey: ValueType<ForeignKey>;
   readonly #context: StoreContext;
 
@@ -38,17 +38,17 @@ export class SubscriptionStore<ForeignKey, Key> {
     this.#context = context;
   }
 
-  put(record: StreamRecord<ForeignKey, RowSubscription<Key>>): void {
+  put(record: StreamRecord<ForeignKey, LeftRowSubscription<Key>>): void {
     const value = this.#bytes.ofValue(record.value);
     this.#write(record, value);
   }
 
-  remove(record: StreamRecord<ForeignKey, RowSubscription<Key>>): void {
+  remove(record: StreamRecord<ForeignKey, LeftRowSubscription<Key>>): void {
     this.#write(record, null);
   }
 
   /** Returns the subscriptions to one right row, ordered by the bytes of their keys. */
-  to(foreignKey: ForeignKey): RowSubscription<Key>[] {
+  to(foreignKey: ForeignKey): LeftRowSubscription<Key>[] {
     const prefix = subscriptionKeyPrefix(serializeValue(this.#foreignKey, foreignKey, this.#keyName));
     return this.#context.rows
       .between(prefix, keyBehind(prefix))
@@ -56,7 +56,7 @@ export class SubscriptionStore<ForeignKey, Key> {
       .map(([, { value }]) => this.#bytes.toValue(value));
   }
 
-  #write(record: StreamRecord<ForeignKey, RowSubscription<Key>>, value: Buffer | null): void {
+  #write(record: StreamRecord<ForeignKey, LeftRowSubscription<Key>>, value: Buffer | null): void {
     const { key: foreignKey, timestamp, headers } = record;
     const { primaryKey } = record.value;
     const key = this.#bytes.ofKey({ foreignKey, primaryKey });
@@ -76,10 +76,10 @@ function keyBehind(prefix: Buffer): Buffer {
   return key;
 }
 
-export function subscriptionValueType<Key>(keyType: ValueType<Key>): ValueType<RowSubscription<Key>> {
+export function subscriptionValueType<Key>(keyType: ValueType<Key>): ValueType<LeftRowSubscription<Key>> {
   return {
     encode: (value) =>
-      encodeSubscription({ ...value, primaryKey: serializeWithOriginalError(keyType, value.primaryKey) }),
+      encodeSubscription({ ...value, primaryKey: serializeWithoutWrappingError(keyType, value.primaryKey) }),
     decode(bytes) {
       const value = decodeSubscription(bytes);
       return { ...value, primaryKey: keyType.decode(value.primaryKey) };
@@ -90,13 +90,17 @@ export function subscriptionValueType<Key>(keyType: ValueType<Key>): ValueType<R
 export function defineSubscriptionStore<ForeignKey, Key>(
   foreignKeyType: ValueType<ForeignKey>,
   keyType: ValueType<Key>,
-): StoreDefinition<ForeignAndPrimaryKey<ForeignKey, Key>, RowSubscription<Key>, SubscriptionStore<ForeignKey, Key>> {
+): StoreDefinition<
+  ForeignAndPrimaryKey<ForeignKey, Key>,
+  LeftRowSubscription<Key>,
+  SubscriptionStore<ForeignKey, Key>
+> {
   const types: StoredTypes<ForeignKey, Key> = {
     key: {
       encode: ({ foreignKey, primaryKey }) =>
         encodeSubscriptionKey({
-          foreignKey: serializeWithOriginalError(foreignKeyType, foreignKey),
-          primaryKey: serializeWithOriginalError(keyType, primaryKey),
+          foreignKey: serializeWithoutWrappingError(foreignKeyType, foreignKey),
+          primaryKey: serializeWithoutWrappingError(keyType, primaryKey),
         }),
       decode(bytes) {
         const { foreignKey, primaryKey } = decodeSubscriptionKey(bytes);

@@ -10,7 +10,7 @@ import {
   encodeJoinBufferValues,
   type JoinSide,
 } from "../../formats/index.ts";
-import { serializeWithOriginalError } from "../../records/record-bytes.ts";
+import { serializeWithoutWrappingError } from "../../records/record-bytes.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
 import { StoreSerde } from "../store-serde.ts";
@@ -100,7 +100,7 @@ export function defineUnmatchedRecordStore<Key, Left, Right>(
 > {
   const types: StoredTypes<Key, Left | Right> = {
     key: {
-      encode: (at) => encodeJoinBufferKey({ ...at, key: serializeWithOriginalError(key, at.key) }),
+      encode: (at) => encodeJoinBufferKey({ ...at, key: serializeWithoutWrappingError(key, at.key) }),
       decode(bytes) {
         const at = decodeJoinBufferKey(bytes);
         return { ...at, key: key.decode(at.key) };
@@ -111,7 +111,7 @@ export function defineUnmatchedRecordStore<Key, Left, Right>(
         encodeJoinBufferValues(
           list.map(({ side, value }) => ({
             side,
-            value: serializeWithOriginalError(values[side] as ValueType<Left | Right>, value),
+            value: serializeWithoutWrappingError(values[side] as ValueType<Left | Right>, value),
           })),
         ),
       decode: (bytes) =>

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import type { StoreRow } from "../rows.ts";
-import { MemoryRows } from "./memory-rows.ts";
+import { InMemoryStoreRows } from "./memory-rows.ts";
 
 /** The group is the first byte. */
 const keyOf = (group: number, order: number): Buffer => Buffer.from([group, order, 255 - order]);
@@ -12,7 +12,7 @@ const namesOf = (rows: Iterable<StoreRow>): string[] =>
 
 test("after random puts and deletes, range scans of an in-memory store return rows in key order", () => {
   const { random } = createSimulation({ seed: 5 }).world("rows");
-  const rows = new MemoryRows(() => 1);
+  const rows = new InMemoryStoreRows(() => 1);
   const expected = new Map<string, string>();
   const sorted = (): string[] => Array.from(expected, ([key, value]) => `${key}=${value}`).sort();
   for (let step = 0; step < 2000; step++) {

@@ -1,6 +1,6 @@
 /** Rows in memory. After the first commit, uncommitted changes can be reverted. */
 import type { ValueAndTimestamp } from "../key-value-store.ts";
-import type { KeyPrefixLength, KeyRange, StoreRow, StoreRows } from "../rows.ts";
+import type { KeyPrefixLengthFunction, KeyRange, StoreRow, StoreRows } from "../rows.ts";
 import { SortedKeys } from "./sorted-keys.ts";
 
 interface MemoryRow extends ValueAndTimestamp<string> {
@@ -12,8 +12,8 @@ interface MemoryRow extends ValueAndTimestamp<string> {
  * Keys and values are stored as latin1 strings, which compare like their bytes. They also have their own memory, while
  * a small buffer is often a view that keeps a much larger one alive.
  */
-export class MemoryRows implements StoreRows {
-  readonly #groupBytes: KeyPrefixLength;
+export class InMemoryStoreRows implements StoreRows {
+  readonly #groupBytes: KeyPrefixLengthFunction;
   readonly #rows = new Map<string, MemoryRow>();
   /** The keys of each group. Keys that are a whole group by themselves are not included. */
   readonly #groups = new Map<string, SortedKeys>();
@@ -26,7 +26,7 @@ export class MemoryRows implements StoreRows {
   /** All keys; undefined until a range is requested. */
   #all: SortedKeys | undefined;
 
-  constructor(groupBytes: KeyPrefixLength) {
+  constructor(groupBytes: KeyPrefixLengthFunction) {
     this.#groupBytes = groupBytes;
   }
 

@@ -3,17 +3,17 @@
 import type { StoreRows } from "../rows.ts";
 import type { StoreDefinition } from "../store-definition.ts";
 import type { StateStorage, TaskState } from "../task-state.ts";
-import { MemoryRows } from "./memory-rows.ts";
+import { InMemoryStoreRows } from "./memory-rows.ts";
 
 export function createMemoryStorage(): StateStorage {
   return {
-    openTask: async () => new MemoryState(),
+    openTask: async () => new InMemoryTaskState(),
     close: async () => {},
   };
 }
 
-export class MemoryState implements TaskState {
-  readonly #stores = new Map<string, MemoryRows>();
+export class InMemoryTaskState implements TaskState {
+  readonly #stores = new Map<string, InMemoryStoreRows>();
   readonly #positions = new Map<string, number>();
 
   has(store: string): boolean {
@@ -23,7 +23,7 @@ export class MemoryState implements TaskState {
   openRows(store: string, { groupBytes }: StoreDefinition): StoreRows {
     const open = this.#stores.get(store);
     if (open !== undefined) return open;
-    const rows = new MemoryRows(groupBytes);
+    const rows = new InMemoryStoreRows(groupBytes);
     this.#stores.set(store, rows);
     return rows;
   }

@@ -27,7 +27,7 @@ import type { GroupIdentity } from "../../../offsets/group-identity.ts";
 import { isRetriableGroupError, isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
 import type { TopicPartition } from "../../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
-import { HeartbeatDelay } from "../heartbeat-delay.ts";
+import { InterruptibleHeartbeatWait } from "../heartbeat-delay.ts";
 import type { AssignmentListener, Membership } from "../membership.ts";
 import type { SubscribedTopics } from "../subscribed-topics.ts";
 import type { Assignor } from "./assignors/assignor.ts";
@@ -87,12 +87,12 @@ export class ClassicMembership implements Membership {
   #leaving = new AbortController();
   #isOver = false;
   #running: Promise<void> = Promise.resolve();
-  readonly #pause: HeartbeatDelay;
+  readonly #pause: InterruptibleHeartbeatWait;
   #owner: AssignmentListener | undefined;
 
   constructor(options: ClassicMembershipOptions) {
     this.#options = options;
-    this.#pause = new HeartbeatDelay(options.cluster.world.clock);
+    this.#pause = new InterruptibleHeartbeatWait(options.cluster.world.clock);
     this.#isCooperative = options.assignors.every((each) => "isCooperative" in each && each.isCooperative);
   }
 

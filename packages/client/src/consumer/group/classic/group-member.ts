@@ -21,7 +21,7 @@ import type { ApiDefinition, RequestBuilder } from "../../../connections/api.ts"
 import type { ConnectionPurpose } from "../../../connections/connections.ts";
 import { KafkaError } from "../../../kafka-error.ts";
 import { isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
-import { HeartbeatDelay } from "../heartbeat-delay.ts";
+import { InterruptibleHeartbeatWait } from "../heartbeat-delay.ts";
 
 export interface GroupProtocol {
   /** The type of the group, such as `sr`. */
@@ -63,7 +63,7 @@ export class GroupMember {
   readonly #purpose: ConnectionPurpose;
   readonly #options: GroupMemberOptions;
   readonly #leaving = new AbortController();
-  readonly #pause: HeartbeatDelay;
+  readonly #pause: InterruptibleHeartbeatWait;
   #memberId = unknownMemberId;
   #generation = -1;
   #heldUntilMs = Number.NEGATIVE_INFINITY;
@@ -79,7 +79,7 @@ export class GroupMember {
     this.#logger = logger;
     this.#purpose = `group of consumer ${number}`;
     this.#options = options;
-    this.#pause = new HeartbeatDelay(this.#clock);
+    this.#pause = new InterruptibleHeartbeatWait(this.#clock);
   }
 
   /** In monotonic time. After a pause of the whole process, it is in the past. */

@@ -5,7 +5,7 @@ import { consumerGroupHeartbeatResponse } from "@samsa/protocol/messages/consume
 import { KafkaError } from "../../../kafka-error.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
 import { type SubscribedTopics, toRe2Pattern } from "../subscribed-topics.ts";
-import { HeartbeatMembership, type HeartbeatProtocol, type MemberState } from "./heartbeat-membership.ts";
+import { type HeartbeatMemberState, HeartbeatMembership, type HeartbeatProtocol } from "./heartbeat-membership.ts";
 import { type PartitionWithTopicId, resolveAssignedPartitions, topicIdPartitionKey } from "./partitions-by-id.ts";
 
 const api = { request: consumerGroupHeartbeatRequest, response: consumerGroupHeartbeatResponse };
@@ -75,7 +75,7 @@ function subscriptionOf(requested: RegExp | readonly string[], isJoining: boolea
 
 function message(
   { groupId, settings }: ConsumerMembershipOptions,
-  { memberId, epoch, isJoining, owned }: MemberState<PartitionWithTopicId>,
+  { memberId, epoch, isJoining, owned }: HeartbeatMemberState<PartitionWithTopicId>,
   subscription: Subscription,
 ) {
   return (version: number) => ({

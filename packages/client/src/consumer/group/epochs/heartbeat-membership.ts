@@ -12,7 +12,7 @@ import { Deadline } from "../../../cluster/deadline.ts";
 import { KafkaError } from "../../../kafka-error.ts";
 import type { GroupIdentity } from "../../../offsets/group-identity.ts";
 import { isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
-import { HeartbeatDelay } from "../heartbeat-delay.ts";
+import { InterruptibleHeartbeatWait } from "../heartbeat-delay.ts";
 import type { AssignmentListener, Membership } from "../membership.ts";
 
 const joiningEpoch = 0;
@@ -25,7 +25,7 @@ const soonMs = 1;
 const leaveMsMax = 5000;
 
 /** The member's state, as its heartbeat reports it. */
-export interface MemberState<Part> {
+export interface HeartbeatMemberState<Part> {
   readonly memberId: string;
   readonly epoch: number;
   readonly isJoining: boolean;
@@ -55,7 +55,7 @@ export interface HeartbeatProtocol<Part> {
   /** Whether to retry after this error, although it is not a temporary one. */
   readonly waitsFor: (error: KafkaError) => boolean;
   /** Sends one heartbeat. Rejects with a KafkaError, also if the response has an error code. */
-  send(member: MemberState<Part>, deadline: Deadline): Promise<HeartbeatResult<Part>>;
+  send(member: HeartbeatMemberState<Part>, deadline: Deadline): Promise<HeartbeatResult<Part>>;
 }
 
 export class HeartbeatMembership<Part> implements Membership<Part> {
@@ -72,12 +72,12 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
   #leaving = new AbortController();
   #isOver = false;
   #running: Promise<void> = Promise.resolve();
-  readonly #pause: HeartbeatDelay;
+  readonly #pause: InterruptibleHeartbeatWait;
   #owner: AssignmentListener<Part> | undefined;
 
   constructor(group: HeartbeatProtocol<Part>) {
     this.#group = group;
-    this.#pause = new HeartbeatDelay(group.cluster.world.clock);
+    this.#pause = new InterruptibleHeartbeatWait(group.cluster.world.clock);
     this.#memberId = randomUuid(group.cluster.world.random.bytes(16));
   }
 
@@ -210,7 +210,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
     { isKeepAlive = false }: { readonly isKeepAlive?: boolean } = {},
   ): Promise<HeartbeatResult<Part>> {
     const { cluster, groupId } = this.#group;
-    const memberNow = (): MemberState<Part> => ({
+    const memberNow = (): HeartbeatMemberState<Part> => ({
       memberId: this.#memberId,
       epoch: this.#epoch,
       isJoining: this.#epoch === joiningEpoch,

@@ -38,14 +38,14 @@ export function lastOffsetOfBatch(records: Buffer, at: number): number {
 
 /** Returns the offset of the next fetch. It ignores corrupted batches, which the reader detects later. */
 export function nextFetchOffset(records: Buffer, offset: number): number {
-  return positionAfterBatches(records, { offset, leaderEpoch: -1 }).offset;
+  return logPositionAfterBatches(records, { offset, leaderEpoch: -1 }).offset;
 }
 
 /**
  * Returns the end of the last offsets from `offset` on whose records compaction has removed; undefined if there are none.
  * A batch that lacks records counts as a whole. Throws ProtocolError if a length is invalid.
  */
-export function endOfLastGap(records: Buffer, offset: number): number | undefined {
+export function findEndOfLastOffsetGap(records: Buffer, offset: number): number | undefined {
   let gapEnd: number | undefined;
   for (let at = 0, next = offset; isCompleteBatch(records, at); at = batchEndPosition(records, at)) {
     const end = lastOffsetOfBatch(records, at) + 1;
@@ -62,7 +62,7 @@ export function endOfLastGap(records: Buffer, offset: number): number | undefine
 }
 
 /** Like `nextFetchOffset`, with the leader epoch of the last batch, or that of `from` if there is no batch. */
-export function positionAfterBatches(records: Buffer, from: LogPosition): LogPosition {
+export function logPositionAfterBatches(records: Buffer, from: LogPosition): LogPosition {
   let { offset, leaderEpoch } = from;
   try {
     for (let at = 0; isCompleteBatch(records, at); ) {

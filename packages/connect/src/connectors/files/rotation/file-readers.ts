@@ -4,19 +4,19 @@
  * Invariant: the rest of a rotated file is read before the file that has its name now.
  */
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
-import { SourceStatus } from "../../source-status.ts";
+import { SourceProblemReporter } from "../../source-status.ts";
 import { isAssignedToTask } from "../../task-split.ts";
 import { createWarnOnce } from "../../warn-once.ts";
 import { FileGlob, isGlobPattern, type ListedFile } from "../file-glob.ts";
 import { FileReader, type FileReaderOptions, fileIdleMsMin } from "../file-reader.ts";
-import { FileChanged, FollowedFile, fileStartPosition } from "../followed-file.ts";
-import { type FileMove, findFileMoves } from "./find-moves.ts";
+import { FileChanged, fileStartPosition, TailedFile } from "../followed-file.ts";
+import { findRotatedFiles, type RotatedFileMatch } from "./find-moves.ts";
 import {
-  duplicateLinesMessage,
+  duplicateLinesWarning,
   isRotationOf,
-  lostLinesMessage,
-  unfinishedFileMessage,
-  unreadCopyMessage,
+  lostLinesWarning,
+  unfinishedFileWarning,
+  unreadFileCopyWarning,
 } from "./lost-lines.ts";
 import { isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
 
@@ -41,7 +41,7 @@ export class RotatingFileReaders {
   readonly #readings = new Map<string, FileReader>();
   /** Open files that were deleted or moved out of the folder, and whose names other files have now. */
   readonly #nameless = new Set<FileReader>();
-  readonly #status: SourceStatus;
+  readonly #status: SourceProblemReporter;
   #noMatch: string | undefined;
 
   constructor(setting: string, options: FileReaderOptions, context: Context) {
@@ -50,7 +50,7 @@ export class RotatingFileReaders {
     this.#options = options;
     this.#context = context;
     const owner = { task: context.task.part ?? "0" };
-    this.#status = new SourceStatus(context, { owner, warn: createWarnOnce(context.logger), isFirst: false });
+    this.#status = new SourceProblemReporter(context, { owner, warn: createWarnOnce(context.logger), isFirst: false });
     for (const { partition, offset } of context.offsets ?? []) {
       const { filename } = partition;
       if (typeof filename !== "string") continue;
@@ -58,7 +58,7 @@ export class RotatingFileReaders {
       if (typeof name !== "string" || !this.#isOwn(name)) continue;
       const reading = this.#add(filename, offset);
       if (offset.isFormerBehind !== true) continue;
-      this.#status.addDifference(unfinishedFileMessage(filename));
+      this.#status.addDifference(unfinishedFileWarning(filename));
       reading.isOffsetDue = true;
     }
   }
@@ -170,7 +170,7 @@ export class RotatingFileReaders {
     await this.#listRelated(displaced, files);
     const taken = new Set([...this.#readings].flatMap(([filename, { isMissing }]) => (isMissing ? [] : [filename])));
     for (const { filename } of displaced) taken.delete(filename);
-    const moves = await findFileMoves(displaced, files, taken, (filename) => this.#pattern.includes(filename));
+    const moves = await findRotatedFiles(displaced, files, taken, (filename) => this.#pattern.includes(filename));
     const oldNames = moves.map(({ reading }) => reading.filename);
     const found = new Set(moves.map(({ reading }) => reading));
     const lost = displaced.filter((reading) => !found.has(reading));
@@ -194,7 +194,10 @@ export class RotatingFileReaders {
   }
 
   /** After several rotations between two polls, there are files that were never seen under the original name. */
-  async #addRotatedAfter({ reading: { origin }, file: rotated }: FileMove, files: Files): Promise<FileReader[]> {
+  async #addRotatedAfter(
+    { reading: { origin }, file: rotated }: RotatedFileMatch,
+    files: Files,
+  ): Promise<FileReader[]> {
     const added: FileReader[] = [];
     for (const file of files.values()) {
       const { filename, modifiedMs } = file;
@@ -227,8 +230,8 @@ export class RotatingFileReaders {
     if (renamed !== undefined) await reading.close();
     if (!reading.isOpen) {
       const doubled =
-        renamed !== undefined && position > 0 ? duplicateLinesMessage(reading, renamed.filename) : undefined;
-      const difference = renamed === undefined ? lostLinesMessage(reading, files) : doubled;
+        renamed !== undefined && position > 0 ? duplicateLinesWarning(reading, renamed.filename) : undefined;
+      const difference = renamed === undefined ? lostLinesWarning(reading, files) : doubled;
       if (difference !== undefined && !isKnown) this.#status.addDifference(difference);
       reading.setGone();
     }
@@ -251,7 +254,7 @@ export class RotatingFileReaders {
       for (const copy of (await this.#pattern.list(names.filter(isUnread))).values()) {
         // A copy is older than the truncation that follows it.
         if (copy.size === 0 || copy.modifiedMs <= sinceMs || copy.modifiedMs > file.modifiedMs) continue;
-        this.#status.addDifference(unreadCopyMessage(filename, copy.filename));
+        this.#status.addDifference(unreadFileCopyWarning(filename, copy.filename));
       }
       reading.unreadSinceMs = file.modifiedMs;
     }
@@ -282,7 +285,7 @@ export class RotatingFileReaders {
     if (original === undefined || original === file || !this.#readings.get(original.filename)?.hasContent) return false;
     if (Math.abs(this.#context.clock.nowMs() - file.modifiedMs) >= fileIdleMsMin) return false;
     const headOf = async (listed: ListedFile): Promise<Buffer> => {
-      const opened = await FollowedFile.open(this.#context.files, listed);
+      const opened = await TailedFile.open(this.#context.files, listed);
       return opened.head(Math.min(file.size, comparedBytes)).finally(() => opened.close());
     };
     return (await headOf(file)).equals(await headOf(original));

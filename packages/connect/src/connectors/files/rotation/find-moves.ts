@@ -9,7 +9,7 @@ import type { FileReader } from "../file-reader.ts";
 import type { FilePosition } from "../followed-file.ts";
 import { isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
 
-export interface FileMove {
+export interface RotatedFileMatch {
   readonly reading: FileReader;
   readonly file: ListedFile;
   readonly at: FilePosition;
@@ -18,12 +18,12 @@ export interface FileMove {
 }
 
 /** `taken`: the names of the files whose readings stay. `isIncluded`: whether the setting names a file. */
-export async function findFileMoves(
+export async function findRotatedFiles(
   displaced: readonly FileReader[],
   files: ReadonlyMap<string, ListedFile>,
   taken: ReadonlySet<string>,
   isIncluded: (filename: string) => boolean,
-): Promise<readonly FileMove[]> {
+): Promise<readonly RotatedFileMatch[]> {
   const byId = Map.groupBy(files.values(), ({ id }) => id);
   const byUnrotatedName = Map.groupBy(files.values(), ({ filename }) => stripRotationSuffix(filename));
   const withId = ({ id }: FileReader): ListedFile[] => (id === undefined ? [] : (byId.get(id) ?? []));
@@ -48,7 +48,7 @@ export async function findFileMoves(
   // The task has stopped after it had stored the offset of the copy.
   const copiedBefore = (reading: FileReader): ListedFile[] => copied(reading);
 
-  const moves = new Map<FileReader, FileMove>();
+  const moves = new Map<FileReader, RotatedFileMatch>();
   const names = new Set(taken);
   for (const candidatesOf of [renamed, saved, setAside, copied, copiedBefore]) {
     for (const reading of displaced.toSorted((a, b) => b.position - a.position)) {
@@ -66,10 +66,10 @@ export async function findFileMoves(
 }
 
 /** An offset is stored under its new name before another one replaces it under its old name. */
-function inSafeOrder(moves: readonly FileMove[]): FileMove[] {
+function inSafeOrder(moves: readonly RotatedFileMatch[]): RotatedFileMatch[] {
   const byOldName = new Map(moves.map((move) => [move.reading.filename, move]));
-  const ordered: FileMove[] = [];
-  const add = (move: FileMove | undefined): void => {
+  const ordered: RotatedFileMatch[] = [];
+  const add = (move: RotatedFileMatch | undefined): void => {
     if (move === undefined || !byOldName.delete(move.reading.filename)) return;
     add(byOldName.get(move.file.filename));
     ordered.push(move);

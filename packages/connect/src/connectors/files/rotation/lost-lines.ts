@@ -8,7 +8,7 @@ import { isCompressedFileName, isRotatedFileName, stripRotationSuffix } from "./
  * For a reading whose file is gone or overwritten, and not open. Returns undefined if the file was read to its end and
  * no more lines were expected.
  */
-export function lostLinesMessage(reading: FileReader, files: ReadonlyMap<string, ListedFile>): string | undefined {
+export function lostLinesWarning(reading: FileReader, files: ReadonlyMap<string, ListedFile>): string | undefined {
   const { filename, origin, position } = reading;
   const names = [...files.keys()];
   const compressed = reading.isRotated ? undefined : names.find((name) => isCompressedFileName(name, origin));
@@ -25,13 +25,13 @@ export function lostLinesMessage(reading: FileReader, files: ReadonlyMap<string,
   return `${filename} was truncated, and no copy has all ${position} bytes that were read. Lines that were written just before may be missing, and a shorter copy that matches the pattern is read again. Rotate by renaming, not with copytruncate.`;
 }
 
-export const duplicateLinesMessage = ({ filename, position }: FileReader, renamed: string): string =>
+export const duplicateLinesWarning = ({ filename, position }: FileReader, renamed: string): string =>
   `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
 
-export const unfinishedFileMessage = (filename: string): string =>
+export const unfinishedFileWarning = (filename: string): string =>
   `${filename} was replaced, and the connector stopped while it read the rest of the old file. Those lines are missing. If they exist in another file, add that to the connector's files.`;
 
-export const unreadCopyMessage = (filename: string, copy: string): string =>
+export const unreadFileCopyWarning = (filename: string, copy: string): string =>
   `${filename} was copied and truncated before any of it was read. The lines of ${copy} are missing; add that file to the connector's files.`;
 
 export const isRotationOf = (filename: string, origin: string): boolean =>

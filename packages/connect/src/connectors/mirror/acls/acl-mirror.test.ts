@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { startNode } from "samsa";
 import { waitUntil } from "../../../testing/open-worker.ts";
-import { openTwoClusters } from "../../../testing/two-clusters.ts";
+import { openMirrorTestClusters } from "../../../testing/two-clusters.ts";
 import type { Acl } from "./copied-acls.ts";
 
 const authorizer = {
@@ -31,7 +31,7 @@ function textOf(acl: Acl): string {
 }
 
 test("ACLs are mirrored with the DENY entries that cover them, and revoked ACLs are deleted after a restart", async () => {
-  await using clusters = await openTwoClusters(() => startNode({ properties: authorizer }));
+  await using clusters = await openMirrorTestClusters(() => startNode({ properties: authorizer }));
   const [source, target] = [clusters.source.admin(), clusters.target.kafka.admin()];
   await source.topics.create([{ name: "orders" }]);
   await source.groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 0 }]);

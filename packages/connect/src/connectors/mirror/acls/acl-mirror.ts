@@ -6,14 +6,14 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { messageWithCauses } from "../../../connect-error.ts";
 import type { SourceBatch, SourceContext, SourceOffset, SourcePartition } from "../../../connector/index.ts";
 import type { ReplicationPolicy } from "../replication-policy.ts";
-import type { MigrationOptions, replicationFlowSettings } from "../settings.ts";
+import type { ClusterMigrationOptions, replicationFlowSettings } from "../settings.ts";
 import {
   type Acl,
   type AclResource,
+  aclCoversConnectResources,
   aclEntryKey,
   aclResourceKey,
   literalAclResource,
-  matchesWorkerResources,
   migratedAclResources,
   mirroredAclEntries,
 } from "./copied-acls.ts";
@@ -25,7 +25,7 @@ export interface AclMirrorOptions {
   readonly context: Pick<SourceContext<typeof replicationFlowSettings>, "config" | "kafka" | "offsetOf" | "logger">;
   readonly source: Kafka;
   readonly policy: ReplicationPolicy;
-  readonly move: MigrationOptions | undefined;
+  readonly move: ClusterMigrationOptions | undefined;
 }
 
 export interface MirroredAcls {
@@ -113,7 +113,7 @@ export class AclMirror {
     const { source, move } = this.#options;
     if (move === undefined) return [];
     const { groups, transactions } = source.admin();
-    const listsIds = acls.some((acl) => acl.resourceType === "TRANSACTIONAL_ID" && matchesWorkerResources(acl));
+    const listsIds = acls.some((acl) => acl.resourceType === "TRANSACTIONAL_ID" && aclCoversConnectResources(acl));
     return migratedAclResources(acls, {
       groups: (await groups.list()).map(({ groupId }) => groupId).filter(move.isGroupSelected),
       transactionalIds: listsIds ? (await transactions.list()).map(({ transactionalId }) => transactionalId) : [],

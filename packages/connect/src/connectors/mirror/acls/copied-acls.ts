@@ -22,7 +22,7 @@ export function aclEntryKey({ permissionType, operation, host, principal }: AclE
 }
 
 /** Whether the pattern covers the workers' names. It is copied for each name that it covers, not as a pattern. */
-export function matchesWorkerResources({ patternType, resourceName }: AclResource): boolean {
+export function aclCoversConnectResources({ patternType, resourceName }: AclResource): boolean {
   if (patternType === "LITERAL") return resourceName === "*" || resourceName.startsWith(workersPrefix);
   return workersPrefix.startsWith(resourceName) || resourceName.startsWith(workersPrefix);
 }
@@ -41,7 +41,7 @@ export function mirroredAclEntries(resource: AclResource, acls: readonly Acl[], 
     const entry = { principal, host, operation, permissionType };
     const isOwn = aclResourceKey(acl) === aclResourceKey(resource);
     if (permissionType === "DENY") return [entry];
-    if (isMove) return isOwn || resource.resourceType === "TOPIC" || matchesWorkerResources(acl) ? [entry] : [];
+    if (isMove) return isOwn || resource.resourceType === "TOPIC" || aclCoversConnectResources(acl) ? [entry] : [];
     if (!isOwn || operation === "WRITE") return [];
     return [{ ...entry, operation: operation === "ALL" ? "READ" : operation }];
   });
@@ -59,14 +59,14 @@ export function migratedAclResources(acls: readonly Acl[], names: MigratedResour
   const existing = [
     ...names.groups.map((name) => literalAclResource("GROUP", name)),
     ...names.transactionalIds.map((name) => literalAclResource("TRANSACTIONAL_ID", name)),
-  ].filter((resource) => !matchesWorkerResources(resource));
+  ].filter((resource) => !aclCoversConnectResources(resource));
   const patterns = acls.filter((acl) => {
-    if (matchesWorkerResources(acl)) return false;
+    if (aclCoversConnectResources(acl)) return false;
     if (acl.resourceType !== "GROUP") return acl.resourceType === "TRANSACTIONAL_ID";
     const isSelected = names.isGroupSelected(acl.resourceName) || existing.some((group) => covers(acl, group));
     return isSelected || acl.permissionType === "DENY";
   });
-  const wide = acls.filter(matchesWorkerResources);
+  const wide = acls.filter(aclCoversConnectResources);
   return [...patterns, ...existing.filter((resource) => wide.some((acl) => covers(acl, resource)))];
 }
 

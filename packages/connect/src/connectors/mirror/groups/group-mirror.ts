@@ -12,11 +12,11 @@ import { createInternalTopic, MirrorInternalTopic, nonZeroTopicId } from "../int
 import { decodeCheckpoint, decodeOffsetSync, encodeCheckpoint, type MirrorCheckpoint } from "../mirror-records.ts";
 import type { ReplicationPolicy } from "../replication-policy.ts";
 import {
+  type ClusterMigrationOptions,
   createNameFilter,
+  createReplicationPolicy,
   type groupMirrorSettings,
-  type MigrationOptions,
   type replicationFlowSettings,
-  replicationPolicyOf,
 } from "../settings.ts";
 import { OffsetSyncStore } from "./offset-syncs.ts";
 
@@ -42,11 +42,11 @@ export class GroupMirror {
   #nextRefreshMs = 0;
   #nextCommitMs = 0;
 
-  constructor(context: Context, source: Kafka, move?: MigrationOptions) {
+  constructor(context: Context, source: Kafka, move?: ClusterMigrationOptions) {
     const { config } = context;
     this.#context = context;
     this.#source = source;
-    this.#policy = replicationPolicyOf(config, move);
+    this.#policy = createReplicationPolicy(config, move);
     this.#isGroupSelected = createNameFilter(config.groups, config["groups.exclude"]);
     this.#isTopicSelected = createNameFilter(config.topics, config["topics.exclude"]);
   }

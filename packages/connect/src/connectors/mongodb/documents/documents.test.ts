@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as driver from "mongodb";
-import { mongoUrlError } from "../connection.ts";
+import { validateMongoUrl } from "../connection.ts";
 import { asBsonDocument, ExtendedJsonWriter } from "./bson-to-json.ts";
 import { parseDocumentId, rowKeyOfDocumentId } from "./document-ids.ts";
 import { type BsonDocument, parseExtendedJson } from "./json-to-bson.ts";
@@ -49,8 +49,8 @@ test("a MongoDB _id round-trips through its row key, and ids of different BSON t
 });
 
 test("a MongoDB URL is rejected if it names a local file or uses the worker's cloud credentials", () => {
-  assert.equal(mongoUrlError("mongodb+srv://app:p@a,b/shop?tls=true&authMechanism=SCRAM-SHA-256"), undefined);
-  assert.match(mongoUrlError("mongodb://a/?tlsCAFil%65=ca.pem") ?? "", /cannot name files/);
-  assert.match(mongoUrlError("mongodb://a?AUTHMECHANISM=MONGODB-AWS") ?? "", /with a password/);
-  assert.match(mongoUrlError("postgres://a") ?? "", /must have the form/);
+  assert.equal(validateMongoUrl("mongodb+srv://app:p@a,b/shop?tls=true&authMechanism=SCRAM-SHA-256"), undefined);
+  assert.match(validateMongoUrl("mongodb://a/?tlsCAFil%65=ca.pem") ?? "", /cannot name files/);
+  assert.match(validateMongoUrl("mongodb://a?AUTHMECHANISM=MONGODB-AWS") ?? "", /with a password/);
+  assert.match(validateMongoUrl("postgres://a") ?? "", /must have the form/);
 });

@@ -44,7 +44,7 @@ function numberOf({ Double, Int32, Long }: MongoDriver, text: string): unknown {
   return Number(text) === (Number(text) | 0) ? new Int32(Number(text)) : Long.fromStringStrict(text);
 }
 
-export function bsonDateOf(timeMs: number): object {
+export function toBsonDate(timeMs: number): object {
   if (!(Math.abs(timeMs) <= dateMsMax)) throw new Error("MongoDB's driver cannot write a date beyond the year 275760");
   // biome-ignore lint/style/noRestrictedGlobals: the driver's type for dates; this does not read the clock
   return new Date(timeMs);
@@ -71,7 +71,7 @@ function typedValue(driver: MongoDriver, marker: string, fields: BsonDocument): 
       return driver.Decimal128.fromString(textOf(value));
     case "$date":
       // biome-ignore lint/style/noRestrictedGlobals: this does not read the clock
-      return bsonDateOf(typeof value === "string" ? Date.parse(value) : Number(String(value)));
+      return toBsonDate(typeof value === "string" ? Date.parse(value) : Number(String(value)));
     case "$binary": {
       const subtype = Number.parseInt(textOf(inner("subType") ?? fields.get("$type")), 16);
       return driver.Binary.createFromBase64(textOf(inner("base64") ?? value), subtype);

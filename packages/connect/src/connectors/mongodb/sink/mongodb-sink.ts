@@ -11,9 +11,14 @@ import {
   sink,
 } from "../../../connector/index.ts";
 import { listTopicPartitions } from "../../../connector/topic-records.ts";
-import { hasMergedTables, mergedTablesReason, type RowChange, rowChangeOf } from "../../row-changes/row-change.ts";
-import { missingValuesMessage, rowSinkSettings } from "../../row-changes/row-settings.ts";
-import { canTableNamesCollide, mergeTablesSetting, sharedTableMessage } from "../../row-names/collisions.ts";
+import {
+  hasMergedTables,
+  mergedTablesReason,
+  type RowChange,
+  sinkRecordToRowChange,
+} from "../../row-changes/row-change.ts";
+import { missingToastValuesWarning, rowSinkSettings } from "../../row-changes/row-settings.ts";
+import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionText } from "../../row-names/collisions.ts";
 import { expandTableNameFormat } from "../../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../../trusted-certificates.ts";
 import { createWarnOnce } from "../../warn-once.ts";
@@ -24,7 +29,7 @@ import {
   type MongoConnection,
   mongoErrorCodeOf,
   mongoUnauthorizedCode,
-  mongoUrlError,
+  validateMongoUrl,
 } from "../connection.ts";
 import { runWriteCommand, writeDocuments } from "./collection-writes.ts";
 import { RowToDocumentConverter } from "./row-documents.ts";
@@ -35,7 +40,7 @@ const definitions = {
     importance: "high",
     doc: "The server and the database, as mongodb://user:password@host:port/database.",
     check: (url: string) =>
-      mongoUrlError(url) ??
+      validateMongoUrl(url) ??
       (databaseOfMongoUrl(url) ? undefined : "The URL must end with a database other than admin."),
   },
   "ssl.truststore.certificates": trustedCertificatesSetting,
@@ -110,7 +115,7 @@ class MongoWriter {
 
   async write(records: readonly SinkRecord[]): Promise<void> {
     const { "collection.format": format, "decode.keys": decodesKeys } = this.#context.config;
-    const all = records.flatMap((record) => rowChangeOf(record, decodesKeys) ?? []);
+    const all = records.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
     for (const [collection, changes] of Map.groupBy(all, (change) => expandTableNameFormat(format, change))) {
       for (const topic of new Set(changes.map(({ record }) => record.originalTopic)))
         if (!this.#claimed.has(`${topic} ${collection}`)) await this.#claim(collection, topic);
@@ -129,7 +134,7 @@ class MongoWriter {
     const target = { driver: this.#connection.driver, database: this.#database, collection };
     const writes = changes.map((change) => this.#documents.writeOf(change));
     for (const { change, unchanged } of await writeDocuments(target, writes))
-      if (unchanged.length > 0) this.#report(missingValuesMessage(change.topic));
+      if (unchanged.length > 0) this.#report(missingToastValuesWarning(change.topic));
   }
 
   /** Returns all topics of the collection. */
@@ -140,7 +145,7 @@ class MongoWriter {
       ...{ query: { _id: collection }, update: { $addToSet: { topics: topic } }, upsert: true, new: true },
     });
     if (value.topics.length > 1 && canTableNamesCollide(format, isMerged))
-      this.#report(sharedTableMessage(`the collection ${collection}`, value.topics, "collection.format"));
+      this.#report(tableNameCollisionText(`the collection ${collection}`, value.topics, "collection.format"));
     this.#claimed.add(`${topic} ${collection}`);
     return value.topics;
   }

@@ -3,9 +3,9 @@ import { messageOf } from "@samsa/env";
 import {
   createDecoder,
   createValuePrinter,
-  isExactNumber,
   isMap,
   isPlainObject,
+  isRawJsonNumber,
   parseExactJson,
   printJson,
   type Type,
@@ -16,7 +16,7 @@ import { RecordRefused } from "../../../connector/index.ts";
 import type { Row, RowChange } from "../../row-changes/row-change.ts";
 import type { MongoDriver } from "../connection.ts";
 import { parseDocumentId } from "../documents/document-ids.ts";
-import { type BsonDocument, bsonDateOf, parseExtendedJson } from "../documents/json-to-bson.ts";
+import { type BsonDocument, parseExtendedJson, toBsonDate } from "../documents/json-to-bson.ts";
 
 export interface DocumentWrite {
   readonly change: RowChange;
@@ -170,7 +170,7 @@ export class RowToDocumentConverter {
       this.#options.report(
         `Times in ${name} of ${topic} are cut to milliseconds, the precision of MongoDB's dates. time.handling.mode=string keeps all digits.`,
       );
-    return bsonDateOf(timeMs);
+    return toBsonDate(timeMs);
   }
 
   /** A number with more than 34 digits stays text. */
@@ -184,7 +184,7 @@ export class RowToDocumentConverter {
 
   /** Objects become Maps, so that the driver gives no field a meaning. */
   #untyped(value: unknown): unknown {
-    if (typeof value === "bigint" || isExactNumber(value) || Number.isSafeInteger(value)) {
+    if (typeof value === "bigint" || isRawJsonNumber(value) || Number.isSafeInteger(value)) {
       const text = printJson(value);
       const isLong = /^-?\d{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
       if (!isLong) return this.#decimal(text);

@@ -1,13 +1,13 @@
 /** Finds what would keep documents or changes from the connector, before it is created. */
 import type { SettingError } from "../../../connector/index.ts";
 import { grantRoleCommand, type MongoConnection, mongoErrorCodeOf, mongoUnauthorizedCode } from "../connection.ts";
-import { ReplicaSet } from "./replica-set.ts";
+import { MongoReplicaSet } from "./replica-set.ts";
 import {
+  changeStreamDatabaseName,
   formatMongoNamespace,
   type MongoNamespace,
   type MongoSourceSettings,
   usesPostImages,
-  watchedDatabase,
 } from "./settings.ts";
 
 const unknownStageCode = 40324;
@@ -30,12 +30,12 @@ export async function checkMongoSource(
   config: MongoSourceSettings,
 ): Promise<readonly SettingError[]> {
   const setting = config.url === undefined ? "mongodb.connection.string" : "url";
-  const database = watchedDatabase(config);
+  const database = changeStreamDatabaseName(config);
   if (database === undefined && config["capture.scope"].toLowerCase() === "database")
     return [{ setting: "capture.target", message: "A value is required with capture.scope=database." }];
   const message = await mongoTopologyError(connection);
   if (message !== undefined) return [{ setting, message }];
-  const server = new ReplicaSet(connection, config);
+  const server = new MongoReplicaSet(connection, config);
   try {
     for await (const _ of server.changes({ time: await server.lastWriteTime(), token: undefined })) break;
     const lacking = (await server.collections()).filter(({ uuid, storesImages }) => uuid && !storesImages);

@@ -15,9 +15,9 @@ import {
   type SourceRecord,
 } from "../../../connector/index.ts";
 import { topicHasRecords } from "../../../connector/topic-records.ts";
-import { isTopicCompacted, topicHasEarlierRows } from "../../debezium/earlier-rows.ts";
+import { isTopicCompacted, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
-import { SourceStatus } from "../../source-status.ts";
+import { SourceProblemReporter } from "../../source-status.ts";
 import { createWarnOnce } from "../../warn-once.ts";
 import type { MongoConnection, MongoDriver } from "../connection.ts";
 import { decodeBsonString, isBsonDocument } from "../documents/bson-to-json.ts";
@@ -27,12 +27,17 @@ import {
   compareOplogTimes,
   type OplogPosition,
   type OplogTime,
-  offsetOfPosition,
-  positionOfOffset,
-  positionOfResumeToken,
+  oplogPositionToSourceOffset,
+  resumeTokenToOplogPosition,
+  sourceOffsetToOplogPosition,
 } from "./position.ts";
-import { type ChangeStreamEvent, isChangeStreamHistoryLost, type ListedCollection, ReplicaSet } from "./replica-set.ts";
-import { BackupRestoreDetector, unverifiedSnapshotMessage } from "./restore-check.ts";
+import {
+  type ChangeStreamEvent,
+  isChangeStreamHistoryLost,
+  type ListedCollection,
+  MongoReplicaSet,
+} from "./replica-set.ts";
+import { BackupRestoreDetector, unverifiedSnapshotWarning } from "./restore-check.ts";
 import {
   capturedCollectionFilter,
   capturedDatabaseFilter,
@@ -72,10 +77,10 @@ function namespaceOf(name: string): MongoNamespace {
 export class CollectionReader {
   readonly #context: Context;
   readonly #driver: MongoDriver;
-  readonly #server: ReplicaSet;
+  readonly #server: MongoReplicaSet;
   readonly #records: MongoRecordBuilder;
   readonly #partition: { readonly server_id: string };
-  readonly #status: SourceStatus;
+  readonly #status: SourceProblemReporter;
   readonly #restores: BackupRestoreDetector;
   readonly #isCaptured: (namespace: MongoNamespace) => boolean;
   readonly #skipped: ReadonlySet<string>;
@@ -97,11 +102,15 @@ export class CollectionReader {
     const prefix = config["topic.prefix"] ?? context.name;
     this.#context = context;
     this.#driver = connection.driver;
-    this.#server = new ReplicaSet(connection, config);
+    this.#server = new MongoReplicaSet(connection, config);
     this.#records = new MongoRecordBuilder(connection.driver, { config, prefix, version, nowMs: () => clock.nowMs() });
     this.#partition = { server_id: prefix };
     const isFirst = context.offsetOf(this.#partition) === undefined;
-    this.#status = new SourceStatus(context, { owner: this.#partition, warn: createWarnOnce(context.logger), isFirst });
+    this.#status = new SourceProblemReporter(context, {
+      owner: this.#partition,
+      warn: createWarnOnce(context.logger),
+      isFirst,
+    });
     this.#restores = new BackupRestoreDetector(this.#server, context.offsetOf(this.#partition));
     this.#isCaptured = capturedCollectionFilter(config);
     this.#skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
@@ -128,12 +137,12 @@ export class CollectionReader {
       throw this.#lost(
         "The oplog no longer has the connector's last change event. The server may have been replaced or restored.",
       );
-    if (await this.#restores.takeUnverifiedSnapshot()) this.#status.addDifference(unverifiedSnapshotMessage);
+    if (await this.#restores.takeUnverifiedSnapshot()) this.#status.addDifference(unverifiedSnapshotWarning);
   }
 
   /** Returns a time that is not before the listing. */
   async #start(): Promise<OplogTime> {
-    const stored = positionOfOffset(this.#driver, this.#context.offsetOf(this.#partition));
+    const stored = sourceOffsetToOplogPosition(this.#driver, this.#context.offsetOf(this.#partition));
     const { t, i } = await this.#server.lastWriteTime();
     if (stored !== undefined && stored.time.t > t)
       throw this.#lost("The connector's stored oplog position is later than the server's last write.");
@@ -207,7 +216,7 @@ export class CollectionReader {
 
   async *#apply(event: ChangeStreamEvent): Batches {
     const textOf = (name: string): string => decodeBsonString(event.get(name)?.bytes ?? Buffer.alloc(4));
-    const after = positionOfResumeToken(this.#driver.BSON.deserialize(event.get("_id")?.bytes ?? Buffer.of()));
+    const after = resumeTokenToOplogPosition(this.#driver.BSON.deserialize(event.get("_id")?.bytes ?? Buffer.of()));
     const { time } = after;
     const type = textOf("operationType");
     const namespace = this.#capturedNamespace(event, "ns");
@@ -280,7 +289,7 @@ export class CollectionReader {
   async #clear(namespace: MongoNamespace, time: OplogTime, cause: string): Promise<void> {
     const { kafka } = this.#context;
     const [name, topic] = [formatMongoNamespace(namespace), this.#records.topicOf(namespace)];
-    if (!this.#known.has(name) && !(await topicHasEarlierRows(this.#context, topic))) return;
+    if (!this.#known.has(name) && !(await tableTopicsHaveRecords(this.#context, topic))) return;
     // A compacted topic refuses records without a key.
     const isAllowed =
       !this.#skipped.has("t") && !((await topicHasRecords(kafka, topic)) && (await isTopicCompacted(kafka, topic)));
@@ -321,7 +330,7 @@ export class CollectionReader {
     const records = this.#pending;
     this.#pending = [];
     this.#yieldedMs = this.#context.clock.monotonicMs();
-    const offset = { ...offsetOfPosition(this.#driver, this.#position), ...this.#restores.offset };
+    const offset = { ...oplogPositionToSourceOffset(this.#driver, this.#position), ...this.#restores.offset };
     yield { records, partition: this.#partition, offset };
   }
 

@@ -17,24 +17,27 @@ export interface OplogPosition {
 export const compareOplogTimes = (a: OplogTime, b: OplogTime): number => a.t - b.t || a.i - b.i;
 
 /** A token's hexadecimal data begins with a type and the time. */
-export function positionOfResumeToken(token: Document): OplogPosition {
+export function resumeTokenToOplogPosition(token: Document): OplogPosition {
   const bytes = Buffer.from(String(token._data), "hex");
   return { time: { t: bytes.readUInt32BE(1), i: bytes.readUInt32BE(5) }, token };
 }
 
-export function offsetOfPosition({ BSON }: MongoDriver, { time, token }: OplogPosition): SourceOffset {
+export function oplogPositionToSourceOffset({ BSON }: MongoDriver, { time, token }: OplogPosition): SourceOffset {
   const stored = token && { resume_token: Buffer.from(BSON.serialize(token)).toString("base64") };
   return { sec: time.t, ord: time.i, ...stored };
 }
 
 /** Undefined at the first start, and after an unfinished snapshot of Debezium. */
-export function positionOfOffset({ BSON }: MongoDriver, offset: SourceOffset | undefined): OplogPosition | undefined {
+export function sourceOffsetToOplogPosition(
+  { BSON }: MongoDriver,
+  offset: SourceOffset | undefined,
+): OplogPosition | undefined {
   if (offset === undefined || offset.initsync === true) return undefined;
   const { sec, ord, resume_token: token } = offset;
   try {
     // Earlier versions of Debezium stored only the data.
     if (typeof token === "string")
-      return positionOfResumeToken(
+      return resumeTokenToOplogPosition(
         /^82[\dA-F]+$/.test(token) ? { _data: token } : BSON.deserialize(Buffer.from(token, "base64")),
       );
   } catch (cause) {

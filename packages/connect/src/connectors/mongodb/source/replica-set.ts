@@ -6,15 +6,15 @@
 import type { Document } from "mongodb";
 import { type MongoConnection, mongoErrorCodeOf } from "../connection.ts";
 import { type BsonValue, readBsonFields } from "../documents/bson-to-json.ts";
-import { compareOplogTimes, type OplogPosition, type OplogTime, positionOfResumeToken } from "./position.ts";
+import { compareOplogTimes, type OplogPosition, type OplogTime, resumeTokenToOplogPosition } from "./position.ts";
 import {
   capturedCollectionFilter,
   capturedDatabaseFilter,
+  changeStreamDatabaseName,
   type MongoNamespace,
   type MongoSourceSettings,
   usesPostImages,
   usesPreImages,
-  watchedDatabase,
 } from "./settings.ts";
 
 export interface ListedCollection extends MongoNamespace {
@@ -38,7 +38,7 @@ const documentOperations = ["insert", "update", "replace", "delete"];
 export const isChangeStreamHistoryLost = (error: unknown): boolean =>
   [136, 260, 280, 286].includes(mongoErrorCodeOf(error));
 
-export class ReplicaSet {
+export class MongoReplicaSet {
   readonly #connection: MongoConnection;
   readonly #config: MongoSourceSettings;
 
@@ -67,8 +67,8 @@ export class ReplicaSet {
     for await (const { documents, token } of this.#cursor(database, command, { maxTimeMS: awaitMs, batchSize: 1 })) {
       const [first] = documents;
       if (first !== undefined)
-        return compareOplogTimes(positionOfResumeToken(BSON.deserialize(first)._id).time, time) === 0;
-      if (token !== undefined && compareOplogTimes(positionOfResumeToken(token).time, time) > 0) break;
+        return compareOplogTimes(resumeTokenToOplogPosition(BSON.deserialize(first)._id).time, time) === 0;
+      if (token !== undefined && compareOplogTimes(resumeTokenToOplogPosition(token).time, time) > 0) break;
     }
     return false;
   }
@@ -76,7 +76,7 @@ export class ReplicaSet {
   /** Those that the settings include. */
   async collections(): Promise<ListedCollection[]> {
     const { client } = this.#connection;
-    const only = watchedDatabase(this.#config);
+    const only = changeStreamDatabaseName(this.#config);
     const databases =
       only === undefined ? (await client.db().admin().listDatabases({ nameOnly: true })).databases : [{ name: only }];
     const listed: ListedCollection[] = [];
@@ -98,7 +98,7 @@ export class ReplicaSet {
 
   /** Yields at least every second. It ends when the watched database is dropped. */
   async *changes({ time, token }: OplogPosition): AsyncGenerator<ChangeStreamBatch> {
-    const database = watchedDatabase(this.#config);
+    const database = changeStreamDatabaseName(this.#config);
     const stream = {
       ...(token ? { startAfter: token } : { startAtOperationTime: new this.#connection.driver.Timestamp(time) }),
       ...(database === undefined ? { allChangesForCluster: true } : {}),
@@ -123,7 +123,7 @@ export class ReplicaSet {
       }
       yield {
         events,
-        position: isFirst || token === undefined || event.size > 0 ? undefined : positionOfResumeToken(token),
+        position: isFirst || token === undefined || event.size > 0 ? undefined : resumeTokenToOplogPosition(token),
       };
     }
   }

@@ -6,17 +6,17 @@
  */
 import type { SourceOffset } from "../../../connector/index.ts";
 import type { OplogTime } from "./position.ts";
-import { isChangeStreamHistoryLost, type ReplicaSet } from "./replica-set.ts";
+import { isChangeStreamHistoryLost, type MongoReplicaSet } from "./replica-set.ts";
 
-export const unverifiedSnapshotMessage =
+export const unverifiedSnapshotWarning =
   "The primary has restarted or changed, and there was no change event since the last snapshot. If it was restored from a backup, copies may differ from it: reset the offsets.";
 
 export class BackupRestoreDetector {
-  readonly #server: ReplicaSet;
+  readonly #server: MongoReplicaSet;
   #event: { readonly db: string; readonly time: OplogTime } | undefined;
   #snapshotProcess: string | undefined;
 
-  constructor(server: ReplicaSet, offset: SourceOffset | undefined) {
+  constructor(server: MongoReplicaSet, offset: SourceOffset | undefined) {
     const { event_db: db, event_sec: t, event_ord: i, snapshot_process: process } = offset ?? {};
     this.#server = server;
     if (typeof db === "string" && typeof t === "number" && typeof i === "number") this.#event = { db, time: { t, i } };

@@ -10,7 +10,7 @@ import {
 } from "../../debezium/common-settings.ts";
 import { tableNameMatcher } from "../../debezium/table-names.ts";
 import { trustedCertificatesSetting } from "../../trusted-certificates.ts";
-import { connectToMongo, databaseOfMongoUrl, type MongoConnection, mongoUrlError } from "../connection.ts";
+import { connectToMongo, databaseOfMongoUrl, type MongoConnection, validateMongoUrl } from "../connection.ts";
 
 const connection = { optional: true, group: "Connection" } as const;
 const list = { type: "list", default: [], importance: "medium", group: "Collections" } as const;
@@ -20,13 +20,13 @@ export const mongoSourceSettings = {
     ...connection,
     type: "password",
     importance: "high",
-    check: mongoUrlError,
+    check: validateMongoUrl,
     doc: "The replica set, as mongodb://user:password@host:port/database. Without a database, all are read.",
   },
   "mongodb.connection.string": {
     ...connection,
     type: "password",
-    check: mongoUrlError,
+    check: validateMongoUrl,
     doc: "Instead of url. Its database does not limit what is read.",
   },
   "mongodb.user": { ...connection, type: "string", doc: "The user, if the URL has none." },
@@ -136,7 +136,7 @@ export function connectToMongoSource(config: MongoSourceSettings, signal: AbortS
 }
 
 /** Undefined if all databases are watched. */
-export function watchedDatabase(config: MongoSourceSettings): string | undefined {
+export function changeStreamDatabaseName(config: MongoSourceSettings): string | undefined {
   const target = config["capture.scope"].toLowerCase() === "database" ? config["capture.target"] : undefined;
   return target ?? (config.url === undefined ? undefined : databaseOfMongoUrl(config.url));
 }
@@ -150,7 +150,7 @@ export const usesPreImages = (config: MongoSourceSettings): boolean => /pre_imag
 const internalCollection = /^(?:system\.|tmp\.agg_out\.|tmp\w{5}\.(?:renameCollection|convertToCapped))/;
 
 export function capturedDatabaseFilter(config: MongoSourceSettings): (name: string) => boolean {
-  const only = watchedDatabase(config);
+  const only = changeStreamDatabaseName(config);
   const matches = tableNameMatcher(config["database.include.list"], config["database.exclude.list"]);
   return (name) => !["admin", "config", "local"].includes(name) && (only ?? name) === name && matches(name);
 }

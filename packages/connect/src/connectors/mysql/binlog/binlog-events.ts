@@ -7,7 +7,7 @@ import type {
   TableMapEvent,
 } from "@vlasky/zongji";
 import type { Row } from "../records/change-records.ts";
-import type { ServerFlavor } from "../settings.ts";
+import type { MysqlServerFlavor } from "../settings.ts";
 import type { CharacterSets } from "./character-sets.ts";
 import { type BinlogStatement, parseBinlogStatement, type TableName } from "./statements.ts";
 import { type BinlogTable, BinlogTableMap } from "./table-map.ts";
@@ -75,11 +75,11 @@ interface RowsEvent {
 
 export class BinlogEventDecoder {
   readonly #characterSets: CharacterSets;
-  readonly #flavor: ServerFlavor;
+  readonly #flavor: MysqlServerFlavor;
   /** By the ids of the tables. */
   readonly #maps = new Map<number, BinlogTableMap>();
 
-  constructor(characterSets: CharacterSets, flavor: ServerFlavor) {
+  constructor(characterSets: CharacterSets, flavor: MysqlServerFlavor) {
     this.#flavor = flavor;
     this.#characterSets = characterSets;
   }

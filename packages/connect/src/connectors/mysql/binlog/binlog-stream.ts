@@ -3,10 +3,10 @@ import ZongJi, { type BinlogEvent as LibraryEvent } from "@vlasky/zongji";
 import { messageWithCauses } from "../../../connect-error.ts";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/value-bytes.ts";
-import { mysqlConnectionOptions, sessionTimeoutAssignments } from "../database.ts";
+import { mysqlConnectionOptions, sessionTimeoutVariablesSql } from "../database.ts";
 import { emptyGtidSet } from "../gtids.ts";
 import { type BinlogPosition, resetOffsetsHint } from "../position.ts";
-import type { MysqlAddress, ServerFlavor } from "../settings.ts";
+import type { MysqlAddress, MysqlServerFlavor } from "../settings.ts";
 import { type BinlogEvent, BinlogEventDecoder } from "./binlog-events.ts";
 import type { CharacterSets } from "./character-sets.ts";
 import { bodyAt, codeAt, MysqlEventDecoder, transactionPayloadEventType } from "./mysql-events.ts";
@@ -26,7 +26,7 @@ export interface BinlogEventStream {
 
 export interface BinlogStreamOptions {
   readonly address: MysqlAddress;
-  readonly flavor: ServerFlavor;
+  readonly flavor: MysqlServerFlavor;
   readonly serverId: number;
   readonly characterSets: CharacterSets;
   readonly signal: AbortSignal;
@@ -133,7 +133,7 @@ export class BinlogStream implements BinlogEventStream {
     if (!connection) return;
     const { flavor, characterSets } = this.#options;
     if (flavor === "mysql") this.#mysql = new MysqlEventDecoder(characterSets, this.#checksumBytes);
-    connection.query(`SET ${sessionTimeoutAssignments(flavor)}, ${heartbeats}`, (error) => error && this.#fail(error));
+    connection.query(`SET ${sessionTimeoutVariablesSql(flavor)}, ${heartbeats}`, (error) => error && this.#fail(error));
     const handlePacket = connection.handlePacket.bind(connection);
     connection.handlePacket = (packet) => {
       const isEvent = packet && packet.buffer[packet.offset] === 0 && packet.end - packet.offset >= bodyAt;

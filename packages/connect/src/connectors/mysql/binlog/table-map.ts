@@ -7,7 +7,7 @@
 import type { TableMapEvent } from "@vlasky/zongji";
 import type { Row } from "../records/change-records.ts";
 import type { MysqlColumn } from "../records/table-mapping.ts";
-import type { ServerFlavor } from "../settings.ts";
+import type { MysqlServerFlavor } from "../settings.ts";
 import { BinlogEventBodyReader } from "./body-reader.ts";
 import type { CharacterSets, CharsetDecoder } from "./character-sets.ts";
 import type { TableName } from "./statements.ts";
@@ -21,7 +21,7 @@ export const [vectorType, blobType] = [242, 252];
 const [jsonType, enumType, setType, geometryType] = [245, 247, 248, 255];
 /** Compressed, variable and fixed strings, and blobs. Unlike MySQL, MariaDB counts geometry, too. */
 const stringTypes = [15, 140, 141, 249, 250, 251, blobType, 253, 254];
-const characterTypes: Readonly<Record<ServerFlavor, ReadonlySet<number>>> = {
+const characterTypes: Readonly<Record<MysqlServerFlavor, ReadonlySet<number>>> = {
   mariadb: new Set([...stringTypes, geometryType]),
   mysql: new Set(stringTypes),
 };
@@ -43,7 +43,7 @@ export class BinlogTableMap {
   readonly #jsonColumns: readonly number[];
   readonly #corrections: readonly (readonly [string, Correction])[];
 
-  constructor(event: TableMapEvent, body: Buffer, characterSets: CharacterSets, flavor: ServerFlavor) {
+  constructor(event: TableMapEvent, body: Buffer, characterSets: CharacterSets, flavor: MysqlServerFlavor) {
     const { nullable, types, fields } = readTableMapHead(body);
     const collations = collationsOf(fields, event.columnTypes, flavor);
     const sets = collations.map((id) => {
@@ -152,7 +152,7 @@ export function readTableMapHead(body: Buffer): TableMapHead {
 function collationsOf(
   fields: TableMapHead["fields"],
   types: readonly number[],
-  flavor: ServerFlavor,
+  flavor: MysqlServerFlavor,
 ): (number | undefined)[] {
   const collations: (number | undefined)[] = types.map(() => undefined);
   for (const [field, bytes] of fields) {

@@ -2,21 +2,21 @@
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
 import {
-  type ColumnRoles,
   currentColumnRoles,
   fullTableName,
   readCatalogColumns,
   readCatalogTables,
+  type SpecialColumnRoles,
 } from "../catalog.ts";
 import { resetOffsetsHint } from "../position.ts";
-import { type MysqlColumn, mappingOfTable, type TableMapping } from "../records/table-mapping.ts";
+import { buildMysqlTableMapping, type MysqlColumn, type MysqlTableMapping } from "../records/table-mapping.ts";
 import { isSnapshotEnabled } from "../settings.ts";
 import type { MysqlSourceRun } from "./source-run.ts";
 
 /** A unique index on a long column has such a column, which only the binlog shows. */
 const hashColumn = /^DB_ROW_HASH_\d+$/;
 
-export async function mappingOfBinlogTable(reading: MysqlSourceRun, table: BinlogTable): Promise<TableMapping> {
+export async function buildBinlogTableMapping(reading: MysqlSourceRun, table: BinlogTable): Promise<MysqlTableMapping> {
   const { database, tables, context } = reading;
   const name = fullTableName(table);
   const { columns } = table;
@@ -37,16 +37,16 @@ export async function mappingOfBinlogTable(reading: MysqlSourceRun, table: Binlo
     stored,
   );
   if (tables.has(name)) tables.set(name, { ...tables.get(name), ...roles });
-  return mappingOfTable(table, columns, roles, reading.shapeSettings);
+  return buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
 }
 
 /** `remembered`: from earlier times, for columns and tables that are renamed or dropped by now. */
 function rolesOf(
   logged: readonly MysqlColumn[],
   current: readonly MysqlColumn[],
-  listed: ColumnRoles,
-  remembered: ColumnRoles,
-): ColumnRoles {
+  listed: SpecialColumnRoles,
+  remembered: SpecialColumnRoles,
+): SpecialColumnRoles {
   const names = new Set(current.map(({ name }) => name));
   const [now, before] = [new Map(Object.entries(listed)), new Map(Object.entries(remembered))];
   const roles = logged.flatMap(({ name }, at) => {

@@ -13,14 +13,14 @@ import type {
 import { unknownBinlogEventError } from "../binlog/event-groups.ts";
 import type { BinlogStatement, TableAlteration, TableName } from "../binlog/statements.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
-import { areCascadesLogged, fullTableName, readCatalogColumns } from "../catalog.ts";
+import { areCascadesInBinlog, fullTableName, readCatalogColumns } from "../catalog.ts";
 import { hasGtidsMissingFrom } from "../gtids.ts";
 import { type BinlogPosition, isAtOrAfterPosition, isSameBinlogPosition, resetOffsetsHint } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
-import { mappingOfTable, type TableMapping } from "../records/table-mapping.ts";
+import { buildMysqlTableMapping, type MysqlTableMapping } from "../records/table-mapping.ts";
 import { isSnapshotEnabled } from "../settings.ts";
-import { mappingOfBinlogTable } from "./binlog-table-mapping.ts";
-import type { SnapshotStart } from "./snapshot-start.ts";
+import { buildBinlogTableMapping } from "./binlog-table-mapping.ts";
+import type { SnapshotBinlogPosition } from "./snapshot-start.ts";
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 import { StatementWriteDetector } from "./statement-writes.ts";
 
@@ -46,7 +46,7 @@ export class BinlogChangeReader {
   readonly #server: SourceServerInfo;
   readonly #writes: StatementWriteDetector;
   /** Null for tables that are not read. */
-  readonly #shapes = new WeakMap<BinlogTable, TableMapping | null>();
+  readonly #shapes = new WeakMap<BinlogTable, MysqlTableMapping | null>();
   readonly #created = new Set<string>();
   /** Names in statements that have dropped or renamed tables, until `untilCatalogIsCurrent`. */
   readonly #renamed = new Map<string, TableName>();
@@ -104,7 +104,7 @@ export class BinlogChangeReader {
   }
 
   /** Ends exactly at the position, which is one of this server. Returns the tables that were created on the way. */
-  async *catchUp(end: SnapshotStart): SourceBatches<ReadonlySet<string>> {
+  async *catchUp(end: SnapshotBinlogPosition): SourceBatches<ReadonlySet<string>> {
     const reading = this.#reading;
     this.#created.clear();
     while (!isSameBinlogPosition(reading.position, end)) {
@@ -192,14 +192,14 @@ export class BinlogChangeReader {
   }
 
   /** Changes before a snapshot are only written with a key, so that rows of an earlier attempt get their deletions. */
-  #isInSnapshot(shape: TableMapping): boolean {
+  #isInSnapshot(shape: MysqlTableMapping): boolean {
     return shape.keySchema === undefined && this.#reading.position.unfinished.includes(fullTableName(shape));
   }
 
-  async *#shapeOf(table: BinlogTable): SourceBatches<TableMapping | null> {
+  async *#shapeOf(table: BinlogTable): SourceBatches<MysqlTableMapping | null> {
     const known = this.#shapes.get(table);
     if (known !== undefined) return known;
-    const shape = this.#reading.isRead(table) ? await mappingOfBinlogTable(this.#reading, table) : null;
+    const shape = this.#reading.isRead(table) ? await buildBinlogTableMapping(this.#reading, table) : null;
     this.#shapes.set(table, shape);
     if (shape === null) return null;
     // Such as a table whose GRANT had not taken effect when the tables were listed.
@@ -306,7 +306,7 @@ export class BinlogChangeReader {
   }
 
   async #addCascade(table: TableName): Promise<void> {
-    if (await areCascadesLogged(this.#reading.database)) return;
+    if (await areCascadesInBinlog(this.#reading.database)) return;
     this.#reading.cascadingTables.add(fullTableName(table));
     this.haveTablesChanged = true;
   }
@@ -378,7 +378,7 @@ export class BinlogChangeReader {
       );
     const columns = await readCatalogColumns(reading.database, table);
     const settings = { ...reading.shapeSettings, keyColumnsOf: () => [] };
-    reading.records.addTruncate(mappingOfTable(table, columns, {}, settings), this.#originOf(at, 0));
+    reading.records.addTruncate(buildMysqlTableMapping(table, columns, {}, settings), this.#originOf(at, 0));
   }
 
   async #requireUnread(

@@ -7,13 +7,13 @@
  * The request is completed after the last row, so a restart begins the snapshot again.
  */
 import type { SnapshotRequest } from "../../../connector/index.ts";
-import { droppedSnapshotRequestMessage, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
+import { droppedSnapshotRequestWarning, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
 import { currentColumnRoles, fullTableName, readCatalogColumns, readCatalogTables } from "../catalog.ts";
 import { MysqlDatabase } from "../database.ts";
-import { mappingOfTable } from "../records/table-mapping.ts";
+import { buildMysqlTableMapping } from "../records/table-mapping.ts";
 import type { BinlogChangeReader } from "./change-reader.ts";
-import { reportPossibleDuplicateRows, snapshotOrigin } from "./snapshot.ts";
-import { beginUpToDateSnapshot, SnapshotLockTimeout, type SnapshotStart } from "./snapshot-start.ts";
+import { reportPossibleDuplicateRows, snapshotChangeOrigin } from "./snapshot.ts";
+import { beginUpToDateSnapshot, type SnapshotBinlogPosition, SnapshotLockTimeout } from "./snapshot-start.ts";
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
 /** With more changed keys than this, changes wait until the rows are written. */
@@ -33,7 +33,7 @@ export async function* writeRequestedSnapshot(
   );
   // The run's own connection reads the catalog for the changes.
   await using database = await MysqlDatabase.open(reading.database.address, reading.database.flavor);
-  let start: SnapshotStart | undefined;
+  let start: SnapshotBinlogPosition | undefined;
   try {
     start = table && (await beginUpToDateSnapshot(reading, database, async () => [table]));
   } catch (error) {
@@ -44,15 +44,15 @@ export async function* writeRequestedSnapshot(
     return changes.postpone(request);
   }
   if (table === undefined || start === undefined || (await database.access(table)) !== "readable") {
-    status.addDifference(droppedSnapshotRequestMessage(name));
+    status.addDifference(droppedSnapshotRequestWarning(name));
     return yield request.completion;
   }
   await reading.database.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
   yield* changes.catchUp(start);
   const columns = await readCatalogColumns(database, table);
   const roles = currentColumnRoles(table.roles, reading.tables.get(name));
-  const shape = mappingOfTable(table, columns, roles, reading.shapeSettings);
-  const origin = snapshotOrigin(reading, start);
+  const shape = buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
+  const origin = snapshotChangeOrigin(reading, start);
   reading.noteKey(shape);
   reportPossibleDuplicateRows(reading, table, shape, start);
   const plan = shape.keySchema && (await planTruncateRecord(context, request, shape.topic));

@@ -10,21 +10,26 @@ import { CommittedTransactionReader } from "../binlog/committed-transactions.ts"
 import type { BinlogStreamOpener } from "../binlog/event-groups.ts";
 import {
   type CatalogTable,
+  columnRolesWithHistoryRows,
   currentColumnRoles,
   fullTableName,
-  readCascadingTables,
+  readCascadeTargetTables,
   readCatalogTables,
   readCharacterSets,
-  unloggedDatabaseMessages,
-  versionedTableRoles,
+  unloggedDatabaseProblems,
 } from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
-import { initialPosition, positionOfOffset, resetOffsetsHint, type StoredPosition } from "../position.ts";
+import {
+  initialBinlogPosition,
+  resetOffsetsHint,
+  type StoredBinlogPosition,
+  sourceOffsetToBinlogPosition,
+} from "../position.ts";
 import { capturedTableFilter, isSnapshotEnabled, productNamesByFlavor } from "../settings.ts";
 import { BinlogChangeReader } from "./change-reader.ts";
 import { writeRequestedSnapshot } from "./requested-snapshot.ts";
 import { writeSnapshot } from "./snapshot.ts";
-import { beginSnapshot, beginUpToDateSnapshot, type SnapshotStart } from "./snapshot-start.ts";
+import { beginSnapshot, beginUpToDateSnapshot, type SnapshotBinlogPosition } from "./snapshot-start.ts";
 import { type MysqlSourceContext, MysqlSourceRun, type SourceBatches, topicPrefixOf } from "./source-run.ts";
 
 /** A larger transaction is read twice. */
@@ -37,7 +42,7 @@ export async function* readSnapshotAndBinlog(
   database: MysqlDatabase,
   version: string,
 ): SourceBatches {
-  const stored = positionOfOffset(context.offsetOf({ server: topicPrefixOf(context) }));
+  const stored = sourceOffsetToBinlogPosition(context.offsetOf({ server: topicPrefixOf(context) }));
   const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   if (isSnapshotOnly && stored?.isInSnapshot === false) return;
   const isRead = capturedTableFilter(context.config);
@@ -47,7 +52,7 @@ export async function* readSnapshotAndBinlog(
     context,
     database,
     version,
-    "position" in start ? start.position : initialPosition(start),
+    "position" in start ? start.position : initialBinlogPosition(start),
   );
   // The server would refuse the GTIDs.
   if (database.flavor === "mysql" && (await database.variable("gtid_mode")) !== "ON")
@@ -69,7 +74,10 @@ export async function* readSnapshotAndBinlog(
 const noTables =
   "No table matches the include and exclude lists yet, or the user has no SELECT on it. The entries of table.include.list are DATABASE.TABLE.";
 
-async function* readRowsAndChanges(reading: MysqlSourceRun, start: StoredPosition | SnapshotStart): SourceBatches {
+async function* readRowsAndChanges(
+  reading: MysqlSourceRun,
+  start: StoredBinlogPosition | SnapshotBinlogPosition,
+): SourceBatches {
   const { database, context } = reading;
   const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   const open = await streamOpener(reading);
@@ -119,13 +127,13 @@ async function listTables({
 }
 
 /** Without a list of tables, all current ones count as known, and as begun if the snapshot was interrupted. */
-async function takeOver(reading: MysqlSourceRun, { isForeign, isInSnapshot }: StoredPosition): Promise<void> {
+async function takeOver(reading: MysqlSourceRun, { isForeign, isInSnapshot }: StoredBinlogPosition): Promise<void> {
   if (!isForeign && reading.hasStoredTables) return;
   const tables = await listTables(reading);
   // Debezium and earlier versions write the history of system-versioned tables, and the keys must not change.
   const { isTakenOver } = reading.position;
   for (const table of tables)
-    reading.tables.set(fullTableName(table), isTakenOver ? versionedTableRoles(table.roles) : table.roles);
+    reading.tables.set(fullTableName(table), isTakenOver ? columnRolesWithHistoryRows(table.roles) : table.roles);
   const names = tables.map(fullTableName);
   if (isForeign && isInSnapshot) reading.position = { ...reading.position, unfinished: names, begun: names };
 }
@@ -206,8 +214,8 @@ async function* commit(reading: MysqlSourceRun): SourceBatches {
 
 async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly CatalogTable[]): Promise<void> {
   const { database, isRead, cascadingTables, status } = reading;
-  for (const table of await readCascadingTables(database, isRead)) cascadingTables.add(fullTableName(table));
-  const unlogged = await unloggedDatabaseMessages(database, tables);
+  for (const table of await readCascadeTargetTables(database, isRead)) cascadingTables.add(fullTableName(table));
+  const unlogged = await unloggedDatabaseProblems(database, tables);
   for (const message of unlogged ?? []) status.addDifference(`${message} ${resetOffsetsHint}`);
   if (unlogged === undefined)
     reading.warn(

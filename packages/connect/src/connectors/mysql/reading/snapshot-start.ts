@@ -12,7 +12,7 @@ import { hasGtidsMissingFrom } from "../gtids.ts";
 import { type BinlogPosition, isSameBinlogPosition } from "../position.ts";
 import type { MysqlSourceContext, MysqlSourceRun } from "./source-run.ts";
 
-export interface SnapshotStart extends BinlogPosition {
+export interface SnapshotBinlogPosition extends BinlogPosition {
   /** False if the snapshot may have changes that follow the position. */
   readonly isExact: boolean;
 }
@@ -45,7 +45,7 @@ export async function beginSnapshot(
   database: MysqlDatabase,
   tables: TableLister | undefined,
   isFilePosition = false,
-): Promise<SnapshotStart> {
+): Promise<SnapshotBinlogPosition> {
   if (database.flavor === "mariadb") return beginOnMariadb(database);
   if (tables === undefined) return { ...(await database.binlogEnd()), isExact: true };
   const mayLock = context.config["snapshot.locking.mode"].toLowerCase() !== "none";
@@ -68,7 +68,7 @@ export async function beginUpToDateSnapshot(
   { position, context }: MysqlSourceRun,
   database: MysqlDatabase,
   tables: TableLister | undefined,
-): Promise<SnapshotStart> {
+): Promise<SnapshotBinlogPosition> {
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const at = await beginSnapshot(context, database, tables, position.gtids === "");
     if (!hasGtidsMissingFrom(position.gtids, at.gtids) && !(position.rows > 0 && isSameBinlogPosition(position, at)))
@@ -85,7 +85,7 @@ async function beginTransaction(database: MysqlDatabase): Promise<void> {
   await database.query("START TRANSACTION WITH CONSISTENT SNAPSHOT");
 }
 
-async function beginOnMariadb(database: MysqlDatabase): Promise<SnapshotStart> {
+async function beginOnMariadb(database: MysqlDatabase): Promise<SnapshotBinlogPosition> {
   await beginTransaction(database);
   const found = await database.query("SHOW STATUS LIKE 'binlog_snapshot_%'");
   const status = new Map(found.map((row) => [String(row.Variable_name).toLowerCase(), String(row.Value)]));
@@ -99,7 +99,10 @@ async function beginOnMariadb(database: MysqlDatabase): Promise<SnapshotStart> {
  * Hosted servers refuse the global lock, and it waits for long queries. The locks of several tables can deadlock with
  * writers, so they come second.
  */
-async function beginWithLock(database: MysqlDatabase, tables: TableLister): Promise<SnapshotStart | "busy" | "denied"> {
+async function beginWithLock(
+  database: MysqlDatabase,
+  tables: TableLister,
+): Promise<SnapshotBinlogPosition | "busy" | "denied"> {
   // Its end releases the lock. START TRANSACTION would release the locks of its own session too early.
   await using locker = await MysqlDatabase.open(database.address, database.flavor);
   await locker.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);

@@ -1,17 +1,17 @@
 /** Writes the rows of the unfinished tables, as they are in the open snapshot. */
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import { topicHasEarlierRows } from "../../debezium/earlier-rows.ts";
+import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { type CatalogTable, fullTableName, readCatalogColumns } from "../catalog.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
-import { mappingOfTable, type TableMapping } from "../records/table-mapping.ts";
-import type { SnapshotStart } from "./snapshot-start.ts";
+import { buildMysqlTableMapping, type MysqlTableMapping } from "../records/table-mapping.ts";
+import type { SnapshotBinlogPosition } from "./snapshot-start.ts";
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
 /** `at`: the snapshot's position. */
 export async function* writeSnapshot(
   reading: MysqlSourceRun,
   tables: readonly CatalogTable[],
-  at: SnapshotStart,
+  at: SnapshotBinlogPosition,
 ): SourceBatches {
   const { database } = reading;
   const unfinished = new Set(reading.position.unfinished);
@@ -32,16 +32,16 @@ export async function* writeSnapshot(
   yield* reading.storeTables();
 }
 
-async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: SnapshotStart): SourceBatches {
+async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: SnapshotBinlogPosition): SourceBatches {
   const { database, records, context } = reading;
   const name = fullTableName(table);
   const columns = await readCatalogColumns(database, table);
-  const shape = mappingOfTable(table, columns, table.roles, reading.shapeSettings);
+  const shape = buildMysqlTableMapping(table, columns, table.roles, reading.shapeSettings);
   reading.noteKey(shape);
-  const origin = snapshotOrigin(reading, start);
+  const origin = snapshotChangeOrigin(reading, start);
   const { begun } = reading.position;
   // Without a key, a sink cannot tell that it already has a row.
-  if (shape.keySchema === undefined && (begun.includes(name) || (await topicHasEarlierRows(context, shape.topic))))
+  if (shape.keySchema === undefined && (begun.includes(name) || (await tableTopicsHaveRecords(context, shape.topic))))
     records.addTruncate(shape, origin);
   reportPossibleDuplicateRows(reading, table, shape, start);
   reading.position = { ...reading.position, begun: [...new Set([...begun, name])] };
@@ -56,7 +56,7 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
   context.logger.info(`The rows of ${name} are read`, { rows });
 }
 
-export function snapshotOrigin({ context }: MysqlSourceRun, { file, pos }: SnapshotStart): ChangeOrigin {
+export function snapshotChangeOrigin({ context }: MysqlSourceRun, { file, pos }: SnapshotBinlogPosition): ChangeOrigin {
   const timestampMs = context.clock.nowMs();
   return { snapshot: "true", timestampMs, serverId: 0, threadId: null, gtid: null, file, pos, row: 0 };
 }
@@ -65,8 +65,8 @@ export function snapshotOrigin({ context }: MysqlSourceRun, { file, pos }: Snaps
 export function reportPossibleDuplicateRows(
   { status }: MysqlSourceRun,
   table: CatalogTable,
-  shape: TableMapping,
-  start: SnapshotStart,
+  shape: MysqlTableMapping,
+  start: SnapshotBinlogPosition,
 ): void {
   const name = fullTableName(table);
   if (shape.keySchema !== undefined) return;

@@ -1,17 +1,17 @@
 /** What the snapshot and the binlog's reader share in one run of the connector: settings, position and the next batch. */
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
-import { changedKeyMessage } from "../../debezium/earlier-rows.ts";
+import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
-import { SourceStatus } from "../../source-status.ts";
+import { SourceProblemReporter } from "../../source-status.ts";
 import { createWarnOnce } from "../../warn-once.ts";
 import type { TableName } from "../binlog/statements.ts";
-import { type ColumnRoles, fullTableName } from "../catalog.ts";
+import { fullTableName, type SpecialColumnRoles } from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
-import { type MysqlSourcePosition, offsetOfPosition } from "../position.ts";
+import { binlogPositionToSourceOffset, type MysqlSourcePosition } from "../position.ts";
 import { MysqlRecordBuilder } from "../records/change-records.ts";
 import type { MysqlValueHandlingModes } from "../records/column-codec.ts";
-import type { TableMapping, TableMappingSettings } from "../records/table-mapping.ts";
+import type { MysqlTableMapping, TableMappingSettings } from "../records/table-mapping.ts";
 import { capturedTableFilter, type mysqlSettingDefinitions } from "../settings.ts";
 
 export type MysqlSourceContext = SourceContext<typeof mysqlSettingDefinitions>;
@@ -28,17 +28,17 @@ export class MysqlSourceRun {
   /** Behind the collected records. */
   position: MysqlSourcePosition;
   /** The tables that have a snapshot, need none, or are listed as unfinished. */
-  readonly tables: Map<string, ColumnRoles>;
+  readonly tables: Map<string, SpecialColumnRoles>;
   /** Whether a run has stored them. */
   readonly hasStoredTables: boolean;
   /** The tables whose rows a foreign key changes without change events. */
   readonly cascadingTables: Set<string> = new Set();
   /** The columns that were dropped from each table, in upper case. */
   readonly droppedColumns: Map<string, readonly string[]>;
-  readonly status: SourceStatus;
+  readonly status: SourceProblemReporter;
   /** Logs each text once. */
   readonly warn: (text: string) => void;
-  readonly #known: SnapshottedTables<ColumnRoles>;
+  readonly #known: SnapshottedTables<SpecialColumnRoles>;
   /** The key columns of each table's last records. */
   readonly #keys: Map<string, readonly string[]>;
   readonly #knownKeys: SnapshottedTables<readonly string[]>;
@@ -53,7 +53,11 @@ export class MysqlSourceRun {
     this.position = position;
     this.warn = createWarnOnce(context.logger);
     const owner = { server: prefix };
-    this.status = new SourceStatus(context, { owner, warn: this.warn, isFirst: context.offsetOf(owner) === undefined });
+    this.status = new SourceProblemReporter(context, {
+      owner,
+      warn: this.warn,
+      isFirst: context.offsetOf(owner) === undefined,
+    });
     this.isRead = capturedTableFilter(config);
     this.shapeSettings = {
       flavor: database.flavor,
@@ -88,15 +92,15 @@ export class MysqlSourceRun {
   }
 
   /** Statements do not show each change of a key: a unique index can become one, and `message.key.columns` can change. */
-  noteKey(shape: TableMapping): void {
+  noteKey(shape: MysqlTableMapping): void {
     const name = fullTableName(shape);
     const key = shape.keySchema?.fields?.map(({ field }) => field) ?? [];
-    if ((this.#keys.get(name) ?? key).join() !== key.join()) this.status.addDifference(changedKeyMessage(name));
+    if ((this.#keys.get(name) ?? key).join() !== key.join()) this.status.addDifference(tableKeyChangedWarning(name));
     this.#keys.set(name, key);
   }
 
   batch(): SourceBatch {
-    const offset = offsetOfPosition(this.position, this.context.clock.nowMs());
+    const offset = binlogPositionToSourceOffset(this.position, this.context.clock.nowMs());
     return { records: this.records.take(), partition: { server: this.shapeSettings.prefix }, offset };
   }
 

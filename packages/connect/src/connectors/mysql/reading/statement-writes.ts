@@ -11,7 +11,7 @@ import type { MysqlSourceRun } from "./source-run.ts";
  * `possible`: the statement joins the table with others, or has a view, trigger or function, so it may not change it.
  * `unknown`: the user may not see the table's triggers.
  */
-export type StatementEffect =
+export type StatementTableEffect =
   | { readonly type: "none" }
   | { readonly type: "certain" | "possible" | "unknown"; readonly table: TableName };
 
@@ -20,7 +20,7 @@ const cachedMax = 10_000;
 export class StatementWriteDetector {
   readonly #reading: MysqlSourceRun;
   /** The effects of views and triggers, by the names of tables that are not read. */
-  readonly #indirectEffects = new BoundedMap<string, StatementEffect["type"]>(cachedMax);
+  readonly #indirectEffects = new BoundedMap<string, StatementTableEffect["type"]>(cachedMax);
   #functions: ReadonlySet<string> | undefined;
 
   constructor(reading: MysqlSourceRun) {
@@ -34,7 +34,7 @@ export class StatementWriteDetector {
   }
 
   /** `names` can include aliases, columns and temporary tables. */
-  async effectOf(names: readonly TableName[], calls: ReadonlySet<string> = new Set()): Promise<StatementEffect> {
+  async effectOf(names: readonly TableName[], calls: ReadonlySet<string> = new Set()): Promise<StatementTableEffect> {
     const { isRead, tables, database } = this.#reading;
     const others = names.filter((name) => !isRead(name));
     for (const table of names.filter((name) => isRead(name))) {
@@ -57,7 +57,7 @@ export class StatementWriteDetector {
     return (await this.#reading.database.access(name)) !== "missing";
   }
 
-  async #indirectEffectOf(table: TableName): Promise<StatementEffect["type"]> {
+  async #indirectEffectOf(table: TableName): Promise<StatementTableEffect["type"]> {
     const { database } = this.#reading;
     if (await mayWriteOtherTables(database, table)) return "possible";
     return (await hasTriggerPrivilege(database, table)) || !(await this.#mayExist(table)) ? "none" : "unknown";

@@ -2,13 +2,13 @@
 import type { SourceRecord } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/value-bytes.ts";
 import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
-import type { ServerFlavor } from "../settings.ts";
-import type { TableMapping } from "./table-mapping.ts";
+import type { MysqlServerFlavor } from "../settings.ts";
+import type { MysqlTableMapping } from "./table-mapping.ts";
 
 export interface MysqlRecordSettings {
   /** The connector's version. */
   readonly version: string;
-  readonly flavor: ServerFlavor;
+  readonly flavor: MysqlServerFlavor;
   readonly prefix: string;
   readonly hasTombstones: boolean;
   /** The values of `op` that get no record. */
@@ -40,7 +40,7 @@ export class MysqlRecordBuilder {
   #records: SourceRecord[] = [];
   #bytes = 0;
   /** The keys that have changed since the running snapshot of a table began. */
-  #changed: (Pick<TableMapping, "database" | "table"> & { readonly keys: Set<string> }) | undefined;
+  #changed: (Pick<MysqlTableMapping, "database" | "table"> & { readonly keys: Set<string> }) | undefined;
 
   constructor(settings: MysqlRecordSettings, nowMs: () => number) {
     this.#settings = settings;
@@ -60,7 +60,7 @@ export class MysqlRecordBuilder {
   }
 
   /** Until `endTracking`, rows of this table's snapshot are skipped if a change has outdated them. */
-  trackChangedKeys({ database, table }: TableMapping): ReadonlySet<string> {
+  trackChangedKeys({ database, table }: MysqlTableMapping): ReadonlySet<string> {
     this.#changed = { database, table, keys: new Set() };
     return this.#changed.keys;
   }
@@ -69,7 +69,7 @@ export class MysqlRecordBuilder {
     this.#changed = undefined;
   }
 
-  add(shape: TableMapping, before: Row | null, after: Row | null, origin: ChangeOrigin): void {
+  add(shape: MysqlTableMapping, before: Row | null, after: Row | null, origin: ChangeOrigin): void {
     const old = written(shape, before, this.#settings);
     const row = written(shape, after, this.#settings);
     const operation = old === null ? "c" : row === null ? "d" : "u";
@@ -84,12 +84,12 @@ export class MysqlRecordBuilder {
   }
 
   /** Tells sinks to delete all earlier rows of the table. */
-  addTruncate(shape: TableMapping, origin: ChangeOrigin): void {
+  addTruncate(shape: MysqlTableMapping, origin: ChangeOrigin): void {
     this.#records.push({ ...this.#record(shape, "t", null, null, origin), key: undefined, isOrdered: true });
   }
 
   /** One record, or two for a deletion, or three for an update that changes the key. */
-  #of(shape: TableMapping, old: Row | null, row: Row | null, origin: ChangeOrigin): SourceRecord[] {
+  #of(shape: MysqlTableMapping, old: Row | null, row: Row | null, origin: ChangeOrigin): SourceRecord[] {
     if (row === null) return old === null ? [] : this.#deletion(shape, old, origin);
     if (old === null) return [this.#record(shape, origin.snapshot === "false" ? "c" : "r", null, row, origin)];
     if (keyText(shape, old) === keyText(shape, row)) return [this.#record(shape, "u", old, row, origin)];
@@ -100,14 +100,20 @@ export class MysqlRecordBuilder {
     ];
   }
 
-  #deletion(shape: TableMapping, before: Row, origin: ChangeOrigin): SourceRecord[] {
+  #deletion(shape: MysqlTableMapping, before: Row, origin: ChangeOrigin): SourceRecord[] {
     const deletion = this.#record(shape, "d", before, null, origin);
     // Without a key, compaction could not use a tombstone.
     if (!this.#settings.hasTombstones || deletion.key === undefined) return [deletion];
     return [deletion, { ...deletion, value: { value: null } }];
   }
 
-  #record(shape: TableMapping, op: string, before: Row | null, after: Row | null, origin: ChangeOrigin): SourceRecord {
+  #record(
+    shape: MysqlTableMapping,
+    op: string,
+    before: Row | null,
+    after: Row | null,
+    origin: ChangeOrigin,
+  ): SourceRecord {
     const nowMs = this.#nowMs();
     const { version, flavor, prefix } = this.#settings;
     const { timestampMs } = origin;
@@ -147,7 +153,7 @@ const openEnds: ReadonlySet<unknown> = new Set(["2038-01-19 03:14:07.999999", "2
 
 /** Returns null for the history rows of a system-versioned table. There, a deletion is an update that ends the period. */
 function written(
-  { database, table, columns, periodEnd }: TableMapping,
+  { database, table, columns, periodEnd }: MysqlTableMapping,
   row: Row | null,
   settings: MysqlRecordSettings,
 ): Row | null {
@@ -170,13 +176,13 @@ function setField(row: Record<string, unknown>, name: string, value: unknown): v
   else row[name] = value;
 }
 
-function keyOf({ keySchema }: TableMapping, row: Row): { schema: TableMapping["keySchema"]; value: Row } {
+function keyOf({ keySchema }: MysqlTableMapping, row: Row): { schema: MysqlTableMapping["keySchema"]; value: Row } {
   const value: Record<string, unknown> = {};
   for (const { field } of keySchema?.fields ?? []) setField(value, field, row[field]);
   return { schema: keySchema, value };
 }
 
-function keyText(shape: TableMapping, row: Row): string {
+function keyText(shape: MysqlTableMapping, row: Row): string {
   return JSON.stringify(
     Object.values(keyOf(shape, row).value).map((value) =>
       Buffer.isBuffer(value) ? value.toString("hex") : String(value),

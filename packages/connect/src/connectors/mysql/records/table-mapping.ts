@@ -1,17 +1,17 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
 import { ConfigurationRefused, type Schema, type SchemaField } from "../../../connector/index.ts";
-import { withColumnType } from "../../../connector/types.ts";
+import { withLogicalColumnType } from "../../../connector/types.ts";
 import {
   createEnvelopeSchema,
   createKeySchema,
   createSchemaField,
   createSourceInfoField,
-  formatSourceColumns,
+  formatSourceColumnsField,
   sanitizeTopicName,
 } from "../../debezium/envelope-schema.ts";
 import type { TableName } from "../binlog/statements.ts";
-import type { ColumnRoles } from "../catalog.ts";
-import type { ServerFlavor } from "../settings.ts";
+import type { SpecialColumnRoles } from "../catalog.ts";
+import type { MysqlServerFlavor } from "../settings.ts";
 import { type ColumnCodec, type ColumnType, createColumnCodec, type MysqlValueHandlingModes } from "./column-codec.ts";
 
 export interface MysqlColumn {
@@ -30,7 +30,7 @@ export interface MappedColumn {
   readonly codec: ColumnCodec | undefined;
 }
 
-export interface TableMapping {
+export interface MysqlTableMapping {
   readonly database: string;
   readonly table: string;
   readonly topic: string;
@@ -44,7 +44,7 @@ export interface TableMapping {
 }
 
 export interface TableMappingSettings {
-  readonly flavor: ServerFlavor;
+  readonly flavor: MysqlServerFlavor;
   readonly prefix: string;
   readonly modes: MysqlValueHandlingModes;
   /** Whether records without a schema say which types their columns have. */
@@ -66,12 +66,12 @@ const ownFields: readonly SchemaField[] = [
   createSchemaField("query", "string", true),
 ];
 
-export function mappingOfTable(
+export function buildMysqlTableMapping(
   { database, table }: TableName,
   all: readonly MysqlColumn[],
-  roles: ColumnRoles,
+  roles: SpecialColumnRoles,
   { flavor, prefix, modes, namesTypes, isIncluded, keyColumnsOf, warn }: TableMappingSettings,
-): TableMapping {
+): MysqlTableMapping {
   const name = `${database}.${table}`;
   const topic = sanitizeTopicName(`${prefix}.${name}`);
   const roleOf = (column: MysqlColumn): string => (Object.hasOwn(roles, column.name) ? (roles[column.name] ?? "") : "");
@@ -87,7 +87,7 @@ export function mappingOfTable(
     const type = isUuid ? { text: "uuid", labels: [] } : column.type;
     const codec = isWritten ? createColumnCodec(type, modes, column.isNullable) : undefined;
     if (codec !== undefined) {
-      fields.push({ ...withColumnType(codec.schema), optional: column.isNullable, field: column.name });
+      fields.push({ ...withLogicalColumnType(codec.schema), optional: column.isNullable, field: column.name });
       types.push([column.name, codec.sqlType]);
     } else if (isWritten) warn(`The column ${name}.${column.name} is left out, because its type is ${type.text}.`);
     return { name: column.name, codec };
@@ -102,7 +102,7 @@ export function mappingOfTable(
     ...{ database, table, topic, columns: shaped, periodEnd: periodEnd?.name },
     keySchema: createKeySchema(topic, fields, keys),
     envelope: createEnvelopeSchema(topic, fields, createSourceInfoField(flavor, ownFields, namesTypes)),
-    columnTypes: namesTypes ? formatSourceColumns(types) : undefined,
+    columnTypes: namesTypes ? formatSourceColumnsField(types) : undefined,
   };
 }
 

@@ -16,7 +16,7 @@ export interface TablePartition extends TableName {
   readonly isAttached: boolean;
 }
 
-export interface TableState extends TableName {
+export interface PostgresTableInfo extends TableName {
   readonly id: number;
   readonly schemaId: number;
   /** Changes when the table is rewritten; 0 for a partitioned table. */
@@ -77,7 +77,7 @@ const hidesRows = `row_security_active(c.oid) AND NOT COALESCE((
       FROM pg_policy WHERE polrelid = c.oid AND polcmd IN ('r', '*')
        AND EXISTS (SELECT FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)), false)`;
 
-interface RelationRow extends Omit<TableState, "partitions" | "withoutIdentity">, TablePartition {
+interface RelationRow extends Omit<PostgresTableInfo, "partitions" | "withoutIdentity">, TablePartition {
   readonly rootId: number | null;
   readonly isFull: boolean;
   /** Whether an index is its replica identity. A deferrable primary key is none. */
@@ -88,7 +88,7 @@ interface RelationRow extends Omit<TableState, "partitions" | "withoutIdentity">
 }
 
 /** All tables of applications. The rows of partitions come under the name of the partitioned table. */
-export async function listTables(database: PostgresDatabase): Promise<TableState[]> {
+export async function listTables(database: PostgresDatabase): Promise<PostgresTableInfo[]> {
   const rows = await database.query<RelationRow>(
     `SELECT c.oid::int8::float8 AS id, n.oid::int8::float8 AS "schemaId", c.relfilenode::int8::float8 AS "fileId",
             n.nspname AS schema, c.relname AS table, c.relkind = 'p' AS "isPartitioned",
@@ -110,7 +110,7 @@ export async function listTables(database: PostgresDatabase): Promise<TableState
       ORDER BY n.nspname, c.relname`,
   );
   const byRoot = Map.groupBy(rows, ({ rootId }) => rootId);
-  return (byRoot.get(null) ?? []).map((table): TableState => {
+  return (byRoot.get(null) ?? []).map((table): PostgresTableInfo => {
     const partitions = (byRoot.get(table.id) ?? []).filter(({ isPartitioned }) => !isPartitioned);
     const withRows = table.isPartitioned ? partitions : [table];
     // The key of one partition does not identify a row of the whole table.

@@ -1,7 +1,7 @@
 /** Parses the text format of COPY (postgresql.org/docs/current/sql-copy.html). */
 
 /** Null stands for NULL. */
-export type TextRow = (string | null)[];
+export type CopyTextRow = (string | null)[];
 
 const newline = 0x0a;
 const escapes: Readonly<Record<string, string>> = { b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" };
@@ -15,7 +15,7 @@ export class CopyRowParser {
   /** The start of a row whose end is in a later chunk. */
   #parts: Buffer[] = [];
 
-  *take(chunk: Buffer): Generator<{ readonly row: TextRow; readonly sizeInBytes: number }> {
+  *take(chunk: Buffer): Generator<{ readonly row: CopyTextRow; readonly sizeInBytes: number }> {
     let from = 0;
     for (let end = chunk.indexOf(newline); end >= 0; end = chunk.indexOf(newline, from)) {
       const last = chunk.subarray(from, end);

@@ -1,7 +1,7 @@
 /** SQL connections of one connector. */
 import type { Sql } from "postgres";
 import { type PostgresAddress, sourceConnectionOptions } from "./address.ts";
-import { CopyRowParser, type TextRow } from "./copy-rows.ts";
+import { CopyRowParser, type CopyTextRow } from "./copy-rows.ts";
 
 /** One for the stream's queries, one for statements that wait for other transactions. */
 const connectionsMax = 2;
@@ -56,7 +56,7 @@ export class PostgresDatabase {
   }
 
   /** The values as PostgreSQL writes them. `lockTimeoutMs`: 0 waits without a limit. */
-  async textRows(text: string, parameters: readonly string[], lockTimeoutMs: number): Promise<TextRow[]> {
+  async textRows(text: string, parameters: readonly string[], lockTimeoutMs: number): Promise<CopyTextRow[]> {
     const rows = await this.#sql.begin(async (transaction) => {
       await transaction.unsafe(`SET LOCAL lock_timeout = ${lockTimeoutMs}`);
       return await transaction.unsafe(text, [...parameters]).raw();
@@ -65,10 +65,10 @@ export class PostgresDatabase {
   }
 
   /** The rows of a query. Unlike a cursor, COPY lets the reader stop after any row, however large the next ones are. */
-  async *copy(query: string, { rowsMax, bytesMax }: BatchLimits): AsyncGenerator<TextRow[]> {
+  async *copy(query: string, { rowsMax, bytesMax }: BatchLimits): AsyncGenerator<CopyTextRow[]> {
     const stream = await this.#connection.unsafe(`COPY (${query}) TO STDOUT`).readable();
     const parser = new CopyRowParser();
-    let rows: TextRow[] = [];
+    let rows: CopyTextRow[] = [];
     let bytes = 0;
     for await (const chunk of stream as unknown as AsyncIterable<Buffer>) {
       for (const { row, sizeInBytes } of parser.take(chunk)) {

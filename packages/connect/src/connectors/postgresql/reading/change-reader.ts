@@ -10,12 +10,12 @@ import type { ReplicationMessage } from "../connections/replication-stream.ts";
 import type { PgoutputChange, PgoutputMessage } from "../pgoutput.ts";
 import type { PartialTransaction, PostgresSourcePosition } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
-import type { PendingChanges } from "./pending-changes.ts";
+import type { PendingChangeBuffer } from "./pending-changes.ts";
 import type { TableMappings } from "./table-mappings.ts";
 
 export interface WalChangeReaderOptions {
   readonly shapes: TableMappings;
-  readonly pending: PendingChanges;
+  readonly pending: PendingChangeBuffer;
   readonly writesTruncates: boolean;
   unfinished(): readonly string[];
   untilVisible(transactionId: number): Promise<void>;

@@ -6,7 +6,7 @@
  */
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
 import { isKeyChanged } from "../records/change-records.ts";
-import type { TableMapping } from "../records/table-mapping.ts";
+import type { PostgresTableMapping } from "../records/table-mapping.ts";
 
 /** In a larger transaction, every key counts as shared. */
 const keysBytesMax = 32 * 1024 * 1024;
@@ -19,7 +19,7 @@ export class DeferredKeyConflicts {
   #bytes = 0;
 
   /** Needs all changes in their order. Returns the old row if another row may still have its key. */
-  note(shape: TableMapping, change: PgoutputChange, transactionId: number): PgoutputTuple | undefined {
+  note(shape: PostgresTableMapping, change: PgoutputChange, transactionId: number): PgoutputTuple | undefined {
     if (!shape.isKeyDeferrable || (change.type === "update" && !isKeyChanged(shape, change))) return undefined;
     if (transactionId !== this.#transactionId) {
       this.#transactionId = transactionId;
@@ -38,5 +38,5 @@ export class DeferredKeyConflicts {
   }
 }
 
-const keyText = ({ tableId, columns }: TableMapping, tuple: PgoutputTuple): string =>
+const keyText = ({ tableId, columns }: PostgresTableMapping, tuple: PgoutputTuple): string =>
   JSON.stringify([tableId, ...tuple.filter((_, index) => columns[index]?.isKey)]);

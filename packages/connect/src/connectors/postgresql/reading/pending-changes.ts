@@ -2,10 +2,10 @@
 import type { SourceRecord } from "../../../connector/index.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
 import { type ChangeOrigin, isKeyChanged, type PostgresRecordBuilder } from "../records/change-records.ts";
-import type { TableMapping } from "../records/table-mapping.ts";
+import type { PostgresTableMapping } from "../records/table-mapping.ts";
 import { DeferredKeyConflicts } from "./deferred-key-conflicts.ts";
-import type { IncompleteRows } from "./reselect.ts";
-import type { TableChange, TablesInSnapshot } from "./tables-in-snapshot.ts";
+import type { RowsToReselect } from "./reselect.ts";
+import type { TableRowChange, TablesInSnapshot } from "./tables-in-snapshot.ts";
 
 /** The size of such values is unknown until they are read, so a batch has few of them. */
 const largeValuesMax = 16;
@@ -19,12 +19,12 @@ export interface PendingChangesOptions {
   /** The letters of `skipped.operations`. */
   readonly skipped: ReadonlySet<string>;
   /** `transactionIds`: the query must see them. */
-  reselect(rows: IncompleteRows, transactionIds: readonly number[]): Promise<readonly (PgoutputTuple | undefined)[]>;
+  reselect(rows: RowsToReselect, transactionIds: readonly number[]): Promise<readonly (PgoutputTuple | undefined)[]>;
 }
 
 interface Pending {
-  readonly shape: TableMapping;
-  change: TableChange["change"];
+  readonly shape: PostgresTableMapping;
+  change: TableRowChange["change"];
   readonly origin: ChangeOrigin;
   readonly missing: readonly number[];
   /** No change of the stream, but the row that has a key now. It is dropped if there is none. */
@@ -32,7 +32,7 @@ interface Pending {
   isFound?: boolean;
 }
 
-export class PendingChanges {
+export class PendingChangeBuffer {
   readonly #options: PendingChangesOptions;
   readonly #sharedKeys = new DeferredKeyConflicts();
   #pending: Pending[] = [];
@@ -46,7 +46,7 @@ export class PendingChanges {
     return this.#pending.length >= this.#options.batchSize || this.#largeValues >= largeValuesMax;
   }
 
-  add(shape: TableMapping, given: TableChange["change"], origin: ChangeOrigin): void {
+  add(shape: PostgresTableMapping, given: TableRowChange["change"], origin: ChangeOrigin): void {
     if (this.#options.skipped.has(operations[given.type])) return;
     const change = given.type === "update" ? withOldValues(given) : given;
     const missing = change.type === "insert" || change.type === "update" ? this.#missingIn(shape, change) : [];
@@ -57,12 +57,12 @@ export class PendingChanges {
   }
 
   /** The change was written before the start. */
-  skip(shape: TableMapping, change: PgoutputChange, transactionId: number): void {
+  skip(shape: PostgresTableMapping, change: PgoutputChange, transactionId: number): void {
     this.#sharedKeys.note(shape, change, transactionId);
   }
 
   /** Writes the row that has the key of `left` again, after the deletion of that key. */
-  #addKeyHolder(shape: TableMapping, left: PgoutputTuple, origin: ChangeOrigin): void {
+  #addKeyHolder(shape: PostgresTableMapping, left: PgoutputTuple, origin: ChangeOrigin): void {
     const after = shape.columns.map(({ isKey }, index) => (isKey ? left[index] : null));
     const missing = shape.columns.flatMap(({ codec }, index) => (codec === undefined ? [] : [index]));
     const change = { type: "insert", relationId: shape.tableId, after } as const;
@@ -71,7 +71,7 @@ export class PendingChanges {
   }
 
   /** A sink takes an unchanged large value from the row with the same key. It is queried if there may be no such row. */
-  #missingIn(shape: TableMapping, change: PgoutputChange & { readonly after: PgoutputTuple }): number[] {
+  #missingIn(shape: PostgresTableMapping, change: PgoutputChange & { readonly after: PgoutputTuple }): number[] {
     const { columns, identity } = shape;
     const { after } = change;
     if (identity.length === 0 || (after.length === columns.length && !after.includes(undefined))) return [];
@@ -100,7 +100,7 @@ export class PendingChanges {
     });
   }
 
-  async #complete(shape: TableMapping, group: readonly Pending[]): Promise<void> {
+  async #complete(shape: PostgresTableMapping, group: readonly Pending[]): Promise<void> {
     const tuples = group.map(({ change }) => ("after" in change ? change.after : []));
     const transactionIds = group.map(({ origin }) => origin.transactionId);
     const rows = { shape, tuples, missing: group[0]?.missing ?? [], isByKey: group[0]?.isKeyHolder === true };

@@ -1,7 +1,7 @@
 /** Builds the parts that turn rows and changes into records from the connector's settings. */
 import type { SourceContext } from "../../../connector/index.ts";
 import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
-import { SourceStatus } from "../../source-status.ts";
+import { SourceProblemReporter } from "../../source-status.ts";
 import { createWarnOnce } from "../../warn-once.ts";
 import type { PostgresAddress } from "../connections/address.ts";
 import type { PostgresSourcePosition } from "../position.ts";
@@ -18,7 +18,7 @@ import {
 import { waitUntilTransactionsVisible } from "../snapshot-visibility.ts";
 import type { ValueHandlingModes } from "../values/codec.ts";
 import { WalChangeReader } from "./change-reader.ts";
-import { PendingChanges } from "./pending-changes.ts";
+import { PendingChangeBuffer } from "./pending-changes.ts";
 import { reselectMissingColumns } from "./reselect.ts";
 import { TableDiscovery } from "./table-discovery.ts";
 import { TableMappings } from "./table-mappings.ts";
@@ -27,10 +27,10 @@ import { TablesInSnapshot } from "./tables-in-snapshot.ts";
 /** An ALTER TABLE that waits for the snapshot blocks queries of its table, and the snapshot waits for those queries. */
 const lockTimeoutInSnapshotMs = 10_000;
 
-export interface ReaderComponents {
+export interface PostgresReaderComponents {
   readonly loading: TablesInSnapshot;
   readonly survey: TableDiscovery;
-  readonly status: SourceStatus;
+  readonly status: SourceProblemReporter;
   readonly shapes: TableMappings;
   readonly records: PostgresRecordBuilder;
   readonly changes: WalChangeReader;
@@ -44,16 +44,16 @@ interface PartsOptions {
   readonly version: string;
 }
 
-export function createReaderComponents(
+export function createPostgresReaderComponents(
   context: SourceContext<typeof postgresSettingDefinitions>,
   { database, publication, user }: ReplicationContext,
   { position, isFirst, address, version }: PartsOptions,
-): ReaderComponents {
+): PostgresReaderComponents {
   const { config, name, clock, logger, sleep } = context;
   const prefix = topicPrefixOf(config, name);
   const warn = createWarnOnce(logger);
   const loading = new TablesInSnapshot(position.unfinished);
-  const status = new SourceStatus(context, { owner: { server: prefix }, warn, isFirst });
+  const status = new SourceProblemReporter(context, { owner: { server: prefix }, warn, isFirst });
   const addDifference = (text: string): void => status.addDifference(text);
   const survey = new TableDiscovery(context, { database, publication, loading, status, user });
   const shapes = new TableMappings({
@@ -75,7 +75,7 @@ export function createReaderComponents(
     () => clock.nowMs(),
   );
   const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
-  const pending = new PendingChanges({
+  const pending = new PendingChangeBuffer({
     records,
     loading,
     skipped,

@@ -7,11 +7,11 @@
 import { findRootTable, listColumns, quoteIdentifier, quoteTableName } from "../catalog/table-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import type { PgoutputTuple } from "../pgoutput.ts";
-import type { TableMapping } from "../records/table-mapping.ts";
-import { rowSecurityMessage } from "../table-problems.ts";
+import type { PostgresTableMapping } from "../records/table-mapping.ts";
+import { rowLevelSecurityProblem } from "../table-problems.ts";
 
-export interface IncompleteRows {
-  readonly shape: TableMapping;
+export interface RowsToReselect {
+  readonly shape: PostgresTableMapping;
   /** The indexes of the columns to query. */
   readonly missing: readonly number[];
   readonly tuples: readonly PgoutputTuple[];
@@ -22,12 +22,12 @@ export interface IncompleteRows {
 /** Returns the completed tuples in their order, and undefined for rows that were not found. `filter`: an SQL condition. */
 export async function reselectMissingColumns(
   database: PostgresDatabase,
-  { shape, missing, tuples, isByKey }: IncompleteRows,
+  { shape, missing, tuples, isByKey }: RowsToReselect,
   { user, lockTimeoutMs, filter }: { readonly user: string; readonly lockTimeoutMs: number; readonly filter: string },
 ): Promise<readonly (PgoutputTuple | undefined)[]> {
   const table = await findRootTable(database, shape.tableId);
   if (table === undefined) return [];
-  if (table.hidesRows) throw new Error(rowSecurityMessage(table, user));
+  if (table.hidesRows) throw new Error(rowLevelSecurityProblem(table, user));
   const catalog = await listColumns(database, [shape.tableId]);
   const currentOf = (index: number) =>
     catalog.find(({ position }) => position === shape.columns[index]?.current?.position);

@@ -8,23 +8,23 @@
 import { sleep } from "@samsa/env";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../../connector/index.ts";
 import { AsyncIteratorMerger } from "../../async-iterator-merger.ts";
-import { topicHasEarlierRows } from "../../debezium/earlier-rows.ts";
+import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
 import type { PostgresAddress } from "../connections/address.ts";
 import { PostgresDatabase } from "../connections/database.ts";
 import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
-import { offsetOfPosition, type PostgresSourcePosition, positionOfOffset } from "../position.ts";
+import { type PostgresSourcePosition, sourceOffsetToWalPosition, walPositionToSourceOffset } from "../position.ts";
 import { Publication, waitForRunningTransactions } from "../replication/publication.ts";
 import { ReplicationSlot } from "../replication/slot.ts";
 import {
-  possibleLossMessage,
+  possibleChangeLossWarning,
   prepareInitialPosition,
   type ReplicationContext,
   readDatabaseIdentity,
   resolveStoredPosition,
 } from "../replication/start-position.ts";
 import { type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
-import { createReaderComponents, type ReaderComponents } from "./reader-components.ts";
+import { createPostgresReaderComponents, type PostgresReaderComponents } from "./reader-components.ts";
 import type { DiscoveredTable } from "./table-discovery.ts";
 import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";
 
@@ -44,7 +44,7 @@ type Item =
   /** Its producer continues when the items before it are processed. */
   | { readonly type: "barrier" };
 
-interface Running extends ReaderComponents {
+interface Running extends PostgresReaderComponents {
   readonly stream: ReplicationStream;
 }
 
@@ -85,7 +85,7 @@ export class PostgresSourceRun {
   async *run(): AsyncGenerator<SourceBatch> {
     const context = this.#context;
     context.onCommitted((committed) => {
-      const position = positionOfOffset(committed);
+      const position = sourceOffsetToWalPosition(committed);
       if (position === undefined) return;
       this.#committedUnfinished = new Set(position.unfinished);
       this.#stream?.confirm(position.lsn);
@@ -97,8 +97,8 @@ export class PostgresSourceRun {
     this.#committedUnfinished = new Set(position.unfinished);
     try {
       const isFirst = stored === undefined;
-      const parts = createReaderComponents(context, this.#replication, { ...this.#options, position, isFirst });
-      const loss = isFirst ? undefined : await possibleLossMessage(this.#replication.slot, offset);
+      const parts = createPostgresReaderComponents(context, this.#replication, { ...this.#options, position, isFirst });
+      const loss = isFirst ? undefined : await possibleChangeLossWarning(this.#replication.slot, offset);
       if (loss !== undefined) parts.status.addDifference(loss);
       yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
       yield* this.#follow(parts);
@@ -109,7 +109,7 @@ export class PostgresSourceRun {
     }
   }
 
-  async *#follow(parts: ReaderComponents): AsyncGenerator<SourceBatch> {
+  async *#follow(parts: PostgresReaderComponents): AsyncGenerator<SourceBatch> {
     const { config, clock, name, signal } = this.#context;
     const { slot, publication } = this.#replication;
     const items = new AsyncIteratorMerger<Item>();
@@ -160,7 +160,7 @@ export class PostgresSourceRun {
   #batch(records: readonly SourceRecord[], position: PostgresSourcePosition): SourceBatch {
     this.#yieldedMs = this.#context.clock.monotonicMs();
     const identity = this.#identity === undefined ? {} : { samsa_database: this.#identity };
-    const offset = { ...offsetOfPosition(position), samsa_slot: this.#replication.slot.name, ...identity };
+    const offset = { ...walPositionToSourceOffset(position), samsa_slot: this.#replication.slot.name, ...identity };
     return { records, offset, partition: this.#partition };
   }
 
@@ -233,7 +233,7 @@ export class PostgresSourceRun {
       needsTruncate: async (shape) =>
         loading.beginsWithTruncate(shape) ||
         (shape.keySchema === undefined &&
-          (loading.hasRows(shape) || (await topicHasEarlierRows(this.#context, shape.topic)))),
+          (loading.hasRows(shape) || (await tableTopicsHaveRecords(this.#context, shape.topic)))),
     });
     for await (const each of entries) yield { type: "rows", entries: each };
     return true;
@@ -243,7 +243,7 @@ export class PostgresSourceRun {
 const surveyNow: readonly Item[] = [{ type: "survey" }, { type: "barrier" }];
 
 /** Changes may have outdated a row since it was read, so this is decided when it is written. */
-function recordsOf(entry: SnapshotEntry, { loading, records }: ReaderComponents): readonly SourceRecord[] {
+function recordsOf(entry: SnapshotEntry, { loading, records }: PostgresReaderComponents): readonly SourceRecord[] {
   if (entry.type === "end") return loading.finish(entry.table);
   if (entry.type === "truncate")
     return loading.takeTruncate(entry.shape) ? [records.ofTruncate(entry.shape, entry.origin)] : [];

@@ -13,16 +13,16 @@ import {
 import { findTruncateProblem } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
-import { droppedSnapshotRequestMessage, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
+import { droppedSnapshotRequestWarning, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
 import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
-import type { SourceStatus } from "../../source-status.ts";
+import type { SourceProblemReporter } from "../../source-status.ts";
 import {
   formatTableName,
   isTableEmpty,
   listColumns,
   listTables,
+  type PostgresTableInfo,
   type TableName,
-  type TableState,
 } from "../catalog/table-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import type { PgoutputRelation } from "../pgoutput.ts";
@@ -30,16 +30,16 @@ import type { Publication, PublicationEntry } from "../replication/publication.t
 import { resnapshotHint } from "../replication/start-position.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import {
-  cannotPublishMessage,
-  droppedKeyMessage,
-  droppedPartitionMessage,
-  droppedTableMessage,
-  interruptedSnapshotMessage,
-  missingReadPrivilegeMessage,
+  droppedPrimaryKeyWarning,
+  droppedTablePartitionWarning,
+  droppedTableWarning,
+  interruptedSnapshotWarning,
+  missingReadPrivilegeProblem,
   type PublicationContext,
-  redefinedKeyMessage,
-  replicaIdentityMessage,
-  unpublishedOperationsMessage,
+  redefinedPrimaryKeyWarning,
+  replicaIdentityProblem,
+  unpublishableTableProblem,
+  unpublishedOperationWarnings,
 } from "../table-problems.ts";
 import {
   type AlterTableChecks,
@@ -55,7 +55,7 @@ import type { TablesInSnapshot } from "./tables-in-snapshot.ts";
 /** So many tables are remembered that are no longer read. */
 const formerTablesMax = 1000;
 
-export interface DiscoveredTable extends TableState {
+export interface DiscoveredTable extends PostgresTableInfo {
   readonly published: PublicationEntry | undefined;
   /** The connector has to add it to the publication. */
   readonly isToPublish: boolean;
@@ -72,7 +72,7 @@ export interface TableDiscoveryOptions {
   readonly database: PostgresDatabase;
   readonly publication: Publication;
   readonly loading: TablesInSnapshot;
-  readonly status: SourceStatus;
+  readonly status: SourceProblemReporter;
   readonly user: string;
 }
 
@@ -123,15 +123,15 @@ export class TableDiscovery {
     if (!isFirst) this.#reportRemovedRows(states, existing);
     const unfinished = loading.unfinished.join();
     const marks = new Map<string, TableFingerprint>();
-    const problems = unpublishedOperationsMessage(publisher);
+    const problems = unpublishedOperationWarnings(publisher);
     const readable: DiscoveredTable[] = [];
     for (const state of states) {
       const name = formatTableName(state.table);
       const published = publisher.publication?.of(state.table);
-      const unreadable = missingReadPrivilegeMessage(state.table, publisher.user);
+      const unreadable = missingReadPrivilegeProblem(state.table, publisher.user);
       const unpublishable = published
         ? undefined
-        : (replicaIdentityMessage(state.table) ?? cannotPublishMessage(state.table, publisher) ?? unreadable);
+        : (replicaIdentityProblem(state.table) ?? unpublishableTableProblem(state.table, publisher) ?? unreadable);
       const table = { ...state.table, published, isToPublish: published === undefined && unpublishable === undefined };
       const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(state)).get(name);
       const customKey = (this.#customKeyOf(name) ?? []).filter((each) =>
@@ -149,11 +149,11 @@ export class TableDiscovery {
         continue;
       }
       const canTruncate = hasNewKey && cause !== undefined && (await this.#canTruncate(table, mark));
-      if (hasNewKey && !canTruncate) status.addDifference(redefinedKeyMessage(table));
-      if (hasNewKey && mark.key.length + customKey.length === 0) status.addDifference(droppedKeyMessage(table));
+      if (hasNewKey && !canTruncate) status.addDifference(redefinedPrimaryKeyWarning(table));
+      if (hasNewKey && mark.key.length + customKey.length === 0) status.addDifference(droppedPrimaryKeyWarning(table));
       const isInterrupted = earlier?.isRekeyed && loading.has(table) && (!this.#hasRun || cause !== undefined);
       if (isInterrupted && mark.key.length + customKey.length === 0)
-        status.addDifference(interruptedSnapshotMessage(name));
+        status.addDifference(interruptedSnapshotWarning(name));
       const isTruncateRequested = request !== undefined && (await this.#canTruncate(table, mark, request));
       const isRekeyed = canTruncate || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
@@ -173,7 +173,7 @@ export class TableDiscovery {
     this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
     this.#hasRun = true;
     status.setProblems(problems);
-    for (const name of requests.keys()) if (!marks.has(name)) status.addDifference(droppedSnapshotRequestMessage(name));
+    for (const name of requests.keys()) if (!marks.has(name)) status.addDifference(droppedSnapshotRequestWarning(name));
     yield* status.store();
     if (isFirst || loading.unfinished.join() !== unfinished) yield position();
     yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
@@ -205,11 +205,11 @@ export class TableDiscovery {
     const current = new Map(states.map(({ table }) => [formatTableName(table), table]));
     for (const [name, { id, entry, partitions }] of this.#known.tables ?? []) {
       if (entry === null || id === removedTableFingerprint.id) continue;
-      if (!existing.has(name)) status.addDifference(droppedTableMessage(name));
+      if (!existing.has(name)) status.addDifference(droppedTableWarning(name));
       const table = current.get(name);
       const remaining = new Set(table?.partitions.map((partition) => partition.id));
       if (table?.id === id && partitions.some(([each]) => !remaining.has(each)))
-        status.addDifference(droppedPartitionMessage(table));
+        status.addDifference(droppedTablePartitionWarning(table));
     }
   }
 

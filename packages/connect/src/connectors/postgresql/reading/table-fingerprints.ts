@@ -1,5 +1,5 @@
 /** What is stored about a table, to find out later whether its topic still has all its rows. */
-import type { CatalogColumn, TablePartition, TableState } from "../catalog/table-catalog.ts";
+import type { CatalogColumn, PostgresTableInfo, TablePartition } from "../catalog/table-catalog.ts";
 
 /** `version` is null if a rewrite changes it by itself, as it does for a column that was added with a default. */
 type ColumnMark = readonly [
@@ -37,7 +37,7 @@ export const removedTableFingerprint: TableFingerprint = {
 };
 
 export interface CurrentTableDefinition {
-  readonly table: TableState;
+  readonly table: PostgresTableInfo;
   readonly columns: readonly CatalogColumn[];
   readonly entry: string | null;
 }
@@ -64,7 +64,7 @@ function columnMark({ position, name, typeId, typeModifier, isFilled, version }:
   return [position, name, typeId, typeModifier, isFilled ? null : version];
 }
 
-function hasNewFiles(earlier: TableFingerprint, table: TableState): boolean {
+function hasNewFiles(earlier: TableFingerprint, table: PostgresTableInfo): boolean {
   const files = new Map(earlier.partitions);
   return (
     table.fileId !== earlier.fileId || table.partitions.some(({ id, fileId }) => (files.get(id) ?? fileId) !== fileId)

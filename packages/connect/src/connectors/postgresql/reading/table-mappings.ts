@@ -11,8 +11,12 @@ import { TypeCatalog } from "../catalog/type-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import type { PgoutputRelation } from "../pgoutput.ts";
 import { type RowLayout, rowLayoutOfCatalog, rowLayoutOfRelation } from "../records/row-layout.ts";
-import { mappingOfTable, type TableMapping, type TableMappingSettings } from "../records/table-mapping.ts";
-import { droppedPartitionMessage, droppedTableMessage } from "../table-problems.ts";
+import {
+  buildPostgresTableMapping,
+  type PostgresTableMapping,
+  type TableMappingSettings,
+} from "../records/table-mapping.ts";
+import { droppedTablePartitionWarning, droppedTableWarning } from "../table-problems.ts";
 import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 
 export interface TableMappingsOptions {
@@ -25,7 +29,7 @@ export interface TableMappingsOptions {
 
 export class TableMappings {
   readonly #options: TableMappingsOptions;
-  readonly #ofRelations = new Map<number, TableMapping>();
+  readonly #ofRelations = new Map<number, PostgresTableMapping>();
   /** With `publish_via_partition_root`, the announcement of a partition follows that of its root. */
   #announcedRoot: CatalogTableState | undefined;
 
@@ -34,7 +38,7 @@ export class TableMappings {
   }
 
   /** The columns of a snapshot are those that the table's changes have. */
-  ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<TableMapping> {
+  ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<PostgresTableMapping> {
     const { settings, addDifference } = this.#options;
     const listed = table.published?.columns;
     let columns = catalog.filter(({ name }) => listed?.includes(name) ?? true);
@@ -49,7 +53,7 @@ export class TableMappings {
   }
 
   /** Returns undefined if the relation was not announced, or is not read. */
-  ofRelation(relationId: number): TableMapping | undefined {
+  ofRelation(relationId: number): PostgresTableMapping | undefined {
     this.#announcedRoot = undefined;
     return this.#ofRelations.get(relationId);
   }
@@ -66,9 +70,9 @@ export class TableMappings {
     this.#announcedRoot = found?.isPartitioned && found.id === relation.id ? found : undefined;
     // It may have come and gone between two surveys.
     const isLostPartition = parent !== undefined && found?.id !== parent.id;
-    if (isLostPartition && isRead(parent)) addDifference(droppedPartitionMessage(parent));
+    if (isLostPartition && isRead(parent)) addDifference(droppedTablePartitionWarning(parent));
     else if (found === undefined && remembered === undefined && isRead(relation))
-      addDifference(droppedTableMessage(formatTableName(relation)));
+      addDifference(droppedTableWarning(formatTableName(relation)));
     const root = found ?? remembered;
     const table = root !== undefined && root.id !== relation.id && isRead(root) ? root : relation;
     if (!isRead(table)) {
@@ -104,13 +108,13 @@ export class TableMappings {
       .join(", ");
   }
 
-  async #shape({ schema, table }: TableName, tableId: number, layout: RowLayout): Promise<TableMapping> {
+  async #shape({ schema, table }: TableName, tableId: number, layout: RowLayout): Promise<PostgresTableMapping> {
     const { database, settings, addDifference } = this.#options;
     // Types are not cached, since an enumeration can get new labels.
     const catalog = new TypeCatalog(database);
     const byId = await catalog.resolve(layout.columns.map(({ typeId }) => typeId));
     const texts = settings.namesTypes ? await catalog.textsOf(layout.columns) : [];
-    const shape = mappingOfTable({ schema, table, tableId }, layout, { byId, texts }, settings);
+    const shape = buildPostgresTableMapping({ schema, table, tableId }, layout, { byId, texts }, settings);
     for (const { name, codec } of shape.columns) {
       const column = `${formatTableName(shape)}.${name}`;
       if (codec !== undefined || !settings.isIncluded(column)) continue;

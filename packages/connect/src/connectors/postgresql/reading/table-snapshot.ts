@@ -10,7 +10,7 @@ import type { PostgresDatabase } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
 import type { PgoutputTuple } from "../pgoutput.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
-import type { TableMapping } from "../records/table-mapping.ts";
+import type { PostgresTableMapping } from "../records/table-mapping.ts";
 import { readPublicationRowFilter } from "../replication/publication.ts";
 import type { DiscoveredTable } from "./table-discovery.ts";
 import type { TableMappings } from "./table-mappings.ts";
@@ -21,8 +21,13 @@ const goneCodes: ReadonlySet<unknown> = new Set(["42P01", "3F000"]);
 
 /** In the order in which they are written. */
 export type SnapshotEntry =
-  | { readonly type: "truncate"; readonly shape: TableMapping; readonly origin: ChangeOrigin }
-  | { readonly type: "row"; readonly shape: TableMapping; readonly tuple: PgoutputTuple; readonly origin: ChangeOrigin }
+  | { readonly type: "truncate"; readonly shape: PostgresTableMapping; readonly origin: ChangeOrigin }
+  | {
+      readonly type: "row";
+      readonly shape: PostgresTableMapping;
+      readonly tuple: PgoutputTuple;
+      readonly origin: ChangeOrigin;
+    }
   | { readonly type: "end"; readonly table: string };
 
 type Row = Extract<SnapshotEntry, { type: "row" }>;
@@ -33,7 +38,7 @@ export interface SnapshotContext {
   readonly shapes: TableMappings;
   readonly rowsMax: number;
   /** Whether the topic may have earlier rows that this snapshot does not replace. */
-  needsTruncate(shape: TableMapping): Promise<boolean>;
+  needsTruncate(shape: PostgresTableMapping): Promise<boolean>;
 }
 
 export class TableSnapshot {
@@ -110,7 +115,10 @@ export class TableSnapshot {
   }
 
   /** Returns undefined if the table was altered. A table that was rewritten looks empty to an older snapshot. */
-  async #lock(table: DiscoveredTable, { database, shapes }: SnapshotContext): Promise<TableMapping | undefined> {
+  async #lock(
+    table: DiscoveredTable,
+    { database, shapes }: SnapshotContext,
+  ): Promise<PostgresTableMapping | undefined> {
     try {
       await this.#transaction.query(`LOCK ${fromOf(table)} IN ACCESS SHARE MODE`);
     } catch (error) {
@@ -127,7 +135,7 @@ export class TableSnapshot {
 
   async #rowsOf(
     table: DiscoveredTable,
-    shape: TableMapping,
+    shape: PostgresTableMapping,
     rowsMax: number,
   ): Promise<AsyncIterable<readonly PgoutputTuple[]>> {
     const isNeeded = (index: number): boolean => shape.identity.length === 0 || shape.identity.includes(index);

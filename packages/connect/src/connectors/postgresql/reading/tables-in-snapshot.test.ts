@@ -2,11 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { PgoutputChange } from "../pgoutput.ts";
-import type { TableMapping } from "../records/table-mapping.ts";
+import type { PostgresTableMapping } from "../records/table-mapping.ts";
 import { TablesInSnapshot } from "./tables-in-snapshot.ts";
 
-const keyless = { schema: "public", table: "items", identity: [0], keySchema: undefined } as unknown as TableMapping;
-const keyed: TableMapping = { ...keyless, keySchema: { type: "struct" } };
+const keyless = {
+  schema: "public",
+  table: "items",
+  identity: [0],
+  keySchema: undefined,
+} as unknown as PostgresTableMapping;
+const keyed: PostgresTableMapping = { ...keyless, keySchema: { type: "struct" } };
 const change: PgoutputChange = { type: "delete", relationId: 1, before: ["7"] };
 const records = [{ value: { value: "deletion" } }];
 const truncate = { value: { value: "truncate" } };

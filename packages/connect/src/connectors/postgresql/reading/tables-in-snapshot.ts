@@ -13,7 +13,7 @@ import type { SourceRecord } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/value-bytes.ts";
 import { formatTableName, type TableName } from "../catalog/table-catalog.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
-import type { TableMapping } from "../records/table-mapping.ts";
+import type { PostgresTableMapping } from "../records/table-mapping.ts";
 import { SnapshotVisibility } from "../snapshot-visibility.ts";
 
 /** With more to remember than this, the stream waits until the rows are read. */
@@ -22,7 +22,7 @@ const rememberedBytesMax = 64 * 1024 * 1024;
 const entryBytes = 48;
 const earlierMax = 100_000;
 
-export interface TableHistory {
+export interface TableCaptureHistory {
   /** Changes of the table may have been written. */
   readonly isStreamed: boolean;
   /** Rows of the table may have been written. */
@@ -43,15 +43,15 @@ interface Attempt {
 }
 
 interface Loading {
-  history: TableHistory;
+  history: TableCaptureHistory;
   beginsWithTruncate?: true;
   attempt: Attempt | undefined;
   /** Transactions that were left out, and that the table's next snapshot must contain. */
   readonly earlier: Set<number>;
 }
 
-export interface TableChange {
-  readonly shape: TableMapping;
+export interface TableRowChange {
+  readonly shape: PostgresTableMapping;
   readonly change: PgoutputChange | { readonly type: "truncate" };
   readonly transactionId: number;
 }
@@ -81,7 +81,7 @@ export class TablesInSnapshot {
     return this.#tables.get(formatTableName(table))?.history.hasRows === true;
   }
 
-  expect(table: TableName, history: TableHistory): void {
+  expect(table: TableName, history: TableCaptureHistory): void {
     const known = this.#tables.get(formatTableName(table));
     if (known === undefined)
       this.#tables.set(formatTableName(table), { history, attempt: undefined, earlier: new Set() });
@@ -169,7 +169,7 @@ export class TablesInSnapshot {
     this.#wake();
   }
 
-  #release(loading: Loading, history: TableHistory): void {
+  #release(loading: Loading, history: TableCaptureHistory): void {
     for (const id of loading.attempt?.heldTransactions ?? []) loading.earlier.add(id);
     loading.attempt = undefined;
     loading.history = history;
@@ -178,7 +178,7 @@ export class TablesInSnapshot {
 
   /** Returns what is written now for a change with these records. `truncateRecord` creates that of the snapshot. */
   admit(
-    { shape, change, transactionId }: TableChange,
+    { shape, change, transactionId }: TableRowChange,
     records: readonly SourceRecord[],
     truncateRecord: () => SourceRecord,
   ): readonly SourceRecord[] {
@@ -207,7 +207,7 @@ export class TablesInSnapshot {
   }
 
   /** Whether a newer state of the snapshot's row is written already. */
-  isOutdated(shape: TableMapping, tuple: PgoutputTuple): boolean {
+  isOutdated(shape: PostgresTableMapping, tuple: PgoutputTuple): boolean {
     const attempt = this.#tables.get(formatTableName(shape))?.attempt;
     if (attempt === undefined || attempt.isTruncated) return true;
     return attempt.changedKeys.size > 0 && attempt.changedKeys.has(identityOf(shape, tuple));
@@ -231,7 +231,7 @@ export class TablesInSnapshot {
   }
 }
 
-function noteChange(attempt: Attempt, shape: TableMapping, change: TableChange["change"]): void {
+function noteChange(attempt: Attempt, shape: PostgresTableMapping, change: TableRowChange["change"]): void {
   if (change.type === "truncate") attempt.isTruncated = true;
   const tuples = ["before" in change ? change.before : undefined, "after" in change ? change.after : undefined];
   for (const tuple of tuples) {
@@ -243,7 +243,7 @@ function noteChange(attempt: Attempt, shape: TableMapping, change: TableChange["
 }
 
 /** A table with `message.key.columns` may have no unique columns. Its changes have whole rows then. */
-function identityOf({ identity, columns }: TableMapping, tuple: PgoutputTuple): string {
+function identityOf({ identity, columns }: PostgresTableMapping, tuple: PgoutputTuple): string {
   if (identity.length > 0) return JSON.stringify(identity.map((index) => tuple[index]));
   const values = columns.flatMap(({ name, current }, index) =>
     current?.isGenerated ? [] : [`${name}=${tuple[index]}`],

@@ -4,8 +4,8 @@ import type { SourceRecord } from "../../../connector/index.ts";
 import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
-import { keyNotInReplicaIdentityMessage } from "../table-problems.ts";
-import type { MappedColumn, TableMapping } from "./table-mapping.ts";
+import { keyNotInReplicaIdentityProblem } from "../table-problems.ts";
+import type { MappedColumn, PostgresTableMapping } from "./table-mapping.ts";
 
 export interface PostgresRecordSettings {
   /** The connector's version. */
@@ -43,17 +43,17 @@ export class PostgresRecordBuilder {
     this.#nowMs = nowMs;
   }
 
-  ofSnapshot(shape: TableMapping, tuple: PgoutputTuple, origin: ChangeOrigin): SourceRecord {
+  ofSnapshot(shape: PostgresTableMapping, tuple: PgoutputTuple, origin: ChangeOrigin): SourceRecord {
     return this.#record(shape, "r", { before: null, after: this.#row(shape, tuple) }, origin);
   }
 
   /** Sinks delete all rows that the topic had before. */
-  ofTruncate(shape: TableMapping, origin: ChangeOrigin): SourceRecord {
+  ofTruncate(shape: PostgresTableMapping, origin: ChangeOrigin): SourceRecord {
     return { ...this.#record(shape, "t", { before: null, after: null }, origin), key: undefined };
   }
 
   /** One record, or three for an update that changes the key: the old key is deleted, the new one created. */
-  ofChange(shape: TableMapping, change: PgoutputChange, origin: ChangeOrigin): SourceRecord[] {
+  ofChange(shape: PostgresTableMapping, change: PgoutputChange, origin: ChangeOrigin): SourceRecord[] {
     if (change.type === "insert") {
       return [this.#record(shape, "c", { before: null, after: this.#row(shape, change.after) }, origin)];
     }
@@ -63,7 +63,7 @@ export class PostgresRecordBuilder {
     // An update could have changed the primary key unnoticed. A key that the user has chosen need not be unique.
     if ((losesKey || !shape.hasCustomKey) && shape.columns.some(({ isKey, isInOldRow }) => isKey && !isInOldRow)) {
       this.#settings.addDifference(
-        `Sinks keep rows that are deleted or get another key: ${keyNotInReplicaIdentityMessage(shape)}`,
+        `Sinks keep rows that are deleted or get another key: ${keyNotInReplicaIdentityProblem(shape)}`,
       );
       if (before !== null && after === null) return [this.#deletionWithoutKey(shape, before, origin)];
       return [this.#record(shape, "u", { before: null, after }, origin)];
@@ -73,7 +73,7 @@ export class PostgresRecordBuilder {
     return [this.#record(shape, "u", { before: shape.isOldRowWhole ? before : null, after }, origin)];
   }
 
-  #deletion(shape: TableMapping, before: Row, origin: ChangeOrigin): SourceRecord[] {
+  #deletion(shape: PostgresTableMapping, before: Row, origin: ChangeOrigin): SourceRecord[] {
     const deletion = this.#record(shape, "d", { before, after: null }, origin);
     // Without a key, compaction could not use a tombstone.
     if (!this.#settings.hasTombstones || deletion.key === undefined) return [deletion];
@@ -81,13 +81,13 @@ export class PostgresRecordBuilder {
   }
 
   /** A key is never invented: its unknown columns are null in `before`, and the record has none. */
-  #deletionWithoutKey(shape: TableMapping, before: Row, origin: ChangeOrigin): SourceRecord {
+  #deletionWithoutKey(shape: PostgresTableMapping, before: Row, origin: ChangeOrigin): SourceRecord {
     for (const { name, isKey, isInOldRow } of shape.columns) if (isKey && !isInOldRow) setOwnField(before, name, null);
     const record = this.#record(shape, "d", { before, after: null }, origin);
     return { ...record, key: undefined, value: { ...record.value, schema: shape.nullableEnvelope } };
   }
 
-  #keyChange(shape: TableMapping, before: Row, after: Row, origin: ChangeOrigin): SourceRecord[] {
+  #keyChange(shape: PostgresTableMapping, before: Row, after: Row, origin: ChangeOrigin): SourceRecord[] {
     const header = (key: string, row: Row) => ({ headers: [{ key, ...keyOf(shape, row) }] });
     const creation = this.#record(shape, "c", { before: null, after }, origin);
     return [
@@ -100,7 +100,7 @@ export class PostgresRecordBuilder {
   }
 
   #record(
-    shape: TableMapping,
+    shape: PostgresTableMapping,
     op: Operation,
     { before, after }: { readonly before: Row | null; readonly after: Row | null },
     origin: ChangeOrigin,
@@ -126,7 +126,10 @@ export class PostgresRecordBuilder {
     };
   }
 
-  #source(shape: TableMapping, { snapshot, committedUs, transactionId, lsn, lastCommitLsn }: ChangeOrigin): Row {
+  #source(
+    shape: PostgresTableMapping,
+    { snapshot, committedUs, transactionId, lsn, lastCommitLsn }: ChangeOrigin,
+  ): Row {
     const { version, prefix, database } = this.#settings;
     return {
       version,
@@ -149,7 +152,7 @@ export class PostgresRecordBuilder {
     };
   }
 
-  #row(shape: TableMapping, tuple: PgoutputTuple): Row {
+  #row(shape: PostgresTableMapping, tuple: PgoutputTuple): Row {
     const row: Row = {};
     for (const [index, column] of shape.columns.entries()) {
       if (column.codec === undefined) continue;
@@ -164,7 +167,7 @@ export class PostgresRecordBuilder {
   }
 
   /** With REPLICA IDENTITY FULL the whole row is there; otherwise only the columns that identify it. */
-  #oldRow(shape: TableMapping, tuple: PgoutputTuple): Row {
+  #oldRow(shape: PostgresTableMapping, tuple: PgoutputTuple): Row {
     const row: Row = {};
     for (const [index, column] of shape.columns.entries()) {
       if (column.codec === undefined) continue;
@@ -177,7 +180,11 @@ export class PostgresRecordBuilder {
     return row;
   }
 
-  #value(shape: TableMapping, { name, codec, isReselected }: MappedColumn, text: string | null | undefined): unknown {
+  #value(
+    shape: PostgresTableMapping,
+    { name, codec, isReselected }: MappedColumn,
+    text: string | null | undefined,
+  ): unknown {
     // The row is gone, so a later change deletes it.
     if (text === undefined && isReselected) return null;
     if (text === undefined) return codec && this.#placeholderOf(codec.schema);
@@ -188,7 +195,7 @@ export class PostgresRecordBuilder {
     return value;
   }
 
-  #placeholderOf(schema: TableMapping["envelope"]): unknown {
+  #placeholderOf(schema: PostgresTableMapping["envelope"]): unknown {
     const { placeholder } = this.#settings;
     if (schema.type === "bytes") return Buffer.from(placeholder);
     if (schema.type === "map") return { [placeholder]: placeholder };
@@ -199,10 +206,10 @@ export class PostgresRecordBuilder {
   }
 }
 
-const lacksRequired = ({ columns }: TableMapping, row: Row | null): boolean =>
+const lacksRequired = ({ columns }: PostgresTableMapping, row: Row | null): boolean =>
   row !== null && columns.some(({ name, isRequired }) => isRequired && row[name] === null);
 
-export function isKeyChanged({ columns }: TableMapping, change: PgoutputChange): boolean {
+export function isKeyChanged({ columns }: PostgresTableMapping, change: PgoutputChange): boolean {
   if (change.type !== "update" || change.before === undefined) return false;
   const { before, after } = change;
   return columns.some(
@@ -211,7 +218,7 @@ export function isKeyChanged({ columns }: TableMapping, change: PgoutputChange):
   );
 }
 
-function keyOf(shape: TableMapping, row: Row): { schema: TableMapping["keySchema"]; value: unknown } {
+function keyOf(shape: PostgresTableMapping, row: Row): { schema: PostgresTableMapping["keySchema"]; value: unknown } {
   const value: Row = {};
   for (const { field } of shape.keySchema?.fields ?? []) setOwnField(value, field, row[field]);
   return { schema: shape.keySchema, value };

@@ -39,7 +39,7 @@ export function rowLayoutOfCatalog(catalog: readonly CatalogColumn[]): RowLayout
   return layoutOf(columns, primary, index, true);
 }
 
-export interface KnownTable {
+export interface KnownTableDefinition {
   /** Empty if the table was dropped. */
   readonly catalog: readonly CatalogColumn[];
   /** The primary key of a dropped table, as far as it is known. */
@@ -49,7 +49,7 @@ export interface KnownTable {
 
 export function rowLayoutOfRelation(
   relation: PgoutputRelation,
-  { catalog, formerKey, reselectsGenerated }: KnownTable,
+  { catalog, formerKey, reselectsGenerated }: KnownTableDefinition,
 ): RowLayout {
   const marked =
     relation.identity === "full" ? [] : relation.columns.filter(({ isKey }) => isKey).map(({ name }) => name);

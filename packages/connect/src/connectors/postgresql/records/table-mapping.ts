@@ -1,12 +1,12 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
 import type { Schema, SchemaField } from "../../../connector/index.ts";
-import { withColumnType } from "../../../connector/types.ts";
+import { withLogicalColumnType } from "../../../connector/types.ts";
 import {
   createEnvelopeSchema,
   createKeySchema,
   createSchemaField,
   createSourceInfoField,
-  formatSourceColumns,
+  formatSourceColumnsField,
   sanitizeTopicName,
 } from "../../debezium/envelope-schema.ts";
 import { formatTableName, type TableName } from "../catalog/table-catalog.ts";
@@ -38,7 +38,7 @@ export interface MappedColumn extends RowColumn {
   readonly valueWhenUnknown: unknown;
 }
 
-export interface TableMapping extends TableName, RowLayout {
+export interface PostgresTableMapping extends TableName, RowLayout {
   /** Of the root if the rows are those of a partition. */
   readonly tableId: number;
   readonly topic: string;
@@ -74,12 +74,12 @@ export interface ColumnTypes {
   readonly texts: readonly string[];
 }
 
-export function mappingOfTable(
+export function buildPostgresTableMapping(
   table: TableName & { readonly tableId: number },
   layout: RowLayout,
   types: ColumnTypes,
   settings: TableMappingSettings,
-): TableMapping {
+): PostgresTableMapping {
   const topic = sanitizeTopicName(`${settings.prefix}.${formatTableName(table)}`);
   const customKey = (settings.keyColumnsOf(formatTableName(table)) ?? []).flatMap(
     (requested) =>
@@ -116,7 +116,7 @@ export function mappingOfTable(
     isKeyDeferrable: hasDeferrableKey(columns),
     envelope: createEnvelopeSchema(topic, fields, origin),
     nullableEnvelope: createEnvelopeSchema(topic, nullable, origin),
-    columnTypes: settings.namesTypes ? formatSourceColumns(columnTypes) : undefined,
+    columnTypes: settings.namesTypes ? formatSourceColumnsField(columnTypes) : undefined,
   };
 }
 
@@ -132,7 +132,7 @@ function fieldOf({ name, typeId, current }: RowColumn, codec: PostgresCodec, isR
   const constant = current?.defaultText && current.typeId === typeId ? constantOf(current.defaultText) : undefined;
   const defaultValue = constant === undefined ? undefined : codec.read(constant);
   return {
-    ...withColumnType(codec.schema),
+    ...withLogicalColumnType(codec.schema),
     optional: !isRequired,
     ...(defaultValue === undefined || defaultValue === null ? {} : { default: defaultValue }),
     field: name,

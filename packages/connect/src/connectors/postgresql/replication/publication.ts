@@ -1,5 +1,5 @@
 /** The publication: which tables' changes PostgreSQL sends. */
-import { quoteIdentifier, quoteTableName, type TableName, type TableState } from "../catalog/table-catalog.ts";
+import { type PostgresTableInfo, quoteIdentifier, quoteTableName, type TableName } from "../catalog/table-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 
 /** How a table is published. */
@@ -17,7 +17,7 @@ export interface PublicationState {
   readonly omitted: readonly string[];
   readonly isOwned: boolean;
   /** Undefined unless the changes of all its rows are published. */
-  of(table: TableState): PublicationEntry | undefined;
+  of(table: PostgresTableInfo): PublicationEntry | undefined;
 }
 
 interface PublicationRow {
@@ -111,7 +111,7 @@ export class Publication {
 }
 
 function publishedOf(
-  table: TableState,
+  table: PostgresTableInfo,
   publication: PublicationRow,
   tables: ReadonlyMap<number, Entry>,
   schemas: ReadonlyMap<number, Entry>,
@@ -119,7 +119,8 @@ function publishedOf(
   const whole = publication.isForAllTables ? publication : schemas.get(table.schemaId);
   if (whole !== undefined) return { id: String(whole.id), columns: undefined, filterIds: [] };
   const own = tables.get(table.id);
-  const hasEntry = ({ ancestors }: TableState["partitions"][number]): boolean => ancestors.some((id) => tables.has(id));
+  const hasEntry = ({ ancestors }: PostgresTableInfo["partitions"][number]): boolean =>
+    ancestors.some((id) => tables.has(id));
   if (own === undefined && (table.partitions.length === 0 || !table.partitions.every(hasEntry))) return undefined;
   const isOwnUsed = own !== undefined && (publication.isViaRoot || !table.isPartitioned);
   const used = isOwnUsed ? [own] : table.partitions.flatMap(({ id }) => tables.get(id) ?? []);
@@ -134,7 +135,7 @@ function publishedOf(
 /** The condition of the rows that are published. */
 export async function readPublicationRowFilter(
   database: PostgresDatabase,
-  table: TableState,
+  table: PostgresTableInfo,
   published: PublicationEntry | undefined,
 ): Promise<string> {
   if (published === undefined || published.filterIds.length === 0) return "true";

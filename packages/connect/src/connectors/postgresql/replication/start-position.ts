@@ -3,9 +3,14 @@ import { ConfigurationRefused, type SourceContext } from "../../../connector/ind
 import { listTables } from "../catalog/table-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
-import { isSamsaOffset, type PostgresOffset, type PostgresSourcePosition, positionOfOffset } from "../position.ts";
+import {
+  isOffsetWrittenBySamsa,
+  type PostgresOffset,
+  type PostgresSourcePosition,
+  sourceOffsetToWalPosition,
+} from "../position.ts";
 import { capturedTableFilter, type postgresSettingDefinitions } from "../settings.ts";
-import { cannotPublishMessage, replicaIdentityMessage } from "../table-problems.ts";
+import { replicaIdentityProblem, unpublishableTableProblem } from "../table-problems.ts";
 import { type Publication, waitForRunningTransactions } from "./publication.ts";
 import type { ReplicationSlot } from "./slot.ts";
 
@@ -39,7 +44,7 @@ export async function resolveStoredPosition(
   offset: PostgresOffset | undefined,
   identity: string | undefined,
 ): Promise<PostgresSourcePosition | undefined> {
-  const position = positionOfOffset(offset);
+  const position = sourceOffsetToWalPosition(offset);
   if (offset === undefined || position === undefined) return undefined;
   const state = await slot.state();
   if (state === undefined && config["slot.drop.on.stop"]) return undefined;
@@ -51,7 +56,7 @@ export async function resolveStoredPosition(
       `the replication slot ${slot.name} was dropped, and changes were lost. ${resnapshotHint}`,
     );
   }
-  if (state.isLost || (isSamsaOffset(offset) && state.confirmedLsn > position.lsn)) {
+  if (state.isLost || (isOffsetWrittenBySamsa(offset) && state.confirmedLsn > position.lsn)) {
     throw new ConfigurationRefused(
       `the replication slot ${slot.name} no longer has the changes since the last stop. ${resnapshotHint}`,
     );
@@ -66,11 +71,11 @@ export async function resolveStoredPosition(
 }
 
 /** Debezium confirms log without changes beyond its offset, so a later slot is no proof of a loss. */
-export async function possibleLossMessage(
+export async function possibleChangeLossWarning(
   slot: ReplicationSlot,
   offset: PostgresOffset | undefined,
 ): Promise<string | undefined> {
-  if (offset?.lsn === undefined || isSamsaOffset(offset)) return undefined;
+  if (offset?.lsn === undefined || isOffsetWrittenBySamsa(offset)) return undefined;
   const lastLsn = BigInt(Math.max(offset.lsn, offset.lsn_commit ?? 0));
   if (((await slot.state())?.restartLsn ?? 0n) <= lastLsn) return undefined;
   return `The replication slot ${slot.name} begins after Debezium's position. If the slot was dropped and created again, the changes in between are missing. ${resnapshotHint}`;
@@ -94,7 +99,7 @@ export async function prepareInitialPosition(
     .filter((table) => published?.of(table) === undefined)
     .filter(
       (table) =>
-        !replicaIdentityMessage(table) && !cannotPublishMessage(table, { settings, user, publication: published }),
+        !replicaIdentityProblem(table) && !unpublishableTableProblem(table, { settings, user, publication: published }),
     );
   if (missing.length > 0) await publication.add(missing);
   await waitForRunningTransactions(database, sleep);

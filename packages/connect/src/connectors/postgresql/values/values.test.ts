@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createDecoder, parseLosslessJson, parseType, printType } from "@samsa/values";
-import { encodedTypeOfSchema } from "../../../connector/types.ts";
+import { encodedTypeOfConnectSchema } from "../../../connector/types.ts";
 import { toJsonValue } from "../../../converters/json-values.ts";
 import type { PostgresType } from "../catalog/type-catalog.ts";
 import type { ValueHandlingModes } from "./codec.ts";
@@ -149,7 +149,7 @@ test("in every handling mode, the declared type of a PostgreSQL column decodes i
   for (const modes of allModes)
     for (const [name, modifier, text, column, expected] of rows) {
       const { schema, read } = codecOfType(type(name), modifier, modes)!;
-      const written = encodedTypeOfSchema(schema, { decimals: "number" });
+      const written = encodedTypeOfConnectSchema(schema, { decimals: "number" });
       const json = JSON.stringify(toJsonValue(schema, read(text), "NUMERIC"));
       const declared = parseType(printType(written));
       assert.equal(declared.kind, parseType(column).kind, json);

@@ -10,7 +10,7 @@ interface ExactTextAreaProps extends Omit<ComponentProps<"textarea">, "value" | 
 const rowsMax = 4;
 
 /** Without `rows` it grows with the lines of the text. */
-export function ExactTextArea({ value, change, ...attributes }: ExactTextAreaProps) {
+export function LineEndPreservingTextArea({ value, change, ...attributes }: ExactTextAreaProps) {
   const shown = normalizeLineEnds(value);
   return (
     <textarea

@@ -4,13 +4,13 @@
  */
 import { useRef } from "react";
 import { formatCount } from "../../look/format.ts";
-import type { ListView } from "./list-view.ts";
+import type { ListFilterAndSort } from "./list-view.ts";
 import { useSlashShortcut } from "./use-slash.ts";
 
 interface FindProps {
   /** What is listed, such as "groups". */
   readonly what: string;
-  readonly view: ListView;
+  readonly view: ListFilterAndSort;
   readonly found: number;
   readonly all: number;
 }

@@ -1,8 +1,8 @@
 /** Names, links and marks of the nodes in the data flow. */
-import type { FlowNode, FlowNodeKind } from "../../../server/data-flow/flow-graph.ts";
+import type { DataFlowNode, DataFlowNodeKind } from "../../../server/data-flow/flow-graph.ts";
 import { nameToPathSegment } from "./name-path.ts";
 
-export const flowNodeKinds: Readonly<Record<FlowNodeKind, { readonly title: string; readonly path: string }>> = {
+export const flowNodeKinds: Readonly<Record<DataFlowNodeKind, { readonly title: string; readonly path: string }>> = {
   connector: { title: "Connector", path: "/connectors" },
   topic: { title: "Topic", path: "/topics" },
   query: { title: "Query", path: "/queries" },
@@ -12,12 +12,12 @@ export const flowNodeKinds: Readonly<Record<FlowNodeKind, { readonly title: stri
 };
 
 /** A table's page has the name of its topic, like its id. */
-export function flowNodePath({ id, kind }: FlowNode): string {
+export function flowNodePath({ id, kind }: DataFlowNode): string {
   const name = id.slice(kind.length + 1);
   return `${flowNodeKinds[kind].path}/${kind === "topic" ? encodeURIComponent(name) : nameToPathSegment(name)}`;
 }
 
-export function ProblemBadge({ node: { problem } }: { readonly node: FlowNode }) {
+export function ProblemBadge({ node: { problem } }: { readonly node: DataFlowNode }) {
   if (problem === null) return null;
   return <span className={problem.severity === "failure" ? "mark bad" : "mark warn"}>{problem.label}</span>;
 }

@@ -6,7 +6,7 @@ export interface SortOrder {
   readonly isDown: boolean;
 }
 
-export interface ListView {
+export interface ListFilterAndSort {
   readonly find: string;
   readonly sort: SortOrder;
   setFind(text: string): void;
@@ -15,7 +15,7 @@ export interface ListView {
 }
 
 /** `amounts` are the columns that sort in descending order first. */
-export function useListView(defaultValue: SortOrder, amounts: readonly string[]): ListView {
+export function useListFilterAndSort(defaultValue: SortOrder, amounts: readonly string[]): ListFilterAndSort {
   const [search, change] = useSearchParams();
   const by = search.get("sort") ?? defaultValue.by;
   const isFirstDown = (name: string): boolean =>

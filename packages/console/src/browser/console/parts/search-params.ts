@@ -5,9 +5,9 @@
 import { useCallback, useMemo } from "react";
 import { useLocationProperty } from "wouter/use-browser-location";
 
-type ChangeSearchParams = (change: (next: URLSearchParams) => void, entry?: HistoryEntry) => void;
+type ChangeSearchParams = (change: (next: URLSearchParams) => void, entry?: BrowserHistoryUpdate) => void;
 
-export interface HistoryEntry {
+export interface BrowserHistoryUpdate {
   readonly isNew: boolean;
   readonly state: unknown;
 }

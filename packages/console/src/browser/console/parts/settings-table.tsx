@@ -6,7 +6,7 @@ import { type ApiInput, type ApiResult, callApi } from "../api.ts";
 import { ConfirmChangeDialog, useCanModifyCluster } from "./change-dialog.tsx";
 import { FilterInput } from "./find.tsx";
 import { LabelledField } from "./labelled.tsx";
-import { createWordFilter, sortRows, useListView } from "./list-view.ts";
+import { createWordFilter, sortRows, useListFilterAndSort } from "./list-view.ts";
 import { type TableColumn, VirtualizedTable } from "./long-table.tsx";
 import { ErrorNotice, LoadingNotice } from "./notices.tsx";
 import { buildAlterConfigCommand, formatConfigSource, formatConfigValue, isConfigOverridden } from "./settings.ts";
@@ -34,7 +34,7 @@ export function SettingsTable({ resource, isStill = false }: SettingsTableProps)
   });
   const [changed, setChanged] = useState<Setting>();
   const mayChange = useCanModifyCluster();
-  const view = useListView(ownFirst, []);
+  const view = useListFilterAndSort(ownFirst, []);
   const settings = data ?? noSettings;
   const rows = useMemo(() => {
     const matches = createWordFilter(view.find);

@@ -5,9 +5,9 @@ import type { RecordSnapshot } from "../../../engine/index.ts";
 import { HostDiagram } from "../drawing/host-map.ts";
 import { LogDiagram } from "../drawing/log-strip.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const clocksFigure: FigureDefinition<ClocksChapterState> = { pace: 60, scene, tasks };
+export const clocksFigure: TutorialFigureDefinition<ClocksChapterState> = { pace: 60, scene, tasks };
 
 /** The local time of Ada and Ben when the run begins: nine in the morning. */
 const morningMs = 9 * 3_600_000;
@@ -16,7 +16,7 @@ function timeOfDay(ms: number): string {
   return new Date(ms + morningMs).toISOString().slice(11, 16).replace(/^0/, "");
 }
 
-function scene(figure: FigureControls<ClocksChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<ClocksChapterState>): HTMLElement {
   const speaker = ({ key }: RecordSnapshot): string => (key ?? "").toLowerCase();
   const spoken = ({ key, timestampMs }: RecordSnapshot): string => `${key} ${timeOfDay(timestampMs)}`;
   const log = new LogDiagram({ classOf: speaker, noteOf: spoken });
@@ -50,7 +50,7 @@ function scene(figure: FigureControls<ClocksChapterState>): HTMLElement {
   );
 }
 
-function map(figure: FigureControls<ClocksChapterState>): HTMLElement {
+function map(figure: TutorialFigureControls<ClocksChapterState>): HTMLElement {
   const ada = createElement("span", { className: "value-card" });
   const ben = createElement("span", { className: "value-card" });
   const hosts = new HostDiagram({
@@ -75,7 +75,7 @@ function map(figure: FigureControls<ClocksChapterState>): HTMLElement {
   return hosts.element;
 }
 
-function tasks(figure: FigureControls<ClocksChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<ClocksChapterState>): TutorialExercise[] {
   return [
     {
       name: "talk",

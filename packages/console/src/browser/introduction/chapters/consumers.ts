@@ -4,15 +4,15 @@ import type { ConsumersChapterState } from "../../../engine/chapters/consumers.t
 import { HostDiagram } from "../drawing/host-map.ts";
 import { LogDiagram } from "../drawing/log-strip.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const consumersFigure: FigureDefinition<ConsumersChapterState> = { pace: 65, scene, tasks };
+export const consumersFigure: TutorialFigureDefinition<ConsumersChapterState> = { pace: 65, scene, tasks };
 
 type Fate = "waiting" | "made" | "twice" | "never";
 
 const notes: Readonly<Record<Fate, string>> = { waiting: "", made: "made", twice: "twice", never: "never" };
 
-function scene(figure: FigureControls<ConsumersChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<ConsumersChapterState>): HTMLElement {
   return createElement(
     "div",
     { className: "consumers" },
@@ -22,7 +22,7 @@ function scene(figure: FigureControls<ConsumersChapterState>): HTMLElement {
   );
 }
 
-function map(figure: FigureControls<ConsumersChapterState>): HTMLElement {
+function map(figure: TutorialFigureControls<ConsumersChapterState>): HTMLElement {
   const [ada, dora] = [createElement("span"), createElement("span")];
   const [adasLag, dorasLag] = [createElement("span"), createElement("span")];
   const hosts = new HostDiagram({
@@ -52,7 +52,7 @@ function map(figure: FigureControls<ConsumersChapterState>): HTMLElement {
   return hosts.element;
 }
 
-function orders(figure: FigureControls<ConsumersChapterState>): HTMLElement {
+function orders(figure: TutorialFigureControls<ConsumersChapterState>): HTMLElement {
   let shown: ConsumersChapterState | undefined;
   const fateOf = (offset: number): Fate => {
     if (shown === undefined) return "waiting";
@@ -73,7 +73,7 @@ function orders(figure: FigureControls<ConsumersChapterState>): HTMLElement {
   return log.element;
 }
 
-function tasks(figure: FigureControls<ConsumersChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<ConsumersChapterState>): TutorialExercise[] {
   return [
     {
       name: "work",

@@ -7,11 +7,11 @@ import type { CopyChapterState, ReplicatedState } from "../../../engine/chapters
 import { HostDiagram } from "../drawing/host-map.ts";
 import { LogDiagram } from "../drawing/log-strip.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const copyFigure: FigureDefinition<CopyChapterState> = { pace: 60, scene, tasks };
+export const copyFigure: TutorialFigureDefinition<CopyChapterState> = { pace: 60, scene, tasks };
 
-function scene(figure: FigureControls<CopyChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<CopyChapterState>): HTMLElement {
   return createElement(
     "div",
     { className: "copying" },
@@ -21,7 +21,7 @@ function scene(figure: FigureControls<CopyChapterState>): HTMLElement {
   );
 }
 
-function map(figure: FigureControls<CopyChapterState>): HTMLElement {
+function map(figure: TutorialFigureControls<CopyChapterState>): HTMLElement {
   const old = createElement("output", { className: "value-card" });
   const fresh = createElement("output", { className: "value-card" });
   const hosts = new HostDiagram({
@@ -55,7 +55,7 @@ type Part = "known" | "missing" | "double" | "command";
 
 const notes: Readonly<Record<Part, string>> = { known: "in V", missing: "missing", double: "twice", command: "" };
 
-function commands(figure: FigureControls<CopyChapterState>): HTMLElement {
+function commands(figure: TutorialFigureControls<CopyChapterState>): HTMLElement {
   let shown: CopyChapterState | undefined;
   const partOf = (offset: number): Part => {
     const { copy, start = copy?.next } = shown ?? {};
@@ -78,7 +78,7 @@ function commands(figure: FigureControls<CopyChapterState>): HTMLElement {
   return log.element;
 }
 
-function tasks(figure: FigureControls<CopyChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<CopyChapterState>): TutorialExercise[] {
   return [
     {
       name: "copy",

@@ -3,20 +3,20 @@ import "./disk.css";
 import type { DiskChapterState } from "../../../engine/chapters/disk.ts";
 import { drawBeetle } from "../drawing/beetle.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 import { areAnimationsOff } from "../motion.ts";
 
-export const diskFigure: FigureDefinition<DiskChapterState> = { idlePace: 45, scene, tasks };
+export const diskFigure: TutorialFigureDefinition<DiskChapterState> = { idlePace: 45, scene, tasks };
 
 const blocks = 100;
 /** The blocks that the payment uses. */
 const places = { ada: 12, log: 50, ben: 88 } as const;
 
-function scene(figure: FigureControls<DiskChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<DiskChapterState>): HTMLElement {
   return createElement("div", { className: "disk" }, platter(figure), purses(figure), times(figure));
 }
 
-function platter(figure: FigureControls<DiskChapterState>): HTMLElement {
+function platter(figure: TutorialFigureControls<DiskChapterState>): HTMLElement {
   const cells = Array.from({ length: blocks }, () => createElement("span"));
   const head = createElement("div", { className: "writer" });
   head.append(drawBeetle());
@@ -42,7 +42,7 @@ function moveHead(head: HTMLElement, { from, to, leavesMs, arrivesMs }: DiskChap
 }
 
 /** The contents of the payment's three blocks, each below its block. */
-function purses(figure: FigureControls<DiskChapterState>): HTMLElement {
+function purses(figure: TutorialFigureControls<DiskChapterState>): HTMLElement {
   const names = { ada: "Ada", log: "Log", ben: "Ben" } as const;
   const labels = { ada: createElement("strong"), log: createElement("strong"), ben: createElement("strong") };
   const cards = Object.entries(places).map(([name, block]) => {
@@ -71,7 +71,7 @@ function meant(log: string): string {
 }
 
 /** Two bars that compare the times for fifty blocks. */
-function times(figure: FigureControls<DiskChapterState>): HTMLElement {
+function times(figure: TutorialFigureControls<DiskChapterState>): HTMLElement {
   const rows = { inOrderMs: timeRow("In order"), atRandomMs: timeRow("At random") };
   figure.whenShown(({ state }) => {
     const most = Math.max(state.inOrderMs ?? 0, state.atRandomMs ?? 0, 1);
@@ -91,7 +91,7 @@ function timeRow(name: string) {
   return { bar, text, parts: [createElement("dt", {}, name), createElement("dd", {}, track, text)] };
 }
 
-function tasks(figure: FigureControls<DiskChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<DiskChapterState>): TutorialExercise[] {
   return [
     {
       name: "order",

@@ -4,14 +4,14 @@ import type { GroupMemberView, GroupsChapterState } from "../../../engine/chapte
 import { HostDiagram } from "../drawing/host-map.ts";
 import { createPartitionBadge, PartitionRow } from "../drawing/partition-row.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const groupsFigure: FigureDefinition<GroupsChapterState> = { pace: 60, idlePace: 350, scene, tasks };
+export const groupsFigure: TutorialFigureDefinition<GroupsChapterState> = { pace: 60, idlePace: 350, scene, tasks };
 
 const names = { ada: "Ada", ben: "Ben", cleo: "Cleo", dora: "Dora" } as const;
 const isCook = (host: string): boolean => host !== "dora";
 
-function scene(figure: FigureControls<GroupsChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<GroupsChapterState>): HTMLElement {
   const rows = [0, 1, 2].map((partition) => partitionRow(figure, partition));
   return createElement(
     "div",
@@ -22,7 +22,7 @@ function scene(figure: FigureControls<GroupsChapterState>): HTMLElement {
   );
 }
 
-function map(figure: FigureControls<GroupsChapterState>): HTMLElement {
+function map(figure: TutorialFigureControls<GroupsChapterState>): HTMLElement {
   const staff = Object.entries(names).map(([host, name], at) => {
     const place = { name, x: 12.5 + 25 * at, y: 70, content: duty(figure, host) };
     return [host, place] as const;
@@ -50,7 +50,7 @@ function map(figure: FigureControls<GroupsChapterState>): HTMLElement {
 }
 
 /** What a member of the staff is doing, and the numbers of its partitions in their colours. */
-function duty(figure: FigureControls<GroupsChapterState>, host: string): HTMLElement {
+function duty(figure: TutorialFigureControls<GroupsChapterState>, host: string): HTMLElement {
   const work = createElement("span", { className: "work" });
   const share = createElement("span", { className: "share" });
   let partitions = "";
@@ -75,7 +75,7 @@ function workOf({ host, state, inHand }: GroupMemberView, finished: number): str
 }
 
 /** The orders of a partition, each with the cooks who have made it. */
-function partitionRow(figure: FigureControls<GroupsChapterState>, partition: number): HTMLElement {
+function partitionRow(figure: TutorialFigureControls<GroupsChapterState>, partition: number): HTMLElement {
   let finished: GroupsChapterState["finished"] = [];
   const makersOf = (offset: number) =>
     finished.filter((done) => isCook(done.host) && done.partition === partition && done.offset === offset);
@@ -96,7 +96,7 @@ function partitionRow(figure: FigureControls<GroupsChapterState>, partition: num
   return row.element;
 }
 
-function tasks(figure: FigureControls<GroupsChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<GroupsChapterState>): TutorialExercise[] {
   return [
     {
       name: "order",

@@ -1,5 +1,5 @@
 /** The figures of the chapters, by the name in their address. */
-import type { FigureDefinition } from "../figure/kind.ts";
+import type { TutorialFigureDefinition } from "../figure/kind.ts";
 import { clocksFigure } from "./clocks.ts";
 import { consumersFigure } from "./consumers.ts";
 import { copyFigure } from "./copy.ts";
@@ -13,7 +13,7 @@ import { replicasFigure } from "./replicas.ts";
 import { segmentsFigure } from "./segments.ts";
 import { tablesFigure } from "./tables.ts";
 
-export const chapterFigures: Readonly<Record<string, FigureDefinition<never>>> = {
+export const chapterFigures: Readonly<Record<string, TutorialFigureDefinition<never>>> = {
   clocks: clocksFigure,
   consumers: consumersFigure,
   copy: copyFigure,

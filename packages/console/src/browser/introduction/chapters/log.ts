@@ -1,14 +1,14 @@
 /** The figure of chapter 1: the user, the broker with its log, and a consumer that follows the commands in the log. */
 import type { LogChapterState } from "../../../engine/chapters/log.ts";
-import { inputCharactersMax, parseArithmeticCommand } from "../../../engine/value-commands.ts";
+import { parseArithmeticCommand, tutorialInputLengthMax } from "../../../engine/value-commands.ts";
 import { HostDiagram } from "../drawing/host-map.ts";
 import { LogDiagram } from "../drawing/log-strip.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const logFigure: FigureDefinition<LogChapterState> = { scene, tasks };
+export const logFigure: TutorialFigureDefinition<LogChapterState> = { scene, tasks };
 
-function scene(figure: FigureControls<LogChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<LogChapterState>): HTMLElement {
   const value = createElement("output", { className: "value-card" });
   const hosts = new HostDiagram({
     places: {
@@ -48,7 +48,7 @@ function scene(figure: FigureControls<LogChapterState>): HTMLElement {
 }
 
 /** The copy with two swapped entries, if there is one. */
-function showCopy(figure: FigureControls<LogChapterState>, place: HTMLElement): void {
+function showCopy(figure: TutorialFigureControls<LogChapterState>, place: HTMLElement): void {
   let swapped: readonly number[] = [];
   const log = new LogDiagram({ classOf: ({ offset }) => (swapped.includes(offset) ? "command swapped" : "") });
   const caption = createElement("p", { className: "caption quiet" });
@@ -62,7 +62,7 @@ function showCopy(figure: FigureControls<LogChapterState>, place: HTMLElement): 
   });
 }
 
-function tasks(figure: FigureControls<LogChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<LogChapterState>): TutorialExercise[] {
   return [
     {
       name: "append",
@@ -122,9 +122,9 @@ function tasks(figure: FigureControls<LogChapterState>): Exercise[] {
   ];
 }
 
-function wordForm(figure: FigureControls<LogChapterState>): HTMLElement {
+function wordForm(figure: TutorialFigureControls<LogChapterState>): HTMLElement {
   const word = createElement("input", { className: "field", ariaLabel: "A word", placeholder: "time" });
-  word.maxLength = inputCharactersMax;
+  word.maxLength = tutorialInputLengthMax;
   const form = createElement(
     "form",
     { className: "word" },

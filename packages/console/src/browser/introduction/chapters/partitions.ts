@@ -4,13 +4,13 @@ import type { ExampleLampState, PartitionsChapterState } from "../../../engine/c
 import { HostDiagram } from "../drawing/host-map.ts";
 import { PartitionRow } from "../drawing/partition-row.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const partitionsFigure: FigureDefinition<PartitionsChapterState> = { scene, tasks };
+export const partitionsFigure: TutorialFigureDefinition<PartitionsChapterState> = { scene, tasks };
 
 const lamps: readonly string[] = ["bed", "desk", "hall", "kitchen"];
 
-function scene(figure: FigureControls<PartitionsChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<PartitionsChapterState>): HTMLElement {
   const hosts = new HostDiagram({
     places: {
       you: { name: "You", x: 13, y: 74 },
@@ -34,7 +34,7 @@ function scene(figure: FigureControls<PartitionsChapterState>): HTMLElement {
   );
 }
 
-function lamp(figure: FigureControls<PartitionsChapterState>, name: string): HTMLElement {
+function lamp(figure: TutorialFigureControls<PartitionsChapterState>, name: string): HTMLElement {
   const written = createElement("span");
   const read = createElement("span");
   const item = createElement("li", {}, createElement("strong", {}, name), written, read);
@@ -54,7 +54,7 @@ function opinionOf({ isOn, seemsOn }: ExampleLampState): string {
   return `${seemsOn === isOn ? "Reader" : "Wrong"}: ${seemsOn ? "on" : "off"}`;
 }
 
-function partitionRow(figure: FigureControls<PartitionsChapterState>, partition: number): HTMLElement {
+function partitionRow(figure: TutorialFigureControls<PartitionsChapterState>, partition: number): HTMLElement {
   let read: PartitionsChapterState["read"] = [];
   const row = new PartitionRow(partition, {
     classOf: ({ key }) => `key-${lamps.indexOf(key ?? "") + 1}`,
@@ -71,7 +71,7 @@ function partitionRow(figure: FigureControls<PartitionsChapterState>, partition:
   return row.element;
 }
 
-function tasks(figure: FigureControls<PartitionsChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<PartitionsChapterState>): TutorialExercise[] {
   return [
     {
       name: "same",

@@ -4,11 +4,11 @@ import type { ProducersChapterState } from "../../../engine/chapters/producers.t
 import { HostDiagram } from "../drawing/host-map.ts";
 import { LogDiagram } from "../drawing/log-strip.ts";
 import { createButton, createElement } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const producersFigure: FigureDefinition<ProducersChapterState> = { scene, tasks };
+export const producersFigure: TutorialFigureDefinition<ProducersChapterState> = { scene, tasks };
 
-function scene(figure: FigureControls<ProducersChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<ProducersChapterState>): HTMLElement {
   const hosts = new HostDiagram({
     places: { you: { name: "You", x: 15, y: 74 }, "node-1": { name: "Broker", x: 85, y: 74 } },
     ways: [["you", "node-1"]],
@@ -34,7 +34,7 @@ function scene(figure: FigureControls<ProducersChapterState>): HTMLElement {
   );
 }
 
-function tasks(figure: FigureControls<ProducersChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<ProducersChapterState>): TutorialExercise[] {
   return [
     {
       name: "send",

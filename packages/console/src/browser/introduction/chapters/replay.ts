@@ -4,11 +4,11 @@ import type { ReplayChapterState } from "../../../engine/chapters/replay.ts";
 import { HostDiagram } from "../drawing/host-map.ts";
 import { LogDiagram } from "../drawing/log-strip.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const replayFigure: FigureDefinition<ReplayChapterState> = { scene, tasks };
+export const replayFigure: TutorialFigureDefinition<ReplayChapterState> = { scene, tasks };
 
-function scene(figure: FigureControls<ReplayChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<ReplayChapterState>): HTMLElement {
   return createElement(
     "div",
     { className: "replay" },
@@ -18,7 +18,7 @@ function scene(figure: FigureControls<ReplayChapterState>): HTMLElement {
   );
 }
 
-function map(figure: FigureControls<ReplayChapterState>): HTMLElement {
+function map(figure: TutorialFigureControls<ReplayChapterState>): HTMLElement {
   const ada = createElement("output", { className: "value-card" });
   const ben = createElement("output", { className: "value-card" });
   const hosts = new HostDiagram({
@@ -46,7 +46,7 @@ function map(figure: FigureControls<ReplayChapterState>): HTMLElement {
 }
 
 /** A press on an entry shows V as it was after that entry. */
-function commands(figure: FigureControls<ReplayChapterState>): HTMLElement {
+function commands(figure: TutorialFigureControls<ReplayChapterState>): HTMLElement {
   let lookedAt = 0;
   const log = new LogDiagram({
     classOf: ({ offset, value: command }) =>
@@ -61,7 +61,7 @@ function commands(figure: FigureControls<ReplayChapterState>): HTMLElement {
   return log.element;
 }
 
-function tasks(figure: FigureControls<ReplayChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<ReplayChapterState>): TutorialExercise[] {
   return [
     {
       name: "look",

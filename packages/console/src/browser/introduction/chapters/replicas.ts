@@ -2,25 +2,25 @@
 import "./replicas.css";
 import type { ReplicasChapterState } from "../../../engine/chapters/replicas.ts";
 import type { SimulationFrame } from "../../../engine/index.ts";
-import { inputCharactersMax } from "../../../engine/value-commands.ts";
+import { tutorialInputLengthMax } from "../../../engine/value-commands.ts";
 import { HostDiagram } from "../drawing/host-map.ts";
 import { LogDiagram } from "../drawing/log-strip.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const replicasFigure: FigureDefinition<ReplicasChapterState> = { pace: 60, idlePace: 400, scene, tasks };
+export const replicasFigure: TutorialFigureDefinition<ReplicasChapterState> = { pace: 60, idlePace: 400, scene, tasks };
 
 const brokers = [1, 2, 3, 4, 5] as const;
 /** In percent of the map's width. The brokers are below each other, and the messages between them pass on their left. */
 const columns = { you: 10, gate: 25, brokers: 63.5 } as const;
 
-function scene(figure: FigureControls<ReplicasChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<ReplicasChapterState>): HTMLElement {
   const caption = createElement("p", { className: "caption quiet" });
   figure.whenShown(({ state }) => setText(caption, `The log “${state.topic}” on the disk of each broker`));
   return createElement("div", { className: "copies" }, caption, map(figure));
 }
 
-function map(figure: FigureControls<ReplicasChapterState>): HTMLElement {
+function map(figure: TutorialFigureControls<ReplicasChapterState>): HTMLElement {
   const places = brokers.map((id, at) => {
     const place = { x: columns.brokers, y: 10 + 20 * at, gate: columns.gate, name: `Broker ${id}` };
     return [`node-${id}`, { ...place, content: copyOf(figure, id) }] as const;
@@ -53,7 +53,7 @@ function roleOf({ nodes, replicas, state }: SimulationFrame<ReplicasChapterState
  * What a broker does, and its replica. An entry is committed when all in-sync replicas have it, which the leader knows
  * first.
  */
-function copyOf(figure: FigureControls<ReplicasChapterState>, id: number): HTMLElement {
+function copyOf(figure: TutorialFigureControls<ReplicasChapterState>, id: number): HTMLElement {
   let counting = 0;
   const log = new LogDiagram({ classOf: ({ offset }) => (offset < counting ? "" : "open") });
   const role = createElement("span", { className: "role" });
@@ -66,7 +66,7 @@ function copyOf(figure: FigureControls<ReplicasChapterState>, id: number): HTMLE
   return createElement("div", { className: "copy" }, role, log.element);
 }
 
-function tasks(figure: FigureControls<ReplicasChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<ReplicasChapterState>): TutorialExercise[] {
   return [
     {
       name: "write",
@@ -130,9 +130,9 @@ function tasks(figure: FigureControls<ReplicasChapterState>): Exercise[] {
   ];
 }
 
-function wordForm(figure: FigureControls<ReplicasChapterState>): HTMLElement {
+function wordForm(figure: TutorialFigureControls<ReplicasChapterState>): HTMLElement {
   const word = createElement("input", { className: "field", ariaLabel: "A word", placeholder: "Grete" });
-  word.maxLength = inputCharactersMax;
+  word.maxLength = tutorialInputLengthMax;
   const form = createElement(
     "form",
     { className: "word" },

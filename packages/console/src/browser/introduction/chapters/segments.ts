@@ -4,9 +4,9 @@ import type { SegmentsChapterState } from "../../../engine/chapters/segments.ts"
 import { HostDiagram } from "../drawing/host-map.ts";
 import { SegmentFilesView } from "../drawing/segment-files.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const segmentsFigure: FigureDefinition<SegmentsChapterState> = { pace: 90, idlePace: 300, scene, tasks };
+export const segmentsFigure: TutorialFigureDefinition<SegmentsChapterState> = { pace: 90, idlePace: 300, scene, tasks };
 
 const people: readonly string[] = ["Grete", "Franz", "Felice", "Gregor"];
 const captions: Readonly<Record<string, string>> = {
@@ -14,7 +14,7 @@ const captions: Readonly<Record<string, string>> = {
   homes: "Who moved where: the files of this log",
 };
 
-function scene(figure: FigureControls<SegmentsChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<SegmentsChapterState>): HTMLElement {
   const hosts = new HostDiagram({
     places: {
       you: { name: "You", x: 13, y: 74 },
@@ -42,7 +42,7 @@ function scene(figure: FigureControls<SegmentsChapterState>): HTMLElement {
   return createElement("div", {}, hosts.element, caption, files.element);
 }
 
-function tasks(figure: FigureControls<SegmentsChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<SegmentsChapterState>): TutorialExercise[] {
   return [
     {
       name: "segment",
@@ -98,7 +98,7 @@ function tasks(figure: FigureControls<SegmentsChapterState>): Exercise[] {
   ];
 }
 
-function downloads(figure: FigureControls<SegmentsChapterState>): HTMLElement {
+function downloads(figure: TutorialFigureControls<SegmentsChapterState>): HTMLElement {
   const list = createElement("ul", { className: "downloads", ariaLabel: "Files to download" });
   let shown: SegmentsChapterState["files"] = [];
   figure.whenShown(({ state: { files } }) => {

@@ -8,14 +8,14 @@ import { HostDiagram } from "../drawing/host-map.ts";
 import { LogDiagram } from "../drawing/log-strip.ts";
 import { KeyValueTableView } from "../drawing/row-table.ts";
 import { createButton, createElement, setText } from "../element.ts";
-import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import type { TutorialExercise, TutorialFigureControls, TutorialFigureDefinition } from "../figure/kind.ts";
 
-export const tablesFigure: FigureDefinition<TablesChapterState> = { pace: 70, idlePace: 300, scene, tasks };
+export const tablesFigure: TutorialFigureDefinition<TablesChapterState> = { pace: 70, idlePace: 300, scene, tasks };
 
 const persons = ["Ada", "Ben", "Cleo"];
 const rooms = ["garden", "kitchen", "library"];
 
-function scene(figure: FigureControls<TablesChapterState>): HTMLElement {
+function scene(figure: TutorialFigureControls<TablesChapterState>): HTMLElement {
   const moves = new LogDiagram({ textOf: ({ key, value }) => (value === null ? `${key} leaves` : `${key}: ${value}`) });
   const changes = new LogDiagram({ classOf: () => "command", textOf: ({ key, value }) => `${key}: ${value}` });
   figure.whenShown(({ replicas }) => {
@@ -44,7 +44,7 @@ function scene(figure: FigureControls<TablesChapterState>): HTMLElement {
   );
 }
 
-function map(figure: FigureControls<TablesChapterState>): HTMLElement {
+function map(figure: TutorialFigureControls<TablesChapterState>): HTMLElement {
   const state = createElement("span", { className: "role" });
   const hosts = new HostDiagram({
     places: {
@@ -66,7 +66,7 @@ function map(figure: FigureControls<TablesChapterState>): HTMLElement {
   return hosts.element;
 }
 
-function tablesOf(figure: FigureControls<TablesChapterState>): {
+function tablesOf(figure: TutorialFigureControls<TablesChapterState>): {
   readonly where: HTMLElement;
   readonly people: HTMLElement;
 } {
@@ -82,7 +82,7 @@ function tablesOf(figure: FigureControls<TablesChapterState>): {
   return { where: where.element, people: people.element };
 }
 
-function tasks(figure: FigureControls<TablesChapterState>): Exercise[] {
+function tasks(figure: TutorialFigureControls<TablesChapterState>): TutorialExercise[] {
   return [
     {
       name: "move",
@@ -112,7 +112,7 @@ function tasks(figure: FigureControls<TablesChapterState>): Exercise[] {
   ];
 }
 
-function moveForm(figure: FigureControls<TablesChapterState>): HTMLElement {
+function moveForm(figure: TutorialFigureControls<TablesChapterState>): HTMLElement {
   const person = choice("Who", persons);
   const room = choice("Room", rooms);
   const form = createElement(

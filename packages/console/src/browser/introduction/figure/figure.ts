@@ -10,10 +10,10 @@ import { drawBeetle } from "../drawing/beetle.ts";
 import { createButton, createElement } from "../element.ts";
 import { areAnimationsOff } from "../motion.ts";
 import { FigureCaption } from "./caption.ts";
-import type { FigureControls } from "./kind.ts";
+import type { TutorialFigureControls } from "./kind.ts";
 import { SimulationPlayer } from "./player.ts";
 import { PlaybackControls } from "./player-bar.ts";
-import { SourceReferenceView } from "./source-reference.ts";
+import { SourceCodeReferenceView } from "./source-reference.ts";
 import { ExerciseList } from "./task-list.ts";
 
 /** On narrow screens the scene and its caption are sticky, unless they take more than this share of the height. */
@@ -23,7 +23,7 @@ const defaultIdlePace = 200;
 
 type Show = (frame: SimulationFrame<never>, nowMs: number) => void;
 
-export class FigureElement extends HTMLElement implements FigureControls<never> {
+export class TutorialFigureElement extends HTMLElement implements TutorialFigureControls<never> {
   readonly #shows: Show[] = [];
   readonly #sight = new IntersectionObserver((entries) => this.#seen(entries.at(-1)?.isIntersecting === true));
   readonly #size = new ResizeObserver(([entry]) => {
@@ -79,7 +79,7 @@ export class FigureElement extends HTMLElement implements FigureControls<never> 
     const bar = new PlaybackControls(player, () => void player.begin(player.seed, []).then(() => this.#remember()));
     const tasks = new ExerciseList(kind.tasks(this), () => this.#conclude());
     const caption = new FigureCaption(player);
-    const ran = new SourceReferenceView();
+    const ran = new SourceCodeReferenceView();
     this.#shows.push(
       (frame) => caption.show(frame, player.course.isPaused),
       (frame) => ran.show(frame),

@@ -2,14 +2,14 @@
 import type { SimulationFrame } from "../../../engine/index.ts";
 
 /** The operations of a figure for its scene and tasks. */
-export interface FigureControls<State> {
+export interface TutorialFigureControls<State> {
   /** Runs one of the chapter's actions at the shown time. */
   act(name: string, argument?: string): void;
   /** Calls `show` for each frame, and for each redraw while time passes. */
   whenShown(show: (frame: SimulationFrame<State>, nowMs: number) => void): void;
 }
 
-export interface Exercise {
+export interface TutorialExercise {
   /** The name with which the chapter's engine marks the task as done. */
   readonly name: string;
   /** Short enough for one line. */
@@ -31,11 +31,11 @@ export interface QuizQuestion {
   readonly answers: Readonly<Record<string, string>>;
 }
 
-export interface FigureDefinition<State> {
+export interface TutorialFigureDefinition<State> {
   /** Virtual milliseconds for each real second while messages travel. Each takes 40 to 60; 45 by default. */
   readonly pace?: number;
   /** The same while there is no message to watch; 200 by default. */
   readonly idlePace?: number;
-  readonly scene: (figure: FigureControls<State>) => HTMLElement;
-  readonly tasks: (figure: FigureControls<State>) => readonly Exercise[];
+  readonly scene: (figure: TutorialFigureControls<State>) => HTMLElement;
+  readonly tasks: (figure: TutorialFigureControls<State>) => readonly TutorialExercise[];
 }

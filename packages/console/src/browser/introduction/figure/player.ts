@@ -2,7 +2,7 @@
  * Plays a run. Virtual time only advances while the figure is visible, and the engine never runs ahead of what is
  * shown. So an action always happens at the time that the user sees.
  */
-import type { UserAction } from "../../../engine/index.ts";
+import type { SimulationUserAction } from "../../../engine/index.ts";
 import { SimulationWorkerClient } from "../engine-client.ts";
 import { SimulationRecording } from "./recording.ts";
 
@@ -47,7 +47,11 @@ export class SimulationPlayer {
   }
 
   /** Starts the run, and repeats the user's actions. */
-  async begin(seed: number, actions: readonly UserAction[], untilMs = actions.at(-1)?.atMs ?? 0): Promise<void> {
+  async begin(
+    seed: number,
+    actions: readonly SimulationUserAction[],
+    untilMs = actions.at(-1)?.atMs ?? 0,
+  ): Promise<void> {
     this.seed = seed;
     await this.#ask(async () => {
       const { chapter } = this.#options;

@@ -2,14 +2,14 @@
  * The recorded frames of a run, and the position of the figure in them. Before the last frame it replays the recording;
  * only at the end does the run continue.
  */
-import type { SimulationFrame, SimulationResponse, UserAction } from "../../../engine/index.ts";
+import type { SimulationFrame, SimulationResponse, SimulationUserAction } from "../../../engine/index.ts";
 
 /** The oldest moments are dropped beyond this many. */
 const framesKeptMax = 4000;
 
 export class SimulationRecording {
   frames: readonly SimulationFrame[] = [];
-  actions: readonly UserAction[] = [];
+  actions: readonly SimulationUserAction[] = [];
   /** The virtual time that is shown, between the first frame and `endMs`. */
   nowMs = 0;
   endMs = 0;
@@ -43,7 +43,7 @@ export class SimulationRecording {
   }
 
   /** The user's actions up to the shown frame. */
-  get actionsSoFar(): readonly UserAction[] {
+  get actionsSoFar(): readonly SimulationUserAction[] {
     return this.actions.slice(0, this.frame?.actions ?? 0);
   }
 

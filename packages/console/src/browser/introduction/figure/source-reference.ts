@@ -2,7 +2,7 @@
 import type { SimulationFrame } from "../../../engine/index.ts";
 import { createElement } from "../element.ts";
 
-export class SourceReferenceView {
+export class SourceCodeReferenceView {
   readonly element = createElement("dl", { className: "ran" });
   #shown = -1;
 

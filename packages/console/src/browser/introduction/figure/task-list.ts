@@ -6,7 +6,7 @@ import type { SimulationFrame } from "../../../engine/index.ts";
 import { drawBeetle } from "../drawing/beetle.ts";
 import { createButton, createElement } from "../element.ts";
 import { QuizForm } from "./guess-form.ts";
-import type { Exercise } from "./kind.ts";
+import type { TutorialExercise } from "./kind.ts";
 
 interface Item {
   readonly details: HTMLDetailsElement;
@@ -24,7 +24,7 @@ export class ExerciseList {
   #done: SimulationFrame["done"] | undefined;
 
   /** Calls `conclude` when the user wants to read the conclusion. */
-  constructor(tasks: readonly Exercise[], conclude: () => void) {
+  constructor(tasks: readonly TutorialExercise[], conclude: () => void) {
     this.#items = new Map(tasks.map((task) => [task.name, itemOf(task, () => this.#openNext())]));
     const items = [...this.#items.values()].map(({ details }) => createElement("li", {}, details));
     const conclusion = createButton("In Kafka’s words", conclude, "button main");
@@ -63,7 +63,7 @@ export class ExerciseList {
   }
 }
 
-function itemOf({ title, text, isBreak = false, guess, controls }: Exercise, openNext: () => void): Item {
+function itemOf({ title, text, isBreak = false, guess, controls }: TutorialExercise, openNext: () => void): Item {
   const state = createElement("span", { className: "state", role: "img", ariaLabel: "Done", hidden: true }, "✓");
   const kind = isBreak ? [createElement("span", { className: "kind" }, "Break it")] : [];
   const summary = createElement(

@@ -25,7 +25,7 @@ export interface Assignor {
 }
 
 /** Static members are sorted by their instance id, so they keep their place when their member id changes. */
-export function sortMembers(members: readonly AssignorMember[]): AssignorMember[] {
+export function sortAssignorMembers(members: readonly AssignorMember[]): AssignorMember[] {
   const key = ({ instanceId, id }: AssignorMember): string => instanceId ?? id;
   return members.toSorted((a, b) => {
     if ((a.instanceId === null) !== (b.instanceId === null)) return a.instanceId === null ? 1 : -1;

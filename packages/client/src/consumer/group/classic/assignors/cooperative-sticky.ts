@@ -2,14 +2,20 @@
  * Shares the partitions as evenly as possible, and lets every member keep as many as it can. A partition that moves to
  * another member is not assigned in this round: its owner gives it up first and joins again.
  */
-import { partitionName, type TopicPartition } from "../../../../offsets/topic-partition.ts";
-import { type Assignor, type AssignorMember, emptyAssignment, sortMembers, subscribersByTopic } from "./assignor.ts";
+import { formatTopicPartition, type TopicPartition } from "../../../../offsets/topic-partition.ts";
+import {
+  type Assignor,
+  type AssignorMember,
+  emptyAssignment,
+  sortAssignorMembers,
+  subscribersByTopic,
+} from "./assignor.ts";
 
 export const cooperativeStickyAssignor: Assignor = {
   name: "cooperative-sticky",
   isCooperative: true,
   assign(members, partitionCounts) {
-    const sorted = sortMembers(members);
+    const sorted = sortAssignorMembers(members);
     const owners = ownersOf(sorted, partitionCounts);
     const balance = new Balance(sorted, partitionCounts, owners);
     const assignment = emptyAssignment(members);
@@ -34,7 +40,7 @@ function ownersOf(
     const requested = new Set(topics);
     for (const partition of owned) {
       const exists = partition.partition < (partitionCounts.get(partition.topic) ?? 0);
-      const key = partitionName(partition);
+      const key = formatTopicPartition(partition);
       const other = claims.get(key);
       if (!exists || !requested.has(partition.topic) || (other?.generation ?? -2) > generation) continue;
       claims.set(key, { id: other?.generation === generation ? "" : id, generation });
@@ -65,7 +71,7 @@ class Balance {
       if (!this.#readers.has(topic)) continue;
       for (let index = 0; index < count; index++) {
         const partition = { topic, partition: index };
-        const owner = byId.get(owners.get(partitionName(partition)) ?? "");
+        const owner = byId.get(owners.get(formatTopicPartition(partition)) ?? "");
         if (owner === undefined) free.push(partition);
         else this.#put(partition, owner);
       }
@@ -92,7 +98,7 @@ class Balance {
   }
 
   #put(partition: TopicPartition, member: AssignorMember): void {
-    this.#placements.set(partitionName(partition), { partition, member });
+    this.#placements.set(formatTopicPartition(partition), { partition, member });
     this.#add(member, 1);
   }
 

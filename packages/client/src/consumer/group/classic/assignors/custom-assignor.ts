@@ -1,7 +1,7 @@
 /** An assignor of the application. Its results are validated here, before the group gets them. */
 import { messageOf } from "@samsa/env";
 import { KafkaError } from "../../../../kafka-error.ts";
-import { partitionName, type TopicPartition } from "../../../../offsets/topic-partition.ts";
+import { formatTopicPartition, type TopicPartition } from "../../../../offsets/topic-partition.ts";
 
 export interface CustomAssignorMember {
   readonly memberId: string;
@@ -54,7 +54,7 @@ export function runCustomAssignor(assignor: CustomAssignor, group: CustomAssigno
       if (!memberIds.has(memberId)) throw new Error(`${memberId} is not a member of the group`);
       if (ArrayBuffer.isView(partitions)) continue;
       for (const each of partitions) {
-        const name = partitionName(each);
+        const name = formatTopicPartition(each);
         const count = group.partitionCounts.get(each.topic) ?? 0;
         if (!Number.isInteger(each.partition) || each.partition < 0 || each.partition >= count)
           throw new Error(`${name} is not a partition of the subscribed topics`);

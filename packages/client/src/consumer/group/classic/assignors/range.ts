@@ -2,14 +2,14 @@
  * Assigns each topic by itself. Each member gets neighbouring partitions, and the first members get one more when the
  * number does not divide evenly.
  */
-import { type Assignor, emptyAssignment, sortMembers, subscribersByTopic } from "./assignor.ts";
+import { type Assignor, emptyAssignment, sortAssignorMembers, subscribersByTopic } from "./assignor.ts";
 
 export const rangeAssignor: Assignor = {
   name: "range",
   isCooperative: false,
   assign(members, partitionCounts) {
     const assignment = emptyAssignment(members);
-    const readersOf = subscribersByTopic(sortMembers(members));
+    const readersOf = subscribersByTopic(sortAssignorMembers(members));
     for (const [topic, count] of partitionCounts) {
       const readers = readersOf.get(topic) ?? [];
       const share = Math.floor(count / readers.length);

@@ -1,12 +1,18 @@
 /** Gives all partitions to the members in turn, topic by topic. */
-import { type Assignor, type AssignorMember, emptyAssignment, sortMembers, subscribersByTopic } from "./assignor.ts";
+import {
+  type Assignor,
+  type AssignorMember,
+  emptyAssignment,
+  sortAssignorMembers,
+  subscribersByTopic,
+} from "./assignor.ts";
 
 export const roundRobinAssignor: Assignor = {
   name: "roundrobin",
   isCooperative: false,
   assign(members, partitionCounts) {
     const assignment = emptyAssignment(members);
-    const sorted = sortMembers(members);
+    const sorted = sortAssignorMembers(members);
     const readersOf = subscribersByTopic(sorted);
     let turn = 0;
     for (const [topic, count] of [...partitionCounts].toSorted(([a], [b]) => (a < b ? -1 : 1))) {

@@ -4,7 +4,7 @@ import { useMemo, useState } from "react";
 import { type ApiResult, callApi } from "../../api.ts";
 import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { FilterInput } from "../../parts/find.tsx";
-import { createWordFilter, sortRows, useListView } from "../../parts/list-view.ts";
+import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { LoadingNotice } from "../../parts/notices.tsx";
 import {
@@ -22,7 +22,7 @@ const noRules: readonly Acl[] = [];
 
 /** `data` is null without an authorizer, and undefined until it is read. */
 export function AclsSection({ rules: data }: { readonly rules: ApiResult<"listRules"> | undefined }) {
-  const view = useListView(byUser, []);
+  const view = useListFilterAndSort(byUser, []);
   const mayChange = useCanModifyCluster();
   const [removed, setRemoved] = useState<Acl>();
   const rules = data ?? noRules;

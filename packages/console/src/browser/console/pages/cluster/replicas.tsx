@@ -10,7 +10,7 @@ import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { useRowDetails } from "../../parts/details.ts";
 import { FilterInput } from "../../parts/find.tsx";
-import { createWordFilter, useListView } from "../../parts/list-view.ts";
+import { createWordFilter, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { type ReplicaPlacement, replicaStateLabels, replicasOnBroker, sortUnhealthyFirst } from "./placement.ts";
@@ -35,7 +35,7 @@ export function ReplicasSection({ brokers }: { readonly brokers: readonly Broker
     queryFn: () => callApi("listTopics", {}),
     refetchInterval: refreshMs,
   });
-  const view = useListView(defaultSort, []);
+  const view = useListFilterAndSort(defaultSort, []);
   const { details, onShown } = useRowDetails(describe);
   const [search, changeSearch] = useSearchParams();
   const from = Math.max(0, Math.min(brokers.length - 1, Number(search.get("from")) || 0));

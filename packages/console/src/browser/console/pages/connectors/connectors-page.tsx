@@ -6,7 +6,7 @@ import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { FilterInput } from "../../parts/find.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
-import { createWordFilter, sortRows, useListView } from "../../parts/list-view.ts";
+import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
 import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
@@ -50,7 +50,7 @@ export function ConnectorsPage() {
 
 function Connectors() {
   const { data, error, refetch } = useConnectors();
-  const view = useListView(byState, ["records", "behind"]);
+  const view = useListFilterAndSort(byState, ["records", "behind"]);
   const mayChange = useCanModifyCluster();
   const [change, setChange] = useState<Change>();
   const connectors = data ?? noConnectors;

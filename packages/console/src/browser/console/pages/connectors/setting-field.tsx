@@ -1,7 +1,7 @@
 /** The field for a setting of a connector, with its description and its mistakes. */
 import { useId, useState } from "react";
 import type { ApiResult } from "../../api.ts";
-import { ExactTextArea } from "../../parts/exact-text-area.tsx";
+import { LineEndPreservingTextArea } from "../../parts/exact-text-area.tsx";
 
 export type ConnectorSetting = ApiResult<"checkConnector">["settings"][number];
 
@@ -39,7 +39,7 @@ export function SettingField({ setting, value, isMultiline, isKept, mistakes, ch
         {isRequired && <span className="quiet"> required</span>}
       </label>
       {isMultiline ? (
-        <ExactTextArea {...shared} change={change} />
+        <LineEndPreservingTextArea {...shared} change={change} />
       ) : hasList ? (
         <select {...field}>
           <option value="">{setting.value === "" ? "" : `default: ${setting.value}`}</option>

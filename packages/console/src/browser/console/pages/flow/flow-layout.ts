@@ -9,7 +9,7 @@ interface Point {
   readonly y: number;
 }
 
-export interface FlowLayout {
+export interface DataFlowLayout {
   readonly isVertical: boolean;
   readonly width: number;
   readonly height: number;
@@ -21,11 +21,11 @@ export interface FlowLayout {
 
 export const flowEdgeKey = (from: string, to: string): string => JSON.stringify([from, to]);
 
-export function layoutFlow(
+export function layOutDataFlow(
   ids: readonly string[],
   edges: readonly (readonly [from: string, to: string])[],
   isVertical: boolean,
-): FlowLayout {
+): DataFlowLayout {
   const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>();
   graph.setGraph({
     rankdir: isVertical ? "TB" : "LR",

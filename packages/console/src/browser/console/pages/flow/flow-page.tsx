@@ -9,7 +9,7 @@ import { PageHeading } from "../../parts/heading.tsx";
 import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { useSlashShortcut } from "../../parts/use-slash.ts";
-import { FlowDiagram } from "./flow-picture.tsx";
+import { DataFlowDiagram } from "./flow-picture.tsx";
 import "./flow.css";
 
 type Flow = ApiResult<"readDataFlow">;
@@ -18,7 +18,7 @@ const refreshMs = 2000;
 /** The picture marks the others. */
 const problemsMax = 5;
 
-export function FlowPage() {
+export function DataFlowPage() {
   const [search, change] = useSearchParams();
   const [find, focus] = [search.get("find") ?? "", search.get("focus")];
   const { data, error } = useQuery({
@@ -76,7 +76,7 @@ export function FlowPage() {
         {data !== undefined && data.total > 0 && (
           <>
             <Problems flow={data} />
-            <FlowDiagram nodes={data.nodes} edges={data.edges} matches={data.matches} />
+            <DataFlowDiagram nodes={data.nodes} edges={data.edges} matches={data.matches} />
           </>
         )}
       </div>

@@ -1,10 +1,10 @@
 /** The data flow as a picture: a link for each node, above arrows with their rates and lags. */
 import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from "react";
 import { Link } from "wouter";
-import type { FlowEdge, FlowGraph, FlowNode } from "../../../../server/data-flow/flow-graph.ts";
+import type { DataFlowEdge, DataFlowGraph, DataFlowNode } from "../../../../server/data-flow/flow-graph.ts";
 import { formatCount } from "../../../look/format.ts";
 import { flowNodeKinds, flowNodePath, ProblemBadge } from "../../parts/flow-nodes.tsx";
-import { flowEdgeKey, flowNodeSize, layoutFlow } from "./flow-layout.ts";
+import { flowEdgeKey, flowNodeSize, layOutDataFlow } from "./flow-layout.ts";
 
 /** A picture that is wider than this allows scrolls, because smaller texts are not legible. */
 const zoomMin = 0.75;
@@ -15,24 +15,25 @@ function onResize(listener: () => void): () => void {
   return () => narrow.removeEventListener("change", listener);
 }
 
-interface FlowPictureProps extends FlowGraph {
+interface FlowPictureProps extends DataFlowGraph {
   /** The ids of the nodes that were searched. */
   readonly matches: readonly string[];
 }
 
-export function FlowDiagram({ nodes, edges, matches }: FlowPictureProps) {
+export function DataFlowDiagram({ nodes, edges, matches }: FlowPictureProps) {
   const isNarrow = useSyncExternalStore(onResize, () => narrow.matches);
   // Nothing moves when only the numbers or the states change.
   const shape = JSON.stringify([nodes.map(({ id }) => id).sort(), edges.map(({ from, to }) => [from, to]).sort()]);
   const layout = useMemo(() => {
     const graph = JSON.parse(shape) as [string[], [string, string][]];
-    const horizontal = layoutFlow(...graph, false);
+    const horizontal = layOutDataFlow(...graph, false);
     // On a phone a chain runs downwards. Many short ones side by side would be wider that way.
-    const vertical = isNarrow ? layoutFlow(...graph, true) : horizontal;
+    const vertical = isNarrow ? layOutDataFlow(...graph, true) : horizontal;
     return vertical.width < horizontal.width ? vertical : horizontal;
   }, [shape, isNarrow]);
   const byId = new Map(nodes.map((node) => [node.id, node]));
-  const isFailed = ({ from, to }: FlowEdge) => [from, to].some((id) => byId.get(id)?.problem?.severity === "failure");
+  const isFailed = ({ from, to }: DataFlowEdge) =>
+    [from, to].some((id) => byId.get(id)?.problem?.severity === "failure");
   const [along, across] = layout.isVertical ? (["y", "x"] as const) : (["x", "y"] as const);
   // The Tab key follows the flow.
   const placed = nodes
@@ -105,7 +106,7 @@ function formatRate(perSecond: number): string {
 }
 
 /** The whole name, the problem and the arrows in words, also for screen readers. */
-function describe(node: FlowNode, edges: readonly FlowEdge[], byId: ReadonlyMap<string, FlowNode>): string {
+function describe(node: DataFlowNode, edges: readonly DataFlowEdge[], byId: ReadonlyMap<string, DataFlowNode>): string {
   const arrows = edges
     .filter(({ from }) => from === node.id)
     .map(({ to, recordsPerSecond, lag }) => {

@@ -13,7 +13,7 @@ interface AllLags {
 
 const none: AllLags = { lags: new Map(), isWhole: false };
 
-export function useAllLags(groups: readonly { readonly name: string }[]): AllLags {
+export function useAllGroupLags(groups: readonly { readonly name: string }[]): AllLags {
   const [all, setAll] = useState(none);
   useEffect(() => {
     const ending = new AbortController();

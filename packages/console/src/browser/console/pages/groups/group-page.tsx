@@ -5,7 +5,7 @@ import { formatCount, formatDuration } from "../../../look/format.ts";
 import { useFeed } from "../../live.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
-import { sortRows, useListView } from "../../parts/list-view.ts";
+import { sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
@@ -94,7 +94,7 @@ function Actions({ name, state }: { readonly name: string; readonly state: Group
 function Progress({ name, state }: { readonly name: string; readonly state: GroupProgress }) {
   const { partitions, outlook, rates } = state;
   const isShared = state.group?.type === "share";
-  const view = useListView(worstFirst, ["lag", "waiting"]);
+  const view = useListFilterAndSort(worstFirst, ["lag", "waiting"]);
   const rows = useMemo(() => {
     const values = {
       name: ({ topic, partition }: Partition) => `${topic} ${String(partition).padStart(9, "0")}`,

@@ -7,12 +7,12 @@ import { type ApiResult, callApi } from "../../api.ts";
 import { useRowDetails } from "../../parts/details.ts";
 import { FilterInput } from "../../parts/find.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
-import { createWordFilter, sortRows, useListView } from "../../parts/list-view.ts";
+import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { GroupStateBadge, groupPagePath } from "./format-group.tsx";
 import "./groups.css";
-import { useAllLags } from "./all-lags.ts";
+import { useAllGroupLags } from "./all-lags.ts";
 
 type Listed = ApiResult<"listGroups">["groups"][number];
 type Measured = ApiResult<"measureGroups">[number];
@@ -27,10 +27,10 @@ export function GroupsPage() {
     queryFn: () => callApi("listGroups", {}),
     refetchInterval: refreshMs,
   });
-  const view = useListView(byName, ["lag"]);
+  const view = useListFilterAndSort(byName, ["lag"]);
   const { details: measured, onShown } = useRowDetails(measure);
   const groups = data?.groups ?? noGroups;
-  const { lags, isWhole } = useAllLags(view.sort.by === "lag" ? groups : noGroups);
+  const { lags, isWhole } = useAllGroupLags(view.sort.by === "lag" ? groups : noGroups);
   const found = useMemo(() => {
     const matches = createWordFilter(view.find);
     return groups.filter(({ name, state, type }) => matches(`${name} ${state} ${type}`));

@@ -8,7 +8,7 @@ import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
-import { activateOnce } from "../../parts/activate-once.ts";
+import { singleClickButtonProps } from "../../parts/activate-once.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
@@ -265,7 +265,7 @@ function Execute({ name, group, resetRequest, planned, isReady, done }: ExecuteP
         type="button"
         className="button main"
         disabled={!isReady || members > 0}
-        {...activateOnce(() => void execute())}
+        {...singleClickButtonProps(() => void execute())}
       >
         Reset {planned.length === 1 ? "1 partition" : `${formatCount(planned.length)} partitions`}
       </button>

@@ -8,7 +8,7 @@ import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { useRowDetails } from "../../parts/details.ts";
 import { FilterInput } from "../../parts/find.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
-import { createWordFilter, useListView } from "../../parts/list-view.ts";
+import { createWordFilter, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { RequireRegistry, schemaTypeLabels, subjectPagePath } from "./registry-parts.tsx";
@@ -48,7 +48,7 @@ function Subjects() {
     queryFn: () => callApi("listSubjects", {}),
     refetchInterval: refreshMs,
   });
-  const view = useListView(byName, []);
+  const view = useListFilterAndSort(byName, []);
   const { details, onShown } = useRowDetails(summarize);
   const rows = useMemo(
     () =>

@@ -5,7 +5,7 @@ import type { SqlCompletionNames } from "../../../../server/sql-server.ts";
 import { callApi } from "../../api.ts";
 import { CodeEditor } from "../../editor/editor.tsx";
 import { findPositionInErrorMessage } from "../../editor/text-position.ts";
-import { activateOnce } from "../../parts/activate-once.ts";
+import { singleClickButtonProps } from "../../parts/activate-once.ts";
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
@@ -97,7 +97,12 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
         submit={run}
       />
       <div className="actions">
-        <button type="button" className="button main" aria-keyshortcuts="Control+Enter" {...activateOnce(run)}>
+        <button
+          type="button"
+          className="button main"
+          aria-keyshortcuts="Control+Enter"
+          {...singleClickButtonProps(run)}
+        >
           Run
         </button>
         <button type="button" className="button" disabled={!isRunning} onClick={stop}>

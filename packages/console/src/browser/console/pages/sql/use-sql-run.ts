@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from "react";
 import type { SqlRunState } from "../../../../server/live/run-sql.ts";
 import type { FeedInput } from "../../api.ts";
-import { type FeedSubscription, subscribeToJob } from "../../live.ts";
+import { type FeedSubscription, subscribeToJobFeed } from "../../live.ts";
 
 const started: SqlRunState = {
   ...{ texts: [], warnings: [], columns: null, isPush: false, rows: [], rowCount: 0, keptCount: 0 },
@@ -33,7 +33,7 @@ export function useSqlExecution(): SqlRun {
         return fail({ message: "The console runs at most 1 MB of statements at once. Use samsa sql --file for more." });
       const take = (state: SqlRunState): void =>
         setResult((before) => ({ ...state, rows: [...(before?.rows ?? []), ...state.rows].slice(-state.keptCount) }));
-      job.current = subscribeToJob("runSql", input, take, ({ code, message }) =>
+      job.current = subscribeToJobFeed("runSql", input, take, ({ code, message }) =>
         fail({ message: code === "NO_SERVER" ? "The connection to the console's server was lost." : message }),
       );
     },

@@ -1,7 +1,7 @@
 /** What DuckDB, pandas and Spark need to read a table. */
 import { shellQuote } from "../../parts/shell-quote.ts";
 
-export interface TableLocation {
+export interface IcebergTableLocation {
   /** The URL of the catalog. */
   readonly address: string;
   readonly table: string;
@@ -18,7 +18,7 @@ export interface QuerySnippet {
 const password = "PASSWORD";
 const rowsMax = 10;
 
-export function buildQuerySnippets(place: TableLocation): readonly QuerySnippet[] {
+export function buildQuerySnippets(place: IcebergTableLocation): readonly QuerySnippet[] {
   return [
     { engine: "DuckDB", text: forDuckdb(place) },
     { engine: "pandas", text: forPandas(place) },
@@ -26,7 +26,7 @@ export function buildQuerySnippets(place: TableLocation): readonly QuerySnippet[
   ];
 }
 
-function forDuckdb({ address, table, userName }: TableLocation): string {
+function forDuckdb({ address, table, userName }: IcebergTableLocation): string {
   const access =
     userName === null
       ? "AUTHORIZATION_TYPE 'none'"
@@ -40,14 +40,14 @@ function sqlText(text: string): string {
 }
 
 /** JSON is valid as a text in Python. */
-function forPandas({ address, table, userName }: TableLocation): string {
+function forPandas({ address, table, userName }: IcebergTableLocation): string {
   const credential = userName === null ? "" : `, credential=${JSON.stringify(`${userName}:${password}`)}`;
   return `from pyiceberg.catalog import load_catalog
 catalog = load_catalog("samsa", type="rest", uri="${address}"${credential})
 catalog.load_table(("kafka", "${table}")).scan(limit=${rowsMax}).to_pandas()`;
 }
 
-function forSpark({ address, table, userName }: TableLocation): string {
+function forSpark({ address, table, userName }: IcebergTableLocation): string {
   const settings = {
     "": "org.apache.iceberg.spark.SparkCatalog",
     ".type": "rest",

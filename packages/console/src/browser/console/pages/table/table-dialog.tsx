@@ -22,7 +22,7 @@ interface TableDialogProps {
   readonly close: () => void;
 }
 
-export function TableDialog({ topic, table, address, error, close }: TableDialogProps) {
+export function IcebergTableDialog({ topic, table, address, error, close }: TableDialogProps) {
   return (
     <Dialog title={`The table ${table?.name ?? topic}`} close={close}>
       {error !== null && <ErrorNotice error={error} />}

@@ -8,7 +8,7 @@ import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dia
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { FilterInput } from "../../parts/find.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
-import { createWordFilter, sortRows, useListView } from "../../parts/list-view.ts";
+import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
@@ -88,7 +88,7 @@ const columns: readonly TableColumn<Table>[] = [
 
 function TableList({ tables }: { readonly tables: readonly Table[] }) {
   const hasLogin = useConsoleInfo().data?.userName != null;
-  const view = useListView(byState, ["rows", "lag", "bytes"]);
+  const view = useListFilterAndSort(byState, ["rows", "lag", "bytes"]);
   const { by, isDown } = view.sort;
   const rows = useMemo(() => {
     const matches = createWordFilter(view.find);

@@ -6,7 +6,7 @@ import { type ApiResult, callApi } from "../../api.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { CreateTableDialog } from "./make-table.tsx";
-import { TableDialog } from "./table-dialog.tsx";
+import { IcebergTableDialog } from "./table-dialog.tsx";
 
 const refreshMs = 5000;
 /** While the table is not ready. */
@@ -34,7 +34,7 @@ export function TopicIcebergTable({ topic }: { readonly topic: string }) {
         {isTable ? `Table: ${error === null ? formatState(data?.table) : "problem"}` : "Make it a table …"}
       </button>
       {isOpen && isTable && (
-        <TableDialog topic={topic} table={data?.table ?? null} address={address} error={error} close={close} />
+        <IcebergTableDialog topic={topic} table={data?.table ?? null} address={address} error={error} close={close} />
       )}
       {isOpen && !isTable && (
         <CreateTableDialog

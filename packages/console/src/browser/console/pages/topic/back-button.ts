@@ -2,13 +2,13 @@
  * The browser's back button closes a record and ends a search. Each of them begins a new entry of the history, whose
  * state names it. Closing it on the page goes back too, so no entry is left over.
  */
-import type { HistoryEntry } from "../../parts/search-params.ts";
+import type { BrowserHistoryUpdate } from "../../parts/search-params.ts";
 import type { TopicUrlParams } from "./address.ts";
 
 const steps = ["record", "find"] as const;
 
 /** The entry for a change of the address. */
-export function historyEntryFor(parts: TopicUrlParams): HistoryEntry {
+export function planBrowserHistoryUpdate(parts: TopicUrlParams): BrowserHistoryUpdate {
   const current = new URLSearchParams(location.search);
   const opened = steps.find((step) => parts[step] && !current.has(step));
   if (opened !== undefined) return { isNew: true, state: opened };

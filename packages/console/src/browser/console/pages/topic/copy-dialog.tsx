@@ -3,7 +3,7 @@ import { type FormEvent, useEffect, useRef, useState } from "react";
 import { Link } from "wouter";
 import type { RecordCopyProgress } from "../../../../server/live/copy-records.ts";
 import { formatCount } from "../../../look/format.ts";
-import { subscribeToJob } from "../../live.ts";
+import { subscribeToJobFeed } from "../../live.ts";
 import { Dialog } from "../../parts/dialog.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { TopicNameInput } from "./topic-field.tsx";
@@ -85,19 +85,19 @@ function formatState({ written, searched, total }: RecordCopyProgress, isRunning
   return searched < total ? `Cancelled: ${words}` : words;
 }
 
-type CopyInput = Parameters<typeof subscribeToJob<"copyRecords">>[1];
+type CopyInput = Parameters<typeof subscribeToJobFeed<"copyRecords">>[1];
 
 /** Closing the dialog ends the copy. */
 function useCopy() {
   const [state, setState] = useState<RecordCopyProgress>();
   const [error, setError] = useState<Error>();
-  const work = useRef<ReturnType<typeof subscribeToJob>>(undefined);
+  const work = useRef<ReturnType<typeof subscribeToJobFeed>>(undefined);
   useEffect(() => () => work.current?.close(), []);
   const start = (input: CopyInput): void => {
     work.current?.close();
     setError(undefined);
     setState({ written: 0, searched: 0, total: 0, isDone: false });
-    work.current = subscribeToJob("copyRecords", input, setState, setError);
+    work.current = subscribeToJobFeed("copyRecords", input, setState, setError);
   };
   const isRunning = state !== undefined && !state.isDone && error === undefined;
   return { state, error, start, isRunning, stop: () => work.current?.stop() };

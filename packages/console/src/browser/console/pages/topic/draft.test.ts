@@ -6,9 +6,9 @@ import {
   bytesToDraftPart,
   changeDraftPartKind,
   draftPartToInput,
-  editableJsonOf,
   emptyRecordDraft,
   encodeDraftPart,
+  findEditableRecordJson,
   type RecordDraft,
 } from "./draft.ts";
 
@@ -56,10 +56,10 @@ test("the produce form loads a value with a schema as JSON, unless it is truncat
     size: 6,
     bySchema: { text, schema: "orders-value version 1" },
   });
-  assert.deepEqual(editableJsonOf(shown('{"id":7}'), []), '{"id":7}');
-  assert.equal(editableJsonOf(shown('{"id":7'), []), undefined);
-  assert.equal(editableJsonOf(shown('{"id":7}'), [{ name: "__value_schema_id", value: null }]), undefined);
-  assert.equal(editableJsonOf({ base64: "YQ==", size: 1 }, []), undefined);
+  assert.deepEqual(findEditableRecordJson(shown('{"id":7}'), []), '{"id":7}');
+  assert.equal(findEditableRecordJson(shown('{"id":7'), []), undefined);
+  assert.equal(findEditableRecordJson(shown('{"id":7}'), [{ name: "__value_schema_id", value: null }]), undefined);
+  assert.equal(findEditableRecordJson({ base64: "YQ==", size: 1 }, []), undefined);
 });
 
 test("in the produce form, a key with a schema keeps its bytes after its format is changed and changed back", () => {

@@ -5,7 +5,7 @@ import type { ApiInput } from "../../api.ts";
 import { findJsonError, type JsonSyntaxError } from "./json-error.ts";
 import { decodeUtf8, guessDisplayFormat } from "./value-kinds.ts";
 
-export interface RecordDraftPart {
+export interface DraftKeyOrValue {
   /** Null is a missing value, unlike an empty text. With a schema, the text is JSON. */
   readonly kind: "text" | "hex" | "null" | "schema";
   readonly text: string;
@@ -16,9 +16,9 @@ export interface RecordDraftPart {
 export interface RecordDraft {
   /** Undefined if the key determines the partition, as in Kafka's producers. */
   readonly partition: number | undefined;
-  readonly key: RecordDraftPart;
-  readonly value: RecordDraftPart;
-  readonly headers: readonly { readonly name: string; readonly value: RecordDraftPart }[];
+  readonly key: DraftKeyOrValue;
+  readonly value: DraftKeyOrValue;
+  readonly headers: readonly { readonly name: string; readonly value: DraftKeyOrValue }[];
 }
 
 export const emptyRecordDraft: RecordDraft = {
@@ -29,7 +29,7 @@ export const emptyRecordDraft: RecordDraft = {
 };
 
 /** Converts a part of an existing record. `bytes` must be complete. `json` is what its schema makes of them. */
-export function bytesToDraftPart(bytes: Uint8Array | null, json?: string): RecordDraftPart {
+export function bytesToDraftPart(bytes: Uint8Array | null, json?: string): DraftKeyOrValue {
   if (bytes === null) return { kind: "null", text: "" };
   const shown = json === undefined ? textOrHex(bytes) : ({ kind: "schema", text: json } as const);
   return { ...shown, original: { ...shown, bytes } };
@@ -46,14 +46,14 @@ function hexOf(bytes: Uint8Array): string {
 }
 
 /** Returns undefined if the record names the schema in a header, or if the text is cut. */
-export function editableJsonOf(bytes: BytesPreview | null, headers: readonly HeaderDto[]): string | undefined {
+export function findEditableRecordJson(bytes: BytesPreview | null, headers: readonly HeaderDto[]): string | undefined {
   const text = bytes?.bySchema?.text;
   if (text === undefined || headers.some(({ name }) => /^__(key|value)_schema_id$/.test(name))) return undefined;
   return findJsonError(text) === undefined ? text : undefined;
 }
 
 /** For an existing record, hex shows the stored bytes, and hex digits never become a text. */
-export function changeDraftPartKind(part: RecordDraftPart, kind: RecordDraftPart["kind"]): RecordDraftPart {
+export function changeDraftPartKind(part: DraftKeyOrValue, kind: DraftKeyOrValue["kind"]): DraftKeyOrValue {
   const { original } = part;
   if (original === undefined || kind === "null") return { ...part, kind };
   if (kind === "hex") return { kind, text: hexOf(original.bytes), original };
@@ -66,7 +66,7 @@ export function changeDraftPartKind(part: RecordDraftPart, kind: RecordDraftPart
  * no schema: it keeps its bytes. In another topic the server decides that.
  */
 export function draftPartToInput(
-  part: RecordDraftPart,
+  part: DraftKeyOrValue,
   isOwnTopic: boolean,
 ): ApiInput<"produceRecord">["value"] | undefined {
   const { kind, text, original } = part;
@@ -77,13 +77,13 @@ export function draftPartToInput(
 }
 
 /** Returns the mistake in a text that looks like JSON: it begins with an object or a list. */
-export function findDraftJsonError({ kind, text }: RecordDraftPart): JsonSyntaxError | undefined {
+export function findDraftJsonError({ kind, text }: DraftKeyOrValue): JsonSyntaxError | undefined {
   const looksLikeJson = kind === "text" && /^\s*(?:\{|\[\s*(?:["{[\]\d-]|true|false|null))/u.test(text);
   return looksLikeJson || kind === "schema" ? findJsonError(text) : undefined;
 }
 
 /** Encodes the part as Base64 for the server. Returns undefined if the text is not valid hex. */
-export function encodeDraftPart({ kind, text }: RecordDraftPart): string | null | undefined {
+export function encodeDraftPart({ kind, text }: DraftKeyOrValue): string | null | undefined {
   if (kind === "null") return null;
   const bytes = kind === "hex" ? bytesOfHex(text) : new TextEncoder().encode(text);
   return bytes && base64Of(bytes);

@@ -1,7 +1,7 @@
 /** Loads an existing record as a draft, with all its bytes. */
 import type { BytesPreview } from "../../../../server/records/record-value.ts";
 import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
-import { bytesToDraftPart, editableJsonOf, type RecordDraft, type RecordDraftPart } from "./draft.ts";
+import { bytesToDraftPart, type DraftKeyOrValue, findEditableRecordJson, type RecordDraft } from "./draft.ts";
 import { recordDownloadUrl } from "./record-address.ts";
 import { decodeBase64 } from "./value-kinds.ts";
 
@@ -16,8 +16,8 @@ export async function loadRecordDraft(topic: string, record: RecordDto): Promise
     throw new Error("The record has a header whose name has invalid UTF-8, so it cannot be edited here.");
   const address = recordDownloadUrl(topic, record);
   const [key, value, ...headers] = await Promise.all([
-    load(`${address}/key`, record.key, editableJsonOf(record.key, record.headers)),
-    load(`${address}/value`, record.value, editableJsonOf(record.value, record.headers)),
+    load(`${address}/key`, record.key, findEditableRecordJson(record.key, record.headers)),
+    load(`${address}/value`, record.value, findEditableRecordJson(record.value, record.headers)),
     ...record.headers.map((header, at) => load(`${address}/header/${at}`, header.value)),
   ]);
   return {
@@ -28,7 +28,7 @@ export async function loadRecordDraft(topic: string, record: RecordDto): Promise
   };
 }
 
-async function load(address: string, bytes: BytesPreview | null, json?: string): Promise<RecordDraftPart> {
+async function load(address: string, bytes: BytesPreview | null, json?: string): Promise<DraftKeyOrValue> {
   const known = bytes && decodeBase64(bytes.base64);
   if (known === null || known.length === bytes?.size) return bytesToDraftPart(known, json);
   const response = await fetch(address);

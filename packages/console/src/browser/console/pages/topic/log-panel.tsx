@@ -2,11 +2,11 @@
 import { useEffect, useMemo, useRef, useState } from "react";
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
 import { LogView } from "../../../log-view/log-view.ts";
-import type { LogViewModel } from "../../../log-view/shown-log.ts";
+import type { PartitionLogViewModel } from "../../../log-view/shown-log.ts";
 import { formatBytes, formatCount, formatDuration } from "../../../look/format.ts";
 import { TieredStorageSummary } from "./tiered-storage-summary.tsx";
 import { type OffsetsAtTimestamp, TimeAxis } from "./time-axis.tsx";
-import { assignGroupColors, toLogViewInput, visibleRecordCount } from "./to-log-view-input.ts";
+import { assignGroupColors, toLogViewModels, visibleRecordCount } from "./to-log-view-input.ts";
 
 const spans = [1_000_000, 100_000, 10_000, 1000, 100, 30] as const;
 
@@ -26,7 +26,7 @@ export function TopicLogPanel({ topic, log, readFrom }: LogPanelProps) {
   const groups = useMemo(() => assignGroupColors(log.groups.groups), [log]);
   const logs = useMemo(
     () =>
-      toLogViewInput(
+      toLogViewModels(
         log.partitions,
         groups.filter(({ groupId }) => !hidden.has(groupId)),
         moment?.offsets,
@@ -93,7 +93,7 @@ export function TopicLogPanel({ topic, log, readFrom }: LogPanelProps) {
 }
 
 interface StripsProps {
-  readonly logs: readonly LogViewModel[];
+  readonly logs: readonly PartitionLogViewModel[];
   readonly span: number | undefined;
   readonly pick: (partition: number, offset: number) => void;
   readonly point: (pointed: { readonly partition: number; readonly offset: number } | undefined) => void;

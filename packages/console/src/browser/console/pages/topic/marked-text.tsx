@@ -1,7 +1,7 @@
 /** Text from records, with invisible characters replaced by their names. */
-import type { TextPart } from "./record-text.ts";
+import type { MarkedTextSpan } from "./record-text.ts";
 
-export function TextWithControlCharacters({ parts }: { readonly parts: readonly TextPart[] }) {
+export function TextWithControlCharacters({ parts }: { readonly parts: readonly MarkedTextSpan[] }) {
   return (
     <bdi>
       {parts.map(({ text, mark }, at) =>

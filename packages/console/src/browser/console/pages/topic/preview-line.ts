@@ -1,23 +1,23 @@
 /** A one-line preview of a key or a value, for the list. */
 import type { BytesPreview } from "../../../../server/records/record-value.ts";
 import { formatJsonOnOneLine } from "./json-text.ts";
-import { decodeTextParts, markControlCharacters, type TextPart } from "./record-text.ts";
+import { decodeTextParts, type MarkedTextSpan, markControlCharacters } from "./record-text.ts";
 import { decodeBase64, decodeNumberAsText, decodeUtf8, guessDisplayFormat } from "./value-kinds.ts";
 
 /** No screen has room for a longer line. */
 const charactersMax = 400;
 const hexBytesMax = 64;
 
-const known = new WeakMap<BytesPreview, readonly TextPart[]>();
+const known = new WeakMap<BytesPreview, readonly MarkedTextSpan[]>();
 
 /** Cached for each value, since the list is redrawn often. */
-export function buildBytesPreview(bytes: BytesPreview): readonly TextPart[] {
+export function buildBytesPreview(bytes: BytesPreview): readonly MarkedTextSpan[] {
   const parts = known.get(bytes) ?? preview(bytes);
   known.set(bytes, parts);
   return parts;
 }
 
-function preview({ base64, size, bySchema }: BytesPreview): readonly TextPart[] {
+function preview({ base64, size, bySchema }: BytesPreview): readonly MarkedTextSpan[] {
   if (bySchema !== undefined)
     return markControlCharacters((formatJsonOnOneLine(bySchema.text) ?? bySchema.text).slice(0, charactersMax));
   const bytes = decodeBase64(base64);

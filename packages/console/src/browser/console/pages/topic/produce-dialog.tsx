@@ -4,18 +4,18 @@ import { Link } from "wouter";
 import { callApi } from "../../api.ts";
 import { ClusterCommandSnippet, useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
-import { ExactTextArea } from "../../parts/exact-text-area.tsx";
+import { LineEndPreservingTextArea } from "../../parts/exact-text-area.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { formatRecordLocation, type RecordLocation } from "./address.ts";
 import {
   buildProduceCommand,
   changeDraftPartKind,
+  type DraftKeyOrValue,
   draftPartToInput,
   emptyRecordDraft,
   encodeDraftPart,
   findDraftJsonError,
   type RecordDraft,
-  type RecordDraftPart,
 } from "./draft.ts";
 import { TopicNameInput } from "./topic-field.tsx";
 
@@ -161,10 +161,10 @@ function requireValidHex<Encoded>(name: string, encoded: Encoded | undefined): E
 
 interface PartFieldProps {
   readonly name: string;
-  readonly part: RecordDraftPart;
+  readonly part: DraftKeyOrValue;
   readonly rows?: number;
   readonly field?: Ref<HTMLTextAreaElement>;
-  readonly change: (part: RecordDraftPart) => void;
+  readonly change: (part: DraftKeyOrValue) => void;
 }
 
 function PartField({ name, part, rows, field, change }: PartFieldProps) {
@@ -179,7 +179,7 @@ function PartField({ name, part, rows, field, change }: PartFieldProps) {
           aria-label={`${name} is`}
           value={part.kind}
           onChange={({ currentTarget }) =>
-            change(changeDraftPartKind(part, currentTarget.value as RecordDraftPart["kind"]))
+            change(changeDraftPartKind(part, currentTarget.value as DraftKeyOrValue["kind"]))
           }
         >
           <option value="text">Text</option>
@@ -188,7 +188,7 @@ function PartField({ name, part, rows, field, change }: PartFieldProps) {
           <option value="null">Null</option>
         </select>
       </div>
-      <ExactTextArea
+      <LineEndPreservingTextArea
         ref={field}
         aria-label={name}
         {...(rows !== undefined && { rows })}
@@ -211,7 +211,7 @@ function Headers({ headers, change }: HeadersProps) {
       {headers.map(({ name, value }, at) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: headers have no other identity, and a name may come twice
         <div key={at} className="produce-line">
-          <ExactTextArea
+          <LineEndPreservingTextArea
             aria-label="Header's name"
             placeholder="Header"
             value={name}
@@ -220,7 +220,7 @@ function Headers({ headers, change }: HeadersProps) {
             onKeyDown={(event) => event.key === "Enter" && event.preventDefault()}
           />
           {value.kind === "hex" && <span className="quiet small">Hex</span>}
-          <ExactTextArea
+          <LineEndPreservingTextArea
             aria-label="Header's value"
             placeholder={value.kind === "null" ? "null" : "Value"}
             value={value.text}

@@ -15,7 +15,7 @@ import { formatCount } from "../../../look/format.ts";
 import { formatRecordLocation, type RecordLocation } from "./address.ts";
 import { formatTimeWithMillis } from "./format-time.ts";
 import { BytesPreviewLine } from "./preview.tsx";
-import type { RecordRows } from "./records-in-view.ts";
+import type { RecordListRows } from "./records-in-view.ts";
 
 const rowPixels = 30;
 /** Rows that are rendered above and below the visible ones. */
@@ -24,7 +24,7 @@ const spareRows = 10;
 const nearRows = 100;
 
 interface RecordListProps {
-  readonly rows: RecordRows;
+  readonly rows: RecordListRows;
   readonly selected: RecordLocation | undefined;
   readonly select: (record: RecordDto) => void;
   readonly open: (record: RecordDto) => void;

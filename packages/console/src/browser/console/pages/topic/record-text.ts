@@ -3,7 +3,7 @@
  * displayed by name and have no effect.
  */
 
-export interface TextPart {
+export interface MarkedTextSpan {
   readonly text: string;
   /** The name of the character or byte, if the part is not plain text: `FF`, `U+202E`, `LF`. */
   readonly mark?: "byte" | "character";
@@ -23,8 +23,8 @@ const names = new Map([
   [0x7f, "DEL"],
 ]);
 
-export function decodeTextParts(bytes: Uint8Array): TextPart[] {
-  const parts: TextPart[] = [];
+export function decodeTextParts(bytes: Uint8Array): MarkedTextSpan[] {
+  const parts: MarkedTextSpan[] = [];
   let start = 0;
   const addText = (end: number): void => {
     if (end > start) parts.push(...markControlCharacters(decoder.decode(bytes.subarray(start, end))));
@@ -43,8 +43,8 @@ export function decodeTextParts(bytes: Uint8Array): TextPart[] {
 }
 
 /** For text that is already decoded. */
-export function markControlCharacters(text: string): TextPart[] {
-  const parts: TextPart[] = [];
+export function markControlCharacters(text: string): MarkedTextSpan[] {
+  const parts: MarkedTextSpan[] = [];
   let start = 0;
   for (const { 0: character, index } of text.matchAll(special)) {
     if (index > start) parts.push({ text: text.slice(start, index) });

@@ -7,7 +7,7 @@ import {
   addNewerRecords,
   addOlderRecords,
   emptyRecordWindow,
-  type RecordWindow,
+  type LoadedRecordWindow,
   windowRecordsMax,
 } from "./record-window.ts";
 
@@ -41,11 +41,11 @@ function read(from: readonly PartitionPosition[], direction: "newer" | "older", 
   return { records, next, isAtEnd: records.length === left.length };
 }
 
-const older = (window: RecordWindow) => addOlderRecords(window, read(window.older, "older", 300));
-const newer = (window: RecordWindow) => addNewerRecords(window, read(window.newer, "newer", 300));
-const timesOf = ({ records }: RecordWindow) => records.map(({ timestamp }) => timestamp);
+const older = (window: LoadedRecordWindow) => addOlderRecords(window, read(window.older, "older", 300));
+const newer = (window: LoadedRecordWindow) => addNewerRecords(window, read(window.newer, "newer", 300));
+const timesOf = ({ records }: LoadedRecordWindow) => records.map(({ timestamp }) => timestamp);
 
-function assertWhole(window: RecordWindow): void {
+function assertWhole(window: LoadedRecordWindow): void {
   const [first = 0] = timesOf(window);
   assert.deepEqual(
     timesOf(window),

@@ -8,7 +8,7 @@ import type { PartitionPosition, RecordDto } from "../../../../server/records/to
 /** Enough to scroll back a little without loading again. */
 export const windowRecordsMax = 2000;
 
-export interface RecordWindow {
+export interface LoadedRecordWindow {
   /** In log order. */
   readonly records: readonly RecordDto[];
   /** The number of the first record, counted from the first one that was loaded. Older records have smaller numbers. */
@@ -21,11 +21,11 @@ export interface RecordWindow {
   readonly isAtEnd: boolean;
 }
 
-export function emptyRecordWindow(at: readonly PartitionPosition[]): RecordWindow {
+export function emptyRecordWindow(at: readonly PartitionPosition[]): LoadedRecordWindow {
   return { records: [], serial: 0, older: at, newer: at, isAtStart: false, isAtEnd: false };
 }
 
-export function addOlderRecords(window: RecordWindow, page: RecordPage): RecordWindow {
+export function addOlderRecords(window: LoadedRecordWindow, page: RecordPage): LoadedRecordWindow {
   const all = [...page.records, ...window.records];
   const forgotten = all.slice(windowRecordsMax);
   return {
@@ -42,7 +42,7 @@ export function addOlderRecords(window: RecordWindow, page: RecordPage): RecordW
   };
 }
 
-export function addNewerRecords(window: RecordWindow, page: RecordPage): RecordWindow {
+export function addNewerRecords(window: LoadedRecordWindow, page: RecordPage): LoadedRecordWindow {
   const all = [...window.records, ...page.records];
   const forgotten = all.slice(0, Math.max(0, all.length - windowRecordsMax));
   return {

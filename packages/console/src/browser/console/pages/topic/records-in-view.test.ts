@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { PartitionPosition, RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { type RecordListApi, RecordListModel } from "./records-in-view.ts";
-import { recordListRowsMax, rowCountBefore } from "./rows.ts";
+import { countRowsBeforePositions, recordListRowsMax } from "./rows.ts";
 
 /** A partition whose length the test sets. */
 class Log implements RecordListApi {
@@ -141,5 +141,5 @@ test("the record list reports a failed request, and continues with the next requ
 test("the record list of an empty topic has no rows", async () => {
   const view = await viewOf(new Log(7, 7));
   assert.deepEqual([view.rows().total, view.rows().isAtStart, view.rows().isAtEnd], [0, true, true]);
-  assert.equal(rowCountBefore(new Map()), 0);
+  assert.equal(countRowsBeforePositions(new Map()), 0);
 });

@@ -7,8 +7,8 @@
  */
 import type { RecordPage } from "../../../../server/operations/read-records.ts";
 import type { PartitionPosition, RecordDto } from "../../../../server/records/to-record-dto.ts";
-import { addNewerRecords, addOlderRecords, emptyRecordWindow, type RecordWindow } from "./record-window.ts";
-import { offsetCount, type PartitionOffsetRanges, rowCountBefore } from "./rows.ts";
+import { addNewerRecords, addOlderRecords, emptyRecordWindow, type LoadedRecordWindow } from "./record-window.ts";
+import { countOffsetsInRanges, countRowsBeforePositions, type PartitionOffsetRanges } from "./rows.ts";
 
 export type LogPosition =
   | "start"
@@ -26,7 +26,7 @@ export interface RecordListApi {
   ): Promise<readonly PartitionPosition[]>;
 }
 
-export interface RecordRows {
+export interface RecordListRows {
   readonly records: readonly RecordDto[];
   /** The row of the first record. */
   readonly first: number;
@@ -55,7 +55,7 @@ export class RecordListModel {
   readonly #requests: RecordListApi;
   readonly #listeners = new Set<() => void>();
   #bounds: PartitionOffsetRanges = new Map();
-  #window: RecordWindow = emptyRecordWindow([]);
+  #window: LoadedRecordWindow = emptyRecordWindow([]);
   /** The row of record number 0. */
   #shift = 0;
   #moved = 0;
@@ -65,7 +65,7 @@ export class RecordListModel {
   #error: Error | undefined;
   /** The ends at which records are being loaded. */
   #loading = new Set<"older" | "newer">();
-  #rows: RecordRows;
+  #rows: RecordListRows;
 
   constructor(requests: RecordListApi) {
     this.#requests = requests;
@@ -77,7 +77,7 @@ export class RecordListModel {
     return () => this.#listeners.delete(listener);
   };
 
-  readonly rows = (): RecordRows => this.#rows;
+  readonly rows = (): RecordListRows => this.#rows;
 
   /** Updates the start and the end of the shown partitions. */
   grow(bounds: PartitionOffsetRanges): void {
@@ -92,7 +92,7 @@ export class RecordListModel {
 
   /** Shows the records for a row that is not loaded. `positions` returns the positions after `count` records. */
   async jumpToRow(row: number, positions: (count: number) => Promise<readonly PartitionPosition[]>): Promise<void> {
-    const count = (row / Math.max(1, rowCountBefore(this.#bounds))) * offsetCount(this.#bounds);
+    const count = (row / Math.max(1, countRowsBeforePositions(this.#bounds))) * countOffsetsInRanges(this.#bounds);
     await this.#jumpBy(async () => ({ positions: await positions(count), row }));
   }
 
@@ -110,7 +110,7 @@ export class RecordListModel {
       const newer = await this.#requests.read(positions, "newer", pageRecords);
       if (jump !== this.#jumps) return;
       this.#window = addNewerRecords(addOlderRecords(emptyRecordWindow(positions), older), newer);
-      this.#shift = row ?? rowCountBefore(this.#bounds, positions);
+      this.#shift = row ?? countRowsBeforePositions(this.#bounds, positions);
       this.#putRight();
       // More records may have arrived since the end of the log was requested.
       const { serial, records } = this.#window;
@@ -173,17 +173,17 @@ export class RecordListModel {
   #putRight(): void {
     const { serial, isAtStart, older } = this.#window;
     const first = serial + this.#shift;
-    const right = isAtStart ? 0 : first < 1 ? Math.max(1, rowCountBefore(this.#bounds, older)) : first;
+    const right = isAtStart ? 0 : first < 1 ? Math.max(1, countRowsBeforePositions(this.#bounds, older)) : first;
     this.#shift += right - first;
     this.#moved += right - first;
   }
 
-  #view(): RecordRows {
+  #view(): RecordListRows {
     const { records, serial, isAtStart, isAtEnd, newer } = this.#window;
     const first = serial + this.#shift;
     const waiting = this.#waiting;
     const isNearEnd = isAtEnd || (waiting <= followedMax && !this.#isJumping);
-    const left = rowCountBefore(this.#bounds) - rowCountBefore(this.#bounds, newer);
+    const left = countRowsBeforePositions(this.#bounds) - countRowsBeforePositions(this.#bounds, newer);
     return {
       records,
       first,

@@ -11,13 +11,16 @@ export type PartitionOffsetRanges = ReadonlyMap<number, { readonly start: number
 export const recordListRowsMax = 400_000;
 
 /** The number of offsets, including the gaps from compaction and transactions. */
-export function offsetCount(bounds: PartitionOffsetRanges): number {
+export function countOffsetsInRanges(bounds: PartitionOffsetRanges): number {
   return [...bounds.values()].reduce((sum, { start, end }) => sum + Math.max(0, end - start), 0);
 }
 
 /** The number of rows before these positions; of all rows by default. */
-export function rowCountBefore(bounds: PartitionOffsetRanges, positions?: readonly PartitionPosition[]): number {
-  const all = offsetCount(bounds);
+export function countRowsBeforePositions(
+  bounds: PartitionOffsetRanges,
+  positions?: readonly PartitionPosition[],
+): number {
+  const all = countOffsetsInRanges(bounds);
   const scale = Math.min(1, recordListRowsMax / Math.max(1, all));
   if (positions === undefined) return Math.round(all * scale);
   const before = positions.reduce((sum, { partition, offset }) => {

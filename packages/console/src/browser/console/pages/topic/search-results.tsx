@@ -6,7 +6,7 @@ import { ErrorNotice } from "../../parts/notices.tsx";
 import type { RecordLocation } from "./address.ts";
 import { formatTime } from "./format-time.ts";
 import { RecordList } from "./record-list.tsx";
-import type { LogPosition, RecordRows } from "./records-in-view.ts";
+import type { LogPosition, RecordListRows } from "./records-in-view.ts";
 import type { PartitionOffsetRanges } from "./rows.ts";
 import type { RecordSearch } from "./search-query.ts";
 import { type SearchProgress, useSearch } from "./use-search.ts";
@@ -29,7 +29,7 @@ const nothing = (): void => {};
 export function SearchResults({ topic, search, at, bounds, find, ...list }: SearchResultsProps) {
   const { found, progress, error, lacksSchemas } = useSearch({ topic, search, at, bounds });
   const [target] = useState({ row: 0 });
-  const rows = useMemo<RecordRows>(
+  const rows = useMemo<RecordListRows>(
     () => ({
       records: found,
       first: 0,

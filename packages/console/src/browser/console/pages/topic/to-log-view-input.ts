@@ -1,7 +1,7 @@
 /** Converts a topic's partitions and groups to the input of the log view. */
 import type { PartitionLog, TopicLog } from "../../../../server/live/topic-log.ts";
 import type { TopicConsumerGroup } from "../../../../server/topic-log/topic-group-offsets.ts";
-import type { LogViewModel } from "../../../log-view/shown-log.ts";
+import type { PartitionLogViewModel } from "../../../log-view/shown-log.ts";
 import { formatCount } from "../../../look/format.ts";
 
 /** The number of distinguishable colours. */
@@ -18,11 +18,11 @@ export function assignGroupColors(groups: readonly TopicConsumerGroup[]): GroupW
     .map((group, at) => ({ ...group, kind: (at % kinds) + 1 }));
 }
 
-export function toLogViewInput(
+export function toLogViewModels(
   partitions: readonly PartitionLog[],
   groups: readonly GroupWithColor[],
   moment: ReadonlyMap<number, number> | undefined,
-): LogViewModel[] {
+): PartitionLogViewModel[] {
   const cursors = new Map<number, { group: GroupWithColor; offset: number; lag: number }[]>();
   for (const group of groups) {
     for (const { partition, offset, lag } of group.cursors) {

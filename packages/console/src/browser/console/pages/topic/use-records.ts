@@ -4,12 +4,12 @@ import type { OffsetsAtTime } from "../../../../server/operations/offsets-at-tim
 import { callApi } from "../../api.ts";
 import { formatLogPosition } from "./address.ts";
 import { positionsAtRecordCount } from "./history.ts";
-import { RecordListModel, type RecordRows } from "./records-in-view.ts";
+import { RecordListModel, type RecordListRows } from "./records-in-view.ts";
 import type { PartitionOffsetRanges } from "./rows.ts";
 import type { TopicUrlState } from "./use-topic-address.ts";
 
 export interface RecordListState {
-  readonly rows: RecordRows;
+  readonly rows: RecordListRows;
   /** Whether the list is scrolled to the end, where new records appear. */
   readonly isAtBottom: boolean;
   readonly setAtBottom: (isAtBottom: boolean) => void;

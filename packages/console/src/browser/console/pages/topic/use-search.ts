@@ -2,7 +2,7 @@
 import { useCallback, useEffect, useRef, useState } from "react";
 import type { PartitionPosition, RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { callApi } from "../../api.ts";
-import { subscribeToJob } from "../../live.ts";
+import { subscribeToJobFeed } from "../../live.ts";
 import type { LogPosition } from "./records-in-view.ts";
 import type { PartitionOffsetRanges } from "./rows.ts";
 import { type RecordSearch, toSearchRequest } from "./search-query.ts";
@@ -57,7 +57,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
     const begin = (from: readonly PartitionPosition[]): void => {
       if (isOver) return;
       const range = { topic, from: [...from], ...(part.until && { until: [...part.until] }) };
-      end.current = subscribeToJob(
+      end.current = subscribeToJobFeed(
         "search",
         { ...range, ...toSearchRequest(search) },
         (progress) => {

@@ -9,7 +9,7 @@ import {
   type RecordLocation,
   type TopicUrlParams,
 } from "./address.ts";
-import { goBackInHistory, historyEntryFor, matchesPreviousHistoryEntry } from "./back-button.ts";
+import { goBackInHistory, matchesPreviousHistoryEntry, planBrowserHistoryUpdate } from "./back-button.ts";
 import type { LogPosition } from "./records-in-view.ts";
 import { parseSearchUrlParams, type RecordSearch } from "./search-query.ts";
 
@@ -45,7 +45,7 @@ export function useTopicUrlState(): TopicUrlState {
           if (value) next.set(name, value);
           else next.delete(name);
         }
-      }, historyEntryFor(parts));
+      }, planBrowserHistoryUpdate(parts));
     },
     [changeAddress],
   );

@@ -9,7 +9,7 @@ import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { useRowDetails } from "../../parts/details.ts";
 import { FilterInput } from "../../parts/find.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
-import { createWordFilter, sortRows, useListView } from "../../parts/list-view.ts";
+import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
@@ -37,7 +37,7 @@ export function TopicsPage() {
     refetchInterval: refreshMs,
   });
   const [search, changeSearch] = useSearchParams();
-  const view = useListView(byName, ["size", "partitions", "health"]);
+  const view = useListFilterAndSort(byName, ["size", "partitions", "health"]);
   const { details, onShown } = useRowDetails(measure);
   const mayChange = useCanModifyCluster();
   const userName = useConsoleInfo().data?.userName ?? null;
