@@ -263,3 +263,21 @@ test("the webhook source verifies signatures and releases its port when it is re
   );
   await opened.worker.delete("signed");
 });
+
+test("the webhook source keeps a byte order mark in a text, and reads headers and the secret as UTF-8", async () => {
+  await using opened = await openTestWorker(node.bootstrapServers);
+  const port = await freePort();
+  const config = { "connector.class": "webhook", port: String(port), topic: "texts", format: "text" };
+  await opened.worker.configure("texts", { ...config, secret: "sécret", headers: "X-Utf8,X-Latin1" });
+  // `fetch` sends one byte for each character.
+  const inUtf8 = (text: string): string => Buffer.from(text).toString("latin1");
+  const headers = { authorization: inUtf8("Bearer sécret"), "x-utf8": inUtf8("Łódź"), "x-latin1": "Jörg" };
+  const post = (): Promise<Response> =>
+    fetch(`http://127.0.0.1:${port}`, { method: "POST", body: "\ufeffa", headers }).catch(post);
+  assert.equal((await post()).status, 200);
+  await using consumer = opened.kafka.consumer({ topics: "texts", from: "earliest", until: "end" });
+  const [record] = await Array.fromAsync(consumer);
+  const texts = [record?.value, record?.headers["X-Utf8"], record?.headers["X-Latin1"]].map(String);
+  assert.deepEqual(texts, ["\ufeffa", "Łódź", "Jörg"]);
+  await opened.worker.delete("texts");
+});

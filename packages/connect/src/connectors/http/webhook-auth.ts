@@ -1,5 +1,6 @@
 /** Whether a webhook's sender knows the secret. */
 import { createHash, createHmac, timingSafeEqual } from "node:crypto";
+import { isUtf8 } from "@samsa/values";
 
 /** In small letters, as Node has them. */
 export type RequestHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;
@@ -18,9 +19,15 @@ export interface WebhookAuthRules {
   nowMs(): number;
 }
 
+/** Node reads headers as Latin-1, but most senders write UTF-8. */
+export function decodeHeaderValue(value: RequestHeaders[string] = ""): string {
+  const bytes = Buffer.from(String(value), "latin1");
+  return bytes.toString(isUtf8(bytes) ? "utf8" : "latin1");
+}
+
 /** Takes the secret as it is, after `Bearer`, and as the password of HTTP Basic. */
 export function hasValidWebhookSecret(headers: RequestHeaders, { secrets, secretHeader }: WebhookAuthRules): boolean {
-  const written = String(headers[secretHeader] ?? "");
+  const written = decodeHeaderValue(headers[secretHeader]);
   const [, scheme, rest = ""] = /^(bearer|basic) +(.*)$/i.exec(written) ?? [];
   const given = scheme === undefined ? written : scheme.toLowerCase() === "basic" ? passwordIn(rest) : rest;
   // Texts of different lengths cannot be compared in constant time, and their hashes can.

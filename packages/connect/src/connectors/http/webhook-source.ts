@@ -10,12 +10,12 @@ import { messageWithCauses } from "../../connect-error.ts";
 import { type Header, type Schema, type Settings, type SourceRecord, source } from "../../connector/index.ts";
 import { withKeyFromField } from "../record-key.ts";
 import { parseFormBody } from "./form-body.ts";
-import { parseStandardWebhooksKey } from "./webhook-auth.ts";
+import { decodeHeaderValue, parseStandardWebhooksKey } from "./webhook-auth.ts";
 import { type WebhookRequest, type WebhookRules, WebhookServer } from "./webhook-server.ts";
 
 const text: Schema = { type: "string", optional: false };
 const bytes: Schema = { type: "bytes", optional: false };
-const utf8 = new TextDecoder("utf-8", { fatal: true });
+const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 const formats = ["json", "text", "bytes", "form"] as const;
 type Format = (typeof formats)[number];
@@ -165,17 +165,18 @@ function recordOf(request: WebhookRequest, { format, key, headers: names }: Reco
   const { body } = request;
   const headers = names.flatMap((name): Header[] => {
     const value = request.headers[name.toLowerCase()];
-    return value === undefined ? [] : [{ key: name, schema: text, value: String(value) }];
+    return value === undefined ? [] : [{ key: name, schema: text, value: decodeHeaderValue(value) }];
   });
   const common = { headers, onRefused: (reason: string) => request.respond(400, reason) };
   if (format === "bytes") return { ...common, value: { schema: bytes, value: body } };
   try {
     const content = utf8.decode(body);
     if (format === "text") return { ...common, value: { schema: text, value: content } };
+    const unmarked = content.replace(/^\ufeff/, "");
     const value =
       format === "form"
-        ? parseFormBody(content, request.headers["content-type"]?.toString())
-        : parseLosslessJson(content);
+        ? parseFormBody(unmarked, request.headers["content-type"]?.toString())
+        : parseLosslessJson(unmarked);
     return withKeyFromField({ ...common, value: { value } }, key);
   } catch (error) {
     const refused = `The body is not ${formatNames[format] ?? "UTF-8"}: ${messageWithCauses(error)}`;
