@@ -150,6 +150,23 @@ test("a tombstone in the MongoDB sink does not delete a document whose key has t
   await remove("pairs");
 });
 
+test("the MongoDB sink refuses half of a surrogate pair in a value, a name or a key", async () => {
+  await using producer = kafka.producer();
+  for (const [id, value] of [
+    ["1", String.raw`{"text":["cut \ud83d"]}`],
+    ["2", String.raw`{"inner":{"\ud83d":1}}`],
+    [String.raw`"\ud83d"`, "{}"],
+    [String.raw`"\ud83e"`, "{}"],
+    ["3", String.raw`{"text":"\ud83d\ude00 \ufffd"}`],
+  ])
+    await producer.send("halves", { key: `{"id":${id}}`, value });
+  await add("halves", "mongodb-sink", { url: mongo.url("halves"), topics: "halves" });
+  await statusMatches(worker, "halves", /^FAILED .*half of a surrogate pair/s);
+  await add("halves", "mongodb-sink", { url: mongo.url("halves"), topics: "halves", "errors.tolerance": "all" });
+  await eventuallyEquals(() => collection("halves", "halves").find().toArray(), [{ _id: 3, text: "😀 \ufffd" }]);
+  await remove("halves");
+});
+
 test("a MongoDB change event above 16 MiB arrives whole, and a record above its topic's size limit fails the source", async () => {
   await mongo.client.db("large").createCollection("files", { changeStreamPreAndPostImages: { enabled: true } });
   await collection("large", "files").insertOne({ _id: 1, text: "a".repeat(9_000_000) });

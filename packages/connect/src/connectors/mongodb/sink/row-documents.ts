@@ -49,6 +49,13 @@ const dateMsMax = 8.64e15;
 const keyText = (key: Row): string =>
   printJson(Array.from(key, ([name, { value }]) => (key.size > 1 ? [name, value] : value)));
 
+/** The driver would write U+FFFD, which can also give two rows one key. */
+function requireWellFormedTexts(value: unknown): void {
+  if (typeof value === "string" && !value.isWellFormed())
+    throw new Error("a text has half of a surrogate pair, which MongoDB cannot store");
+  if (Array.isArray(value) || isMap(value)) for (const item of value) requireWellFormedTexts(item);
+}
+
 export class RowToDocumentConverter {
   readonly #driver: MongoDriver;
   readonly #options: RowDocumentOptions;
@@ -64,11 +71,9 @@ export class RowToDocumentConverter {
       const { key, record } = change;
       const location = `${record.topicId || record.originalTopic}/${record.partition}/${record.offset}`;
       const idText = key === undefined ? location : keyText(key);
-      return {
-        change,
-        idText,
-        ...(change.source?.connector === "mongodb" ? this.#copied(change) : this.#ofRow(change, location)),
-      };
+      const write = change.source?.connector === "mongodb" ? this.#copied(change) : this.#ofRow(change, location);
+      requireWellFormedTexts(write.document ?? write.id);
+      return { change, idText, ...write };
     } catch (error) {
       throw new RecordRefused(change.record, messageOf(error));
     }
