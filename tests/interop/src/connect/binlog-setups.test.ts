@@ -7,7 +7,7 @@ import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import { Kafka } from "@samsa/client";
-import type { RowDataPacket } from "mysql2/promise";
+import { createConnection, type RowDataPacket } from "mysql2/promise";
 import { samsaCommand } from "../targets.ts";
 import { BinlogServer, flavor, hasGtids, mysqlVersion } from "./binlog-server.ts";
 import { type Cases, type Fields, keyed, numbersTableSql, resetBinlog, type Services, Shop } from "./binlog-shop.ts";
@@ -70,8 +70,8 @@ const mysqlColumns: Columns = [
 /** Returns the settings for a new user who has only the privileges that the manual lists. */
 async function leastPrivileged({ server }: Services, shop: Shop): Promise<Fields> {
   const user = `${shop.name}@localhost`;
-  const others = flavor === "mysql" ? ", RELOAD, REPLICATION CLIENT" : "";
-  await shop.sql.query(`CREATE USER ${user}; GRANT SELECT, REPLICATION SLAVE${others} ON *.* TO ${user}`);
+  const privileges = `SELECT, REPLICATION SLAVE, REPLICATION CLIENT${flavor === "mysql" ? ", RELOAD" : ""}`;
+  await shop.sql.query(`CREATE USER ${user}; GRANT ${privileges} ON *.* TO ${user}`);
   return { url: server.url(shop.name).replace("root", shop.name) };
 }
 
@@ -109,6 +109,71 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING .*GRANT TRIGGER ON unseen.a TO/);
     await shop.sql.query("GRANT TRIGGER ON unseen.a TO triggered@localhost; INSERT INTO unseen.a VALUES (3)");
     await shop.untilStatus(/^RUNNING A statement on unseen.a is logged without its rows/);
+  },
+
+  async "the status names a logged statement with a call if the user may not see stored functions"(services) {
+    const other = `CREATE DATABASE hiding; ${keyed("hiding.a", 1)}
+      CREATE FUNCTION hiding.\`next-id\`() RETURNS int DETERMINISTIC BEGIN UPDATE hidden.t SET id = id + 1; RETURN 2; END`;
+    const shop = await Shop.create(services, "hidden", `${keyed("t", 1)} ${other}`);
+    const settings = await leastPrivileged(services, shop);
+    await shop.sql.query(`REVOKE SELECT ON *.* FROM hidden@localhost; GRANT SELECT ON hidden.* TO hidden@localhost;
+      GRANT TRIGGER ON hiding.a TO hidden@localhost`);
+    await shop.add(settings);
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    const call = "SET binlog_format = STATEMENT; REPLACE INTO hiding.a VALUES (hiding.`next-id`())";
+    await shop.sql.query(call);
+    await shop.untilStatus(/^RUNNING Statements on hiding.a .*GRANT SELECT ON \*\.\* TO/);
+    await shop.stop();
+    await shop.sql.query(`GRANT SELECT ON *.* TO hidden@localhost; ${call}`);
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^RUNNING A statement on hiding.a is logged without its rows/);
+  },
+
+  async "the status names a logged statement whose trigger is dropped before the connector reads it"(services) {
+    const shop = await Shop.create(services, "late", `${keyed("t", 1)} CREATE DATABASE gone; ${keyed("gone.a", 1)}`);
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.stop();
+    await shop.sql.query(`CREATE TRIGGER gone.moved AFTER INSERT ON gone.a FOR EACH ROW UPDATE late.t SET id = id + 1;
+      SET binlog_format = STATEMENT; INSERT INTO gone.a VALUES (2); DROP TRIGGER gone.moved`);
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^RUNNING Statements on gone.a are logged without their rows, and DDL has followed/);
+    await shop.stop();
+    await shop.sql.query(`${keyed("gone.b", 1)} DROP TABLE gone.b`);
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^RUNNING Statements on gone.b /);
+  },
+
+  async "the status names a statement whose table name is not UTF-8"(services) {
+    const shop = await Shop.create(services, "latin", `${keyed("t", 1)} ${keyed("bücher", 1)}`);
+    await shop.add({ "table.include.list": "latin.t,latin.bücher" });
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
+    const { port } = services.server;
+    await using client = await createConnection({ host: "127.0.0.1", port, user: "root", charset: "latin1" });
+    await client.query("TRUNCATE latin.bücher");
+    await shop.sql.query("INSERT INTO t VALUES (2)");
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+    await shop.untilStatus(/^RUNNING A statement in .* has a name that is not UTF-8/);
+  },
+
+  async "the status is empty after usual DDL, and after the heartbeat statements of hosted servers"(services) {
+    const shop = await Shop.create(services, "usual", `${keyed("t", 1)} ${keyed("mysql.rds_heartbeat2", 1)}`);
+    await shop.add(await leastPrivileged(services, shop));
+    const changes = await shop.follow("t");
+    await shop.sql.query(`ALTER TABLE t ADD a int, ADD b text NULL COMMENT 'DROP a'; ALTER TABLE t ADD INDEX i (a);
+      ALTER TABLE t DROP INDEX i, ADD UNIQUE i (a); ALTER TABLE t DROP b; ALTER TABLE t ALTER a SET DEFAULT 1;
+      CREATE TABLE c (id int PRIMARY KEY, at timestamp NULL ON UPDATE CURRENT_TIMESTAMP,
+        FOREIGN KEY (id) REFERENCES t (id) ON DELETE RESTRICT ON UPDATE NO ACTION);
+      CREATE VIEW v AS SELECT * FROM t; DROP VIEW v; OPTIMIZE TABLE t; ANALYZE TABLE t; FLUSH LOGS;
+      SET binlog_format = STATEMENT; INSERT INTO mysql.rds_heartbeat2(id) VALUES (1) ON DUPLICATE KEY UPDATE id = 2;
+      SET binlog_format = ROW; INSERT INTO t (id) VALUES (2)`);
+    await eventuallyEquals(() => changes().at(-1), "c(id)2");
+    await shop.stop();
+    await shop.request("PUT", "resume");
+    await shop.sql.query("DELETE FROM t WHERE id = 2");
+    await eventuallyEquals(() => changes().at(-1), "d(id)2");
+    assert.equal(await statusOf(services.worker, shop.name), "RUNNING");
   },
 
   async "the status names a column that is dropped, and added again after a restart"(services) {
@@ -461,6 +526,21 @@ const cases: Cases = {
 };
 
 const mariadbCases: Cases = {
+  async "the status says if the user may not see the binlog's filters"(services) {
+    const shop = await Shop.create(services, "unfiltered", keyed("t", 1));
+    const [variables] = await shop.sql.query<RowDataPacket[]>("SHOW VARIABLES LIKE 'binlog_do_db'");
+    if (variables.length > 0) return services.context.skip("Every user sees them.");
+    const settings = await leastPrivileged(services, shop);
+    await shop.sql.query("REVOKE REPLICATION CLIENT ON *.* FROM unfiltered@localhost");
+    await shop.add(settings);
+    await shop.untilStatus(/^RUNNING .*GRANT REPLICATION CLIENT ON \*\.\* TO 'unfiltered'/);
+    await shop.stop();
+    await shop.sql.query("GRANT REPLICATION CLIENT ON *.* TO unfiltered@localhost; INSERT INTO t VALUES (2)");
+    await shop.request("PUT", "resume");
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1", "c(id)2"]);
+    await shop.untilStatus(/^RUNNING$/);
+  },
+
   async "the status names a database that binlog-ignore-db keeps from the binlog"(services) {
     const server = await BinlogServer.start({ "binlog-ignore-db": "unlogged" });
     services.context.after(() => server.close());

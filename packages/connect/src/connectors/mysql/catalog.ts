@@ -132,12 +132,21 @@ export async function hasTriggerPrivilege(server: MysqlDatabase, { database, tab
   return [...grants].some(([, object = ""]) => objects.includes(object.replaceAll(/[`\\]/g, "")));
 }
 
-/** In upper case. */
+export const hasGlobalPrivilege = (grants: string, privilege: string): boolean =>
+  new RegExp(String.raw`(?:ALL PRIVILEGES|${privilege}(?:,.*)?) ON \*\.\*`).test(grants);
+
+/** In upper case, and of a name such as `next-id` only the last word, as in the `calls` of a statement. */
 export async function readStoredFunctionNames(server: MysqlDatabase): Promise<ReadonlySet<string>> {
   const found = await server.query(
     "SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_TYPE = 'FUNCTION' AND ROUTINE_SCHEMA <> 'sys'",
   );
-  return new Set(found.map((row) => String(row.ROUTINE_NAME).toUpperCase()));
+  return new Set(
+    found.map((row) =>
+      String(row.ROUTINE_NAME)
+        .replace(/^.*[^\w$\u0080-\uffff]/s, "")
+        .toUpperCase(),
+    ),
+  );
 }
 
 /** Since MySQL 9.6, the server executes and logs the actions of foreign keys by default. */

@@ -4,7 +4,13 @@ import type { TopicRoutingContext } from "../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
-import { fullTableName, readCatalogColumns, readCatalogTables, unloggedDatabaseProblems } from "./catalog.ts";
+import {
+  fullTableName,
+  hasGlobalPrivilege,
+  readCatalogColumns,
+  readCatalogTables,
+  unloggedDatabaseProblems,
+} from "./catalog.ts";
 import type { MysqlDatabase } from "./database.ts";
 import { capturedTableFilter, isSnapshotEnabled, type MysqlSettings, mysqlAddressOf } from "./settings.ts";
 
@@ -76,19 +82,16 @@ async function serverErrors(server: MysqlDatabase, config: MysqlSettings): Promi
   const [replicating] = await server.query("SHOW GLOBAL STATUS LIKE 'Slaves_running'");
   if (Number(replicating?.Value) > 0 && (await server.variable("log_slave_updates")) !== "ON")
     errors.push("The server is a replica whose binlog lacks the replicated changes. Start it with log_slave_updates.");
-  if (!hasGlobal(grants, "REPLICATION (?:SLAVE|REPLICA)"))
+  if (!hasGlobalPrivilege(grants, "REPLICATION (?:SLAVE|REPLICA)"))
     errors.push(`The user may not read the binlog. GRANT REPLICATION SLAVE ON *.* TO ${await server.user()};`);
   return errors;
 }
-
-const hasGlobal = (grants: string, privilege: string): boolean =>
-  new RegExp(String.raw`(?:ALL PRIVILEGES|${privilege}(?:,.*)?) ON \*\.\*`).test(grants);
 
 async function mysqlErrors(server: MysqlDatabase, config: MysqlSettings, grants: string): Promise<readonly string[]> {
   const errors: string[] = [];
   if (isSnapshotEnabled(config) && (await lacksLock(server, config, grants)))
     errors.push(await server.missingLockMessage());
-  if (!hasGlobal(grants, "(?:REPLICATION CLIENT|SUPER)"))
+  if (!hasGlobalPrivilege(grants, "(?:REPLICATION CLIENT|SUPER)"))
     return [
       ...errors,
       `The user may not read the binlog's position. GRANT REPLICATION CLIENT ON *.* TO ${await server.user()};`,

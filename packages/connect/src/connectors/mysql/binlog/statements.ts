@@ -16,7 +16,9 @@ export interface TableAlteration {
 }
 
 export type BinlogStatement =
-  | { readonly type: "harmless" | "unknown" | "commit" | "rollback" | "xaCommit" | "xaRollback" | "grant" }
+  /** `mayRemoveCode`: it may drop or replace a view, a trigger or a stored routine. */
+  | { readonly type: "harmless"; readonly mayRemoveCode?: boolean }
+  | { readonly type: "unknown" | "commit" | "rollback" | "xaCommit" | "xaRollback" | "grant" }
   | { readonly type: "savepoint" | "rollbackTo"; readonly name: string }
   /** `isEmpty`: the table has no rows after the statement. `hasCascade`: a foreign key changes its rows. */
   | {
@@ -46,6 +48,8 @@ const harmlessVerbs = words("BEGIN RELEASE REVOKE FLUSH OPTIMIZE REPAIR INSTALL 
 const harmlessObjects = words(
   "DATABASE SCHEMA INDEX UNIQUE FULLTEXT SPATIAL VECTOR VIEW ALGORITHM SQL DEFINER TRIGGER PROCEDURE FUNCTION AGGREGATE PACKAGE EVENT USER ROLE SERVER SEQUENCE TEMPORARY INSTANCE TABLESPACE UNDO LOGFILE LIBRARY JSON",
 );
+/** The definitions of views, triggers and stored routines begin with one of these. */
+const codeObjects = words("VIEW ALGORITHM DEFINER TRIGGER PROCEDURE FUNCTION PACKAGE");
 const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED QUICK IGNORE INTO FROM");
 const partitionVerbs = words("DROP TRUNCATE EXCHANGE CONVERT");
 const alterVerbs = words("ADD ALTER DROP REORGANIZE");
@@ -61,6 +65,10 @@ export function parseBinlogStatement(sql: string, database: string): BinlogState
   const calls = sql.matchAll(/(?<![\w$\u0080-\uffff])([\w$\u0080-\uffff]+)[`"]?\s*\(/g);
   return { ...statement, calls: new Set(Array.from(calls, ([, name = ""]) => name.toUpperCase())) };
 }
+
+/** The binlog has a statement in the character set of its client, and it is decoded as UTF-8. */
+export const hasUndecodedName = (statement: BinlogStatement): boolean =>
+  !("name" in statement) && JSON.stringify(statement).includes("\ufffd");
 
 function statementOf(tokens: Tokens): BinlogStatement {
   if (tokens.hasEnded) return harmless;
@@ -103,7 +111,10 @@ function statementOf(tokens: Tokens): BinlogStatement {
   }
 }
 
-const otherObject = (tokens: Tokens): BinlogStatement => (harmlessObjects.has(tokens.word()) ? harmless : unknown);
+function otherObject(tokens: Tokens, { isNew } = { isNew: false }): BinlogStatement {
+  const word = tokens.word();
+  return harmlessObjects.has(word) ? { type: "harmless", mayRemoveCode: !isNew && codeObjects.has(word) } : unknown;
+}
 
 /** DROP or CREATE OR REPLACE of something other than a table. */
 function removal(tokens: Tokens): BinlogStatement {
@@ -114,7 +125,7 @@ function removal(tokens: Tokens): BinlogStatement {
 
 function creation(tokens: Tokens): BinlogStatement {
   const isReplacement = tokens.skip("OR", "REPLACE");
-  if (!tokens.skip("TABLE")) return isReplacement ? removal(tokens) : otherObject(tokens);
+  if (!tokens.skip("TABLE")) return isReplacement ? removal(tokens) : otherObject(tokens, { isNew: true });
   const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
   const table = tokens.table();
   let hasCascade = false;

@@ -11,7 +11,7 @@ import type {
   TransactionEvent,
 } from "../binlog/committed-transactions.ts";
 import { unknownBinlogEventError } from "../binlog/event-groups.ts";
-import type { BinlogStatement, TableAlteration, TableName } from "../binlog/statements.ts";
+import { type BinlogStatement, hasUndecodedName, type TableAlteration, type TableName } from "../binlog/statements.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
 import { areCascadesInBinlog, fullTableName, readCatalogColumns } from "../catalog.ts";
 import { hasGtidsMissingFrom } from "../gtids.ts";
@@ -225,8 +225,16 @@ export class BinlogChangeReader {
 
   async *#statement(statement: BinlogStatement, at: TransactionEvent): SourceBatches {
     const reading = this.#reading;
+    if (hasUndecodedName(statement)) {
+      this.haveTablesChanged = true;
+      this.#writes.clear();
+      return reading.status.addDifference(
+        `A statement in ${transactionOf(at)} has a name that is not UTF-8. If it has changed the rows of a table that is read, that change is missing, and its session needs SET NAMES utf8mb4. ${resetOffsetsHint}`,
+      );
+    }
     switch (statement.type) {
       case "harmless":
+        if (statement.mayRemoveCode) this.#reportUncheckedWrites(at);
         return this.#writes.clear();
       case "commit":
       case "rollback":
@@ -234,6 +242,7 @@ export class BinlogChangeReader {
       case "rollbackTo":
         return;
       case "create":
+        if (statement.isReplacement) this.#reportUncheckedWrites(at, [statement.table]);
         for (const table of this.#readAmong([statement.table])) {
           if (statement.isReplacement && this.#hasRows(fullTableName(table))) await this.#truncate(table, at);
           this.#create(fullTableName(table), statement.isEmpty);
@@ -264,6 +273,7 @@ export class BinlogChangeReader {
           .map(fullTableName)
           .join();
         for (const name of reading.tables.keys()) if (name.startsWith(prefix)) this.#reportDropped(name);
+        this.#reportUncheckedWrites(at);
         this.haveTablesChanged = true;
         return;
       }
@@ -316,6 +326,7 @@ export class BinlogChangeReader {
     at: TransactionEvent,
   ): Promise<void> {
     const replaced = new Set(this.#readAmong(targets).map(fullTableName));
+    this.#reportUncheckedWrites(at, tables);
     this.#writes.clear();
     for (const [name, table] of new Map(this.#readAmong(tables).map((each) => [fullTableName(each), each]))) {
       this.haveTablesChanged = true;
@@ -394,10 +405,20 @@ export class BinlogChangeReader {
     const name = fullTableName(effect.table);
     if (effect.type === "unknown")
       return this.#reading.status.addDifference(
-        `Statements on ${name} are logged without their rows. If its triggers change a table that is read, those changes are missing. Set binlog_format=ROW in that session, or let the connector see the triggers: GRANT TRIGGER ON ${name} TO ${await this.#reading.database.user()};`,
+        `Statements on ${name} are logged without their rows. If their triggers or functions change a table that is read, those changes are missing. Set binlog_format=ROW in that session, or let the connector see them: GRANT ${effect.privilege} TO ${await this.#reading.database.user()};`,
       );
     if (effect.type === "possible") return this.#reportPossibleLoss(`A statement on ${name}`, at);
     throw wrongFormat(`A change of ${name} is logged as a statement`, "binlog_format=ROW", at);
+  }
+
+  /** After DDL that may have removed triggers or functions. `among`: it has only removed the triggers of these tables. */
+  #reportUncheckedWrites({ event }: TransactionEvent, among?: readonly TableName[]): void {
+    const names = among && this.#stored(among).map(fullTableName);
+    const name = this.#writes.tablesCheckedSince(event.timestampMs).find((each) => names?.includes(each) ?? true);
+    if (name === undefined) return;
+    this.#reading.status.addDifference(
+      `Statements on ${name} are logged without their rows, and DDL has followed before they were checked. If a trigger, view or function that it has removed has changed a table that is read, that change is missing. Their session needs binlog_format=ROW. ${resetOffsetsHint}`,
+    );
   }
 
   #reportPossibleLoss(subject: string, at: TransactionEvent): void {

@@ -63,7 +63,7 @@ export async function* readSnapshotAndBinlog(
   for await (const batch of readRowsAndChanges(reading, start)) {
     // The first batch precedes the first list of tables.
     const hasTables = reading.tables.size > 0 || (reported === undefined && !reading.hasStoredTables);
-    const problems = hasTables ? cascadeProblems(reading) : [noTables];
+    const problems = hasTables ? cascadeProblems(reading).concat(reading.hiddenFiltersProblem ?? []) : [noTables];
     if (problems.join() !== reported) reading.status.setProblems(problems);
     reported = problems.join();
     yield* reading.status.store();
@@ -218,9 +218,7 @@ async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly Cat
   const unlogged = await unloggedDatabaseProblems(database, tables);
   for (const message of unlogged ?? []) status.addDifference(`${message} ${resetOffsetsHint}`);
   if (unlogged === undefined)
-    reading.warn(
-      `The user may not see whether binlog-do-db or binlog-ignore-db omits changes. GRANT REPLICATION CLIENT ON *.* TO ${await database.user()};`,
-    );
+    reading.hiddenFiltersProblem = `The user may not see whether binlog-do-db or binlog-ignore-db omits changes. Run this, and restart the connector: GRANT REPLICATION CLIENT ON *.* TO ${await database.user()};`;
 }
 
 function cascadeProblems({ database, cascadingTables }: MysqlSourceRun): readonly string[] {

@@ -33,6 +33,8 @@ export class MysqlSourceRun {
   readonly hasStoredTables: boolean;
   /** The tables whose rows a foreign key changes without change events. */
   readonly cascadingTables: Set<string> = new Set();
+  /** Set if the user may not see which databases the binlog omits. */
+  hiddenFiltersProblem: string | undefined;
   /** The columns that were dropped from each table, in upper case. */
   readonly droppedColumns: Map<string, readonly string[]>;
   readonly status: SourceProblemReporter;

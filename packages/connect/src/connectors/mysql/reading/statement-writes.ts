@@ -4,24 +4,33 @@
  */
 import { BoundedMap } from "@samsa/env";
 import type { TableName } from "../binlog/statements.ts";
-import { fullTableName, hasTriggerPrivilege, mayWriteOtherTables, readStoredFunctionNames } from "../catalog.ts";
+import {
+  fullTableName,
+  hasGlobalPrivilege,
+  hasTriggerPrivilege,
+  mayWriteOtherTables,
+  readStoredFunctionNames,
+} from "../catalog.ts";
 import type { MysqlSourceRun } from "./source-run.ts";
 
 /**
  * `possible`: the statement joins the table with others, or has a view, trigger or function, so it may not change it.
- * `unknown`: the user may not see the table's triggers.
+ * `unknown`: without the privilege, the user may not see the table's triggers, or stored functions.
  */
 export type StatementTableEffect =
   | { readonly type: "none" }
-  | { readonly type: "certain" | "possible" | "unknown"; readonly table: TableName };
+  | { readonly type: "certain" | "possible"; readonly table: TableName }
+  | { readonly type: "unknown"; readonly table: TableName; readonly privilege: string };
 
 const cachedMax = 10_000;
 
 export class StatementWriteDetector {
   readonly #reading: MysqlSourceRun;
   /** The effects of views and triggers, by the names of tables that are not read. */
-  readonly #indirectEffects = new BoundedMap<string, StatementTableEffect["type"]>(cachedMax);
-  #functions: ReadonlySet<string> | undefined;
+  readonly #indirectEffects = new BoundedMap<string, StatementTableEffect>(cachedMax);
+  /** The server's time at which the catalog has shown no effect of a table's statements. */
+  readonly #checkedMs = new BoundedMap<string, number>(cachedMax);
+  #functions: { readonly names: ReadonlySet<string>; readonly isComplete: boolean } | undefined;
 
   constructor(reading: MysqlSourceRun) {
     this.#reading = reading;
@@ -33,6 +42,14 @@ export class StatementWriteDetector {
     this.#functions = undefined;
   }
 
+  /**
+   * The catalog is ahead of the binlog. Returns the tables whose skipped statements were checked after the time of a
+   * DDL statement, and so without what that has removed.
+   */
+  tablesCheckedSince(timestampMs: number): string[] {
+    return [...this.#checkedMs].flatMap(([name, checkedMs]) => (checkedMs >= timestampMs ? name : []));
+  }
+
   /** `names` can include aliases, columns and temporary tables. */
   async effectOf(names: readonly TableName[], calls: ReadonlySet<string> = new Set()): Promise<StatementTableEffect> {
     const { isRead, tables, database } = this.#reading;
@@ -42,13 +59,19 @@ export class StatementWriteDetector {
       for (const other of others) if (await this.#mayExist(other)) return { type: "possible", table };
       return { type: "certain", table };
     }
-    this.#functions ??= await readStoredFunctionNames(database);
-    const callsFunction = [...calls].some((name) => this.#functions?.has(name));
+    this.#functions ??= {
+      names: await readStoredFunctionNames(database),
+      isComplete: hasGlobalPrivilege(await database.grants(), "SELECT"),
+    };
+    const { names: functions, isComplete } = this.#functions;
+    const callsFunction = [...calls].some((name) => functions.has(name));
     if (names[0] !== undefined && callsFunction) return { type: "possible", table: names[0] };
-    for (const table of others) {
-      const type = this.#indirectEffects.get(fullTableName(table)) ?? (await this.#indirectEffectOf(table));
-      this.#indirectEffects.set(fullTableName(table), type);
-      if (type !== "none") return { type, table };
+    // The server's own tables cannot have triggers. Amazon RDS logs its heartbeats there as statements.
+    for (const table of others.filter((name) => name.database !== "mysql")) {
+      if (!isComplete && calls.size > 0) return { type: "unknown", table, privilege: "SELECT ON *.*" };
+      const effect = this.#indirectEffects.get(fullTableName(table)) ?? (await this.#indirectEffectOf(table));
+      this.#indirectEffects.set(fullTableName(table), effect);
+      if (effect.type !== "none") return effect;
     }
     return { type: "none" };
   }
@@ -57,9 +80,13 @@ export class StatementWriteDetector {
     return (await this.#reading.database.access(name)) !== "missing";
   }
 
-  async #indirectEffectOf(table: TableName): Promise<StatementTableEffect["type"]> {
+  async #indirectEffectOf(table: TableName): Promise<StatementTableEffect> {
     const { database } = this.#reading;
-    if (await mayWriteOtherTables(database, table)) return "possible";
-    return (await hasTriggerPrivilege(database, table)) || !(await this.#mayExist(table)) ? "none" : "unknown";
+    if (await mayWriteOtherTables(database, table)) return { type: "possible", table };
+    if (!(await hasTriggerPrivilege(database, table)) && (await this.#mayExist(table)))
+      return { type: "unknown", table, privilege: `TRIGGER ON ${fullTableName(table)}` };
+    const [now] = await database.query("SELECT UNIX_TIMESTAMP() AS seconds");
+    this.#checkedMs.set(fullTableName(table), Number(now?.seconds) * 1000);
+    return { type: "none" };
   }
 }
