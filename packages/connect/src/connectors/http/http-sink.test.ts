@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { createSimulation, serveSimulatedHttp } from "@samsa/env/simulated";
 import { sleepOrThrow } from "../../tasks/task-context.ts";
+import { buildRequestBody } from "./http-requests.ts";
 import { httpSink } from "./http-sink.ts";
 
 test("the HTTP sink reports an unresponsive endpoint after 10 seconds and delivers once the endpoint responds", async () => {
@@ -36,4 +37,9 @@ test("the HTTP sink reports an unresponsive endpoint after 10 seconds and delive
   };
   await settle(Promise.resolve(sink.write([record as never])));
   assert.deepEqual([reports, requests], [["10 service has not responded for 10 s."], 2]);
+});
+
+test("the HTTP sink refuses a text body with half of a surrogate pair", () => {
+  const record = { value: { value: "cut \ud83d" } };
+  assert.throws(() => buildRequestBody([record as never], "value", false), /half of a surrogate pair/);
 });
