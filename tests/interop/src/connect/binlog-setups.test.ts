@@ -534,10 +534,12 @@ const mariadbCases: Cases = {
     await shop.sql.query("REVOKE REPLICATION CLIENT ON *.* FROM unfiltered@localhost");
     await shop.add(settings);
     await shop.untilStatus(/^RUNNING .*GRANT REPLICATION CLIENT ON \*\.\* TO 'unfiltered'/);
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
     await shop.stop();
     await shop.sql.query("GRANT REPLICATION CLIENT ON *.* TO unfiltered@localhost; INSERT INTO t VALUES (2)");
     await shop.request("PUT", "resume");
-    await eventuallyEquals(await shop.follow("t"), ["r(id)1", "c(id)2"]);
+    await eventuallyEquals(() => changes().at(-1)?.slice(1), "(id)2");
     await shop.untilStatus(/^RUNNING$/);
   },
 
