@@ -276,8 +276,8 @@ test("the webhook source keeps a byte order mark in a text, and reads headers an
     fetch(`http://127.0.0.1:${port}`, { method: "POST", body: "\ufeffa", headers }).catch(post);
   assert.equal((await post()).status, 200);
   await using consumer = opened.kafka.consumer({ topics: "texts", from: "earliest", until: "end" });
-  const [record] = await Array.fromAsync(consumer);
-  const texts = [record?.value, record?.headers["X-Utf8"], record?.headers["X-Latin1"]].map(String);
-  assert.deepEqual(texts, ["\ufeffa", "Łódź", "Jörg"]);
+  const texts: unknown[] = [];
+  for await (const { value, headers } of consumer) texts.push(value, headers["X-Utf8"], headers["X-Latin1"]);
+  assert.deepEqual(texts.map(String), ["\ufeffa", "Łódź", "Jörg"]);
   await opened.worker.delete("texts");
 });

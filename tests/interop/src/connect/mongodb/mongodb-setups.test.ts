@@ -158,7 +158,7 @@ test("the MongoDB sink refuses half of a surrogate pair in a value, a name or a 
     [String.raw`"\ud83d"`, "{}"],
     [String.raw`"\ud83e"`, "{}"],
     ["3", String.raw`{"text":"\ud83d\ude00 \ufffd"}`],
-  ])
+  ] as const)
     await producer.send("halves", { key: `{"id":${id}}`, value });
   await add("halves", "mongodb-sink", { url: mongo.url("halves"), topics: "halves" });
   await statusMatches(worker, "halves", /^FAILED .*half of a surrogate pair/s);
