@@ -265,7 +265,7 @@ test("the unwrap transform reports a truncate record that it drops because of ro
   assert.match(problems, /truncate record/);
 });
 
-test("Cast does not read an empty text as the decimal zero in bytes", () => {
+test("Cast of an empty string in a binary decimal field gives an empty string or null, not 0", () => {
   const record = declared("struct<price decimal(10,2) as bytes>", { price: "" });
   assert.deepEqual(chainOf({ type: "Cast", spec: "price:string" })(record)?.value.value, { price: "" });
   assert.deepEqual(chainOf({ type: "Cast", spec: "price:int32" })(record)?.value.value, { price: null });

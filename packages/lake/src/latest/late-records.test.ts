@@ -12,7 +12,7 @@ function row(partition: number, timestamp: number, key: string | Buffer, text: s
 const keysOf = async (table: MemoryTable) => (await table.rows("kafka_key")).map(({ kafka_key }) => kafka_key);
 const warningsOf = async (table: MemoryTable) => tableWarningsOf(await table.metadata()).join();
 
-test("a late record does not bring back a key that was deleted in another partition, and other late records are rows", async () => {
+test("a late record is skipped if its key was deleted later in another partition, and is written otherwise", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(row(0, 1, "a"), row(0, 1, "b"));
   await table.send(...["a", "b", "never a row"].map((key) => row(1, 5, key, null)));

@@ -92,7 +92,7 @@ async function order(stage: SimulationEnvironment, restaurant: ConsumerGroupScen
   await stage.until(() => restaurant.isCounted);
   stage.finish("order");
   stage.explain("Each order was made once, by the cook who has its partition.", {
-    code: { file: "packages/coordinator/src/consumer-groups/target-assignment.ts", name: "targetAssignmentFor" },
+    code: { file: "packages/coordinator/src/consumer-groups/target-assignment.ts", name: "resolveTargetAssignment" },
     command: `samsa consume ${ordersTopic} --group kitchen`,
   });
 }
