@@ -17,10 +17,12 @@ import { memoize } from "../connector/memoize.ts";
 import { decimalScaleOf, decimalToBytes, decimalToJsonNumber } from "./decimals.ts";
 import {
   dateValueMapper,
+  isDate,
   listMapper,
   mapEntriesOf,
   structMapper,
   throwConversionError,
+  toSchemalessForm,
   type ValueMapper,
 } from "./value-mappers.ts";
 
@@ -69,8 +71,8 @@ function withoutSchema(value: unknown, depth = 0): unknown {
   if (ArrayBuffer.isView(value)) return toBufferView(value).toString("base64");
   const inner = (member: unknown): unknown => withoutSchema(member, depth + 1);
   if (Array.isArray(value)) return value.map(inner);
-  if ("toJSON" in value && typeof value.toJSON === "function")
-    return inner(value.toJSON() ?? throwConversionError(String(value), "cannot be written as JSON"));
+  const form = isDate(value) ? value.toJSON() : toSchemalessForm(value, false);
+  if (form !== value) return inner(form ?? throwConversionError(String(value), "cannot be written as JSON"));
   const isObject = isMap(value)
     ? [...value.keys()].every((key) => typeof key === "string")
     : !(Symbol.iterator in value);

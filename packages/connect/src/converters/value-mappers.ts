@@ -5,6 +5,7 @@ import {
   getOwnField,
   isMap,
   isPlainObject,
+  isRawJsonNumber,
   multiplyAdd,
   type PlainObject,
   setOwnField,
@@ -107,13 +108,25 @@ export function dateValueMapper({ type, name }: Schema): ValueMapper {
   };
 }
 
-/** Without a schema, an object with `toJSON` stands for its result. Dates and bytes have types of their own. */
-export function applyToJsonMethod(value: unknown): unknown {
-  return hasMembers(value) && "toJSON" in value && typeof value.toJSON === "function" ? value.toJSON() : value;
+/**
+ * Without a schema, an object stands for its properties. It stands for the result of its `toJSON` if it has none, or if
+ * that result is a scalar and the caller does not need fields. Dates and bytes have types of their own.
+ */
+export function toSchemalessForm(value: unknown, needsFields: boolean): unknown {
+  if (!hasMembers(value) || Array.isArray(value) || isRawJsonNumber(value)) return value;
+  const isOrdinary = isPlainObject(value) && !(Symbol.iterator in value);
+  if (!hasToJson(value) && (isOrdinary || Symbol.iterator in value)) return value;
+  const hasProperties = Object.keys(value).some((name) => name !== "toJSON");
+  if (hasToJson(value) && !(hasProperties && needsFields)) {
+    const json = value.toJSON();
+    if (!hasProperties || !hasMembers(json) || isRawJsonNumber(json)) return json;
+  }
+  return isOrdinary || !hasProperties ? value : { ...value };
 }
 
-/** Like `applyToJsonMethod`, where fields are expected: if the result of `toJSON` has none, the object's properties count. */
-export function structFormOf(value: unknown): unknown {
-  const form = applyToJsonMethod(value);
-  return form === value || isPlainObject(form) || Object.keys(value as object).length === 0 ? form : value;
-}
+const hasToJson = (value: object): value is { toJSON(): unknown } =>
+  "toJSON" in value && typeof value.toJSON === "function";
+
+/** Such a function is copied with the properties, and `JSON.stringify` calls it. */
+export const hasOwnToJson = (value: unknown): value is PlainObject & { toJSON(): unknown } =>
+  isPlainObject(value) && Object.hasOwn(value, "toJSON") && hasToJson(value);

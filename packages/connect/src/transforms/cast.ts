@@ -58,12 +58,11 @@ export const castTransform: TransformPlugin = defineTransformPlugin({
       return (record) => (record[side].value === null ? record : { ...record, [side]: castWhole(record[side]) });
     }
     const pairs = spec.map((each) => parseColonPair(each, "spec"));
-    const named = pairs.map(([name]) => name);
     const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false)] as const);
     const schemas = new TransformedSchemaCache();
     return (record) => {
       if (record[side].value === null) return record;
-      const data = { ...record[side], value: requireStructValue(record[side], "Cast", replacesNull, named) };
+      const data = { ...record[side], value: requireStructValue(record[side], "Cast", replacesNull) };
       const changed = casters.flatMap(([name, castField]): NamedFieldData[] => {
         const field = getStructFieldData(data, name);
         return data.schema !== undefined && field.schema === undefined ? [] : [{ name, ...castField(field) }];

@@ -93,7 +93,7 @@ const headerFrom = defineTransformPlugin({
     return (record) => {
       const data = record[side];
       if (data.value === null) return record;
-      const given = { ...data, value: requireStructValue(data, "HeaderFrom", replacesNull, fields) };
+      const given = { ...data, value: requireStructValue(data, "HeaderFrom", replacesNull) };
       const added = fields.map((field, index) => ({
         key: headers[index] ?? field,
         ...getStructFieldData(given, field),

@@ -8,7 +8,7 @@ import { isPlainObject, type PlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
 import { valueTypeOfConnectData } from "../connector/types.ts";
-import { structFormOf } from "../converters/value-mappers.ts";
+import { hasOwnToJson, toSchemalessForm } from "../converters/value-mappers.ts";
 
 export interface NamedFieldData extends Data {
   readonly name: string;
@@ -28,25 +28,15 @@ export const replaceNullSetting = {
 export const isClassInstance = (value: unknown): value is PlainObject =>
   isPlainObject(value) && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null;
 
-/** Returns the value as converters read it, but with the properties in `named` even if `toJSON` omits or changes them. */
-function plainValueOf({ schema, value }: Data, named: readonly string[]): unknown {
-  if (schema === undefined) {
-    const form = structFormOf(value);
-    if (form === value || !isPlainObject(form)) return form;
-    return { ...form, ...Object.fromEntries(Object.entries(value as object).filter(([name]) => named.includes(name))) };
-  }
+function plainValueOf({ schema, value }: Data): unknown {
+  if (schema === undefined) return toSchemalessForm(value, true);
   if (schema.fields === undefined || !isClassInstance(value)) return value;
   return Object.fromEntries(schema.fields.flatMap(({ field }) => (field in value ? [[field, value[field]]] : [])));
 }
 
-/** Throws if the value has no fields. `replacesNull`: fields that are null get their defaults. `named`: the fields that the transform reads. */
-export function requireStructValue(
-  data: Data,
-  what: string,
-  replacesNull = false,
-  named: readonly string[] = [],
-): PlainObject {
-  const value = plainValueOf(data, named);
+/** Throws if the value has no fields. `replacesNull`: fields that are null get their defaults. */
+export function requireStructValue(data: Data, what: string, replacesNull = false): PlainObject {
+  const value = plainValueOf(data);
   if (!isPlainObject(value))
     throw new Error(
       `${what} needs a record with fields, and this one is ${value === null ? "null" : `a ${typeof value}`}.`,
@@ -126,13 +116,23 @@ export function structWithFields({ logical: _, ...schema }: Schema, fields: read
 
 export const structFieldsOf = (type: Type): readonly TypeField[] => (type.kind === "struct" ? type.fields : []);
 
+/** A copied `toJSON` may still return the old values, such as those that were masked. */
+function withVisibleChanges(original: PlainObject, changed: PlainObject): PlainObject {
+  if (!hasOwnToJson(changed)) return changed;
+  const json = changed.toJSON();
+  if (!isPlainObject(json)) return changed;
+  const names = Object.keys({ ...original, ...changed }).filter((name) => json[name] === original[name]);
+  const hidden = names.filter((name) => changed[name] !== original[name]).map((name) => [name, changed[name]]);
+  return hidden.length === 0 ? changed : { ...changed, toJSON: () => ({ ...json, ...Object.fromEntries(hidden) }) };
+}
+
 const unknownField: Schema = { type: "string", optional: true };
 
 /** Adds fields, or replaces those with the same names, and so also their `logical`. */
 export function withFields(data: Data, added: readonly NamedFieldData[], schemas: TransformedSchemaCache): Data {
   const value = { ...(data.value as PlainObject) };
   for (const field of added) setOwnField(value, field.name, field.value);
-  return schemas.apply(data, value, {
+  return schemas.apply(data, withVisibleChanges(data.value as PlainObject, value), {
     schema(schema) {
       if (schema.type !== "struct") return schema;
       const fields = new Map<string, SchemaField>((schema.fields ?? []).map((field) => [field.field, field]));
@@ -167,7 +167,7 @@ export function withRenamedFields(
     const found = rename(name);
     return found === undefined ? [] : [renamed(found)];
   };
-  return schemas.apply(data, value, {
+  return schemas.apply(data, withVisibleChanges(data.value as PlainObject, value), {
     schema(schema) {
       const fields = schema.fields?.flatMap((each) => kept(each.field, (field) => ({ ...each, field })));
       return fields === undefined ? schema : structWithFields(schema, fields);

@@ -129,7 +129,7 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
       if (field === "") return { ...record, [side]: { schema: given.schema && schema, value: converted(given) } };
       const data = {
         ...given,
-        value: requireStructValue(given, "TimestampConverter", config["replace.null.with.default"], [field]),
+        value: requireStructValue(given, "TimestampConverter", config["replace.null.with.default"]),
       };
       const found = getStructFieldData(data, field);
       if (data.schema !== undefined && found.schema === undefined) return record;

@@ -346,6 +346,59 @@ test("transforms read the properties that their settings name, even if toJSON om
   }
 });
 
+test("transforms use the properties of a schemaless object whose toJSON returns an object", () => {
+  class User {
+    readonly id = 7;
+    readonly name = "Ada";
+    toJSON(): unknown {
+      return { user: this.name };
+    }
+  }
+  assert.deepEqual(chainOf({ type: "Flatten" })(recordOf({ by: new User() }))?.value.value, {
+    "by.id": 7,
+    "by.name": "Ada",
+  });
+  assert.deepEqual(chainOf({ type: "MaskField", fields: "name" })(recordOf(new User()))?.value.value, {
+    id: 7,
+    name: "",
+  });
+  const route = chainOf({ type: "route", "topic.regex": ".*", "topic.replacement": "all", "key.field.name": "table" });
+  assert.deepEqual(route({ ...recordOf({}), key: { value: new User() } })?.key.value, {
+    id: 7,
+    name: "Ada",
+    table: "orders",
+  });
+});
+
+test("transforms accept an object with a tag of its own, such as an error", () => {
+  const error = Object.assign(new Error(), { code: 7 });
+  assert.deepEqual(chainOf({ type: "ValueToKey", fields: "code" })(recordOf(error))?.key.value, { code: 7 });
+  assert.deepEqual(chainOf({ type: "Flatten" })(recordOf({ error }))?.value.value, { "error.code": 7 });
+});
+
+test("a toJSON function among the properties does not undo the change of a transform", () => {
+  const user = { id: 7, secret: "x", toJSON: () => ({ id: 7 }) };
+  for (const [settings, expected] of [
+    [{ type: "MaskField", fields: "id,secret" }, '{"id":0}'],
+    [{ type: "InsertField", "topic.field": "at" }, '{"id":7,"at":"orders"}'],
+    [{ type: "ReplaceField", renames: "id:number" }, '{"number":7}'],
+  ] as const) {
+    const record = chainOf(settings)(recordOf(user));
+    assert.equal(String(record && plainConverter.toBytes("", record.value)), expected);
+  }
+});
+
+test("Flatten also flattens the result of a toJSON function among the properties", () => {
+  const value = {
+    ...order,
+    toJSON(): unknown {
+      return { place: this.place };
+    },
+  };
+  const record = chainOf({ type: "Flatten" })(recordOf(value));
+  assert.equal(String(record && plainConverter.toBytes("", record.value)), '{"place.city":"Turin"}');
+});
+
 test("a year with two digits is in the hundred years that begin on this day 80 years ago", () => {
   const timeOf = (text: string) => parseTime(text, parseDatePattern("yyMMdd"), Date.UTC(2026, 5, 15));
   assert.equal(timeOf("460614"), Date.UTC(2046, 5, 14));

@@ -8,6 +8,7 @@ import type { Data, Schema, SettingDefinitions, Settings } from "../../connector
 import { sinkRecordTypesOf } from "../../connector/types.ts";
 import { DeclaredTypesReader, TypesHeaderCache } from "../../tasks/types-header.ts";
 import { type Converter, ConverterUnavailableError } from "../converter.ts";
+import { plainConverter } from "../plain-converter.ts";
 import { registryConverters } from "./index.ts";
 
 const registry = new FakeRegistry();
@@ -377,6 +378,21 @@ test("the registry converter serializes an object in a schemaless value by its t
     const converter = converterNamed(name);
     const bytes = await converter.toBytes(`${name}-links`, { value: { links: [new URL("http://shop.example/")] } });
     assert.deepEqual((await converter.fromBytes("", bytes)).value, { links: ["http://shop.example/"] });
+  }
+});
+
+test("converters write the properties of a schemaless object whose inherited toJSON returns an object", async () => {
+  class User {
+    readonly id = 7;
+    toJSON(): unknown {
+      return { id: "u7" };
+    }
+  }
+  const value = { by: new User(), own: { id: 1, secret: 2, toJSON: () => ({ id: 1 }) } };
+  const converters = [plainConverter, ...["avro", "json-schema", "protobuf"].map((name) => converterNamed(name))];
+  for (const [index, converter] of converters.entries()) {
+    const bytes = await converter.toBytes(`authors-${index}`, { value });
+    assert.deepEqual((await converter.fromBytes("", bytes)).value, { by: { id: 7 }, own: { id: 1 } });
   }
 });
 

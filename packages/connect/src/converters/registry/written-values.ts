@@ -3,15 +3,14 @@ import type { AnnotatedType } from "@samsa/registry/types";
 import { createDecoder, createEncoder, isRawJsonNumber, type Type, throwIfUnconvertible } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import {
-  applyToJsonMethod,
   dateValueMapper,
   listMapper,
   mapEntriesOf,
-  structFormOf,
   structMapper,
   throwConversionError,
   type ValueMapper,
 } from "../value-mappers.ts";
+import { toWrittenForm } from "./inferred-schema.ts";
 import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
@@ -28,9 +27,8 @@ interface WriteOptions {
 /** `type` is that of the registered schema. */
 export function registryValueWriter(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
   const change = presentWriterOf(schema, withoutDebeziumLogicalType(type), options);
-  const formOf = schema.type === "struct" ? structFormOf : applyToJsonMethod;
   return (original) => {
-    const value = options.isInferred ? formOf(original) : original;
+    const value = options.isInferred ? toWrittenForm(schema, original) : original;
     const given = value === undefined || (value === null && options.replacesNull) ? (schema.default ?? null) : value;
     return given === null ? null : change(given);
   };
