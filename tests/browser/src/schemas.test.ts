@@ -82,7 +82,7 @@ test("a new version is not registered if the subject has got another one since t
   await new Registry({ url }).avro("pay-value", withField("second"));
   await page.getByRole("button", { name: "Register …" }).click();
   await page.getByRole("button", { name: "Register", exact: true }).click();
-  const refusal = page.getByText("The latest version is now 2");
+  const refusal = page.getByText("the latest version is now 2");
   await refusal.or(page.getByRole("heading", { name: "pay-value", exact: true })).waitFor();
   await page.close();
   assert.deepEqual(await (await fetch(`${url}/subjects/pay-value/versions`)).json(), [1, 2]);

@@ -58,7 +58,7 @@ export class JsonConverter implements Converter {
     if (!isEnvelope || (hasSchemas === undefined && !isConnectSchema(schema))) {
       if (hasSchemas === undefined) return { value: json };
       throw new Error(
-        'The record is not an object with "schema" and "payload" alone, as schemas.enable=true requires.',
+        'schemas.enable=true requires an object with only "schema" and "payload". For plain JSON, set schemas.enable=false.',
       );
     }
     if (schema === null) return { value: payload };

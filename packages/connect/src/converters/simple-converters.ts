@@ -43,7 +43,7 @@ export const bytesConverterPlugin = defineConverterPlugin({
     toBytes(_, { value }) {
       if (value === null) return null;
       if (ArrayBuffer.isView(value)) return toBufferView(value);
-      throw new Error("The value is not bytes.");
+      throw new Error("ByteArrayConverter can only write bytes. Choose another converter for this value.");
     },
     fromBytes: (_, value) => ({ schema: { type: "bytes", optional: true }, value }),
   }),
@@ -120,7 +120,10 @@ function numberConverter({ type, size, write, read }: NumberFormat & { readonly 
   return {
     toBytes(_, { schema, value }) {
       if (value === null) return null;
-      if (!isOfType(value, type)) throw new Error(`The value is not of the type ${type}.`);
+      if (!isOfType(value, type))
+        throw new Error(
+          `The converter can only write values of the type ${type}. Cast the value, or choose another converter.`,
+        );
       if (decodeFloat !== undefined && schema?.type !== type) throwIfUnconvertible(decodeFloat(value));
       const bytes = Buffer.alloc(size);
       write(bytes, value);

@@ -62,7 +62,7 @@ export class BadRecordReporter {
     const location = offset === undefined ? `for ${topic}` : `at offset ${offset} of ${topic}-${partition}`;
     if (!isTolerated)
       throw new TaskStopped(
-        `The record ${location} cannot be processed (${stage}): ${reason.replace(/\.?$/, ".")} With errors.tolerance=all it is left out.`,
+        `The record ${location} cannot be processed (${stage}): ${reason.replace(/\.?$/, ".")} To skip such records, set errors.tolerance=all.`,
         { cause: error },
       );
     counts.skipped++;

@@ -157,7 +157,7 @@ class SourceTask {
     const { kafka, logger } = this.#context;
     const late = Promise.withResolvers<void>();
     const timer = kafka.cluster.world.clock.setTimer(taskStopTimeoutMs, () => {
-      logger.warn(`The source has not ended in ${taskStopTimeoutMs} ms`);
+      logger.warn(`The source connector did not stop within ${taskStopTimeoutMs} ms, so its task stops without it`);
       late.resolve();
     });
     await Promise.race([reading.catch(() => {}), late.promise]);
@@ -320,7 +320,10 @@ class SourceTask {
     const { configuration } = this.#context;
     const { own, framework, converters, transform } = configuration;
     const topic = record.topic ?? own.topic;
-    if (typeof topic !== "string") throw new ConfigurationRefused("The source has a record without a topic.");
+    if (typeof topic !== "string")
+      throw new ConfigurationRefused(
+        'The source has yielded a record without a topic. Set "topic" in the record or in the configuration.',
+      );
     const given: GivenRecord = {
       topic,
       partition: record.partition,
@@ -357,7 +360,7 @@ class SourceTask {
       const sizeMax = framework["producer.override.max.request.size"];
       if (size > sizeMax)
         throw new Error(
-          `The record has ${size} bytes. Raise producer.override.max.request.size=${sizeMax}, and the topic's max.message.bytes if that is lower.`,
+          `The record has ${size} bytes, more than the producer allows. Raise producer.override.max.request.size=${sizeMax}, and the topic's max.message.bytes if that is lower.`,
         );
       const isFirstPartition = record.isOrdered === true && (changed.key.value ?? null) === null;
       const { partition = isFirstPartition ? 0 : undefined, timestampMs } = changed;

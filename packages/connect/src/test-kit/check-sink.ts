@@ -90,7 +90,7 @@ function observed(connector: SinkConnector, state: WriteState): SinkConnector {
         await opened.write(records);
         if (state.failsNext) {
           state.failsNext = false;
-          throw new Error("The check interrupts the task before its commit.");
+          throw new Error("Simulated failure before the commit, to check that the sink recovers.");
         }
         state.writtenOffset = lastOffset ?? state.writtenOffset;
       };

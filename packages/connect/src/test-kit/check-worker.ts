@@ -24,7 +24,10 @@ export function createTestKitWorker(
     access: {
       allowedPath: async (path) => path,
       allowedAddress: (port) => ({ host: "127.0.0.1", port }),
-      openObjectStore: () => Promise.reject(new Error("The check has no object store. Pass access.openObjectStore.")),
+      openObjectStore: () =>
+        Promise.reject(
+          new Error("The connector needs an object store. Pass access.openObjectStore in the options of the check."),
+        ),
       ...options.access,
     },
   });

@@ -123,7 +123,7 @@ export const outboxEventRouter = defineTransformPlugin({
       type: "boolean",
       default: true,
       importance: "low",
-      doc: "Whether a missing one of them is an error.",
+      doc: "Whether a missing additional field is an error.",
     },
     "table.expand.json.payload": { type: "boolean", default: false, importance: "low", doc: "Parses a JSON text." },
     "table.op.invalid.behavior": {
@@ -181,7 +181,9 @@ export const outboxEventRouter = defineTransformPlugin({
       const column = (name: string): Data => {
         const found = fieldDataAtPath(row, [name]);
         if (found !== undefined) return found;
-        throw new Error(`The outbox has no column ${name}.`);
+        throw new Error(
+          `The outbox table has no column ${name}. Add it, or name another column in the transform's settings.`,
+        );
       };
       const headers: Header[] = [...record.headers, { key: "id", ...column(config["table.field.event.id"]) }];
       const envelope: (Data & { readonly name: string })[] = [];

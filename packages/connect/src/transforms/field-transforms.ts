@@ -114,7 +114,8 @@ const insertField = defineTransformPlugin({
       if (written === undefined) return [];
       return [{ name: written.replace(/[!?]$/, ""), schema: { ...schema, optional: !written.endsWith("!") }, read }];
     });
-    if (fields.length === 0) throw new Error("InsertField needs a field to insert.");
+    if (fields.length === 0)
+      throw new Error("InsertField has no field to insert. Set one, such as static.field or timestamp.field.");
     const schemas = new TransformedSchemaCache();
     return (record) => {
       const data = record[side];

@@ -41,7 +41,8 @@ const timestampRouter = defineTransformPlugin({
   create(config) {
     const pattern = parseDatePattern(config["timestamp.format"]);
     return (record) => {
-      if (record.timestampMs === undefined) throw new Error("The record has no timestamp.");
+      if (record.timestampMs === undefined)
+        throw new Error("The record has no timestamp, which TimestampRouter needs for the topic name.");
       const time = formatTime(record.timestampMs, pattern);
       const topic = config["topic.format"].replaceAll(/\$\{(topic|timestamp)\}/g, (_, name) =>
         name === "topic" ? record.topic : time,

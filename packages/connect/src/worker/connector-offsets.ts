@@ -107,7 +107,7 @@ export class ConnectorOffsets {
     } catch (error) {
       throw new ConnectError(
         500,
-        `The offsets in the sink's target are not changed: ${hide(messageWithCauses(error))}`,
+        `The offsets in the sink's target could not be changed: ${hide(messageWithCauses(error))}`,
       );
     } finally {
       timer.cancel();
@@ -132,7 +132,7 @@ function sinkOffset({ partition, offset }: OffsetEntry): Omit<OffsetToCommit, "o
   if (!isValid || (next !== undefined && !(Number.isSafeInteger(next) && next >= 0)))
     throw new ConnectError(
       400,
-      'The offsets of a sink look as follows: {"partition": {"kafka_topic": "orders", "kafka_partition": 0}, "offset": {"kafka_offset": 5}}',
+      'The sink offset is invalid. Expected for example: {"partition": {"kafka_topic": "orders", "kafka_partition": 0}, "offset": {"kafka_offset": 5}}',
     );
   return { topic, partition: Number(number), ...(next === undefined ? {} : { offset: next }) };
 }

@@ -19,7 +19,7 @@ export async function requestSnapshot(
   if (connector.type !== "source" || connector.checkSnapshotRequest === undefined)
     throw new ConnectError(
       400,
-      `${name} is a ${config["connector.class"]} connector, which has no snapshots on request.`,
+      `${name} is a ${config["connector.class"]} connector, which does not support snapshot requests.`,
     );
   if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
   const { clock, random } = setup.kafka.cluster.world;

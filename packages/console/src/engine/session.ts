@@ -38,7 +38,7 @@ export class SimulationSession {
   }
 
   get #running(): ChapterSimulation {
-    if (this.#run === undefined) throw new Error("No run has begun.");
+    if (this.#run === undefined) throw new Error("No chapter has been started yet.");
     return this.#run;
   }
 

@@ -110,7 +110,7 @@ export class IcebergRestCatalog {
     }
     const snapshots = query.get("snapshots") ?? "all";
     if (snapshots !== "all" && snapshots !== "refs")
-      throw new LakeError("refused", "The query parameter snapshots must be all or refs.");
+      throw new LakeError("refused", 'The query parameter "snapshots" must be "all" or "refs".');
     const latestMs = this.#nowMs() - datedBackMs;
     const stored = await this.#tables.loadForReader(table);
     await checkOwner(stored);
@@ -154,10 +154,13 @@ export class IcebergRestCatalog {
     if (mayChangeRemoveRows(version.metadata, besidesMerge))
       await permissions.require("DELETE", topicOfTable(version.metadata)?.topic);
     if (currentSnapshot(changed) === undefined && changed.snapshots.length > 0)
-      throw new LakeError("refused", "The table would have no current snapshot.");
+      throw new LakeError("refused", "The commit is refused, because the table would have no current snapshot.");
     const dangling = danglingReferences(changed).find((name) => !danglingReferences(version.metadata).includes(name));
     if (dangling !== undefined)
-      throw new LakeError("refused", `The tag or branch ${dangling} would have no snapshot. It may have expired.`);
+      throw new LakeError(
+        "refused",
+        `The tag or branch ${dangling} would refer to a missing snapshot. The snapshot may have expired.`,
+      );
     await checkAddedFiles(versions.warehouse, changed, updates);
     const all = withRollbackRecorded(version.metadata, updates);
     try {
@@ -182,7 +185,8 @@ function checkUpdates(metadata: TableMetadata, updates: readonly MetadataUpdate[
     throw new LakeError("refused", "One of the table updates in the request lacks a required field.", { cause: error });
   }
   const hasSchema = changed.schemas.some((schema) => schema["schema-id"] === changed["current-schema-id"]);
-  if (!hasSchema) throw new LakeError("refused", "The table would have no current schema.");
+  if (!hasSchema)
+    throw new LakeError("refused", "The commit is refused, because the table would have no current schema.");
   const before = rolledBackColumns(metadata);
   const rolledBack = rolledBackColumns(changed).find((name) => !before.includes(name));
   if (rolledBack !== undefined)
@@ -244,7 +248,7 @@ function parsed(body: string): CommitBody {
     (list) => list === undefined || (Array.isArray(list) && list.every(isObject)),
   );
   if (isObject(value) && areLists) return value as CommitBody;
-  throw new LakeError("refused", "The request body must have the arrays requirements and updates.");
+  throw new LakeError("refused", 'The request body must have the arrays "requirements" and "updates".');
 }
 
 function isObject(value: unknown): boolean {

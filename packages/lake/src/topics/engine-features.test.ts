@@ -303,9 +303,9 @@ test("the catalog refuses a branch or a tag without its snapshot", async () => {
   const expiry = { action: "remove-snapshots", "snapshot-ids": [id] } as const;
   await table.send('{"n":2}');
   await commitThroughCatalog(table, audit);
-  await assert.rejects(commitThroughCatalog(table, [expiry]), /audit would have no snapshot/);
+  await assert.rejects(commitThroughCatalog(table, [expiry]), /audit would refer to a missing snapshot/);
   await commitThroughCatalog(table, [expiry, { action: "remove-snapshot-ref", "ref-name": "audit" }]);
-  await assert.rejects(commitThroughCatalog(table, audit), /audit would have no snapshot/);
+  await assert.rejects(commitThroughCatalog(table, audit), /audit would refer to a missing snapshot/);
 });
 
 test("rebuilding a table keeps gc.enabled and history.expire.*, and drops the other properties that engines have set", async () => {

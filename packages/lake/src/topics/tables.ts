@@ -187,7 +187,7 @@ export class TableService {
     if (isOfAnother)
       throw new LakeError(
         "refused",
-        `The table ${kept.table.name} belongs to the topic ${owner?.topic}, which still exists.`,
+        `The table ${kept.table.name} cannot be rebuilt: it belongs to the topic ${owner?.topic}, which still exists.`,
       );
     if (owner !== undefined && owner.topic !== topic)
       await permissions?.require("DELETE", owner.topic, { mayBeDeleted: true });

@@ -59,7 +59,7 @@ export function defineSource(
     ...timestampColumnOf(properties),
   };
   if (!hasKey && window !== undefined)
-    throw new StatementError(name, `${name.name} has a WINDOW_TYPE, but no key column.`);
+    throw new StatementError(name, `${name.name} needs a key column, because it has a WINDOW_TYPE.`);
   if (envelope !== undefined && valueFormat !== "JSON" && !isRegistryFormat(valueFormat))
     throw new StatementError(name, `ENVELOPE needs the format JSON, AVRO, JSON_SR or PROTOBUF, not ${valueFormat}.`);
   checkSourceFormats(source, name);
@@ -154,7 +154,8 @@ const headersType = "ARRAY<STRUCT<`KEY` STRING, `VALUE` BYTES>>";
 function columnOf(definition: ColumnDefinition, { kind }: CreateSource, context: PlanContext): SourceColumn {
   const { name, role } = definition;
   const type = context.resolveType(definition.dataType);
-  if (pseudoColumnNames.has(name.name)) throw new StatementError(name, `${name.name} is the name of a pseudo column.`);
+  if (pseudoColumnNames.has(name.name))
+    throw new StatementError(name, `${name.name} is reserved for a pseudo column. Choose another name.`);
   const expected = kind === "STREAM" ? "KEY" : "PRIMARY KEY";
   if ((role === "KEY" || role === "PRIMARY KEY") && role !== expected)
     throw new StatementError(

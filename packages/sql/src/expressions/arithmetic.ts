@@ -52,7 +52,11 @@ export function compileArithmetic(
   right: CompiledExpression,
 ): CompiledExpression {
   const [leftType, rightType] = [left.type, right.type];
-  if (leftType === null || rightType === null) throw new StatementError(node, `${operator} with NULL is always NULL.`);
+  if (leftType === null || rightType === null)
+    throw new StatementError(
+      node,
+      `NULL is not allowed as an operand of ${operator}, because the result would always be NULL.`,
+    );
   if (operator === "+" && leftType.kind === "VARCHAR" && rightType.kind === "VARCHAR") {
     return operation(varcharType, left, right, (one: string, other: string) => checkValueSize(one + other));
   }

@@ -29,9 +29,9 @@ test("a SQL format rejects columns that the format cannot serialize", () => {
     [{ name: "JSON", schemaId: 1 }, "key", "a INT", /JSON does not support KEY_SCHEMA_ID/],
     [{ name: "AVRO", nullable: "WRAPPER" }, "value", "a INT", /AVRO does not support VALUE_PROTOBUF_NULLABLE/],
     [{ name: "AVRO" }, "value", "a INT", /AVRO needs a schema registry/],
-    [{ name: "PROTOBUF", isWrapped: false }, "value", "a INT", /PROTOBUF always wraps/],
-    [{ name: "KAFKA", isWrapped: true }, "value", "a INT", /KAFKA cannot wrap/],
-    [{ name: "NONE" }, "key", "a INT", /NONE does not allow columns, but there is `A`/],
+    [{ name: "PROTOBUF", isWrapped: false }, "value", "a INT", /PROTOBUF does not support WRAP_SINGLE_VALUE = FALSE/],
+    [{ name: "KAFKA", isWrapped: true }, "value", "a INT", /KAFKA does not support WRAP_SINGLE_VALUE = TRUE/],
+    [{ name: "NONE" }, "key", "a INT", /NONE does not allow columns\. Remove `A`/],
   ];
   for (const [settings, part, columns, message] of cases)
     assert.throws(() => createRowFormat(settings, parseFormatColumns(columns), part), { message });

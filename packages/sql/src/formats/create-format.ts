@@ -111,7 +111,8 @@ function hasMap(type: SqlType): boolean {
 function refuseWrapping({ name, isWrapped }: FormatSettings, columns: readonly FormatColumn[]): void {
   if (isWrapped === undefined) return;
   if (columns.length !== 1) throw new Error("WRAP_SINGLE_VALUE requires a value with a single column.");
-  if (name === "PROTOBUF" && !isWrapped) throw new Error(`The format ${name} always wraps a single value.`);
+  if (name === "PROTOBUF" && !isWrapped)
+    throw new Error(`The format ${name} does not support WRAP_SINGLE_VALUE = FALSE.`);
   if (isWrapped && name !== "JSON" && !formatHasSchema(name))
-    throw new Error(`The format ${name} cannot wrap a single value.`);
+    throw new Error(`The format ${name} does not support WRAP_SINGLE_VALUE = TRUE.`);
 }

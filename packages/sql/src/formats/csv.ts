@@ -13,7 +13,7 @@ export function splitCsvLine(text: string, delimiter: string): string[] {
       values.push(line.slice(start + 1, end).replaceAll('""', '"'));
       at = skipSpace(line, end + 1, delimiter);
       if (at < line.length && line[at] !== delimiter)
-        throw new Error(`The line continues after the quote at character ${end + 1}.`);
+        throw new Error(`Expected a delimiter after the closing quote at character ${end + 1}.`);
     } else {
       const end = line.indexOf(delimiter, at);
       values.push(line.slice(at, end < 0 ? undefined : end));

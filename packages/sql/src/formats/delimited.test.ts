@@ -69,7 +69,7 @@ test("DELIMITED rejects malformed lines and invalid delimiters", () => {
   assert.throws(() => read("x,y"), { message: "`A` is INTEGER, but the line has 'x'." });
   assert.throws(() => delimited("t TIME").read("-5"), { message: "`T` is TIME, but the line has '-5'." });
   assert.throws(() => read('1,"x'), { message: "The quote at character 3 is not closed." });
-  assert.throws(() => read('"1"2,x'), { message: "The line continues after the quote at character 3." });
+  assert.throws(() => read('"1"2,x'), { message: "Expected a delimiter after the closing quote at character 3." });
   for (const wrong of ["", " ", "\t", "<~>"])
     assert.throws(() => delimited("a INT", wrong), /single character, TAB or SPACE/);
 });

@@ -4,7 +4,7 @@ import type { FormatColumn, RowFormat } from "./row-format.ts";
 export function noneFormat(columns: readonly FormatColumn[]): RowFormat {
   if (columns.length > 0) {
     const names = columns.map(({ name }) => `\`${name}\``).join(", ");
-    throw new Error(`The format NONE does not allow columns, but there is ${names}.`);
+    throw new Error(`The format NONE does not allow columns. Remove ${names}, or choose another format.`);
   }
   return {
     decode() {},

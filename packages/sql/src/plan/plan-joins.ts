@@ -141,7 +141,7 @@ function checkKinds(
   if (!areStreams && within !== undefined)
     throw new StatementError(within, "WITHIN is only allowed in joins of two streams.");
   if (leftSide.isTable && !rightSide.isTable)
-    throw new StatementError(source, "A table cannot be joined with a stream. Swap them.");
+    throw new StatementError(source, "A table cannot be joined with a stream. Put the stream on the left of JOIN.");
   if (!leftSide.isTable && rightSide.isTable && (kind === "RIGHT" || kind === "FULL"))
     throw new StatementError(source, `A stream can be joined with a table by JOIN or LEFT JOIN, not by ${kind} JOIN.`);
   if (rightSide.isTable && !rightSide.isKey)

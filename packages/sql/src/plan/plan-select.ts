@@ -269,7 +269,7 @@ function named(text: string, key: KeyColumn, { columns }: Relation): string {
 function refuseTakenNames(items: readonly ProjectionItem[]): void {
   for (const { name, expression } of items)
     if (pseudoColumnNames.has(name))
-      throw new StatementError(expression, `${name} is the name of a pseudo column. Add an alias with AS.`);
+      throw new StatementError(expression, `${name} is reserved for a pseudo column. Add an alias with AS.`);
 }
 
 function typeOfKey(key: KeyColumn | undefined): SqlType {

@@ -70,7 +70,8 @@ export class Sql implements AsyncDisposable {
     const until = AbortSignal.any([signal, ending.signal]);
     try {
       const result = await this.#service.runQuery(parseSqlTemplate(pieces, values), this.#session(), until);
-      if (result.type === "lines") throw new TypeError("PRINT returns lines: use db.print");
+      if (result.type === "lines")
+        throw new TypeError("PRINT returns lines instead of rows, so it cannot be run as a query. Use db.print.");
       for await (const { columns } of result.rows) yield rowToObject<Row>(result, columns, bigints);
       signal.throwIfAborted();
     } finally {

@@ -18,7 +18,9 @@ function plain(value: SqlValue, type: SqlType, column: string, bigints: boolean)
   switch (type.kind) {
     case "BIGINT":
       if (typeof value === "bigint" && !bigints)
-        throw new RangeError(`${column} is ${value}, beyond 2^53. Set the option bigints for such numbers.`);
+        throw new RangeError(
+          `${column} is ${value}, beyond 2^53, so a number would lose digits. Set the option "bigints" to true.`,
+        );
       return value;
     case "DECIMAL":
     case "DATE":

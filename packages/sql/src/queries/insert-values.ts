@@ -43,7 +43,10 @@ export function insertStatementToRecord(
   const own = source.columns.filter(({ role }) => role === "key" || role === "value");
   const columns = names.length === 0 ? own : names.map((name) => columnCalled(name, source, own));
   if (columns.length !== values.length)
-    throw new StatementError(insert, `There are ${columns.length} columns, but ${values.length} values.`);
+    throw new StatementError(
+      insert,
+      `INSERT needs one value for each column, but has ${columns.length} columns and ${values.length} values.`,
+    );
   const given = new Map<string, SqlValue>();
   const losses = new Set<string>();
   for (const [index, column] of columns.entries()) {

@@ -109,7 +109,8 @@ export class SqlService implements SqlEngine {
         throw new StatementError({ at: { start: 0, end: 0 } }, "The text contains no statement.");
       if (second !== undefined) throw new StatementError(second, "Only one query is allowed at a time.");
       if (statement.type === "select") return this.#select(statement, { state, session, signal });
-      if (statement.type !== "print topic") throw new StatementError(statement, "Only SELECT and PRINT return rows.");
+      if (statement.type !== "print topic")
+        throw new StatementError(statement, "This statement is not a query. Only SELECT and PRINT return rows.");
       const names = topics.map(({ name }) => name);
       return this.#print(statement, names, state, signal);
     });

@@ -261,7 +261,7 @@ export class FileReader {
       const isLast = ends.length === 0;
       if (isLast && !read.isAtEnd) {
         chunks *= 2;
-        if (chunks > chunksMax) throw new Error(`${path} has a record of more than ${chunksMax / 4} MB.`);
+        if (chunks > chunksMax) throw new Error(`${path} has a record that exceeds the limit of ${chunksMax / 4} MB.`);
         continue;
       }
       if (isLast && (!mayEnd || read.text === "" || read.after(read.text.length).position > size)) return;

@@ -138,7 +138,10 @@ class S3Objects {
     if (isNull && onNull === "fail")
       throw new RecordRefused(record, "The record has no value, and behavior.on.null.values=fail.");
     if (hasParentSegment(folder))
-      throw new RecordRefused(record, "A transform has routed the record to a topic with .. as a path segment.");
+      throw new RecordRefused(
+        record,
+        'A transform has put the path segment ".." into the topic name, which is not allowed in an object name.',
+      );
     const row = this.#format.rowOf(record);
     const interval = config["rotate.interval.ms"];
     const isLate = object !== undefined && interval >= 0 && timestampMs - object.firstTimestampMs >= interval;

@@ -12,7 +12,7 @@ export async function openSinkObjectStore({ config, openObjectStore }: Context):
   if (url !== undefined && !/^s3:\/\//i.test(url)) return { store: await openObjectStore({ folder: url }), prefix: "" };
   const [bucket = named, ...path] = url?.slice("s3://".length).split("/") ?? [];
   if (bucket === undefined || bucket === "")
-    throw new ConfigurationRefused("url is missing: s3://BUCKET/PREFIX, or a folder.");
+    throw new ConfigurationRefused('The setting "url" is missing. Set it to s3://BUCKET/PREFIX or a folder.');
   const store = await openObjectStore({
     bucket,
     endpoint: config["store.url"],

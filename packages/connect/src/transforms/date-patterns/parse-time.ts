@@ -44,7 +44,7 @@ export function parseTime(text: string, pattern: DatePattern, nowMs: number): nu
   }
   const timeMs = daysOf(fields) * dayMs + timeOfDayMs(fields);
   if (Number.isSafeInteger(timeMs)) return timeMs;
-  throw new Error(`${text.slice(0, 100)} is outside the range of times.`);
+  throw new Error(`${text.slice(0, 100)} is too far in the past or future for a timestamp.`);
 }
 
 const isShortYear = ({ letter, count }: DatePatternField, digits: string): boolean =>

@@ -82,7 +82,7 @@ export const copyChapter: TutorialChapter<CopyChapterState> = {
     }
 
     async function append(command: string): Promise<void> {
-      if (parseArithmeticCommand(command) === undefined) throw new Error(`Nobody knows the command ${command}.`);
+      if (parseArithmeticCommand(command) === undefined) throw new Error(`The command ${command} is unknown.`);
       stage.explain(`You append “${command}”.`);
       const { offset } = await producer.send(topic, { value: command });
       await Promise.all([old.hasRead(offset + 1), fresh?.hasRead(offset + 1)]);

@@ -28,7 +28,7 @@ export class OrderReader {
 
   async take(): Promise<Order> {
     const { value } = await this.#orders.next();
-    if (value === undefined) throw new Error("The consumer has come to its end.");
+    if (value === undefined) throw new Error("The consumer is closed, so it cannot read another order.");
     return { offset: value.offset, value: value.value };
   }
 

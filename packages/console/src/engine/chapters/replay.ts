@@ -88,7 +88,7 @@ export const replayChapter: TutorialChapter<ReplayChapterState> = {
     }
 
     async function append(command: string): Promise<void> {
-      if (!isOwn(command)) throw new Error(`Nobody knows the command ${command}.`);
+      if (!isOwn(command)) throw new Error(`The command ${command} is unknown.`);
       if (ben === undefined) throw new Error("Let Ben read the log first.");
       stage.explain(`You append “${command}”. Ada and Ben read the same entry.`);
       const { offset } = await producer.send(topic, { value: command });

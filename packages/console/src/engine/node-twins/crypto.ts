@@ -3,7 +3,7 @@
  * not use.
  */
 function absent(): never {
-  throw new Error("There are no logins and no certificates in the page.");
+  throw new Error("The simulated cluster does not support authentication or TLS.");
 }
 
 export const createDecipheriv: () => never = absent;

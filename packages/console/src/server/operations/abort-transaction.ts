@@ -14,7 +14,7 @@ export const abortTransaction = defineApiOperation({
       return [{ message: `No open transaction begins at offset ${startOffset} of ${topic} ${partition} any more.` }];
     const [hanging] = await admin.transactions.hanging([{ topic, partition, ...open }]);
     if (hanging === undefined)
-      return [{ message: "This transaction is not hanging: its coordinator knows it and will end it." }];
+      return [{ message: "The transaction was not aborted, because it is not hanging: its coordinator will end it." }];
     await admin.transactions.abort(hanging);
     return [];
   },

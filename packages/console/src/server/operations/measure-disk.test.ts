@@ -40,7 +40,7 @@ test("the console's disk benchmark leaves no file, and is refused for a remote c
   assert.deepEqual(await canMeasureDisk.handle(elsewhere, {}), false);
   assert.deepEqual(await canMeasureDisk.handle({ ...own, isReadOnly: true }, {}), false);
   assert.deepEqual(await canMeasureDisk.handle(own, {}), true);
-  await assert.rejects(measureDisk.handle(elsewhere, {}), /Only a page that a Samsa node serves/);
+  await assert.rejects(measureDisk.handle(elsewhere, {}), /A standalone console cannot measure/);
   const [times, same] = await Promise.all([measureDisk.handle(own, {}), measureDisk.handle(own, {})]);
   assert.equal(times, same);
   for (const took of Object.values(times)) assert(took > 0);

@@ -13,7 +13,9 @@ export const measureDisk = defineApiOperation({
   needs: () => ({ cluster: ["Alter"] }),
   async handle({ inside, clock, kafka }): Promise<DiskBenchmarkResult> {
     if (inside === undefined)
-      throw new Error("Only a page that a Samsa node serves itself can measure the disk there.");
+      throw new Error(
+        "A standalone console cannot measure a node's disk. Open the console that the node itself serves.",
+      );
     // The measurement loads the node's disk.
     if (!(await mayAlterCluster(kafka)))
       throw new KafkaError("CLUSTER_AUTHORIZATION_FAILED", "Measuring the disk requires ALTER on the cluster.");

@@ -73,8 +73,8 @@ test("a syntax error in the console's search filter is reported with its positio
     ["total > > 1", ">", /something else/],
     ["offset + 1", "offset + 1", /gives int/],
     ["timestamp > 2026-12-01", "timestamp > 2026-12-01", /a number is compared with a text/],
-    ['value.matches("(a+)+$")', 'value.matches("(a+)+$")', /matches is not allowed/],
-    ["a.exists(x, a.exists(y, x == y))", "a.exists(y, x == y)", /within another/],
+    ['value.matches("(a+)+$")', 'value.matches("(a+)+$")', /matches is not supported in filters/],
+    ["a.exists(x, a.exists(y, x == y))", "a.exists(y, x == y)", /nested in another loop/],
   ] as const) {
     const validationError = findFilterError(filter);
     assert(validationError !== undefined, filter);

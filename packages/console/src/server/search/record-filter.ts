@@ -96,9 +96,10 @@ interface Refused {
 function refusedIn(node: ASTNode, loopsAround: number): Refused | undefined {
   const { op, args } = node;
   const name = (op === "rcall" || op === "call") && Array.isArray(args) ? String(args[0]) : "";
-  if (refused.has(name)) return { message: `${name} is not allowed here.`, node };
+  if (refused.has(name)) return { message: `the function ${name} is not supported in filters.`, node };
   const depth = loopsAround + (celLoopMacros.has(name) ? 1 : 0);
-  if (depth > 1) return { message: `${name} is not allowed within another one.`, node };
+  if (depth > 1)
+    return { message: `${name} cannot be nested in another loop, because the search could take too long.`, node };
   for (const inner of nodesIn(args)) {
     const found = refusedIn(inner, depth);
     if (found !== undefined) return found;

@@ -23,7 +23,9 @@ export async function produceRecordCopies(
   const sent = await Promise.allSettled(
     records.map(({ partition, record }) => {
       if (findInvalidHeaderNames(record).size > 0)
-        return Promise.reject(new KafkaError("BAD_VALUE", "The name of a header has invalid UTF-8."));
+        return Promise.reject(
+          new KafkaError("BAD_VALUE", "The record cannot be copied, because a header name has invalid UTF-8."),
+        );
       const { key, value, headers, timestamp } = record;
       return producer.send(topic, {
         key,

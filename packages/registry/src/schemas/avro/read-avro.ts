@@ -157,7 +157,7 @@ class Reader {
     }
     const value = textOf(schema.default);
     if (value !== undefined && !symbols.includes(value))
-      throw schemaError(`${path}/default`, `${quoted(value)} is not one of the symbols`);
+      throw schemaError(`${path}/default`, `${quoted(value)} is not one of the enum's symbols`);
     const { default: _default, ...properties } = rest(schema, knownToTypes);
     const type: AvroEnumType = {
       ...this.#names(schema, outer, path),

@@ -130,6 +130,6 @@ function nameBranch(union: AvroUnionType, value: unknown): unknown {
   if (!isText || bareBranchOf(union, "") === branch) return nameBranches(branch, value);
   const name = unionBranchName(branch);
   if (isBareValue(bareBranchOf(union, {}), name, ""))
-    throw new Error(`JSON cannot tell the branch ${name} of a union from the others`);
+    throw new Error(`the value cannot be shown as JSON, where the union branch ${name} would be ambiguous`);
   return { [name]: value };
 }

@@ -84,7 +84,7 @@ function checkPresence(type: protobuf.Type, message: Values, path: string): void
   for (const { name, oneof } of type.oneofsArray) {
     const [first, second] = oneof.length > 1 ? oneof.filter((each) => Object.hasOwn(message, each)) : [];
     if (second !== undefined)
-      throw new Error(`${path}${first} and ${second} are both set; the oneof ${name} keeps one`);
+      throw new Error(`${path}${first} and ${second} are both set, but the oneof ${name} allows only one`);
   }
 }
 

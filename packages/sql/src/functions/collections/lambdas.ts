@@ -43,7 +43,10 @@ export const lambdaFunctions: readonly SqlFunction[] = [
       const result = new Map<SqlValue, SqlValue>();
       for (const [key, value] of entries) {
         const changed = changeKey(key, value);
-        if (result.has(changed)) throw new Error(`The lambda returned the key ${String(changed)} twice.`);
+        if (result.has(changed))
+          throw new Error(
+            `The lambda returned the key ${String(changed)} twice, but the keys of a map must be unique.`,
+          );
         result.set(changed, changeValue(key, value));
       }
       return createSqlMap(result);

@@ -22,15 +22,15 @@ test("SQL functions format and parse dates, times and timestamps with patterns",
     "PARSE_DATE('20210105', 'yyyyMMdd')": "2021-01-05",
     "PARSE_DATE('5 december 99', 'd MMM yy')": "1999-12-05",
     "PARSE_DATE('2021 366', 'yyyy D')": "2022-01-01",
-    "PARSE_DATE('2021-06', 'yyyy-MM-dd')": "PARSE_DATE failed: '2021-06' does not match the pattern.",
+    "PARSE_DATE('2021-06', 'yyyy-MM-dd')": "PARSE_DATE failed: '2021-06' does not match the pattern 'yyyy-MM-dd'.",
     "PARSE_DATE('Mon 03.01.2021', 'EEE dd.MM.yyyy')": "2021-01-03",
     "PARSE_DATE('2021-01-03 05:40', 'yyyy-MM-dd HH:mm')":
       "PARSE_DATE failed: The pattern letter H is for times, but this is a date.",
     "STRINGTODATE('2021-06-31', 'yyyy-MM-dd')": "18808",
     "STRINGTODATE('2021-06-32', 'yyyy-MM-dd')":
-      "STRINGTODATE failed: The text has 32 for d, which must be from 1 to 31.",
+      "STRINGTODATE failed: The text has 32 for the pattern letter d, which must be from 1 to 31.",
     "STRINGTODATE('Mon 03.01.2021', 'EEE dd.MM.yyyy')":
-      "STRINGTODATE failed: 2021-01-03 is not the day of the week in the text.",
+      "STRINGTODATE failed: The day of the week in the text does not match the date 2021-01-03.",
     "PARSE_DATE('2021-05-01', 'YYYY-MM-dd')":
       "PARSE_DATE failed: YYYY is only supported for formatting, not for parsing.",
     "PARSE_DATE('2021 Q3', 'yyyy QQQ')": "PARSE_DATE failed: QQQ is only supported for formatting, not for parsing.",

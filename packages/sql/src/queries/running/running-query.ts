@@ -140,7 +140,7 @@ export class RunningQuery {
     const { admin, readRules } = this.#environment;
     if (readRules === undefined)
       throw new Error(
-        `The query belongs to ${this.#query.author.principal}, whose permissions this server cannot read.`,
+        `The query cannot run, because this server cannot read the permissions of its author ${this.#query.author.principal}.`,
       );
     const refusal = this.#refusalBy(await readRules(admin));
     if (refusal !== undefined) throw new Error(refusal);

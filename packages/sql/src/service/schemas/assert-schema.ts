@@ -34,7 +34,7 @@ export async function assertSchema(
         ...(subject === undefined ? [] : [`subject ${subject}`]),
         ...(id === undefined ? [] : [`id ${id}`]),
       ];
-      throw new Error(`There is ${isNegated ? "a" : "no"} schema with the ${what.join(" and the ")}.`);
+      throw new Error(`ASSERT failed: there is ${isNegated ? "a" : "no"} schema with the ${what.join(" and the ")}.`);
     }
     await sleep(clock, pollIntervalMs);
   }

@@ -15,9 +15,10 @@ type Fields = Map<string, number>;
 const firstShortYear = 1950;
 
 /** Returns the days since 1970-01-01. Throws an Error if the text does not match. */
-export function parseDateWithPattern(parts: readonly TimePatternPart[], text: string): number {
+export function parseDateWithPattern(pattern: string, parts: readonly TimePatternPart[], text: string): number {
   const fields: Fields = new Map();
-  if (readParts(parts, text, 0, fields) === undefined) throw new Error(`'${text}' does not match the pattern.`);
+  if (readParts(parts, text, 0, fields) === undefined)
+    throw new Error(`'${text}' does not match the pattern '${pattern}'.`);
   const year = fields.get("y") ?? fields.get("u") ?? 1970;
   const month = fields.get("M") ?? fields.get("L") ?? 1;
   const first = LocalDate.of(fields.get("G") === 0 ? 1 - year : year, 1, 1);

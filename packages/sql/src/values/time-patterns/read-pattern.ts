@@ -40,7 +40,8 @@ const token = /'(?:[^']|'')*'|(?<letter>[A-Za-z])\k<letter>*|./gs;
 const patternLengthMax = 1000;
 
 export function parseTimePattern(pattern: string): readonly TimePatternPart[] {
-  if (pattern.length > patternLengthMax) throw new Error(`A pattern has at most ${patternLengthMax} characters.`);
+  if (pattern.length > patternLengthMax)
+    throw new Error(`The date or time pattern exceeds the limit of ${patternLengthMax} characters.`);
   const open: TimePatternPart[][] = [[]];
   const add = (part: TimePatternPart) => open.at(-1)?.push(part);
   for (const [text] of pattern.matchAll(token)) {

@@ -16,7 +16,8 @@ export function resolveEpochDay(fields: Fields): number {
     reportValueLoss(`The month has no day ${fields.get("d")}, so the date is ${first.withDayOfMonth(day)}.`);
   const date = dayOfYear === undefined ? first.withDayOfMonth(day) : LocalDate.ofYearDay(year, dayOfYear);
   const weekday = (date.dayOfWeek().value() % 7) + 1;
-  if ((fields.get("E") ?? weekday) !== weekday) throw new Error(`${date} is not the day of the week in the text.`);
+  if ((fields.get("E") ?? weekday) !== weekday)
+    throw new Error(`The day of the week in the text does not match the date ${date}.`);
   return date.toEpochDay();
 }
 
@@ -62,6 +63,6 @@ function numberOf(fields: Fields, letter: string, min: number, max: number): num
   const value = fields.get(letter);
   if (value === undefined) return undefined;
   if (Number(value) < min || Number(value) > max)
-    throw new Error(`The text has ${value} for ${letter}, which must be from ${min} to ${max}.`);
+    throw new Error(`The text has ${value} for the pattern letter ${letter}, which must be from ${min} to ${max}.`);
   return Number(value);
 }

@@ -13,11 +13,13 @@ import { formatDateTime } from "./write-text.ts";
 const dayMs = 86_400_000;
 
 export class TimePattern {
+  readonly #pattern: string;
   readonly #parts: ReturnType<typeof parseTimePattern>;
   #reader: TimeFieldParser | undefined;
 
   /** Throws an Error that names the invalid letter. */
   constructor(pattern: string) {
+    this.#pattern = pattern;
     this.#parts = parseTimePattern(pattern);
   }
 
@@ -48,7 +50,7 @@ export class TimePattern {
 
   /** Parses like PARSE_DATE; see `read-date.ts`. */
   readLenientDate(text: string): number {
-    return parseDateWithPattern(this.#parts, text);
+    return parseDateWithPattern(this.#pattern, this.#parts, text);
   }
 
   readTime(text: string): number {
@@ -66,7 +68,7 @@ export class TimePattern {
     this.#reader ??= compileTimePatternParser(this.#parts);
     const fields = new Map<string, number | string>();
     const end = this.#reader(text, 0, fields);
-    if (end !== text.length) throw new Error(`'${text}' does not match the pattern.`);
+    if (end !== text.length) throw new Error(`'${text}' does not match the pattern '${this.#pattern}'.`);
     return fields;
   }
 }

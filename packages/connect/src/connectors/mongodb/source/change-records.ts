@@ -157,7 +157,7 @@ export class MongoRecordBuilder {
 
   #idOf(document: BsonValue): string {
     const id = idIn(document);
-    if (id === undefined) throw new Error("The document has no _id.");
+    if (id === undefined) throw new Error('The document has no field "_id", which the record key needs.');
     return this.#isRow ? rowKeyOfDocumentId(this.#ids.write(id)) : this.#ids.write(id);
   }
 

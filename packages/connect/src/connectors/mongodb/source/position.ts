@@ -41,8 +41,8 @@ export function sourceOffsetToOplogPosition(
         /^82[\dA-F]+$/.test(token) ? { _data: token } : BSON.deserialize(Buffer.from(token, "base64")),
       );
   } catch (cause) {
-    throw new ConfigurationRefused("The resume_token of the offset is not valid.", { cause });
+    throw new ConfigurationRefused('The field "resume_token" of the offset is not a MongoDB resume token.', { cause });
   }
   if (typeof sec === "number" && typeof ord === "number") return { time: { t: sec, i: ord }, token: undefined };
-  throw new ConfigurationRefused("The offset has neither resume_token nor sec and ord.");
+  throw new ConfigurationRefused('The offset needs the field "resume_token", or the numbers "sec" and "ord".');
 }

@@ -127,7 +127,8 @@ export class BinlogEventDecoder {
 
   #rowsOf(code: number, event: RowsEvent): Content {
     const map = this.#maps.get(event.tableId);
-    if (map === undefined) throw new Error(`The binlog has rows of the unknown table ${event.tableId}.`);
+    if (map === undefined)
+      throw new Error(`The binlog has rows for the table id ${event.tableId}, but no table map event for it.`);
     const changes = event.rows.map((row): ChangedRow => {
       if (insertCodes?.includes(code)) return { before: null, after: map.corrected(row) };
       if (deleteCodes?.includes(code)) return { before: map.corrected(row), after: null };

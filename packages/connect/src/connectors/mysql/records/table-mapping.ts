@@ -89,7 +89,8 @@ export function buildMysqlTableMapping(
     if (codec !== undefined) {
       fields.push({ ...withLogicalColumnType(codec.schema), optional: column.isNullable, field: column.name });
       types.push([column.name, codec.sqlType]);
-    } else if (isWritten) warn(`The column ${name}.${column.name} is left out, because its type is ${type.text}.`);
+    } else if (isWritten)
+      warn(`The column ${name}.${column.name} is left out, because its type ${type.text} is not supported.`);
     return { name: column.name, codec };
   });
   const present = keys.filter((key) => fields.some(({ field }) => field === key));

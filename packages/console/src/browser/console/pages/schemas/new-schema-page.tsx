@@ -179,7 +179,7 @@ async function requireLatestVersion(subject: string, expected: number): Promise<
   const { version } = await callApi("readSchema", { subject, version: "latest" });
   if (version !== expected)
     throw new Error(
-      `The latest version is now ${version}, but this one is based on version ${expected}. Copy your changes, and reload the page.`,
+      `The schema has changed: the latest version is now ${version}, but your edit is based on version ${expected}. Copy your changes, and reload the page.`,
     );
 }
 
