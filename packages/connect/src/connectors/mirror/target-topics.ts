@@ -142,6 +142,9 @@ export class MirrorTargetTopics {
       return [{ type: "topic", name: policy.remoteTopic(topic), set: Object.fromEntries(set), remove } as const];
     });
     const solved = new Set(Array.from(settings.keys(), (topic) => policy.remoteTopic(topic)));
+    for (const { name, error } of present)
+      if (error !== undefined && error.code !== "UNKNOWN_TOPIC_OR_PARTITION" && solved.delete(name))
+        this.#reportSettings(name, error);
     for (const [index, { name, error }] of (await configs.alter(changes)).entries()) {
       if (error === undefined) continue;
       logger.warn(`The settings of ${name} cannot be changed: ${error.message}`);
