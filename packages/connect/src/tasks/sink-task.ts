@@ -14,9 +14,11 @@ import type {
   SinkRecord,
 } from "../connector/index.ts";
 import { RecordRefused } from "../connector/index.ts";
+import type { ReadAheadContext } from "../connector/read-ahead.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { compileRegex } from "../transforms/patterns.ts";
 import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
+import { readRecordsAhead } from "./read-ahead.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
 import { isRowSink, SinkKeyFormatChecker, type SinkKeyFormatStorage } from "./row-keys/sink-keys.ts";
 import type { RoutedRecord } from "./send-records.ts";
@@ -58,7 +60,11 @@ export async function runSinkTask(
 ): Promise<void> {
   const { kafka, configuration, connectorName, signal } = context;
   const { framework } = configuration;
-  const sink = await openUnlessStopped(connector, context, (offsets) => commitOffsets(context, consumer, offsets));
+  const sink = await openUnlessStopped(connector, context, {
+    commitOffsets: (offsets) => commitOffsets(context, consumer, offsets),
+    readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
+  });
+  const task: SinkTask = new SinkTask(context, sink, storage);
   const subscription = new Subscription(context);
   const group = sinkGroup(connectorName, framework);
   // After a crash the task gets its partitions back at once, not when the session of its former self has expired.
@@ -108,7 +114,7 @@ export async function runSinkTask(
     signal.throwIfAborted();
     context.progress.started();
     const following = subscription.follow(consumer);
-    await Promise.race([new SinkTask(context, sink, storage).run(consumer), following, closed.promise]);
+    await Promise.race([task.run(consumer), following, closed.promise]);
   } finally {
     signal.removeEventListener("abort", stop);
     const { memberId = "" } = consumer.group ?? {};
@@ -154,11 +160,11 @@ function sinkGroup(connectorName: string, framework: TaskContext["configuration"
 async function openUnlessStopped(
   connector: SinkConnector,
   context: TaskContext,
-  commitOffsets: SinkContext<SettingDefinitions>["commitOffsets"],
+  consuming: Pick<SinkContext<SettingDefinitions>, "commitOffsets"> & ReadAheadContext,
 ): Promise<OpenSink> {
   const opening = openSink(connector, {
     ...createConnectorContext(context),
-    commitOffsets,
+    ...consuming,
     retrying: (reason) => (reason === undefined ? context.progress.worked() : context.progress.retrying(reason)),
     reportProblem: context.progress.problem,
   });
@@ -284,8 +290,13 @@ class SinkTask {
     }
   }
 
+  /** Converts a later record. It is refused, and its key is checked, only when its turn comes. */
+  preview(consumed: Consumed): Promise<SinkRecord | undefined> {
+    return this.#converted(consumed, true);
+  }
+
   /** Returns undefined if the record is left out. */
-  async #converted(consumed: Consumed): Promise<SinkRecord | undefined> {
+  async #converted(consumed: Consumed, isPreview = false): Promise<SinkRecord | undefined> {
     const { converters, transform } = this.#context.configuration;
     const { topic, topicId = "", partition, offset, timestamp } = consumed;
     const header = (name: string) => consumed.headerList.findLast(({ key }) => key === name)?.value;
@@ -310,10 +321,10 @@ class SinkTask {
       if (changed === undefined) return undefined;
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;
-      const record = this.#keys?.add(given, changed, consumed.key) ?? changed;
+      const record = (isPreview ? undefined : this.#keys?.add(given, changed, consumed.key)) ?? changed;
       return { ...record, originalTopic: topic, topicId, partition, offset, timestampMs };
     } catch (error) {
-      await this.#refuse(consumed, stage, error);
+      if (!isPreview) await this.#refuse(consumed, stage, error);
       return undefined;
     }
   }

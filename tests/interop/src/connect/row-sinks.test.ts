@@ -182,14 +182,15 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       await send("db.touched", [row(1, changes)]);
       await eventuallyEquals(() => copies.rowsInSearch("touched"), [`1 ${changes}`]);
     }
-    await statusMatches(worker, "touched", /^RUNNING Another program has updated documents/);
   },
 
-  async "a sink with a lag writes or reports the records of documents that another program has updated"() {
+  async "a sink with a lag writes the records of documents that another program has updated"() {
     const lagging = [
       ["batched", [row(1, 1), row(2), row(3), row(4)], "500"],
       ["single", [row(1, 1), row(2), row(3), row(4)], "1"],
       ["cleared", [{ op: "t" }], "500"],
+      ["refilled", [{ op: "t" }, row(2), row(3)], "1"],
+      ["large", [row(1, 7), { key: { id: 1 }, after: { id: 1, changes: "__debezium_unavailable_value" } }], "1"],
     ] as const;
     for (const [name, changes, recordsMax] of lagging) {
       await send(`db.${name}`, [row(1)]);
@@ -202,7 +203,9 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       await worker.ask("PUT", `/connectors/${name}/resume`);
     }
     await eventuallyEquals(() => copies.rowsInSearch("batched"), ["1 1", "2 0", "3 0", "4 0"]);
-    await statusMatches(worker, "single", /^RUNNING Another program has updated documents/);
+    await eventuallyEquals(() => copies.rowsInSearch("single"), ["1 1", "2 0", "3 0", "4 0"]);
+    await eventuallyEquals(() => copies.rowsInSearch("refilled"), ["2 0", "3 0"]);
+    await eventuallyEquals(() => copies.rowsInSearch("large"), ["1 7"]);
     await eventuallyEquals(() => copies.rowsInSearch("cleared"), []);
   },
 
@@ -217,6 +220,34 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       assert.equal(await statusOf(worker, name), "RUNNING");
     }
     assert.equal((await search<Fields>("GET", "again/_doc/1"))._version, 6);
+  },
+
+  async "a repeated record does not replace the document of a later one"() {
+    await send("db.newer", [row(1), row(2), row(1, 1)]);
+    const topicId = (await kafka.admin().topics.describe(["db.newer"]))[0]?.id;
+    await search("PUT", "newer", { mappings: { _meta: { samsa_topics: { "db.newer": { topicId, number: 0 } } } } });
+    await search("PUT", "newer/_doc/1?version_type=external&version=3", { id: 1, changes: 5 });
+    await add("newer", "opensearch", "db.newer", { "consumer.override.max.poll.records": "1" });
+    await eventuallyEquals(() => copies.rowsInSearch("newer"), ["1 1", "2 0"]);
+    assert.equal((await search<Fields>("GET", "newer/_doc/1"))._seq_no, 2);
+  },
+
+  async "repeated records without a key keep the ids that the first release gave them"() {
+    for (const name of ["reindexed", "recreated"]) {
+      const topic = `db.${name}`;
+      await send(topic, [{ after: { id: 1, changes: 0 } }, { after: { id: 2, changes: 0 } }]);
+      const put = (offset: number, version: number, id: number) =>
+        search("PUT", `${name}/_doc/${topic}-0-${offset}?version_type=external&version=${version}`, { id, changes: 0 });
+      if (name === "recreated") {
+        const topicId = (await kafka.admin().topics.describe([topic]))[0]?.id;
+        await search("PUT", name, { mappings: { _meta: { samsa_topics: { [topic]: { topicId, number: 1 } } } } });
+        await put(1, 2, 9);
+      }
+      await put(0, name === "recreated" ? 2 ** 42 + 1 : 1, 1);
+      await add(name, "opensearch", topic);
+    }
+    await eventuallyEquals(() => copies.rowsInSearch("reindexed"), ["1 0", "2 0"]);
+    await eventuallyEquals(() => copies.rowsInSearch("recreated"), ["1 0", "2 0", "9 0"]);
   },
 
   async "a key.format that names a column instead of the key is refused"() {

@@ -3,10 +3,12 @@
  * The connector `opensearch`: a document for each row, in OpenSearch or Elasticsearch.
  *
  * A record may be written again after a failure. Its offset is the document's version, so an old record never replaces a
- * newer one of its partition.
+ * newer one of its partition. Updates by other programs raise versions, too. So a record is only skipped if the record at
+ * the offset of the document's version will write that document.
  */
 import { placeholderPredicate, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
+import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 import { validateHttpUrl } from "../http/http-endpoint.ts";
 import {
   defaultKeyColumnName,
@@ -33,15 +35,13 @@ import { createWarnOnce } from "../warn-once.ts";
 import type { BulkAction } from "./bulk-items.ts";
 import {
   documentIdOfKey,
-  documentIdWithoutKey,
   joinDocumentName,
   partitionOfDocumentId,
   sanitizeIndexName,
   splitDocumentName,
 } from "./document-names.ts";
-import { ExpectedRecords, partitionNameOf } from "./expected-records.ts";
 import { OpenSearchApi } from "./search-api.ts";
-import { documentVersionOf, foreignVersionsMessage, OpenSearchIndex } from "./search-index.ts";
+import { documentVersionOf, OpenSearchIndex } from "./search-index.ts";
 
 const definitions = {
   url: {
@@ -60,11 +60,13 @@ const definitions = {
   ...rowSinkSettings,
 } as const;
 
-type Context = SinkContext<typeof definitions>;
+type Context = SinkContext<typeof definitions> & ReadAheadContext;
 
 interface VersionedWrite extends RowDocumentWrite {
   readonly version: number;
 }
+
+const partitionNameOf = ({ originalTopic, partition }: SinkRecord): string => `${originalTopic}-${partition}`;
 
 /** Other tasks may write the same documents meanwhile. */
 const overwritesMax = 5;
@@ -73,14 +75,8 @@ export const opensearchSink = sink({
   config: definitions,
   doc: "Keeps rows as documents in OpenSearch or Elasticsearch.",
   open(context) {
-    const expected = new ExpectedRecords();
-    const writer = new SearchWriter(context, expected);
-    return {
-      write: (records) => writer.write(records),
-      onRevoked(partitions) {
-        for (const { topic, partition } of partitions) expected.forget({ originalTopic: topic, partition });
-      },
-    };
+    const writer = new SearchWriter(context as Context);
+    return { write: (records) => writer.write(records) };
   },
 });
 
@@ -90,12 +86,10 @@ class SearchWriter {
   readonly #store: RowDocumentStore;
   readonly #indexes = new Map<string, OpenSearchIndex>();
   readonly #warn: (text: string) => void;
-  readonly #expected: ExpectedRecords;
 
-  constructor(context: Context, expected: ExpectedRecords) {
+  constructor(context: Context) {
     const { config } = context;
     this.#context = context;
-    this.#expected = expected;
     this.#api = new OpenSearchApi(config.url, config["ssl.truststore.certificates"], context);
     this.#warn = createWarnOnce(context.logger);
     this.#store = {
@@ -117,22 +111,20 @@ class SearchWriter {
       } else rows.push(...(await this.#named(change)));
     }
     await this.#writeRows(rows);
-    const missing = this.#expected.takeMissing(records).map((name) => splitDocumentName(name).index);
-    for (const index of new Set(missing)) this.#report(foreignVersionsMessage(index));
   }
 
   async #named(change: RowChange): Promise<ChangeWithRowName[]> {
     const index = this.#indexOf(change);
     const nameOf = (text: string): string => joinDocumentName(index.name, documentIdOfKey(text));
     const { key, record } = change;
-    const generation = await index.generationOf(record);
+    await index.generationOf(record);
     if (key === undefined && change.isEnvelope && (change.before !== undefined || change.row === undefined)) {
       this.#report(
         `The table of ${change.topic} has no key, so the index ${index.name} keeps the earlier documents of rows that are updated or deleted. Add a primary key, or set message.key.columns in the source.`,
       );
     }
     if (key === undefined) {
-      const id = documentIdWithoutKey(index.topicInIdOf(record), record, generation);
+      const id = await index.idWithoutKey(record);
       return [{ change, name: nameOf(id), escapedName: undefined }];
     }
     const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(defaultKeyColumnName);
@@ -151,7 +143,6 @@ class SearchWriter {
     for (const write of writes) {
       const { record } = write.change;
       const index = this.#indexOf(write.change);
-      for (const name of [write.name, write.escapedName ?? write.name]) this.#expected.forget(record, name);
       const version = documentVersionOf(await index.generationOf(record), record.offset);
       versioned.push({ ...write, version, document: index.documentOf(write) });
     }
@@ -184,16 +175,20 @@ class SearchWriter {
       ([{ change }]) => `${partitionNameOf(change.record)} ${this.#indexOf(change).name}`,
     );
     for (const group of groups.values()) {
-      let offsetOf: ((version: number) => number | undefined) | undefined;
-      for (const [write, version] of group) {
-        // The id of a record without a key has its offset, so no other record has written it.
-        if (write.change.key === undefined) continue;
-        const { record } = write.change;
-        offsetOf ??= await this.#indexOf(write.change).offsetReader(record);
+      // The id of a record without a key has its offset, so no other record has written it.
+      const keyed = group.filter(([{ change }]) => change.key !== undefined);
+      const { change } = keyed[0]?.[0] ?? {};
+      if (change === undefined) continue;
+      const index = this.#indexOf(change);
+      const offsetOf = await index.offsetReader(change.record);
+      const lastOffset = lastOffsets.get(partitionNameOf(change.record)) ?? 0;
+      const offsets = keyed.map(([, version]) => offsetOf(version) ?? -1);
+      const later = await this.#changesAt(index, { ...change.record, offset: lastOffset }, offsets);
+      for (const [write, version] of keyed) {
         const offset = offsetOf(version) ?? -1;
-        if (offset <= (lastOffsets.get(partitionNameOf(record)) ?? 0)) due.push({ ...write, version: version + 1 });
-        // The later record can have the other name if two keys have the same text.
-        else if (write.escapedName === undefined) this.#expected.expect(record, write.name, offset);
+        if (later.get(offset)?.some((each) => this.#replaces(each, write))) continue;
+        // The same version keeps the document open to the record at that offset.
+        due.push({ ...write, version: offset > lastOffset ? version : version + 1 });
       }
     }
     for (let attempt = 0; due.length > 0; attempt++) {
@@ -201,6 +196,32 @@ class SearchWriter {
         throw new Error(`The document ${due[0]?.name} has repeated version conflicts with other writers.`);
       due = Array.from(await this.#send(due), ([write, version]) => ({ ...write, version: version + 1 }));
     }
+  }
+
+  /** Returns the changes of the index at these offsets after the record, as far as they can be read. */
+  async #changesAt(
+    index: OpenSearchIndex,
+    record: SinkRecord,
+    offsets: readonly number[],
+  ): Promise<Map<number, ChangeWithRowName[]>> {
+    const changes = new Map<number, ChangeWithRowName[]>();
+    for (const later of await this.#context.readAhead(record, offsets)) {
+      try {
+        const change = sinkRecordToRowChange(later, this.#context.config["decode.keys"]);
+        if (change?.key !== undefined && this.#indexOf(change) === index)
+          changes.set(later.offset, await this.#named(change));
+      } catch (error) {
+        // A bad record is refused when its turn comes.
+        if (!RecordRefused.is(error)) throw error;
+      }
+    }
+    return changes;
+  }
+
+  /** Whether the later change is of the same row, and takes no large value from the stored document. */
+  #replaces(later: ChangeWithRowName, { name, escapedName }: RowDocumentWrite): boolean {
+    if ((later.escapedName ?? later.name) !== (escapedName ?? name)) return false;
+    return ![...(later.change.row?.values() ?? [])].some(({ value }) => this.#store.isPlaceholder(value));
   }
 
   /** Returns the writes that are outdated, with the versions of their documents. */
@@ -229,8 +250,6 @@ class SearchWriter {
   async #truncate(change: RowChange): Promise<void> {
     const { record } = change;
     const index = this.#indexOf(change);
-    // A deleted document has the version of this record.
-    this.#expected.forget(record);
     if (hasMergedTables(change, this.#context.config["index.format"])) {
       return this.#report(
         `A table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because ${mergedTablesReason}. Delete the documents of rows that no longer exist.`,
@@ -243,6 +262,8 @@ class SearchWriter {
     let hasKeyless = false;
     let hasUnknown = false;
     for await (const page of this.#api.versions(index.name)) {
+      const offsets = page.map((document) => offsetOf(document.version) ?? -1);
+      const later = await this.#changesAt(index, record, offsets);
       const actions = page.flatMap(({ id, version: stored }): BulkAction[] => {
         const partition = partitionOfDocumentId(id, index.topicInIdOf(record));
         if (others.some((topic) => partitionOfDocumentId(id, topic) !== undefined)) return [];
@@ -253,13 +274,10 @@ class SearchWriter {
         // Rows without a key go to the partition of the truncation. Those of other partitions are older.
         if (stored >= version && partition === record.partition) return [];
         const offset = stored > version && partition === undefined ? offsetOf(stored) : undefined;
-        if (offset !== undefined) {
-          this.#expected.expect(record, joinDocumentName(index.name, id), offset);
-          return [];
-        }
-        return [
-          { action: "delete", index: index.name, id, version: Math.max(version, stored + 1), document: undefined },
-        ];
+        const name = joinDocumentName(index.name, id);
+        if (later.get(offset ?? -1)?.some((each) => each.name === name || each.escapedName === name)) return [];
+        const deleting = offset === undefined ? Math.max(version, stored + 1) : stored;
+        return [{ action: "delete", index: index.name, id, version: deleting, document: undefined }];
       });
       await this.#api.bulk(actions);
     }

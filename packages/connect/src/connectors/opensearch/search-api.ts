@@ -114,6 +114,13 @@ export class OpenSearchApi {
     });
   }
 
+  /** Undefined if the document does not exist. */
+  async version(index: string, id: string): Promise<number | undefined> {
+    const path = `${encodeURIComponent(index)}/_doc/${encodeURIComponent(id)}?_source=false`;
+    const { text } = await this.#request("GET", path, undefined, missing);
+    return (JSON.parse(text) as { readonly _version?: number })._version;
+  }
+
   /** Yields all documents of the index, in pages. */
   async *versions(index: string): AsyncGenerator<readonly DocumentVersion[], void, undefined> {
     const read = async (path: string, body?: object): Promise<Page> => {

@@ -10,10 +10,11 @@
 import { getOwnField } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import type { DocumentFields, RowDocumentWrite } from "../row-names/row-writes.ts";
+import { documentIdWithoutKey } from "./document-names.ts";
 import { inferIndexFieldMapping, toSearchableValue } from "./field-types.ts";
 import type { IndexMapping, OpenSearchApi } from "./search-api.ts";
 
-type Context = Pick<SinkContext<SettingDefinitions>, "logger" | "kafka" | "clock" | "reportProblem">;
+type Context = Pick<SinkContext<SettingDefinitions>, "logger" | "kafka" | "clock">;
 
 interface Generation {
   readonly topicId: string;
@@ -22,6 +23,8 @@ interface Generation {
   readonly partitions?: number;
   /** Ids have the topic's name before the transforms. The first release used the name after them. */
   readonly hasOriginalIds?: boolean;
+  /** The generation whose ids have no suffix; 0 if it is missing. */
+  readonly first?: number;
 }
 
 type Generations = Readonly<Record<string, Generation>>;
@@ -35,9 +38,6 @@ const metaAgeMsMax = 10_000;
 /** A version must be above 0. */
 export const documentVersionOf = (generation: number, offset: number): number =>
   generation * offsetsPerGeneration + offset + 1;
-
-export const foreignVersionsMessage = (index: string): string =>
-  `Another program has updated documents of the index ${index}, or a row has records in several partitions. The sink can then take new records for repeated ones. Stop these updates or give the records keys, delete the index, and reset the offsets.`;
 
 export class OpenSearchIndex {
   readonly name: string;
@@ -64,11 +64,12 @@ export class OpenSearchIndex {
     const known = generations[topic] ?? cached;
     const isSame = known?.topicId === topicId;
     // The documents of another program have versions, too, which are not offsets.
-    const first = Object.keys(generations).length === 0 && Object.keys(properties).length > 0 ? 1 : 0;
+    const isForeign = Object.keys(generations).length === 0 && Object.keys(properties).length > 0;
+    const { first = 0 } = known ?? { first: isForeign ? 1 : 0 };
     const number = known === undefined ? first : known.number + (isSame ? 0 : 1);
     const hasOriginalIds = known === undefined || known.hasOriginalIds === true;
     const partitions = (isSame ? known.partitions : undefined) ?? (await this.#partitionsOf(topic));
-    const all = { ...generations, [topic]: { topicId, number, partitions, hasOriginalIds } };
+    const all = { ...generations, [topic]: { topicId, number, partitions, hasOriginalIds, first } };
     if (!isSame || generations[topic]?.partitions === undefined)
       await this.#api.setMeta(this.name, { ...meta, [metaName]: all });
     this.#generations = all;
@@ -79,6 +80,16 @@ export class OpenSearchIndex {
   /** The topics that have written to the index, as of the last `generationOf`. */
   get knownTopics(): readonly string[] {
     return Object.keys(this.#generations);
+  }
+
+  /** Returns the id of a record without a key. Call `generationOf` first. */
+  async idWithoutKey(record: SinkRecord): Promise<string> {
+    const { number = 0, first = 0, hasOriginalIds } = this.#generations[record.originalTopic] ?? {};
+    const idIn = (generation: number): string => documentIdWithoutKey(this.topicInIdOf(record), record, generation);
+    if (number === first) return idIn(0);
+    // The first release gave no suffix to the records of a recreated topic, and one of them may be repeated.
+    const version = hasOriginalIds ? undefined : await this.#api.version(this.name, idIn(0));
+    return idIn(version === documentVersionOf(number, record.offset) ? 0 : number);
   }
 
   /** Returns the topic in the id of a record without a key. Call `generationOf` first. */
@@ -100,9 +111,7 @@ export class OpenSearchIndex {
     return (version) => {
       if (Math.floor(version / offsetsPerGeneration) !== number) return undefined;
       const offset = version - documentVersionOf(number, 0);
-      if (offset < end.offset) return offset;
-      this.#context.reportProblem(foreignVersionsMessage(this.name));
-      return undefined;
+      return offset < end.offset ? offset : undefined;
     };
   }
 
