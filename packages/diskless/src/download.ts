@@ -206,7 +206,7 @@ async function makeRoom({ files }: World, directory: CacheDirectory, checkpointB
   const { usableBytes } = await files.space(directory.path);
   if (usableBytes >= checkpointBytes) return;
   throw new DisklessError(
-    `${directory.path} has ${readableSize(usableBytes)} of free space, and the download needs ${readableSize(checkpointBytes)}.`,
+    `${directory.path} has ${readableSize(usableBytes)} of free space, but the download needs ${readableSize(checkpointBytes)}. Free some space, or use a larger disk.`,
   );
 }
 

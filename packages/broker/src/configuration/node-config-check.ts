@@ -14,7 +14,9 @@ export function validateNodeConfig(config: NodeConfig): void {
     throw new NodeStartError("listeners contains no listener from controller.listener.names");
   }
   if (roles.includes("broker") && !isListening(false))
-    throw new NodeStartError("listeners contains no listener for clients");
+    throw new NodeStartError(
+      "listeners contains no listener for clients: add one that is not in controller.listener.names",
+    );
   const reason = quorumError(quorumVoters);
   if (reason !== undefined) {
     throw new NodeStartError(`The controllers in controller.quorum.voters could never elect a leader: ${reason}`);

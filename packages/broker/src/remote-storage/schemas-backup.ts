@@ -122,7 +122,7 @@ async function latestRecords(
     latest.set(key, value);
     sizeInBytes += Buffer.byteLength(key + value);
     if (sizeInBytes > schemasBytesMax)
-      throw new Error(`${schemasTopic} has more than ${schemasBytesMax} bytes of schemas`);
+      throw new Error(`${schemasTopic} exceeds the limit of ${schemasBytesMax} bytes of schemas`);
   };
   for (let offset = from; offset < to; ) {
     const batches = await read(offset);

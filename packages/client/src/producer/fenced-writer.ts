@@ -61,7 +61,10 @@ export class FencedWriter {
     const { topic, partition } = this.#options;
     const identity = this.#identity;
     if (identity === undefined)
-      throw new KafkaError("INVALID_PRODUCER_EPOCH", `topic ${topic} may have another writer; take over first`);
+      throw new KafkaError(
+        "INVALID_PRODUCER_EPOCH",
+        `topic ${topic} may have another writer; call takeOver() before writing`,
+      );
     this.#identity = undefined;
     const bytes = this.#batchOf(records, identity);
     const what = `writing to ${topic}-${partition}`;

@@ -139,7 +139,7 @@ export class ReplayedTopic {
       } catch (error) {
         if (signal.aborted) return;
         if ("stop" in onFailure) return this.#stop(onFailure.stop(error));
-        logger.error(`${source.name} is replayed again: ${messageOf(error)}`);
+        logger.error(`Replaying ${source.name} failed and starts again: ${messageOf(error)}`);
         // The state may contain records that the topic has lost, so nobody is caught up until it is replayed.
         this.#positions.clear();
         await sleep(clock, retryMs);

@@ -76,7 +76,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
 
 async function create(terminal: Terminal, tokens: Tokens, options: TokensOptions): Promise<void> {
   const [owner, ...more] = options.ownerPrincipal?.map(parsePrincipal) ?? [];
-  if (more.length > 0) throw new StartError("A token has only one owner: --owner User:name.");
+  if (more.length > 0) throw new StartError("A token can have only one owner: specify --owner once.");
   const token = await tokens.create({
     ...(owner === undefined ? {} : { owner }),
     renewers: options.renewerPrincipal?.map(parsePrincipal) ?? [],

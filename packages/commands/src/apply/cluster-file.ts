@@ -58,7 +58,8 @@ export const quotaEntityKeys: Readonly<Record<keyof Quota["entity"], string>> = 
 export function parseClusterSpecFile(text: string): ClusterSpecFile {
   const reader = new YamlReader(text);
   const root = reader.map(reader.root, ["topics", "acls", "quotas"]);
-  if (root.size === 0 && reader.errors.length === 0) reader.fail({ line: 1 }, "The file has no topics, acls or quotas");
+  if (root.size === 0 && reader.errors.length === 0)
+    reader.fail({ line: 1 }, "The file declares nothing; expected the key topics, acls or quotas");
   const valid = <Entry>(values: Iterable<YamlValue>, read: (reader: YamlReader, value: YamlValue) => Entry[]) =>
     [...values].flatMap((value) => {
       const errorCount = reader.errors.length;
@@ -89,7 +90,8 @@ function readTopic(reader: YamlReader, value: YamlValue): DeclaredTopic[] {
   for (const [key, setting] of reader.map(fields.get("configs"))) {
     const parser = definition.get(key);
     if (parser === undefined) reader.unknown(setting, "topic setting", key, [...definition.keys()]);
-    else if (key === unfinishedRestoreKey) reader.fail(setting, `Only samsa restore changes ${key}`);
+    else if (key === unfinishedRestoreKey)
+      reader.fail(setting, `${key} cannot be set in this file: only samsa restore changes it`);
     else if (reader.isKeyword(setting, absentKeyword)) configs.set(key, null);
     else {
       const isList = parser.type === "LIST" && reader.list(setting).length > 0;

@@ -173,7 +173,7 @@ test("a restore into a new cluster brings back batches, groups, settings, users,
   assert.deepEqual((await restored.read("expiring")).records, ["0 =old", "1 =new"]);
   assert.match(
     await restored.refusal("restore", location),
-    /these topics exist: emptied, expiring, my-connectors, orders/,
+    /these topics already exist: emptied, expiring, my-connectors, orders/,
   );
   assert.match(await restored.refusal("backup", location, "--keep", "1"), /has the backups of cluster/);
 });

@@ -111,7 +111,7 @@ function refuseExisting(names: readonly string[]): void {
     ? " Connect and SQL create their topics when they start, so start them only after the restore."
     : "";
   throw new StartError(
-    `Nothing is restored, because these topics exist: ${formatTruncatedList(names)}.\nDelete them, or choose others with --topics.${servers}`,
+    `Nothing is restored, because these topics already exist: ${formatTruncatedList(names)}.\nDelete them, or choose others with --topics.${servers}`,
   );
 }
 

@@ -36,7 +36,9 @@ export async function takeClusterSnapshot(client: BackupClient, holds: BackupRet
     if (snapshot !== undefined && isDeepStrictEqual(await coordinatorEpochs(client, snapshot.metadata), epochs))
       return snapshot;
     if (attempt === attemptsMax)
-      throw new StartError("The brokers are too slow or are restarting, so no consistent snapshot could be taken.");
+      throw new StartError(
+        "The brokers are too slow or are restarting, so no consistent snapshot could be taken. Repeat the backup.",
+      );
   }
 }
 

@@ -169,7 +169,7 @@ async function planDrain({ admin, id, options }: Removal): Promise<PartitionRepl
 /** Drops the node's replica of partitions that keep at least `replicationFactor` others. */
 function withoutSurplusReplicas(load: ClusterLoad, id: number, { replicationFactor }: RemoveNodeOptions): ClusterLoad {
   if (replicationFactor === undefined) return load;
-  if (replicationFactor < 1) throw new StartError("A partition needs at least one replica.");
+  if (replicationFactor < 1) throw new StartError("--replication-factor must be at least 1.");
   const partitions = load.partitions.map((each) =>
     each.replicas.length > replicationFactor
       ? { ...each, replicas: each.replicas.filter((other) => other !== id) }

@@ -45,7 +45,8 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         const id = options.id ?? Number(names[0] ?? Number.NaN);
         if (!Number.isInteger(id)) throw new StartError(`Missing broker id. Usage: samsa cluster ${action} --id ID`);
         if (action === "unregister") return unregisterBroker({ terminal, admin, id, options });
-        if (names.length > 1 || names[0] === "") throw new StartError("Name one node. Usage: samsa cluster remove ID");
+        if (names.length > 1 || names[0] === "")
+          throw new StartError("Expected exactly one node id. Usage: samsa cluster remove ID");
         return removeNode({ terminal, admin, id, options });
       }
       const described = await cluster.describe({ includeFenced: options.includeFencedBrokers === true });

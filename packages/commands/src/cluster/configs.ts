@@ -98,7 +98,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
 
 function refuseMore(rest: readonly string[]): void {
   if (rest.length > 0)
-    throw new StartError(`Unexpected arguments: ${rest.join(" ")}. describe requires a type and a name.`);
+    throw new StartError(`Unexpected arguments: ${rest.join(" ")}. describe accepts only a type and a name.`);
 }
 
 interface Chosen {

@@ -203,7 +203,7 @@ function refuseImpossible(
   { replicationFactor }: TargetAssignmentOptions,
 ): void {
   if (replicationFactor !== undefined && replicationFactor < 1)
-    throw new StartError("A partition needs at least one replica.");
+    throw new StartError("--replication-factor must be at least 1.");
   const impossible = partitions.find((partition) => countOf(partition) > possibleCount(partition, allowed));
   const count = impossible === undefined ? allowed.length : possibleCount(impossible, allowed);
   const cordoned = count < allowed.length ? " and not cordoned" : "";

@@ -269,5 +269,5 @@ async function printUnreadable(terminal: Terminal, kafka: Kafka, { topics, parti
   for (const { name, partitions: all = [] } of await kafka.admin().topics.describe(names))
     for (const { partition, leader } of all)
       if (leader < 0 && (partitions?.some((each) => each.partition === partition) ?? true))
-        terminal.writeError(`${name}-${partition} has no leader: its records are missing.`);
+        terminal.writeError(`${name}-${partition} has no leader, so its records are missing from the output.`);
 }

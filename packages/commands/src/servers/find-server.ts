@@ -148,7 +148,10 @@ export async function findServerInCluster(kafka: Kafka, search: Search): Promise
   const { login, ...trust } = found.access;
   if (!server.requiresLogin) return { ...found, access: trust, user: undefined };
   if (!server.url.startsWith("https:") && !isLoopback(new URL(server.url).hostname))
-    throw new ServerNotFoundError("unusable", `The ${kind.title} at ${server.url} does not encrypt passwords.`);
+    throw new ServerNotFoundError(
+      "unusable",
+      `The ${kind.title} at ${server.url} requires a login but does not use HTTPS, so no password is sent to it.`,
+    );
   if (login !== undefined) return found;
   const token = await createTokenLogin(kafka, server.brokerId).catch((error: unknown) => {
     if (!KafkaError.is(error) || !error.code.startsWith("DELEGATION_TOKEN_")) throw error;

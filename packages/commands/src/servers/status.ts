@@ -48,7 +48,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       });
       for (const { name, node, state } of servers)
         if (state !== "ready" && state !== "idle")
-          terminal.writeError(`The state of ${name} on node ${node} is ${state}.`);
+          terminal.writeError(`The server ${name} on node ${node} is not ready: its state is ${state}.`);
     }),
   );
 }

@@ -62,7 +62,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
 
 function numbers(text: string): readonly number[] {
   const found = parseNumberList(text);
-  if (found === undefined) throw new InvalidArgumentError("Expected numbers such as 0,2.");
+  if (found === undefined) throw new InvalidArgumentError("Expected partition numbers such as 0,2.");
   return found;
 }
 

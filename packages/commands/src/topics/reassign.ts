@@ -196,7 +196,7 @@ async function reassign(run: Run): Promise<void> {
   for (const { before } of requested)
     if (withoutLeader.has(formatPartitionName(before)))
       terminal.writeError(
-        `${formatPartitionName(before)} has no leader, so it cannot be copied from ${before.replicas.join()}.`,
+        `${formatPartitionName(before)} has no leader, so it cannot be copied from its replicas ${before.replicas.join()}.`,
       );
   if (options.force !== true) checkTargetBrokers(load, changes);
   if (requested.length + directories.length === 0) terminal.writeMessage(nothingToDo);

@@ -60,7 +60,9 @@ export function defineCommand(command: Command, terminal: Terminal, restore?: Re
       const journal = status && buildDisklessJournalReport(status);
       if (options.journal === true) {
         if (journal === undefined)
-          throw new StartError("The node is not diskless, or this user may not describe the cluster.");
+          throw new StartError(
+            "No journal can be shown: the node is not diskless, or this user may not describe the cluster.",
+          );
         return printResult(terminal, options, journal, () => formatDisklessJournalReport(journal));
       }
       if (journal !== undefined && options.json !== true) terminal.write(`${formatDisklessJournalReport(journal)}\n`);
@@ -83,7 +85,9 @@ async function runRestore(
   options: RecoverTopicsOptions,
 ): Promise<void> {
   if (store === undefined || directory === undefined || rest.length > 0)
-    throw new StartError("Usage: samsa remote-storage restore <folder or s3://BUCKET/PREFIX> <directory>");
+    throw new StartError(
+      "Expected a store and a directory. Usage: samsa remote-storage restore <folder or s3://BUCKET/PREFIX> <directory>",
+    );
   const result = await restore(store, directory);
   const what = `${result.files} files (${readableSize(result.sizeInBytes)}), up to journal object ${result.lastObject}`;
   printResult(terminal, options, result, () => `Restored ${what}, to ${result.directory}.\n`);

@@ -153,7 +153,7 @@ export async function waitForIcebergTable(
       const refusal = isReplacing ? await refusalToRebuild(service, topic) : state.problem;
       if (refusal !== undefined) {
         await admin.configs.alter([{ type: "topic", name: topic, remove: [tableNameKey, tableLatestKey] }]);
-        throw new StartError(`The topic ${topic} has no table: ${refusal}`);
+        throw new StartError(`No table was created for topic ${topic}: ${refusal}`);
       }
       isReplaced = true;
     } else if (Date.now() > endMs) {

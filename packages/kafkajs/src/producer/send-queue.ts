@@ -164,6 +164,8 @@ export class SendQueue {
     }
     const partition = typeof chosen === "string" ? Number.parseInt(chosen, 10) : (chosen as number);
     if (Number.isInteger(partition) && partition >= 0 && partition < count) return partition;
-    throw new KafkaJSNonRetriableError(`${choice.topic} has partitions 0 to ${count - 1}, not ${chosen}`);
+    throw new KafkaJSNonRetriableError(
+      `partition ${chosen} does not exist: ${choice.topic} has partitions 0 to ${count - 1}`,
+    );
   }
 }

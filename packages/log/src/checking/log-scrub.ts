@@ -142,7 +142,7 @@ export class LogScrubber {
   }
 
   #report(damage: DamagedBatch): void {
-    this.#world.logger.error("corrupt batch in a log: it is reported, not repaired", { ...damage });
+    this.#world.logger.error("corrupt batch in a log: it is not repaired automatically", { ...damage });
     this.#damageFound(damage);
   }
 }

@@ -618,7 +618,9 @@ function rejectDuplicates(directories: readonly LogDirectory[]): void {
   for (const { id, path } of directories) {
     const duplicate = ids.get(id);
     if (duplicate !== undefined)
-      throw new LogDirectoryError(`${duplicate} and ${path} have the same directory.id ${id}`);
+      throw new LogDirectoryError(
+        `${duplicate} and ${path} have the same directory.id ${id}, but each log directory needs its own`,
+      );
     ids.set(id, path);
   }
 }

@@ -434,7 +434,7 @@ function levelsOf(records: readonly MetadataRecord[]): ReadonlyMap<string, numbe
 
 const overloaded: ApiError = {
   code: errorCode.REQUEST_TIMED_OUT,
-  message: "The controller has too many uncommitted changes.",
+  message: "The controller has too many uncommitted changes. Try again later.",
 };
 
 /** Updates the broker sessions from the records. */

@@ -101,7 +101,7 @@ test("an unreadable keystore is reported with its location and a hint, and witho
     [keystore("rsa.p12", { "ssl.keystore.type": "PEM" }), /PEM stores have no password/],
     [{ "ssl.keystore.location": "rsa.p12", "ssl.keystore.type": "PEM" }, /rsa\.p12 contains no private key/],
     [keystore("trust.p12"), /trust\.p12 contains no private key/],
-    [{ "ssl.keystore.key": "x" }, /ssl\.keystore\.key is set without the other one/],
+    [{ "ssl.keystore.key": "x" }, /ssl\.keystore\.certificate\.chain is missing/],
     [{ "ssl.truststore.certificates": "x" }, /ssl\.truststore\.type must be PEM/],
     [{ "ssl.truststore.certificates": "x", "ssl.truststore.type": "PEM" }, /certificates contains no certificates/],
   ];

@@ -40,7 +40,7 @@ async function ownCertificate(files: Files, settings: TlsSettingLookup): Promise
   const chain = settings("ssl.keystore.certificate.chain");
   if ((key === undefined) !== (chain === undefined))
     throw new ConfigurationError(
-      `${key === undefined ? "ssl.keystore.certificate.chain" : "ssl.keystore.key"} is set without the other one: private key and certificate chain are both required`,
+      `${key === undefined ? "ssl.keystore.key" : "ssl.keystore.certificate.chain"} is missing: ssl.keystore.key and ssl.keystore.certificate.chain must be set together`,
     );
   const inline = key === undefined ? undefined : `${key}\n${chain}`;
   const store = await readStore(files, settings, { name: "keystore", inline, setting: "ssl.keystore.key" });

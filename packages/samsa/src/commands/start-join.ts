@@ -20,7 +20,9 @@ export function joinRequestFromOptions(
   options: StartOptions & { readonly join: string },
 ): JoinRequest {
   if (file !== undefined || options.fromEnvironment === true)
-    throw new StartError("--join creates the node's configuration itself; use --override to change settings.");
+    throw new StartError(
+      "--join cannot be combined with a configuration file or --from-environment; use --override to change settings.",
+    );
   const overrides = parseOverrides(options.override ?? []);
   rejectPerNodeKeys(overrides.filter(([key]) => !key.endsWith("listeners")));
   return {

@@ -27,12 +27,14 @@ export function checkDisklessSettings(
   const folder = config.layers.fixed.get("rsm.config.storage.root")?.trim();
   if (folder !== undefined && `${resolve(folder)}/`.startsWith(`${directory}/`))
     throw new StartError(
-      `The store ${folder} is inside the log directory ${directory}, which is cleared at each start.`,
+      `The store ${folder} is inside the log directory ${directory}, so it would be deleted at each start. Choose another folder with --remote-storage.`,
     );
   if (tablesLocation !== undefined && !config.layers.fixed.has(tablesLocationKey))
     throw new StartError("A diskless node needs a location for its tables: --tables s3://BUCKET/PREFIX.");
   if (`${node.tablesFolder}/`.startsWith(`${directory}/`))
-    throw new StartError(`The tables are inside the log directory ${directory}, which is cleared at each start.`);
+    throw new StartError(
+      `The tables folder ${node.tablesFolder} is inside the log directory ${directory}, so it would be deleted at each start. Choose another with --tables.`,
+    );
 }
 
 export interface PlannedDisklessNode {

@@ -48,6 +48,7 @@ function titleOf(path: string): string {
   if (name.endsWith(logSuffix)) return `Log starting offset: ${baseOffsetFromFileName(path)}`;
   if (name === bootstrapCheckpointFileName) return "KRaft bootstrap snapshot";
   const match = /^(\d{20})-(\d{10})/.exec(name);
-  if (match === null) throw new DumpError(`${path}: not the name of a snapshot`);
+  if (match === null)
+    throw new DumpError(`${path}: not the name of a snapshot; expected a 20-digit offset, "-" and a 10-digit epoch`);
   return `Snapshot end offset: ${Number(match[1])}, epoch: ${Number(match[2])}`;
 }

@@ -46,7 +46,8 @@ export async function withOpenFile<T>(files: FileSystem, path: string, use: (fil
 /** Parses the digits at the beginning of the file name. Throws `DumpError`. */
 export function baseOffsetFromFileName(path: string): number {
   const [digits = ""] = fileNameOf(path).split(".");
-  if (!/^-?\d+$/.test(digits)) throw new DumpError(`${path}: the name does not begin with an offset`);
+  if (!/^-?\d+$/.test(digits))
+    throw new DumpError(`${path}: the file name must begin with the base offset, as in 00000000000000000000.log`);
   return Number(digits);
 }
 

@@ -64,10 +64,12 @@ export function resolveLocalCluster(
     return { clusterId: newId(), brokers, port, voters };
   }
   if (port !== found.port)
-    throw new StartError(`--port ${port}: the ports of this cluster's nodes start at ${found.port}.`);
+    throw new StartError(
+      `This cluster was created with --port ${found.port}, which cannot be changed to ${port}. Use --port ${found.port}.`,
+    );
   if (brokers < found.brokers)
     throw new StartError(
-      `The cluster has ${found.brokers} nodes, all of which may have data: use --brokers ${found.brokers}.`,
+      `--brokers ${brokers} is too few. The cluster has ${found.brokers} nodes, all of which may have data: use --brokers ${found.brokers}.`,
     );
   return { ...found, brokers };
 }

@@ -56,5 +56,7 @@ export function rejectPerNodeKeys(overrides: readonly (readonly [key: string, va
   const own = overrides.find(([key]) => perNodeConfigKeys.includes(key));
   if (own === undefined) return;
   const hint = own[0].endsWith("listeners") ? " --port sets the first node's port." : "";
-  throw new StartError(`--override ${own[0]}: this setting is different on each node.${hint}`);
+  throw new StartError(
+    `--override ${own[0]} is not allowed with --brokers or --join, which set it for each node.${hint}`,
+  );
 }

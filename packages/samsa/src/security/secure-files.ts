@@ -97,7 +97,7 @@ export async function writeCertificate(
   });
   if (!/^\w[\w.-]*$/.test(name) || ["ca", "client", "server"].includes(name))
     throw new StartError(
-      `${name} is not a valid certificate name: use letters, digits, . _ and -, but not ca, client or server.`,
+      `${name} is not a valid certificate name: use letters, digits, ".", "_" and "-". The names "ca", "client" and "server" are reserved.`,
     );
   const path = join(directory, `${name}.pem`);
   const oldHosts = await read(`${name}.pem`).then(hostsIn, () => (name === nodeUser ? localHosts : []));

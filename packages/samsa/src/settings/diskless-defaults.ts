@@ -34,7 +34,7 @@ export function withDisklessDefaults(settings: Settings, isTablesLocationDefault
   const folder = resolve(localTables ?? "tables");
   if (existsSync(folder) && readdirSync(folder).length > 0)
     throw new StartError(
-      `${folder} has tables, and a diskless node keeps its tables in the store by default. They are not moved. Choose their location with --tables.`,
+      `${folder} has tables that would no longer be used, because a diskless node keeps its tables in the store by default. Choose the location explicitly with --tables.`,
     );
   const location = tablesInStore(settings);
   if (location === undefined) all.delete(tablesLocationKey);

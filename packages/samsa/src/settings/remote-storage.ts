@@ -42,7 +42,9 @@ export function parseRemoteStorageConfig(
   const { fixed } = config.layers;
   const text = (key: string): string | undefined => fixed.get(`rsm.config.${key}`)?.trim() || undefined;
   if (text("encryption.enabled")?.toLowerCase() === "true")
-    throw new StartError("rsm.config.encryption.enabled=true is not supported yet: Samsa would write plain segments.");
+    throw new StartError(
+      "rsm.config.encryption.enabled=true is not supported yet: Samsa would write unencrypted segments.",
+    );
   const ofTopic = (key: string): number | undefined =>
     Number(fixed.get(`rlmm.config.remote.log.metadata.topic.${key}`) ?? NaN) || undefined;
   return {

@@ -70,5 +70,5 @@ test("samsa users adds a user with a password from stdin, and that user can log 
 
 test("startNode rejects users combined with listeners, and an empty users option", async () => {
   await assert.rejects(startNode({ users: { a: "b" }, properties: { listeners: "X://:1" } }), /not both/);
-  await assert.rejects(startNode({ users: {} }), /contains no users/);
+  await assert.rejects(startNode({ users: {} }), /the option users is empty/);
 });

@@ -18,7 +18,8 @@ export function loginSettingsForUsers(
   { port, isEncrypted }: { readonly port: number; readonly isEncrypted: boolean },
 ): [string, string][] {
   const listener = isEncrypted ? "SASL_SSL" : "SASL_PLAINTEXT";
-  if (Object.keys(users).length === 0) throw new StartError("the users option contains no users");
+  if (Object.keys(users).length === 0)
+    throw new StartError("the option users is empty: add a user, or omit the option");
   const password = randomBytes(24).toString("base64url");
   const logins = { [nodeUser]: password, ...users };
   const options = new Map([

@@ -95,11 +95,11 @@ function rejectChangedOptions(file: string, { isController, port }: JoinRequest)
   const listeners = config.list("listeners");
   if (port !== undefined && !listeners.some((listener) => listener.endsWith(`:${port}`)))
     throw new StartError(
-      `--port ${port}: this node has joined before and listens on ${listeners.join()}, as configured in ${file}.`,
+      `--port ${port} cannot change the port: this node has joined before and listens on ${listeners.join()}, as configured in ${file}. Omit --port.`,
     );
   if (isController && !config.list("process.roles").includes("controller"))
     throw new StartError(
-      `--controller: this node has joined before as a broker only, as configured in ${file}. Use another node with a new directory as a voter.`,
+      `--controller cannot be used: this node has joined before as a broker only, as configured in ${file}. Use another node with a new directory as a voter.`,
     );
 }
 
@@ -113,7 +113,9 @@ async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) 
     .map((endpoint) => /^(?<name>[^:]+):\/\/(?<address>.+)$/.exec(endpoint ?? "")?.groups)
     .filter((endpoint) => endpoint !== undefined);
   if (clusterId === null || controllers.length === 0)
-    throw new StartError(`The cluster at ${request.bootstrap} does not report the addresses of its controllers.`);
+    throw new StartError(
+      `The cluster at ${request.bootstrap} cannot be joined, because it does not report the addresses of its controllers.`,
+    );
   if (request.isController) await refuseFixedVoters(admin);
   const registered = [...brokers, ...quorum.voters, ...quorum.observers].map(({ id }) => id);
   // An unregistered broker may still have replicas.

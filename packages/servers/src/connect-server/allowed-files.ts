@@ -20,7 +20,7 @@ export function createAllowedPathResolver(folders: readonly string[]): (path: st
       return from !== "" && !from.startsWith("..") && !isAbsolute(from);
     });
     if (isInside && !path.includes("\0")) return full;
-    throw new ConfigurationRefused(`${path} is not in a folder for connectors: ${roots.join(", ")}.`);
+    throw new ConfigurationRefused(`${path} is outside the folders that connectors may access: ${roots.join(", ")}.`);
   };
 }
 

@@ -58,7 +58,7 @@ export async function loadCustomPlugins(sources: readonly string[], files: reado
     const { name, definition, origin, version } = plugin;
     const first = found.find((each) => each.name === name);
     if (first?.origin !== origin || first.definition !== definition)
-      throw new StartError(`Two connectors are called ${name}; ${origin} is the second one.`);
+      throw new StartError(`Two connectors are called ${name}; the second is from ${origin}. Rename or remove one.`);
     // A package can export it as the default and by the same name.
     if (first !== plugin) continue;
     if (definition.type === "transform") transforms.push(customTransformPlugin(name, definition));

@@ -38,7 +38,7 @@ export function readClustersFile(file: string): readonly NamedCluster[] {
     // Browsers resolve "." and ".." as parts of an address.
     if (name === "" || name === "." || name === ".." || name.length > nameMax)
       throw new StartError(
-        `"${name}" in ${file} is not a valid cluster name: it must have 1 to ${nameMax} characters, and not be . or ..`,
+        `"${name}" in ${file} is not a valid cluster name: it must have 1 to ${nameMax} characters, and not be "." or ".."`,
       );
     if (name.includes("\ufffd")) throw new StartError(`${file} is not valid UTF-8, in the cluster name "${name}"`);
     if (path === "") throw new StartError(`${name} in ${file} names no file: write ${name}=client.properties`);
@@ -47,7 +47,8 @@ export function readClustersFile(file: string): readonly NamedCluster[] {
       throw new StartError(`A space in the name of a cluster needs a backslash in ${file}: ${name}\\ ${path}`);
     const properties = readProperties(own);
     const bootstrapServers = properties.get("bootstrap.servers")?.trim() ?? "";
-    if (bootstrapServers === "") throw new StartError(`${own} has no bootstrap.servers, so ${name} cannot be found.`);
+    if (bootstrapServers === "")
+      throw new StartError(`${own} has no bootstrap.servers, which is needed to connect to the cluster ${name}.`);
     const login = [...properties.keys()].find((key) => registryLogin.test(key));
     if (login !== undefined)
       throw new StartError(

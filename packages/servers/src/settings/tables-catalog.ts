@@ -38,7 +38,7 @@ export function parseTablesCatalogSettings(
   const url = addressIn(catalogSettingNames.url, location);
   if (url.search !== "")
     throw new StartError(
-      `${catalogSettingNames.url}=${location}: set the warehouse with ${catalogSettingNames.warehouse}.`,
+      `${catalogSettingNames.url}=${location} must not have a query string: set the warehouse with ${catalogSettingNames.warehouse}.`,
     );
   const tokenUrl = text(catalogSettingNames.tokenUrl);
   const namespace = text(catalogSettingNames.namespace) ?? defaults.namespace;

@@ -18,7 +18,7 @@ export function negotiateMediaType({ headers }: FastifyRequest, offered: readonl
       best = { type, weight, precision };
   }
   if (best.weight === 0)
-    throw new RequestRefused(406, `The response can be ${offered.join(" or ")}, not ${headers.accept}.`);
+    throw new RequestRefused(406, `Accept: ${headers.accept} is not supported; expected ${offered.join(" or ")}.`);
   return best.type;
 }
 

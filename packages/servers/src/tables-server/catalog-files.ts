@@ -22,7 +22,7 @@ export function openCatalogTableWarehouse(
   if (!/^s3[an]?$/.test(scheme) || bucket === "")
     throw new LakeError(
       "refused",
-      `The catalog keeps the table in ${location}. Only s3://BUCKET is supported, and folders if the catalog is on the same machine.`,
+      `The catalog keeps the table in ${location}, which is not supported. Expected s3://BUCKET, or a folder if the catalog is on the same machine.`,
     );
   const store = parseStoreLocation(`s3://${bucket}`, { environment, s3: () => s3SettingsOf(config()) }).open(world);
   return new Warehouse({ store, url, prefix: path === "" ? "" : `${path.slice(1)}/` });

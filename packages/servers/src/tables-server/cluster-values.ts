@@ -88,7 +88,7 @@ async function findRegistry(kafka: Kafka, { sasl, tls }: KafkaOptions): Promise<
     if (sasl === undefined || !("username" in sasl))
       throw new Error(`${url} requires a password, and this node has none. Start the node with --registry.`);
     if (!url.startsWith("https:") && !isLoopback(new URL(url).hostname))
-      throw new Error(`${url} does not encrypt passwords. Start the node with --registry.`);
+      throw new Error(`${url} does not use HTTPS, so no password is sent to it. Start the node with --registry.`);
     return { url, username: sasl.username, password: sasl.password, ...(typeof tls === "object" ? { tls } : {}) };
   } catch (error) {
     throw new LakeError("waiting", `The table waits for the schema registry of the cluster: ${messageOf(error)}`);

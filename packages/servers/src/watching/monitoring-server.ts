@@ -71,7 +71,10 @@ export function createMonitoringServer({ node, access }: MonitoringOptions): Ser
     response.setHeader("cache-control", "no-store");
     response.setHeader("x-content-type-options", "nosniff");
     if (findDisallowedHost(request.headers, access.names) !== undefined)
-      send(request, response, { status: 403, reasons: ["Unknown host name. Use the node's address."] });
+      send(request, response, {
+        status: 403,
+        reasons: ["The host name in the request is not allowed. Use the node's address."],
+      });
     else if (request.method !== "GET" && request.method !== "HEAD")
       send(request, response, { status: 405, reasons: ["Only GET is supported."] });
     else if (path === "/metrics") void sendMetrics(request, response, async () => node.metrics(await metrics.look()));
@@ -101,7 +104,9 @@ function refusalOf({ headers }: IncomingMessage, { token, isSecured }: Monitorin
     };
   }
   const given = /^Bearer +(\S+)$/i.exec(headers.authorization ?? "")?.[1] ?? "";
-  return timingSafeEqual(digest(given), digest(token)) ? undefined : { status: 401, reasons: ["The token is wrong."] };
+  return timingSafeEqual(digest(given), digest(token))
+    ? undefined
+    : { status: 401, reasons: ["The bearer token is missing or does not match samsa.metrics.token."] };
 }
 
 /** Hashed, because the constant-time comparison needs buffers of equal length. */

@@ -38,7 +38,7 @@ export async function runStandaloneGateway(options: GatewayCommandOptions): Prom
   // With SASL, brokers know users by their logins, whatever certificate the connection has.
   if (!requiresLogin && tls?.cert !== undefined)
     throw new StartError(
-      `${commandConfig} has a certificate as its login, and every web page would have the permissions of its user. Pages need a listener with SASL.`,
+      `${commandConfig} has a certificate as its login, so every web page would have the permissions of its user. Connect the gateway to a listener with SASL.`,
     );
   await using kafka = new Kafka({ clientId: "samsa-gateway", allowAutoTopicCreation: false, logger, ...own });
   await kafka.connect();

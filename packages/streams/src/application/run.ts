@@ -39,7 +39,10 @@ export async function runWithStateStorage(
   const { topology } = builder;
   const [decider] = topology.exactlyOnceSteps;
   if (decider !== undefined && settings.guarantee !== "exactly-once")
-    throw new KafkaError("BAD_OPTION", `${decider} decides commands, which requires { guarantee: "exactly-once" }`);
+    throw new KafkaError(
+      "BAD_OPTION",
+      `the step ${decider} processes commands, which requires { guarantee: "exactly-once" }`,
+    );
   const { applicationId, stateDirectory, startTimeoutMs } = settings;
   const logger = loggerFromOptions(settings);
   const kafka = new Kafka({ clientId: applicationId, ...pickKafkaOptions(settings) });

@@ -52,7 +52,10 @@ export class Graph {
     const parents = [from].flat();
     for (const parent of parents)
       if (!this.#topology.steps.some((step) => step.name === parent))
-        throw new KafkaError("BAD_OPTION", `${name} cannot follow ${parent}, which does not exist yet`);
+        throw new KafkaError(
+          "BAD_OPTION",
+          `${name} cannot follow ${parent}, which does not exist yet: add ${parent} first`,
+        );
     return parents;
   }
 }

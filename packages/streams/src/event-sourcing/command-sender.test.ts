@@ -42,7 +42,7 @@ before(async () => {
   const options = { brokers, applicationId: "counting", stateDirectory: directory };
   await assert.rejects(
     run(builder, options),
-    /counters decides commands, which requires \{ guarantee: "exactly-once" \}/,
+    /counters processes commands, which requires \{ guarantee: "exactly-once" \}/,
   );
   application = await run(builder, { ...options, guarantee: "exactly-once" });
 });

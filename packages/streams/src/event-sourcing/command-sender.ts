@@ -73,7 +73,10 @@ export class CommandSender<Id, Command, Event> {
   async send(id: Id, command: Command, options: SendOptions = {}): Promise<readonly Event[]> {
     const { timeoutMs = timeoutMsByDefault, signal, commandId = this.#newId() } = options;
     if (this.#waiting.has(commandId))
-      throw new KafkaError("BAD_OPTION", `the command ${commandId} is already in progress`);
+      throw new KafkaError(
+        "BAD_OPTION",
+        `the command ${commandId} is already in progress: await it, or use another commandId`,
+      );
     const deadline = new Deadline(this.#kafka.cluster.world.clock, timeoutMs, signal);
     deadline.check();
     const response = Promise.withResolvers<CommandResponse>();

@@ -157,7 +157,7 @@ export class TopologyBuilder implements Topology {
 
   #checkNewStore(name: string): void {
     if (this.stores.has(name) || this.globalStores.has(name))
-      throw new KafkaError("BAD_OPTION", `the store name ${name} is used twice`);
+      throw new KafkaError("BAD_OPTION", `the store name ${name} is used twice; each store needs its own name`);
   }
 
   #checkUnread(name: string, topics: readonly string[]): void {
@@ -176,7 +176,7 @@ export class TopologyBuilder implements Topology {
 
   #add(step: TopologyStep, parents: readonly string[] = []): void {
     if (this.steps.some(({ name }) => name === step.name))
-      throw new KafkaError("BAD_OPTION", `the step name ${step.name} is used twice`);
+      throw new KafkaError("BAD_OPTION", `the step name ${step.name} is used twice; each step needs its own name`);
     this.steps.push(step);
     if (!this.#sources.has(step.name))
       this.#sources.set(step.name, step.kind === "source" ? [step.name] : this.#sourcesOf(parents));

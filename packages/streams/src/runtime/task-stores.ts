@@ -48,7 +48,8 @@ export class TaskStores {
     const { applicationId, partition, send, openRows } = this.#context;
     const topic = changelogTopicName(applicationId, name);
     const writeChange: ChangelogWriter = (key, value, timestamp, headers = []) => {
-      if (this.#isClosed) throw new KafkaError("CLOSED", `the task of the store ${name} is closed`);
+      if (this.#isClosed)
+        throw new KafkaError("CLOSED", `the store ${name} cannot be written, because its task is closed`);
       if (definition.changelog === false) return;
       send({ topic, partition, key, value, timestamp, headers }, `the store ${name}`, this.#task.record);
     };

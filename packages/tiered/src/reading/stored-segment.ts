@@ -196,7 +196,8 @@ export class RemoteSegmentReader {
     if (encryption === undefined) return undefined;
     const { log } = this.#objects;
     const { decryption } = this.#options;
-    if (decryption === undefined) throw new UnreadableObjectError(`${log} is encrypted, and no keys are configured`);
+    if (decryption === undefined)
+      throw new UnreadableObjectError(`${log} is encrypted, but rsm.config.encryption.key.pairs is not set`);
     const decrypt = this.#decrypting(() => decryption(encryption));
     return (bytes) => this.#decrypting(() => decrypt(bytes));
   }

@@ -136,5 +136,8 @@ test("the web gateway refuses to start with a client certificate, which would gi
     "ssl.keystore.location": join(directory, "client.pem"),
   });
   const { stderr } = await run(...samsaCommand([...args, "--port", "0"]), { exitCodes: [1] });
-  assert.match(stderr, /every web page would have the permissions of its user. Pages need a listener with SASL/);
+  assert.match(
+    stderr,
+    /every web page would have the permissions of its user. Connect the gateway to a listener with SASL/,
+  );
 });

@@ -49,7 +49,7 @@ export function startScramConversation({ mechanism, username, password, tokenAut
     if (!whole.startsWith(nonce) || whole === nonce)
       throw failed("the broker's SCRAM nonce does not extend the client's nonce");
     if (!(count >= iterationsMin && count <= iterationsMax))
-      throw failed(`the broker requests ${iterations} iterations`);
+      throw failed(`the broker requests ${iterations} iterations; expected ${iterationsMin} to ${iterationsMax}`);
     const hmac = async (bytes: Uint8Array, text: string): Promise<Buffer> => {
       const key = await webcrypto.subtle.importKey("raw", new Uint8Array(bytes), { name: "HMAC", hash }, false, [
         "sign",

@@ -168,7 +168,8 @@ export class OffsetCommitter implements OriginatingConsumer {
 
   #now(offsets: () => readonly OffsetToCommit[]): GroupOffsetCommit {
     const { group } = this;
-    if (group === undefined) throw new KafkaError("INVALID_GROUP_ID", "offsets can only be committed with a group");
+    if (group === undefined)
+      throw new KafkaError("INVALID_GROUP_ID", "offsets can only be committed by a consumer with the option `group`");
     const isAwaited = [...this.#options.partitions.values()].some(({ isLeaving }) => isLeaving);
     return { group, offsets: offsets(), isAwaited };
   }

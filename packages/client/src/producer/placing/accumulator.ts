@@ -322,7 +322,10 @@ export class RecordAccumulator {
     }
     if (chosen === undefined || chosen === null) return this.#sticky.partitionOf(topic, queues, bytes);
     if (Number.isInteger(chosen) && chosen >= 0 && chosen <= partitionMax) return chosen;
-    throw new KafkaError("BAD_OPTION", `${topic.name} has partitions 0 to ${partitionCount - 1}, not ${chosen}`);
+    throw new KafkaError(
+      "BAD_OPTION",
+      `partition ${chosen} does not exist: ${topic.name} has partitions 0 to ${partitionCount - 1}`,
+    );
   }
 
   #queuesOf({ name, partitions }: TopicInfo): readonly PartitionQueue[] {

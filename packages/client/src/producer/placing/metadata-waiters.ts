@@ -97,7 +97,7 @@ export class MetadataWaiters {
         await cluster.refresh(deadline);
         if (this.#isKnown(destination)) return;
         const count = cluster.metadata.topics.get(destination.topic)?.partitions.length ?? 0;
-        const message = `${destination.topic} has partitions 0 to ${count - 1}, not ${destination.partition}`;
+        const message = `partition ${destination.partition} does not exist: ${destination.topic} has partitions 0 to ${count - 1}`;
         throw new KafkaError("BAD_OPTION", message, { retriable: ++responses < responsesMax });
       },
     );

@@ -283,7 +283,7 @@ function closedError(): KafkaError {
 }
 
 function isOver(): KafkaError {
-  return new KafkaError("INVALID_TXN_STATE", "the transaction has ended");
+  return new KafkaError("INVALID_TXN_STATE", "the transaction has ended and can no longer be used");
 }
 
 /**

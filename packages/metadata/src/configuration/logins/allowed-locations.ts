@@ -32,7 +32,7 @@ export function withStaticAllowedUrls(textOf: ConfigLookup, fixed: ReadonlyMap<s
  */
 export function readAllowedUrl(textOf: ConfigLookup, key: string): string {
   const url = textOf(key)?.trim() ?? "";
-  if (url === "") throw new ConfigurationError(`${key} is not set`);
+  if (url === "") throw new ConfigurationError(`${key} is not set, but OAUTHBEARER requires it`);
   if (!protocols.includes(URL.parse(url)?.protocol ?? ""))
     throw new ConfigurationError(`${key} must start with https://, http:// or file://`);
   const allowed = (textOf(allowedUrlsKey) ?? "").split(",").map((each) => each.trim());

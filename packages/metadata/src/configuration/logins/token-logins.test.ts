@@ -88,7 +88,10 @@ test("unsigned OAUTHBEARER tokens are accepted only if the unsecured validator i
 
 test("an invalid OAUTHBEARER config is reported, and a URL that is not allowed is not echoed", () => {
   const errors = [
-    [{ ...signed, "sasl.oauthbearer.jwks.endpoint.url": "" }, /^sasl\.oauthbearer\.jwks\.endpoint\.url is not set$/],
+    [
+      { ...signed, "sasl.oauthbearer.jwks.endpoint.url": "" },
+      /^sasl\.oauthbearer\.jwks\.endpoint\.url is not set, but OAUTHBEARER requires it$/,
+    ],
     [{ ...signed, "sasl.oauthbearer.jwks.endpoint.url": "ftp://a:secret@b" }, /must start with https/],
     [
       { ...signed, "sasl.oauthbearer.jwks.endpoint.url": "https://a:secret@b" },

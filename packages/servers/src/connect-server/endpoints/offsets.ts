@@ -26,7 +26,10 @@ function target({ worker, name }: ConnectRestRequest) {
   const connector = worker.connector(name);
   const type = connectorTypeOf(worker, connector.config["connector.class"]);
   if (type === "unknown")
-    throw new ConnectError(500, `The worker does not have the connector ${connector.config["connector.class"]}.`);
+    throw new ConnectError(
+      500,
+      `The connector class ${connector.config["connector.class"]} is not installed on this worker.`,
+    );
   return { connector, type };
 }
 

@@ -37,7 +37,10 @@ export const serveConnectorStates: ConnectRouteRegistration = (route) => {
   route("POST", "/connectors/:name/snapshots", async ({ worker, name, body }) => {
     const { table, truncate = true } = body;
     if (typeof table !== "string" || typeof truncate !== "boolean")
-      throw new ConnectError(400, 'A snapshot request has the form {"table": "public.orders", "truncate": true}');
+      throw new ConnectError(
+        400,
+        'The body of a snapshot request must have the form {"table": "public.orders", "truncate": true}',
+      );
     const warning = await worker.requestSnapshot(name, { table, truncate });
     return { status: 202, body: { table, state: worker.connector(name).target, warning } };
   });

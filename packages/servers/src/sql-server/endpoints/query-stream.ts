@@ -28,7 +28,7 @@ export function serveQueryStream(server: FastifyInstance, { callerOf, responses 
       response.stop("PRINT returns lines.");
       throw new RequestRefused(
         406,
-        `PRINT returns lines: the response can be ${delimitedMediaType}, not ${mediaType}.`,
+        `PRINT cannot respond with ${mediaType}: set the Accept header to ${delimitedMediaType}.`,
       );
     }
   });

@@ -32,7 +32,10 @@ export function windowedAggregationStrategy<Key, Value>(
   const { graceMs } = windows;
   const isUnlimited = "sizeMs" in windows && (windows.startMs ?? 0) + windows.sizeMs === unlimitedWindowEndMs;
   if (isUnlimited && emit === "close")
-    throw new KafkaError("BAD_OPTION", "an unlimited window never closes, so its results would never be emitted");
+    throw new KafkaError(
+      "BAD_OPTION",
+      'an unlimited window never closes, so with emit: "close" its results would never be emitted',
+    );
   const sizeMs = "sizeMs" in windows ? windows.sizeMs : windows.differenceMs;
   // New sliding windows start with the totals of earlier ones, which must still be in the store.
   const neededMs = ("sizeMs" in windows ? sizeMs : 2 * sizeMs) + graceMs;
@@ -84,5 +87,8 @@ export function sessionAggregationStrategy<Key, Value>(
 function checkRetention(retentionMs: number | undefined, neededMs: number): number {
   if (retentionMs === undefined) return neededMs;
   if (Number.isSafeInteger(retentionMs) && retentionMs >= neededMs) return retentionMs;
-  throw new KafkaError("BAD_OPTION", `retentionMs is ${retentionMs}, but results can change for ${neededMs} ms`);
+  throw new KafkaError(
+    "BAD_OPTION",
+    `retentionMs is ${retentionMs}, but results can change for ${neededMs} ms: use a whole number of at least ${neededMs}`,
+  );
 }

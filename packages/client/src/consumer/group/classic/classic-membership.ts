@@ -305,7 +305,7 @@ export class ClassicMembership implements Membership {
     if (assignor === undefined)
       throw new KafkaError(
         "INCONSISTENT_GROUP_PROTOCOL",
-        `the group chose "${protocolName}", which this member did not offer`,
+        `the group chose the assignor "${protocolName}", which this member did not offer`,
       );
     if ("custom" in assignor) return this.#assignWith(assignor.custom, members);
     const all = members.map(({ memberId, groupInstanceId, metadata }) =>
