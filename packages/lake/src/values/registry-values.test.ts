@@ -152,6 +152,20 @@ test("a recursive type is stored as JSON text from the first recursion on", asyn
   assert.deepEqual(await table.rows(), [{ n: 1, next: '{"n":2,"next":{"n":3,"next":null}}' }]);
 });
 
+test("a listed struct over a recursive type has the time units of the schema", async () => {
+  const table = new MemoryTable({ listedColumns: "next struct<at timestamptz>" });
+  const at = { type: "long", logicalType: "timestamp-millis" };
+  const avro = table.encoder("AVRO", avroRecord("Node", { at, next: ["null", "Node"] }));
+  const properties = { at: { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" }, next: { $ref: "#" } };
+  const json = table.encoder("JSON", { type: "object", properties });
+  await table.send(
+    { value: avro({ at: 1, next: { at: 2, next: null } }) },
+    { value: json({ at: 1, next: { at: 2 } }) },
+  );
+  const row = { at: 1000, next: [2000] };
+  assert.deepEqual(await table.rows(), [row, row]);
+});
+
 test("a Protobuf type that doubles at each of 40 levels stays within the nested field limit, and deeper levels are JSON text", async () => {
   const table = new MemoryTable();
   const messages = Array.from({ length: 40 }, (_, n) => `message M${n} { M${n + 1} a = 1; M${n + 1} b = 2; }`);

@@ -1,4 +1,5 @@
 /** The fields of keys and values, and the types that schemas, headers and `--columns` give them. */
+import type { AnnotatedType } from "@samsa/registry/types";
 import {
   debeziumEnvelopeType,
   getOwnField,
@@ -61,7 +62,8 @@ export function resolveFieldTypes(
   const whole = asStructType(schema && value ? withDeclaredTypes(schema, value) : (schema ?? value));
   const struct = isRow ? asStructType(whole?.fields.find(({ name }) => name === "after")?.type) : whole;
   const types = new Map<string, Type>();
-  for (const { name, type } of [...(key?.fields ?? []), ...(struct?.fields ?? [])]) {
+  for (const { name, type: own } of [...(key?.fields ?? []), ...(struct?.fields ?? [])]) {
+    const type = expandedForColumn(own, listed.get(name));
     const isUntyped = isJson && type.kind === "json" && type.encoding === "inline";
     if (!isUntyped) types.set(name, type);
   }
@@ -71,6 +73,23 @@ export function resolveFieldTypes(
     types.set(name, isBase64 ? type : withDeclaredTypes(own, type));
   }
   return { struct, types: types.size === 0 ? undefined : types };
+}
+
+/** JSON inside a schema, such as a recursion, gets its names and units as far as the listed type reaches into it. */
+function expandedForColumn(own: AnnotatedType, listed: Type | undefined): Type {
+  if (listed === undefined || listed.kind === "string" || listed.kind === "json") return own;
+  const type = own.expand?.() ?? own;
+  if (type.kind === "list" && listed.kind === "list")
+    return { ...type, items: expandedForColumn(type.items, listed.items) };
+  if (type.kind === "map" && listed.kind === "map")
+    return { ...type, values: expandedForColumn(type.values, listed.values) };
+  if (type.kind !== "struct" || listed.kind !== "struct") return type;
+  const members = new Map(listed.fields.map((field) => [field.name, field.type]));
+  const fields = type.fields.map((field) => ({
+    ...field,
+    type: expandedForColumn(field.type, members.get(field.name)),
+  }));
+  return { ...type, fields };
 }
 
 const anyJson: Type = { kind: "json", encoding: "inline" };
