@@ -8,7 +8,7 @@ interface Annotations {
   readonly connect?: ConnectAnnotations | undefined;
   /** The type without the name that determines it: int64 for `MicroTimestamp`, a list for Protobuf's `…Entry`. */
   readonly base?: AnnotatedType | undefined;
-  /** Only for a type that is JSON because it is recursive or too large. Returns its structure. */
+  /** Only for a type that is JSON because it is recursive, too large or one of several objects. Returns its structure. */
   readonly expand?: (() => AnnotatedType) | undefined;
 }
 

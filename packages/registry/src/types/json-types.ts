@@ -35,12 +35,23 @@ export class JsonSchemaTypeMapper {
   /** The schemas that allow nothing but null. */
   readonly #onlyNull = new Set<unknown>([false]);
 
-  constructor(documents: JsonSchemaRefResolver) {
+  /** Whether several alternative objects become one struct instead of JSON. */
+  readonly #isExpanding: boolean;
+
+  constructor(documents: JsonSchemaRefResolver, isExpanding = false) {
+    this.#isExpanding = isExpanding;
     this.#documents = documents;
   }
 
   typeOf(schema: unknown): AnnotatedType {
     return isJsonSchemaObject(schema) ? this.#graph.typeOf(schema, () => this.#build(schema)) : fallbackJsonType;
+  }
+
+  /** The type of a property or an item. */
+  #memberTypeOf(schema: unknown): AnnotatedType {
+    const type = this.typeOf(schema);
+    if (type !== fallbackJsonType) return type;
+    return { ...type, expand: () => new JsonSchemaTypeMapper(this.#documents, true).typeOf(schema) };
   }
 
   #build(schema: JsonSchemaObject): AnnotatedType {
@@ -59,7 +70,9 @@ export class JsonSchemaTypeMapper {
     if (alternatives.every((each) => this.#notNull.has(each))) this.#notNull.add(schema);
     // A struct would lose the properties that only some alternatives have.
     const hasMore = alternatives.filter((each) => this.typeOf(each).kind === "struct").length > 1;
-    const type = this.#intersection([...types, union]);
+    const areObjects = alternatives.every((each) => this.#onlyNull.has(each) || this.typeOf(each).kind === "struct");
+    const isMerged = this.#isExpanding && hasMore && areObjects;
+    const type = this.#intersection([...types, isMerged ? { kind: "struct", fields: [] } : union]);
     return hasMore && type.kind === "struct" ? this.#withProperties(type.fields, alternatives, type) : type;
   }
 
@@ -70,9 +83,12 @@ export class JsonSchemaTypeMapper {
   ): AnnotatedType {
     if (!this.#mayCopy([type, ...alternatives.map((each) => this.typeOf(each))])) return fallbackJsonType;
     const all = new Map(fields.map((field) => [field.name, field]));
-    for (const alternative of alternatives.map((each) => this.typeOf(each)))
-      for (const { name } of alternative.kind === "struct" ? alternative.fields : [])
-        if (!all.has(name)) all.set(name, { name, type: fallbackJsonType, isNullable: false });
+    const others = alternatives
+      .map((each) => this.typeOf(each))
+      .flatMap((each) => ("fields" in each ? each.fields : []));
+    for (const [name, same] of Map.groupBy(others, (field) => field.name))
+      if (!all.has(name))
+        all.set(name, { name, type: { ...fallbackJsonType, expand: () => commonTypeOf(same) }, isNullable: false });
     return { kind: "struct", fields: [...all.values()], connect: type.connect };
   }
 
@@ -84,7 +100,7 @@ export class JsonSchemaTypeMapper {
     if (!this.#mayCopy(structs)) return fallbackJsonType;
     const fields = new Map<string, AnnotatedField>();
     for (const field of structs.flatMap((struct) => struct.fields))
-      if ((fields.get(field.name)?.type ?? fallbackJsonType) === fallbackJsonType) fields.set(field.name, field);
+      if (isInline(fields.get(field.name)?.type ?? fallbackJsonType)) fields.set(field.name, field);
     return { kind: "struct", fields: this.#graph.limited([...fields.values()]), connect: structs[0]?.connect };
   }
 
@@ -152,7 +168,7 @@ export class JsonSchemaTypeMapper {
 
   #ofArray(schema: JsonSchemaObject): AnnotatedType {
     if (Array.isArray(schema.items) || schema.prefixItems !== undefined) return fallbackJsonType;
-    const items = this.typeOf(schema.items);
+    const items = this.#memberTypeOf(schema.items);
     const map = schema["connect.type"] === "map" ? entryStructToMapType(items) : undefined;
     return map ?? { kind: "list", items, areItemsRequired: this.#notNull.has(schema.items) };
   }
@@ -163,13 +179,13 @@ export class JsonSchemaTypeMapper {
     if (entries.length === 0 && patternProperties !== undefined) return fallbackJsonType;
     if (entries.length === 0 && additionalProperties !== false) {
       if (!isJsonSchemaObject(additionalProperties)) return fallbackJsonType;
-      const values = this.typeOf(additionalProperties);
+      const values = this.#memberTypeOf(additionalProperties);
       const areValuesRequired = this.#notNull.has(additionalProperties);
       return { kind: "map", keys: { kind: "string" }, values, areValuesRequired };
     }
     const requiredNames = new Set(listOf(required));
     const fields = entries.toSorted(byConnectIndex).map(([name, property]): AnnotatedField => {
-      const type = this.typeOf(property);
+      const type = this.#memberTypeOf(property);
       const isNullable = !this.#notNull.has(property);
       const { default: value, description } = isJsonSchemaObject(property) ? property : ({} as JsonSchemaObject);
       return {
@@ -177,13 +193,21 @@ export class JsonSchemaTypeMapper {
         type,
         isRequired: requiredNames.has(name) && !isNullable,
         // Nothing may be known of a recursive type yet, so null is only written if the property is required.
-        isNullable: isNullable && (type !== fallbackJsonType || requiredNames.has(name)),
+        isNullable: isNullable && (!isInline(type) || requiredNames.has(name)),
         default: value,
         doc: typeof description === "string" ? description : undefined,
       };
     });
     return { kind: "struct", fields: this.#graph.limited(fields) };
   }
+}
+
+const isInline = (type: AnnotatedType): boolean => type.kind === "json" && type.encoding === "inline";
+
+/** The type of a property on which all its alternatives agree; otherwise JSON. */
+function commonTypeOf(fields: readonly AnnotatedField[]): AnnotatedType {
+  const types = fields.map(({ type }) => type.expand?.() ?? type);
+  return (new Set(types.map((type) => JSON.stringify(type))).size === 1 ? types[0] : undefined) ?? fallbackJsonType;
 }
 
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);

@@ -3,6 +3,7 @@
  * mismatch throws an Error that names the column.
  */
 
+import type { AnnotatedType } from "@samsa/registry/types";
 import { isPlainObject, isRawJsonNumber, printJson, printUnquotedJson, type Type, toBufferView } from "@samsa/values";
 import { parseDecimal, rescaleDecimal } from "../values/decimals.ts";
 import { droppedFieldWarning, lossyTextWarnings } from "../values/insert-losses.ts";
@@ -35,7 +36,7 @@ type Reader = (json: NonNullable<unknown>) => SqlValue;
 
 /** `columnPath` names the value in errors. */
 export function jsonValueReader(type: SqlType, path: string, options: JsonReaderOptions = {}): PlainValueReader {
-  const { written } = options;
+  const written = typeSeenByColumn(options.written, type);
   if (written !== undefined && isEncoded(written, type)) {
     const [readTyped, check] = [
       typedValueReader(written, type, path),
@@ -48,9 +49,28 @@ export function jsonValueReader(type: SqlType, path: string, options: JsonReader
       return value;
     };
   }
-  const read = readerOf(type, path, options);
+  const read = readerOf(type, path, { ...options, written });
   if (options.isInserted === true) return (json) => (json === null || json === undefined ? null : read(toJson(json)));
   return (json) => (json === null || json === undefined ? null : read(json));
+}
+
+/** Expands JSON inside a schema. Of a union it returns the branch that a nested column is meant for. */
+function typeSeenByColumn(written: AnnotatedType | undefined, column: SqlType): Type | undefined {
+  if (column.kind === "VARCHAR") return written;
+  const type = written?.expand?.() ?? written;
+  if (type?.kind !== "union" || type.encoding === "named") return type;
+  const [branch, other] = type.branches.filter(({ type: { kind } }) =>
+    column.kind === "STRUCT" || column.kind === "MAP"
+      ? kind === "struct" || kind === "map"
+      : column.kind === "ARRAY" && kind === "list",
+  );
+  if (branch === undefined || other !== undefined) return type;
+  if (column.kind !== "STRUCT") return branch.type;
+  // A property can have the name of a branch, such as `object`.
+  const branchCount = fieldsOfColumns(type.branches, column.fields).filter(Boolean).length;
+  const propertyCount = typesOfFields(branch.type, column.fields).filter(Boolean).length;
+  const isPartial = branchCount < type.branches.length && (branch.type.kind === "struct" || branchCount === 0);
+  return isPartial && propertyCount >= branchCount ? branch.type : type;
 }
 
 /** Programs also insert Dates and bytes, which are texts in JSON. */
@@ -81,10 +101,13 @@ function isEncoded(written: Type, column: SqlType): boolean {
 }
 
 /** Whether any value of the type needs `written` to be read. */
-export function needsWriterSchemaType(written: Type | undefined, type: SqlType): boolean {
+export function needsWriterSchemaType(given: Type | undefined, type: SqlType): boolean {
+  const written = typeSeenByColumn(given, type);
   if (written === undefined) return false;
   if (isEncoded(written, type)) return true;
   if (type.kind === "ARRAY") return needsWriterSchemaType(itemsOf(written), type.items);
+  if (type.kind === "MAP" && written.kind === "struct")
+    return written.fields.some((field) => needsWriterSchemaType(field.type, type.values));
   if (type.kind === "MAP") return needsWriterSchemaType(itemsOf(written), type.values);
   if (type.kind !== "STRUCT") return false;
   const types = typesOfFields(written, type.fields);
@@ -96,6 +119,7 @@ function itemsOf(written: Type | undefined): Type | undefined {
 }
 
 function typesOfFields(written: Type | undefined, fields: readonly StructField[]): (Type | undefined)[] {
+  if (written?.kind === "map") return fields.map(() => written.values);
   return written?.kind === "struct" ? matchFieldsToColumns(written.fields, fields).map((field) => field?.type) : [];
 }
 
@@ -246,10 +270,16 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
     }
     case "MAP": {
       const readValue = jsonValueReader(type.values, `${path}[]`, ofItems);
+      const properties = options.written?.kind === "struct" ? options.written.fields : [];
+      const readers = new Map(
+        properties
+          .filter((field) => needsWriterSchemaType(field.type, type.values))
+          .map(({ name, type: written }) => [name, jsonValueReader(type.values, `${path}[]`, { ...options, written })]),
+      );
       return (json) => {
         if (!isPlainObject(json)) throw wrong(path, type, json);
         const map = new Map<SqlValue, SqlValue>();
-        for (const key in json) map.set(key, readValue(json[key]));
+        for (const key in json) map.set(key, (readers.get(key) ?? readValue)(json[key]));
         return map;
       };
     }

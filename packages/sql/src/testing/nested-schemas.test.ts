@@ -112,10 +112,9 @@ test("a STRUCT over a field with JSON text matches names in any case", async (co
   assert.equal((await copy({ p: '[{"a":1,"b":2}]' })).row, '[[{"A":1,"b":2,"B":null}]]');
 });
 
-test("INSERT is refused for a MAP over a recursive record", async (context) => {
+test("CREATE is refused for a MAP over a recursive record", async (context) => {
   const schema = { ...withDefault, fields: [...withDefault.fields, { name: "p", type: ["null", "D"], default: null }] };
-  const copy = await openStream(context, schema, "(p MAP<STRING, INT>)");
-  await assert.rejects(copy("MAP('x' := 1)"), /cannot be converted/);
+  await assert.rejects(openStream(context, schema, "(p MAP<STRING, INT>)"), /cannot be converted/);
 });
 
 test("an invalid UUID in a union is not read as the base64 of another branch", async (context) => {
@@ -142,4 +141,39 @@ test("a STRUCT with the keys of a google.protobuf.Struct is reported", async (co
     "PROTOBUF",
   );
   assert.deepEqual(await byFields(value), { row: '[{"FIELDS":{"A":{"NUMBERVALUE":1}}}]', reports: "" });
+});
+
+const object = (properties: object, more = {}): object => ({ type: "object", properties, ...more });
+const micros = { type: "integer", title: "io.debezium.time.MicroTimestamp" };
+
+test("a TIMESTAMP has the unit of its JSON Schema in recursions, alternatives and maps", async (context) => {
+  const oneOf = [object({ t: micros }, { required: ["t"] }), object({ b: {} }, { required: ["b"] })];
+  for (const [p, column] of [
+    [{ $ref: "#" }, "STRUCT<t TIMESTAMP>"],
+    [{ $ref: "#" }, "MAP<STRING, TIMESTAMP>"],
+    [{ oneOf }, "STRUCT<t TIMESTAMP>"],
+    [object({ a: {} }, { oneOf }), "STRUCT<t TIMESTAMP>"],
+    [object({ t: micros }), "MAP<STRING, TIMESTAMP>"],
+    [{ type: "object", additionalProperties: micros }, "STRUCT<t TIMESTAMP>"],
+    [{ oneOf: [{ type: "string" }, object({ t: micros })] }, "STRUCT<t TIMESTAMP>"],
+  ] as const) {
+    const copy = await openStream(context, object({ t: micros, p }), `(p ${column})`, "JSON");
+    assert.match((await copy({ p: { t: 2000 } })).row ?? "", /T00:00:00\.002/, JSON.stringify(p));
+  }
+});
+
+test("a STRUCT over a union of JSON Schema reads all properties of the object, also one named like a branch", async (context) => {
+  const text = { type: "string" };
+  for (const branch of [object({ object: text, a: text }), object({ object: text })]) {
+    const schema = object({ p: { oneOf: [text, branch] } });
+    const copy = await openStream(context, schema, "(p STRUCT<object STRING, a STRING>)", "JSON");
+    assert.equal((await copy({ p: { object: "x", a: "y", b: 1 } })).row, '[{"OBJECT":"x","A":"y"}]');
+    const inferred = await openStream(context, schema, "", "JSON");
+    assert.equal((await inferred({ p: "x" })).row, '[{"STRING":"x","OBJECT":null}]');
+  }
+});
+
+test("a DOUBLE is written to a union's double, also if a float precedes it", async (context) => {
+  const copy = await openStream(context, record({ p: ["float", "double"] }), "(p DOUBLE)");
+  assert.equal((await copy("0.1")).row, "[0.1]");
 });

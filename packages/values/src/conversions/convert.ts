@@ -121,7 +121,7 @@ function ofUnion(from: UnionType, to: Type): ValueConverter {
   };
 }
 
-/** A struct of branches has at most one of them set. Any other value takes the first branch of its kind that it fits. */
+/** A struct of branches has at most one of them set. Any other value takes the first branch that it fits, of its own kind if possible. */
 function intoUnion(from: Type, to: UnionType): ValueConverter | undefined {
   const indexes = from.kind === "struct" ? matchFieldIndexes(to.branches, from.fields) : [-1];
   if (from.kind === "struct" && !indexes.includes(-1)) {
@@ -138,7 +138,8 @@ function intoUnion(from: Type, to: UnionType): ValueConverter | undefined {
   }
   const candidates = to.branches
     .map(({ type }, index) => ({ type, index }))
-    .filter(({ type }) => type.kind === from.kind || (isNumber(type) && isNumber(from)));
+    .filter(({ type }) => type.kind === from.kind || (isNumber(type) && isNumber(from)))
+    .sort((one, other) => Number(other.type.kind === from.kind) - Number(one.type.kind === from.kind));
   if (candidates.length === 0) return undefined;
   return (item) => {
     for (const { type, index } of candidates) {

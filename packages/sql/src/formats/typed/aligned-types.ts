@@ -62,8 +62,7 @@ const physicalKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "BYTES", "ST
 
 function viewOf(type: AnnotatedType, kind: SqlType["kind"]): AnnotatedType {
   const expanded = kind in nestedKindsByColumnKind ? type.expand?.() : undefined;
-  if (expanded !== undefined && (expanded.kind === "union" || expanded.kind === nestedKindsByColumnKind[kind]))
-    return viewOf(expanded, kind);
+  if (expanded !== undefined) return viewOf(expanded, kind);
   if (type.base !== undefined && physicalKinds.includes(kind)) return viewOf(type.base, kind);
   if (type.kind === "map" && type.encoding === "entries" && kind === "ARRAY") {
     const fields = [

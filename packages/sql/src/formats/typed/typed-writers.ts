@@ -48,8 +48,6 @@ function writtenTypeOf(column: SqlType, type: AnnotatedType, path: string): Anno
     const keys = writtenTypeOf(column.keys, type.keys, path);
     return { ...type, keys, values: writtenTypeOf(column.values, type.values, path) };
   }
-  // Avro would ignore the keys that a recursive record lacks.
-  if (column.kind === "MAP" && type.expand !== undefined) return type.expand();
   if (type.kind === "union") {
     const isNamed = column.kind === "STRUCT" && namesBranches(column, type);
     const { branches } = type;
