@@ -61,6 +61,7 @@ test("samsa consume prints text unchanged, even if it has the length of a binary
 test("in samsa consume, an explicit value type overrides detection, and a value of the wrong length is an error", () => {
   assert.equal(printed("12345678", "int64"), "3544952156018063160");
   assert.equal(printed(float32.encode(1.1) as Buffer, "float32"), "1.1");
+  assert.equal(printed(float64.encode(-0) as Buffer, "float64"), "-0.0");
   const seven = int64.encode(7) as Buffer;
   assert.equal(printed(seven, "bytes"), seven.toString("latin1"));
   assert.deepEqual(inJson(seven, "bytes"), { base64: seven.toString("base64") });

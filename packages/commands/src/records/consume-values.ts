@@ -5,6 +5,7 @@
 import { isUtf8 } from "node:buffer";
 import { bigint64, float32, float64, int16, int32 } from "@samsa/client";
 import { messageOf } from "@samsa/env";
+import { formatFloat } from "@samsa/values";
 import { StartError } from "../calling/start-error.ts";
 
 /** `text` and `bytes` are for data that would wrongly be recognized as a number. */
@@ -56,20 +57,9 @@ const read = {
   int16: (bytes: Buffer) => String(int16.decode(bytes)),
   int32: (bytes: Buffer) => String(int32.decode(bytes)),
   int64: (bytes: Buffer) => String(bigint64.decode(bytes)),
-  float32: (bytes: Buffer) => shortest(float32.decode(bytes)),
-  float64: (bytes: Buffer) => String(float64.decode(bytes)),
+  float32: (bytes: Buffer) => formatFloat(float32.decode(bytes), "float32"),
+  float64: (bytes: Buffer) => formatFloat(float64.decode(bytes), "float64"),
 };
-
-const float32DigitsMax = 9;
-
-/** Returns the shortest decimal that is stored as the same float: 1.1, and not 1.10000002384185791015625. */
-function shortest(value: number): string {
-  for (let digits = 1; digits < float32DigitsMax; digits++) {
-    const rounded = Number(value.toPrecision(digits));
-    if (Math.fround(rounded) === value) return String(rounded);
-  }
-  return String(value);
-}
 
 /** Control characters that also occur in texts: BEL to CR, and ESC, which begins colour sequences. */
 const isTextControl = (byte: number) => (byte >= 0x07 && byte <= 0x0d) || byte === 0x1b;
