@@ -136,7 +136,7 @@ export class RecordDecoder {
     if ("json" in value) return { ...decodeJsonValue(value.json), schema: value.type, hasSchema: true };
     const struct = asStructType(value.type);
     const text = () => printJson(value.plain);
-    if (struct === undefined) return { ...decodeJsonValue(Buffer.from(text())), hasSchema: true };
+    if (struct === undefined) return { ...decodeJsonValue(Buffer.from(text())), schema: value.type, hasSchema: true };
     return { fields: structFieldsOf(value.plain, struct), schema: value.type, isDecoded: true, hasSchema: true, text };
   }
 

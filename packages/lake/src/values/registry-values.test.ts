@@ -166,6 +166,19 @@ test("a listed struct over a recursive type has the time units of the schema", a
   assert.deepEqual(await table.rows(), [row, row]);
 });
 
+test("a listed column has the schema's time unit in a value that is a map, a union or a choice of objects", async () => {
+  const table = new MemoryTable({ listedColumns: "at timestamptz" });
+  const at = { type: "long", logicalType: "timestamp-millis" };
+  const properties = { at: { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" } };
+  const encoders = [
+    table.encoder("AVRO", { type: "map", values: at }),
+    table.encoder("AVRO", ["string", avroRecord("A", { at })]),
+    table.encoder("JSON", { anyOf: [{ properties }, { properties: { b: {} } }] }),
+  ];
+  await table.send(...encoders.map((encode) => ({ value: encode({ at: 2 }) })));
+  assert.deepEqual(await table.rows(), Array(3).fill({ at: 2000 }));
+});
+
 test("a Protobuf type that doubles at each of 40 levels stays within the nested field limit, and deeper levels are JSON text", async () => {
   const table = new MemoryTable();
   const messages = Array.from({ length: 40 }, (_, n) => `message M${n} { M${n + 1} a = 1; M${n + 1} b = 2; }`);

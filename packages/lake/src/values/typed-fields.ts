@@ -2,6 +2,7 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import {
   debeziumEnvelopeType,
+  type Field,
   getOwnField,
   isNestedType,
   isPlainObject,
@@ -62,7 +63,8 @@ export function resolveFieldTypes(
   const whole = asStructType(schema && value ? withDeclaredTypes(schema, value) : (schema ?? value));
   const struct = isRow ? asStructType(whole?.fields.find(({ name }) => name === "after")?.type) : whole;
   const types = new Map<string, Type>();
-  for (const { name, type: own } of [...(key?.fields ?? []), ...(struct?.fields ?? [])]) {
+  const fields = struct?.fields ?? (isRow || schema === undefined ? [] : listedFieldsOf(schema, listed));
+  for (const { name, type: own } of [...(key?.fields ?? []), ...fields]) {
     const type = expandedForColumn(own, listed.get(name));
     const isUntyped = isJson && type.kind === "json" && type.encoding === "inline";
     if (!isUntyped) types.set(name, type);
@@ -73,6 +75,14 @@ export function resolveFieldTypes(
     types.set(name, isBase64 ? type : withDeclaredTypes(own, type));
   }
   return { struct, types: types.size === 0 ? undefined : types };
+}
+
+/** The types of the listed fields in a value that is no struct, but a map, a union or a choice of objects. */
+function listedFieldsOf(schema: AnnotatedType, listed: FieldTypes): readonly Field[] {
+  const type = schema.expand?.() ?? schema;
+  if (type.kind === "union") return type.branches.flatMap((branch) => listedFieldsOf(branch.type, listed));
+  if (type.kind === "map") return Array.from(listed.keys(), (name) => ({ name, type: type.values }));
+  return type.kind === "struct" ? type.fields.filter(({ name }) => listed.has(name)) : [];
 }
 
 /** JSON inside a schema, such as a recursion, gets its names and units as far as the listed type reaches into it. */

@@ -22,7 +22,7 @@ export function schemaToAnnotatedType(source: SchemaSource, message?: readonly n
   if (source.schemaType === "AVRO") return avroToAnnotatedType(parseAvro(source, { isStored: true }).type);
   if (source.schemaType === "JSON") {
     const { root, documents } = parseJsonSchema(source);
-    return new JsonSchemaTypeMapper(documents).typeOf(root);
+    return new JsonSchemaTypeMapper(documents).expandableTypeOf(root);
   }
   const schema = parseProtobuf(source);
   return protobufToAnnotatedType(

@@ -43,15 +43,15 @@ export class JsonSchemaTypeMapper {
     this.#documents = documents;
   }
 
-  typeOf(schema: unknown): AnnotatedType {
+  #typeOf(schema: unknown): AnnotatedType {
     return isJsonSchemaObject(schema) ? this.#graph.typeOf(schema, () => this.#build(schema)) : fallbackJsonType;
   }
 
-  /** The type of a property or an item. */
-  #memberTypeOf(schema: unknown): AnnotatedType {
-    const type = this.typeOf(schema);
+  /** Like `#typeOf`, whose JSON is compared by identity, but a type that becomes JSON can be expanded. */
+  expandableTypeOf(schema: unknown): AnnotatedType {
+    const type = this.#typeOf(schema);
     if (type !== fallbackJsonType) return type;
-    return { ...type, expand: () => new JsonSchemaTypeMapper(this.#documents, true).typeOf(schema) };
+    return { ...type, expand: () => new JsonSchemaTypeMapper(this.#documents, true).#typeOf(schema) };
   }
 
   #build(schema: JsonSchemaObject): AnnotatedType {
@@ -60,7 +60,7 @@ export class JsonSchemaTypeMapper {
     const parts = [...target, ...listOf(allOf)];
     const names = typeNamesOf(schema);
     const own = this.#ofNames(schema, names);
-    const types = [own, ...parts.map((part) => this.typeOf(part))];
+    const types = [own, ...parts.map((part) => this.#typeOf(part))];
     if ((names.length > 0 && !names.includes("null")) || parts.some((part) => this.#notNull.has(part)))
       this.#notNull.add(schema);
     if (names.join() === "null" || parts.some((part) => this.#onlyNull.has(part))) this.#onlyNull.add(schema);
@@ -69,8 +69,8 @@ export class JsonSchemaTypeMapper {
     const union = this.#ofAlternatives(alternatives);
     if (alternatives.every((each) => this.#notNull.has(each))) this.#notNull.add(schema);
     // A struct would lose the properties that only some alternatives have.
-    const hasMore = alternatives.filter((each) => this.typeOf(each).kind === "struct").length > 1;
-    const areObjects = alternatives.every((each) => this.#onlyNull.has(each) || this.typeOf(each).kind === "struct");
+    const hasMore = alternatives.filter((each) => this.#typeOf(each).kind === "struct").length > 1;
+    const areObjects = alternatives.every((each) => this.#onlyNull.has(each) || this.#typeOf(each).kind === "struct");
     const isMerged = this.#isExpanding && hasMore && areObjects;
     const type = this.#intersection([...types, isMerged ? { kind: "struct", fields: [] } : union]);
     return hasMore && type.kind === "struct" ? this.#withProperties(type.fields, alternatives, type) : type;
@@ -81,10 +81,10 @@ export class JsonSchemaTypeMapper {
     alternatives: readonly unknown[],
     type: AnnotatedType,
   ): AnnotatedType {
-    if (!this.#mayCopy([type, ...alternatives.map((each) => this.typeOf(each))])) return fallbackJsonType;
+    if (!this.#mayCopy([type, ...alternatives.map((each) => this.#typeOf(each))])) return fallbackJsonType;
     const all = new Map(fields.map((field) => [field.name, field]));
     const others = alternatives
-      .map((each) => this.typeOf(each))
+      .map((each) => this.#typeOf(each))
       .flatMap((each) => ("fields" in each ? each.fields : []));
     for (const [name, same] of Map.groupBy(others, (field) => field.name))
       if (!all.has(name))
@@ -110,7 +110,7 @@ export class JsonSchemaTypeMapper {
   }
 
   #ofAlternatives(alternatives: readonly unknown[]): AnnotatedType {
-    const types = alternatives.map((each) => this.typeOf(each));
+    const types = alternatives.map((each) => this.#typeOf(each));
     return this.#union(types.filter((_, index) => !this.#onlyNull.has(alternatives[index])));
   }
 
@@ -168,7 +168,7 @@ export class JsonSchemaTypeMapper {
 
   #ofArray(schema: JsonSchemaObject): AnnotatedType {
     if (Array.isArray(schema.items) || schema.prefixItems !== undefined) return fallbackJsonType;
-    const items = this.#memberTypeOf(schema.items);
+    const items = this.expandableTypeOf(schema.items);
     const map = schema["connect.type"] === "map" ? entryStructToMapType(items) : undefined;
     return map ?? { kind: "list", items, areItemsRequired: this.#notNull.has(schema.items) };
   }
@@ -179,13 +179,13 @@ export class JsonSchemaTypeMapper {
     if (entries.length === 0 && patternProperties !== undefined) return fallbackJsonType;
     if (entries.length === 0 && additionalProperties !== false) {
       if (!isJsonSchemaObject(additionalProperties)) return fallbackJsonType;
-      const values = this.#memberTypeOf(additionalProperties);
+      const values = this.expandableTypeOf(additionalProperties);
       const areValuesRequired = this.#notNull.has(additionalProperties);
       return { kind: "map", keys: { kind: "string" }, values, areValuesRequired };
     }
     const requiredNames = new Set(listOf(required));
     const fields = entries.toSorted(byConnectIndex).map(([name, property]): AnnotatedField => {
-      const type = this.#memberTypeOf(property);
+      const type = this.expandableTypeOf(property);
       const isNullable = !this.#notNull.has(property);
       const { default: value, description } = isJsonSchemaObject(property) ? property : ({} as JsonSchemaObject);
       return {

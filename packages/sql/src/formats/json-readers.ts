@@ -67,7 +67,7 @@ function typeSeenByColumn(written: AnnotatedType | undefined, column: SqlType): 
   if (branch === undefined || other !== undefined) return type;
   if (column.kind !== "STRUCT") return branch.type;
   // A property can have the name of a branch, such as `object`.
-  const branchCount = fieldsOfColumns(type.branches, column.fields).filter(Boolean).length;
+  const branchCount = matchFieldsToColumns(type.branches, column.fields).filter(Boolean).length;
   const propertyCount = typesOfFields(branch.type, column.fields).filter(Boolean).length;
   const isPartial = branchCount < type.branches.length && (branch.type.kind === "struct" || branchCount === 0);
   return isPartial && propertyCount >= branchCount ? branch.type : type;
@@ -140,7 +140,7 @@ export function jsonFieldsReader(
   detectRenames: FieldRenameDetector | undefined = createFieldRenameDetector(fields, columnPath, options),
 ): ColumnsReader {
   const { guard = (read) => read, ...inner } = options;
-  const types = typesOfFields(options.written, fields);
+  const types = typesOfFields(typeSeenByColumn(options.written, { kind: "STRUCT", fields }), fields);
   const readers = fields.map(({ name, type }, index) => {
     const path = joinFieldPath(columnPath, name);
     return guard(jsonValueReader(type, path, { ...inner, written: types[index] }), index);

@@ -177,3 +177,12 @@ test("a DOUBLE is written to a union's double, also if a float precedes it", asy
   const copy = await openStream(context, record({ p: ["float", "double"] }), "(p DOUBLE)");
   assert.equal((await copy("0.1")).row, "[0.1]");
 });
+
+test("columns over a choice of objects read and write the names and units of their properties", async (context) => {
+  const schema = { anyOf: [object({ t: micros }), object({ n: { type: "integer" } })] };
+  const copy = await openStream(context, schema, "(t TIMESTAMP)", "JSON");
+  assert.equal((await copy({ t: 2000 })).row, '["1970-01-01T00:00:00.002"]');
+  const required = { oneOf: [object({ n: {} }, { required: ["n"] }), object({ b: {} }, { required: ["b"] })] };
+  const insert = await openStream(context, required, "(n INT, b INT)", "JSON");
+  assert.deepEqual(await insert("1, NULL"), { row: "[1,null]", reports: "" });
+});
