@@ -17,12 +17,14 @@ import { memoize } from "../connector/memoize.ts";
 import { decimalScaleOf, decimalToBytes, decimalToJsonNumber } from "./decimals.ts";
 import {
   dateValueMapper,
+  hasOwnToJson,
   isDate,
   listMapper,
   mapEntriesOf,
+  namedEntriesOf,
   structMapper,
   throwConversionError,
-  toSchemalessForm,
+  toWrittenForm,
   type ValueMapper,
 } from "./value-mappers.ts";
 
@@ -71,8 +73,9 @@ function withoutSchema(value: unknown, depth = 0): unknown {
   if (ArrayBuffer.isView(value)) return toBufferView(value).toString("base64");
   const inner = (member: unknown): unknown => withoutSchema(member, depth + 1);
   if (Array.isArray(value)) return value.map(inner);
-  const form = isDate(value) ? value.toJSON() : toSchemalessForm(value, false);
-  if (form !== value) return inner(form ?? throwConversionError(String(value), "cannot be written as JSON"));
+  const form = isDate(value) ? value.toJSON() : toWrittenForm(value, false);
+  if (form === null && !hasOwnToJson(value)) throwConversionError(String(value), "cannot be written as JSON");
+  if (form !== value) return inner(form);
   const isObject = isMap(value)
     ? [...value.keys()].every((key) => typeof key === "string")
     : !(Symbol.iterator in value);
@@ -128,7 +131,7 @@ function presentEncoderOf(schema: Schema, rules: WritingRules): ValueMapper {
 function mapEncoderOf({ keys = { type: "string" }, values }: Schema, rules: WritingRules): ValueMapper {
   const change = encoderOf(values, rules);
   if (keys.type === "string")
-    return (value) => Object.fromEntries(mapEntriesOf(value).map(([name, each]) => [name, change(each)]));
+    return (value) => Object.fromEntries(namedEntriesOf(value).map(([name, each]) => [name, change(each)]));
   const encodeKey = encoderOf(keys, rules);
   const keyOf = (key: unknown): unknown => {
     if (typeof key !== "string" || keys.name === logicalTypeNames.decimal) return encodeKey(key);

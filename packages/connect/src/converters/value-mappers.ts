@@ -60,7 +60,7 @@ export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
   }));
   return (value) => {
     if (!hasMembers(value) || Array.isArray(value)) return throwConversionError(value, "is not an object");
-    const given = (isMap(value) ? Object.fromEntries(value) : value) as PlainObject;
+    const given = (isMap(value) ? Object.fromEntries(namedEntriesOf(value)) : value) as PlainObject;
     const changed: Record<string, unknown> = {};
     for (const { from, to, alias, change, isInherited } of steps) {
       try {
@@ -77,6 +77,19 @@ export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
 export function mapEntriesOf(value: unknown): (readonly [unknown, unknown])[] {
   if (isMap(value)) return [...value];
   return hasMembers(value) ? Object.entries(value) : throwConversionError(value, "is not a map");
+}
+
+/** Returns the entries with their keys as text. Throws if that would lose a key. */
+export function namedEntriesOf(value: unknown): (readonly [unknown, unknown])[] {
+  if (!isMap(value)) return mapEntriesOf(value);
+  const named = new Map<string, unknown>();
+  for (const [key, each] of value) {
+    const name = String(key);
+    if (named.has(name) || (name !== key && name.includes("[object ")))
+      throwConversionError(key, "is a key without a distinct text");
+    named.set(name, each);
+  }
+  return [...named];
 }
 
 /** JSON has bytes in base64. */
@@ -110,18 +123,30 @@ export function dateValueMapper({ type, name }: Schema): ValueMapper {
 
 /**
  * Without a schema, an object stands for its properties. It stands for the result of its `toJSON` if it has none, or if
- * that result is a scalar and the caller does not need fields. Dates and bytes have types of their own.
+ * that result is a scalar and the caller does not need fields. Dates, bytes, Maps and Sets have forms of their own.
  */
 export function toSchemalessForm(value: unknown, needsFields: boolean): unknown {
   if (!hasMembers(value) || Array.isArray(value) || isRawJsonNumber(value)) return value;
   const isOrdinary = isPlainObject(value) && !(Symbol.iterator in value);
-  if (!hasToJson(value) && (isOrdinary || Symbol.iterator in value)) return value;
-  const hasProperties = Object.keys(value).some((name) => name !== "toJSON");
+  if (isOrdinary && !hasToJson(value)) return value;
+  const tag = Object.prototype.toString.call(value);
+  if (tag.endsWith("ArrayBuffer]")) return Buffer.from(value as ArrayBuffer);
+  const hasProperties = !isMap(value) && tag !== "[object Set]" && Object.keys(value).some((name) => name !== "toJSON");
   if (hasToJson(value) && !(hasProperties && needsFields)) {
-    const json = value.toJSON();
-    if (!hasProperties || !hasMembers(json) || isRawJsonNumber(json)) return json;
+    const json = value.toJSON() ?? null;
+    if (!hasProperties || (json !== null && !hasMembers(json)) || isRawJsonNumber(json)) return json;
   }
-  return isOrdinary || !hasProperties ? value : { ...value };
+  return isOrdinary || !hasProperties ? value : Object.fromEntries(Object.entries(value));
+}
+
+/** Returns what converters write for a value without a schema. */
+export function toWrittenForm(value: unknown, needsFields: boolean): unknown {
+  if (!hasOwnToJson(value)) return toSchemalessForm(value, needsFields);
+  const json = value.toJSON();
+  if (!hasOwnToJson(json)) return toSchemalessForm(json, needsFields);
+  // The function has copied itself with the other properties.
+  const { toJSON: _, ...properties } = json;
+  return properties;
 }
 
 const hasToJson = (value: object): value is { toJSON(): unknown } =>

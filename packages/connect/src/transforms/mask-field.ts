@@ -42,7 +42,7 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
         if (data.schema !== undefined && field.schema === undefined) return [];
         return [{ name, ...maskedType(field), value: maskOf(field, replacement) }];
       });
-      return { ...record, [side]: withFields(data, masked, schemas) };
+      return { ...record, [side]: withFields(data, masked, schemas, true) };
     };
   },
 });

@@ -3,6 +3,8 @@
  *
  * Invariant: a change of a value's fields is also made to its schema, or to its `logical` if it has no schema.
  */
+// biome-ignore lint/style/noRestrictedImports: a pure function
+import { isDeepStrictEqual } from "node:util";
 import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, type PlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
@@ -117,22 +119,33 @@ export function structWithFields({ logical: _, ...schema }: Schema, fields: read
 export const structFieldsOf = (type: Type): readonly TypeField[] => (type.kind === "struct" ? type.fields : []);
 
 /** A copied `toJSON` may still return the old values, such as those that were masked. */
-function withVisibleChanges(original: PlainObject, changed: PlainObject): PlainObject {
+function withVisibleChanges(original: PlainObject, changed: PlainObject, isMask = false): PlainObject {
   if (!hasOwnToJson(changed)) return changed;
   const json = changed.toJSON();
   if (!isPlainObject(json)) return changed;
-  const names = Object.keys({ ...original, ...changed }).filter((name) => json[name] === original[name]);
+  const before = isMask ? changed.toJSON.call(original) : undefined;
+  const isOutdated = (name: string): boolean => {
+    if (json[name] === original[name]) return true;
+    if (json[name] === undefined) return false;
+    return !Object.hasOwn(changed, name) || (isPlainObject(before) && isDeepStrictEqual(json[name], before[name]));
+  };
+  const names = Object.keys({ ...original, ...changed }).filter(isOutdated);
   const hidden = names.filter((name) => changed[name] !== original[name]).map((name) => [name, changed[name]]);
   return hidden.length === 0 ? changed : { ...changed, toJSON: () => ({ ...json, ...Object.fromEntries(hidden) }) };
 }
 
 const unknownField: Schema = { type: "string", optional: true };
 
-/** Adds fields, or replaces those with the same names, and so also their `logical`. */
-export function withFields(data: Data, added: readonly NamedFieldData[], schemas: TransformedSchemaCache): Data {
+/** Adds fields, or replaces those with the same names, and so also their `logical`. `isMask`: the old values must not be written in any form. */
+export function withFields(
+  data: Data,
+  added: readonly NamedFieldData[],
+  schemas: TransformedSchemaCache,
+  isMask = false,
+): Data {
   const value = { ...(data.value as PlainObject) };
   for (const field of added) setOwnField(value, field.name, field.value);
-  return schemas.apply(data, withVisibleChanges(data.value as PlainObject, value), {
+  return schemas.apply(data, withVisibleChanges(data.value as PlainObject, value, isMask), {
     schema(schema) {
       if (schema.type !== "struct") return schema;
       const fields = new Map<string, SchemaField>((schema.fields ?? []).map((field) => [field.field, field]));

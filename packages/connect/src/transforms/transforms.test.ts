@@ -388,6 +388,17 @@ test("a toJSON function among the properties does not undo the change of a trans
   }
 });
 
+test("a masked or removed field stays hidden if a toJSON among the properties formats its old value", () => {
+  const user = { card: 4111, toJSON: () => ({ card: "4111" }) };
+  for (const [settings, expected] of [
+    [{ type: "MaskField", fields: "card" }, '{"card":0}'],
+    [{ type: "ReplaceField", exclude: "card" }, "{}"],
+  ] as const) {
+    const record = chainOf(settings)(recordOf(user));
+    assert.equal(String(record && plainConverter.toBytes("", record.value)), expected);
+  }
+});
+
 test("Flatten also flattens the result of a toJSON function among the properties", () => {
   const value = {
     ...order,

@@ -6,18 +6,14 @@ import { sanitizeName } from "@samsa/registry/types";
 import { isMap, isRawJsonNumber, parseFloatExactly, printUnquotedJson } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
 import { logicalTypeNames, timestampSchema } from "../../connector/logical-names.ts";
-import { hasOwnToJson, isDate, mapEntriesOf, throwConversionError, toSchemalessForm } from "../value-mappers.ts";
+import { isDate, mapEntriesOf, namedEntriesOf, throwConversionError, toWrittenForm } from "../value-mappers.ts";
 
 const depthMax = 50;
 const optional = true;
 
-/** Returns what is written for a value without a schema. */
-export const toWrittenForm = (schema: Schema | undefined, value: unknown): unknown =>
-  hasOwnToJson(value) ? value.toJSON() : toSchemalessForm(value, schema?.type === "struct");
-
 /** Returns `known` itself if the value fits. Throws if the value is too deep. `isSanitized`: the format replaces characters in names. */
 export function widenSchema(known: Schema | undefined, given: unknown, isSanitized: boolean, depth = 0): Schema {
-  const value = toWrittenForm(known, given);
+  const value = toWrittenForm(given, known?.type === "struct");
   if (depth > depthMax) throw new Error(`The value is nested more than ${depthMax} levels deep.`);
   if (value === null || value === undefined) return known ?? { type: "string", optional };
   if (ArrayBuffer.isView(value)) return among(known, ["bytes"], "bytes");
@@ -59,7 +55,7 @@ function structWith(known: Schema | undefined, value: object, isSanitized: boole
   let hasChanged = known?.type !== "struct";
   if (Symbol.iterator in value && !isMap(value))
     throwConversionError([...(value as Iterable<unknown>)], "is not an array");
-  const entries = mapEntriesOf(value);
+  const entries = namedEntriesOf(value);
   for (const [key, each] of entries) {
     // Null says nothing about the type.
     if (each === null || each === undefined) continue;

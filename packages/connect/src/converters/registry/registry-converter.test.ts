@@ -396,6 +396,65 @@ test("converters write the properties of a schemaless object whose inherited toJ
   }
 });
 
+class Cart {
+  readonly id = 7;
+  *[Symbol.iterator](): Iterator<number> {
+    yield 1;
+  }
+}
+
+class Stock extends Map<string, number> {
+  readonly label = "a";
+  toJSON(): unknown {
+    return Object.fromEntries(this);
+  }
+}
+
+const user = {
+  id: 7,
+  secret: "x",
+  toJSON(): unknown {
+    const { secret: _, ...rest } = this;
+    return rest;
+  },
+};
+
+for (const [index, [title, object]] of (
+  [
+    ["the properties of an iterable class", new Cart()],
+    ["the properties of an iterable object", { id: 7, [Symbol.iterator]: () => [1].values() }],
+    ["the entries of a Map with properties and toJSON", new Stock([["id", 7]])],
+    [
+      "the properties of an object whose toJSON returns null",
+      Object.assign(Object.create({ toJSON: () => null }), { id: 7 }),
+    ],
+    ["a Map that a toJSON among the properties returns", { id: 1, toJSON: () => new Map([["id", 7]]) }],
+    ["the result of a toJSON that copies itself", user],
+  ] as const
+).entries())
+  test(`converters write ${title}`, async () => {
+    const converters = [plainConverter, ...["avro", "json-schema", "protobuf"].map((name) => converterNamed(name))];
+    for (const [format, converter] of converters.entries()) {
+      const bytes = await converter.toBytes(`objects-${index}-${format}`, { value: { object } });
+      assert.deepEqual((await converter.fromBytes("", bytes)).value, { object: { id: 7 } });
+    }
+  });
+
+test("converters write an ArrayBuffer in a schemaless value as bytes", async () => {
+  const [value, avro] = [{ body: Uint8Array.of(255).buffer }, converterNamed("avro")];
+  assert.equal(String(plainConverter.toBytes("", { value })), '{"body":"/w=="}');
+  assert.deepEqual((await avro.fromBytes("", await avro.toBytes("bodies", { value }))).value, { body: Buffer.of(255) });
+});
+
+test("the registry converter refuses a Map whose keys have no distinct texts", async () => {
+  const schema: Schema = { type: "map", keys: { type: "string" }, values: { type: "int32" } };
+  for (const keys of [[{ id: 1 }], [1, "1"]])
+    for (const data of [{}, { schema }]) {
+      const value = new Map(keys.map((key, index) => [key, index]));
+      await assert.rejects(async () => converterNamed("avro").toBytes("counts", { ...data, value }), /distinct text/);
+    }
+});
+
 test("an Avro schema that is extended for schemaless values keeps its logical types", async () => {
   const names = ["timestamp-micros", "timestamp-nanos", "local-timestamp-millis", "time-micros", "uuid"];
   const fields = names.map((logicalType, index) => ({

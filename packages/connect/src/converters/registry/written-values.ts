@@ -6,11 +6,12 @@ import {
   dateValueMapper,
   listMapper,
   mapEntriesOf,
+  namedEntriesOf,
   structMapper,
   throwConversionError,
+  toWrittenForm,
   type ValueMapper,
 } from "../value-mappers.ts";
-import { toWrittenForm } from "./inferred-schema.ts";
 import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
@@ -28,7 +29,7 @@ interface WriteOptions {
 export function registryValueWriter(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
   const change = presentWriterOf(schema, withoutDebeziumLogicalType(type), options);
   return (original) => {
-    const value = options.isInferred ? toWrittenForm(schema, original) : original;
+    const value = options.isInferred ? toWrittenForm(original, schema.type === "struct") : original;
     const given = value === undefined || (value === null && options.replacesNull) ? (schema.default ?? null) : value;
     return given === null ? null : change(given);
   };
@@ -70,7 +71,7 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
     case "map": {
       const change = registryValueWriter(schema.values ?? text, type.values, options);
       if (type.encoding !== "entries")
-        return (value) => Object.fromEntries(mapEntriesOf(value).map(([key, each]) => [key, change(each)]));
+        return (value) => Object.fromEntries(namedEntriesOf(value).map(([key, each]) => [key, change(each)]));
       const keyOf = encoding(type.keys, type.keys);
       return (value) => mapEntriesOf(value).map(([key, each]) => ({ key: keyOf(key), value: change(each) }));
     }
