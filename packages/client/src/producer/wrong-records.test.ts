@@ -44,7 +44,13 @@ const wrong: readonly (readonly [what: string, topic: unknown, record: unknown, 
   ["a partition that is not there", "orders", { value: "x", partition: 9 }, "BAD_OPTION", /partition 9 does not exist/],
   ["a partition of no number", "orders", { value: "x", partition: 1e300 }, "BAD_OPTION", /partitions 0 to 0/],
   ["a partitioner that throws", "orders", { value: "x", partition: () => assert.fail("no") }, "BAD_OPTION", /orders/],
-  ["a partitioner that gives none", "orders", { value: "x", partition: () => Number.NaN }, "BAD_OPTION", /not NaN/],
+  [
+    "a partitioner that gives none",
+    "orders",
+    { value: "x", partition: () => Number.NaN },
+    "BAD_OPTION",
+    /partition NaN does not exist/,
+  ],
 ];
 
 for (const isKnown of [false, true]) {
