@@ -144,6 +144,88 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING Statements on gone.b /);
   },
 
+  async "the status names a logged statement whose trigger is dropped, also if the connector restarts between them"(
+    services,
+  ) {
+    const shop = await Shop.create(services, "lagging", `${keyed("t", 1)} CREATE DATABASE lost; ${keyed("lost.a", 1)}`);
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.stop();
+    await shop.sql.query(`CREATE TRIGGER lost.moved AFTER INSERT ON lost.a FOR EACH ROW UPDATE lagging.t SET id = id + 1;
+      SET binlog_format = STATEMENT; INSERT INTO lost.a VALUES (2)`);
+    // The connector fails at the next statement, which is then skipped.
+    await shop.sql.query("INSERT INTO t VALUES (9)");
+    const beforeDrop = await shop.position();
+    await shop.sql.query("DROP TRIGGER lost.moved");
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^FAILED .*logged as a statement/s);
+    await shop.stop();
+    await shop.resumeAt(beforeDrop);
+    await shop.untilStatus(/^RUNNING Statements on lost.a are logged without their rows, and DDL has followed/);
+  },
+
+  async "the status is empty if unrelated views and procedures are replaced after a logged statement"(services) {
+    const shop = await Shop.create(
+      services,
+      "deployed",
+      `${keyed("t", 1)} CREATE DATABASE beat; ${keyed("beat.a", 1)}`,
+    );
+    await shop.add();
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
+    await shop.stop();
+    await shop.sql.query(`SET binlog_format = STATEMENT; REPLACE INTO beat.a VALUES (1); SET binlog_format = ROW;
+      CREATE OR REPLACE VIEW v AS SELECT * FROM t; DROP VIEW IF EXISTS v; DROP PROCEDURE IF EXISTS p; INSERT INTO t VALUES (2)`);
+    await shop.request("PUT", "resume");
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+    assert.equal(await statusOf(services.worker, shop.name), "RUNNING");
+    await shop.stop();
+    await shop.sql.query(`CREATE VIEW beat.v AS SELECT * FROM t; SET binlog_format = STATEMENT;
+      INSERT INTO beat.v VALUES (3); DROP VIEW beat.v`);
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^RUNNING Statements on beat.v /);
+  },
+
+  async "the status names a foreign key or a logged statement that cascades into a table that is read"(services) {
+    const child = "CREATE TABLE t (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES owning.a (id) ON DELETE CASCADE)";
+    const tables = `CREATE DATABASE owning; ${keyed("owning.a", 1)} ${child}; INSERT INTO t VALUES (1)`;
+    const shop = await Shop.create(services, "owned", tables);
+    await shop.add();
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
+    await shop.sql.query(`SET binlog_format = STATEMENT; DELETE FROM owning.a;
+      SET binlog_format = ROW; INSERT INTO owning.a VALUES (2); INSERT INTO t VALUES (2)`);
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+    await shop.untilStatus(/^RUNNING .*(?:foreign keys change in owned.t|A statement on owning.a)/);
+  },
+
+  async "the status names a logged CREATE TEMPORARY TABLE only if its query calls a stored function"(services) {
+    const shift = "CREATE FUNCTION shift() RETURNS int DETERMINISTIC BEGIN UPDATE t SET id = id + 10; RETURN 1; END";
+    const shop = await Shop.create(services, "scratch", `${keyed("t", 1)} ${keyed("u", 1)} ${shift}`);
+    await shop.add();
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
+    const statusAfter = async (creation: string, id: number): Promise<string> => {
+      await using session = await services.server.connect();
+      await session.query(`USE scratch; SET binlog_format = STATEMENT; CREATE TEMPORARY TABLE ${creation}`);
+      await shop.sql.query(`INSERT INTO t VALUES (${id})`);
+      await eventuallyEquals(() => changes().at(-1), `c(id)${id}`);
+      return statusOf(services.worker, shop.name);
+    };
+    assert.equal(await statusAfter("u AS SELECT COUNT(*) FROM t", 2), "RUNNING");
+    await statusAfter("a AS SELECT shift()", 3);
+    await shop.untilStatus(/^RUNNING A statement on scratch.a is logged without its rows/);
+  },
+
+  async "the connector fails if CREATE TABLE AS TABLE is logged as a statement"(services) {
+    if (flavor === "mariadb") return services.context.skip("MariaDB has no TABLE statement.");
+    const shop = await Shop.create(services, "cloned", keyed("t", 1));
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.sql.query("SET binlog_format = STATEMENT; CREATE TABLE u AS TABLE t");
+    await shop.untilStatus(/^FAILED .*A change of cloned.u is logged as a statement/s);
+  },
+
   async "the status names a statement whose table name is not UTF-8"(services) {
     const shop = await Shop.create(services, "latin", `${keyed("t", 1)} ${keyed("bücher", 1)}`);
     await shop.add({ "table.include.list": "latin.t,latin.bücher" });

@@ -153,6 +153,25 @@ export async function readStoredFunctionNames(server: MysqlDatabase): Promise<Re
 export const areCascadesInBinlog = async (server: MysqlDatabase): Promise<boolean> =>
   (await server.variable("innodb_native_foreign_keys")) === "OFF";
 
+/** The tables that changes of the parent cascade into, if the server logs cascades. It does not for a logged statement. */
+export async function readLoggedCascadeTargets(server: MysqlDatabase, parent: TableName): Promise<TableName[]> {
+  if (!(await areCascadesInBinlog(server))) return [];
+  const reached = new Map([[fullTableName(parent), parent]]);
+  for (const { database, table } of reached.values()) {
+    const found = await server.query(
+      `SELECT CONSTRAINT_SCHEMA, TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS
+        WHERE UNIQUE_CONSTRAINT_SCHEMA = ? AND REFERENCED_TABLE_NAME = ?
+        AND (UPDATE_RULE IN ('CASCADE', 'SET NULL') OR DELETE_RULE IN ('CASCADE', 'SET NULL'))`,
+      [database, table],
+    );
+    for (const row of found) {
+      const child = { database: String(row.CONSTRAINT_SCHEMA), table: String(row.TABLE_NAME) };
+      reached.set(fullTableName(child), child);
+    }
+  }
+  return [...reached.values()].slice(1);
+}
+
 /** The tables whose rows a foreign key changes, unless the binlog has such changes. */
 export async function readCascadeTargetTables(
   server: MysqlDatabase,

@@ -15,9 +15,20 @@ export interface TableAlteration {
   readonly columns: Readonly<Record<"ADD" | "DROP", readonly string[]>>;
 }
 
+/** INSERT and the like, whose rows are not in the binlog. */
+export interface LoggedWrite {
+  readonly type: "write";
+  /** It can have more names than the statement changes, such as aliases. */
+  readonly tables: readonly TableName[];
+  /** The names before parentheses, in upper case, which include those of stored functions. */
+  readonly calls?: ReadonlySet<string>;
+  /** It creates a temporary table, which can have the name of one that is read. */
+  readonly isTemporary?: boolean;
+}
+
 export type BinlogStatement =
-  /** `mayRemoveCode`: it may drop or replace a view, a trigger or a stored routine. */
-  | { readonly type: "harmless"; readonly mayRemoveCode?: boolean }
+  /** `mayRemoveCode`: it may remove a trigger or a stored function, or it drops the `views`. */
+  | { readonly type: "harmless"; readonly mayRemoveCode?: boolean; readonly views?: readonly TableName[] }
   | { readonly type: "unknown" | "commit" | "rollback" | "xaCommit" | "xaRollback" | "grant" }
   | { readonly type: "savepoint" | "rollbackTo"; readonly name: string }
   /** `isEmpty`: the table has no rows after the statement. `hasCascade`: a foreign key changes its rows. */
@@ -31,12 +42,9 @@ export type BinlogStatement =
   | TableAlteration
   | { readonly type: "truncate"; readonly table: TableName }
   | { readonly type: "dropDatabase"; readonly database: string }
-  /**
-   * `write`: INSERT and the like, whose rows are not in the binlog. `moveRows`: ALTER TABLE that adds or removes rows.
-   * `tables` can have more names than the statement changes, such as aliases.
-   * `calls`: the names before parentheses, in upper case, which include those of stored functions.
-   */
-  | { readonly type: "write" | "moveRows"; readonly tables: readonly TableName[]; readonly calls?: ReadonlySet<string> }
+  | LoggedWrite
+  /** ALTER TABLE that adds or removes rows. */
+  | { readonly type: "moveRows"; readonly tables: readonly TableName[] }
   /** `targets`: those of `tables` that are new names. */
   | { readonly type: "dropOrRename"; readonly tables: readonly TableName[]; readonly targets: readonly TableName[] };
 
@@ -48,8 +56,8 @@ const harmlessVerbs = words("BEGIN RELEASE REVOKE FLUSH OPTIMIZE REPAIR INSTALL 
 const harmlessObjects = words(
   "DATABASE SCHEMA INDEX UNIQUE FULLTEXT SPATIAL VECTOR VIEW ALGORITHM SQL DEFINER TRIGGER PROCEDURE FUNCTION AGGREGATE PACKAGE EVENT USER ROLE SERVER SEQUENCE TEMPORARY INSTANCE TABLESPACE UNDO LOGFILE LIBRARY JSON",
 );
-/** The definitions of views, triggers and stored routines begin with one of these. */
-const codeObjects = words("VIEW ALGORITHM DEFINER TRIGGER PROCEDURE FUNCTION PACKAGE");
+/** The definitions of triggers and stored functions begin with one of these. Statements reach procedures only through them. */
+const codeObjects = words("DEFINER TRIGGER FUNCTION PACKAGE");
 const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED QUICK IGNORE INTO FROM");
 const partitionVerbs = words("DROP TRUNCATE EXCHANGE CONVERT");
 const alterVerbs = words("ADD ALTER DROP REORGANIZE");
@@ -105,7 +113,8 @@ function statementOf(tokens: Tokens): BinlogStatement {
       return alteration(tokens);
     case "DROP":
       if (tokens.skipTable()) return { type: "dropOrRename", tables: tokens.tablesUntil(";"), targets: [] };
-      return removal(tokens);
+      if (!tokens.skip("VIEW")) return removal(tokens);
+      return { type: "harmless", mayRemoveCode: true, views: tokens.tablesUntil(";") };
     default:
       return harmlessVerbs.has(verb) ? harmless : writing(verb, tokens);
   }
@@ -125,6 +134,7 @@ function removal(tokens: Tokens): BinlogStatement {
 
 function creation(tokens: Tokens): BinlogStatement {
   const isReplacement = tokens.skip("OR", "REPLACE");
+  const isTemporary = tokens.isNext("TEMPORARY", "TABLE") && tokens.skip("TEMPORARY");
   if (!tokens.skip("TABLE")) return isReplacement ? removal(tokens) : otherObject(tokens, { isNew: true });
   const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
   const table = tokens.table();
@@ -133,9 +143,10 @@ function creation(tokens: Tokens): BinlogStatement {
   while (!tokens.hasEnded) {
     const word = tokens.word();
     hasCascade ||= isCascade(word, tokens);
-    if (word === "SELECT" || (word === "VALUES" && tokens.skip("("))) return { type: "write", tables: [table] };
+    if (word === "SELECT" || word === "TABLE" || (word === "VALUES" && tokens.skip("(")))
+      return { type: "write", tables: [table], isTemporary };
   }
-  return { type: "create", table, isEmpty, isReplacement, hasCascade };
+  return isTemporary ? harmless : { type: "create", table, isEmpty, isReplacement, hasCascade };
 }
 
 const isCascade = (word: string, tokens: Tokens): boolean =>

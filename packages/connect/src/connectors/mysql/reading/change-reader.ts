@@ -11,7 +11,13 @@ import type {
   TransactionEvent,
 } from "../binlog/committed-transactions.ts";
 import { unknownBinlogEventError } from "../binlog/event-groups.ts";
-import { type BinlogStatement, hasUndecodedName, type TableAlteration, type TableName } from "../binlog/statements.ts";
+import {
+  type BinlogStatement,
+  hasUndecodedName,
+  type LoggedWrite,
+  type TableAlteration,
+  type TableName,
+} from "../binlog/statements.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
 import { areCascadesInBinlog, fullTableName, readCatalogColumns } from "../catalog.ts";
 import { hasGtidsMissingFrom } from "../gtids.ts";
@@ -234,7 +240,7 @@ export class BinlogChangeReader {
     }
     switch (statement.type) {
       case "harmless":
-        if (statement.mayRemoveCode) this.#reportUncheckedWrites(at);
+        if (statement.mayRemoveCode) this.#reportUncheckedWrites(at, statement.views);
         return this.#writes.clear();
       case "commit":
       case "rollback":
@@ -253,7 +259,8 @@ export class BinlogChangeReader {
         for (const table of this.#readAmong([statement.table])) await this.#truncate(table, at);
         return;
       case "write":
-        return this.#requireUnread(this.#stored(statement.tables), statement.calls, at);
+        await this.#requireUnread({ ...statement, tables: this.#stored(statement.tables) }, at);
+        return yield* this.#writes.store(at.event.timestampMs);
       case "moveRows":
         for (const name of this.#readAmong(statement.tables).map(fullTableName)) {
           this.haveTablesChanged = true;
@@ -392,12 +399,8 @@ export class BinlogChangeReader {
     reading.records.addTruncate(buildMysqlTableMapping(table, columns, {}, settings), this.#originOf(at, 0));
   }
 
-  async #requireUnread(
-    tables: readonly TableName[],
-    calls: ReadonlySet<string> | undefined,
-    at: TransactionEvent,
-  ): Promise<void> {
-    const effect = await this.#writes.effectOf(tables, calls);
+  async #requireUnread(write: LoggedWrite, at: TransactionEvent): Promise<void> {
+    const effect = await this.#writes.effectOf(write);
     if (effect.type === "none")
       return this.#reading.warn(
         "Changes that are logged as statements are skipped, because they affect no captured table.",
@@ -411,7 +414,7 @@ export class BinlogChangeReader {
     throw wrongFormat(`A change of ${name} is logged as a statement`, "binlog_format=ROW", at);
   }
 
-  /** After DDL that may have removed triggers or functions. `among`: it has only removed the triggers of these tables. */
+  /** After DDL that may have removed triggers or functions. `among`: it has only removed these tables or views. */
   #reportUncheckedWrites({ event }: TransactionEvent, among?: readonly TableName[]): void {
     const names = among && this.#stored(among).map(fullTableName);
     const name = this.#writes.tablesCheckedSince(event.timestampMs).find((each) => names?.includes(each) ?? true);

@@ -3,18 +3,21 @@
  * for their own tables, and other applications may share the server.
  */
 import { BoundedMap } from "@samsa/env";
-import type { TableName } from "../binlog/statements.ts";
+import type { SourceBatch } from "../../../connector/index.ts";
+import { SnapshottedTables } from "../../debezium/known-tables.ts";
+import type { LoggedWrite, TableName } from "../binlog/statements.ts";
 import {
   fullTableName,
   hasGlobalPrivilege,
   hasTriggerPrivilege,
   mayWriteOtherTables,
+  readLoggedCascadeTargets,
   readStoredFunctionNames,
 } from "../catalog.ts";
 import type { MysqlSourceRun } from "./source-run.ts";
 
 /**
- * `possible`: the statement joins the table with others, or has a view, trigger or function, so it may not change it.
+ * `possible`: the statement joins the table with others, or has a view, trigger, function or cascade, so it may not change it.
  * `unknown`: without the privilege, the user may not see the table's triggers, or stored functions.
  */
 export type StatementTableEffect =
@@ -30,10 +33,23 @@ export class StatementWriteDetector {
   readonly #indirectEffects = new BoundedMap<string, StatementTableEffect>(cachedMax);
   /** The server's time at which the catalog has shown no effect of a table's statements. */
   readonly #checkedMs = new BoundedMap<string, number>(cachedMax);
+  readonly #storedChecks: SnapshottedTables<number>;
+  #hasNewChecks = false;
   #functions: { readonly names: ReadonlySet<string>; readonly isComplete: boolean } | undefined;
 
   constructor(reading: MysqlSourceRun) {
     this.#reading = reading;
+    this.#storedChecks = new SnapshottedTables(reading.context, reading.shapeSettings.prefix, "checked statements");
+    for (const [name, checkedMs] of this.#storedChecks.tables ?? []) this.#checkedMs.set(name, checkedMs);
+  }
+
+  /** Returns the batch to yield before the position is past a statement, because the DDL can follow after a restart. */
+  store(statementMs: number): SourceBatch[] {
+    if (!this.#hasNewChecks) return [];
+    // A check before this statement has also preceded all later DDL.
+    for (const [name, checkedMs] of this.#checkedMs) if (checkedMs < statementMs) this.#checkedMs.delete(name);
+    this.#hasNewChecks = false;
+    return this.#storedChecks.store(new Map(this.#checkedMs));
   }
 
   /** To be called after DDL. */
@@ -50,11 +66,12 @@ export class StatementWriteDetector {
     return [...this.#checkedMs].flatMap(([name, checkedMs]) => (checkedMs >= timestampMs ? name : []));
   }
 
-  /** `names` can include aliases, columns and temporary tables. */
-  async effectOf(names: readonly TableName[], calls: ReadonlySet<string> = new Set()): Promise<StatementTableEffect> {
+  /** The names can include aliases, columns and temporary tables. */
+  async effectOf({ tables: names, calls = new Set(), isTemporary }: LoggedWrite): Promise<StatementTableEffect> {
     const { isRead, tables, database } = this.#reading;
-    const others = names.filter((name) => !isRead(name));
-    for (const table of names.filter((name) => isRead(name))) {
+    if (isTemporary && calls.size === 0) return { type: "none" };
+    const others = names.filter((name) => isTemporary || !isRead(name));
+    for (const table of names.filter((name) => !others.includes(name))) {
       if (!tables.has(fullTableName(table)) && !(await this.#mayExist(table))) continue;
       for (const other of others) if (await this.#mayExist(other)) return { type: "possible", table };
       return { type: "certain", table };
@@ -81,12 +98,14 @@ export class StatementWriteDetector {
   }
 
   async #indirectEffectOf(table: TableName): Promise<StatementTableEffect> {
-    const { database } = this.#reading;
-    if (await mayWriteOtherTables(database, table)) return { type: "possible", table };
+    const { database, isRead } = this.#reading;
+    if ((await mayWriteOtherTables(database, table)) || (await readLoggedCascadeTargets(database, table)).some(isRead))
+      return { type: "possible", table };
     if (!(await hasTriggerPrivilege(database, table)) && (await this.#mayExist(table)))
       return { type: "unknown", table, privilege: `TRIGGER ON ${fullTableName(table)}` };
     const [now] = await database.query("SELECT UNIX_TIMESTAMP() AS seconds");
     this.#checkedMs.set(fullTableName(table), Number(now?.seconds) * 1000);
+    this.#hasNewChecks = true;
     return { type: "none" };
   }
 }
