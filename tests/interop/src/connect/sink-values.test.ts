@@ -195,6 +195,40 @@ async function checkExtremes({ opened, sinks }: Services, topic: string, encodin
   assert.deepEqual(differences, []);
 }
 
+async function checkSurrogates({ opened, sinks }: Services): Promise<void> {
+  const topics = "halves";
+  await opened.kafka.admin().topics.create([{ name: topics, partitions: 1 }]);
+  await using producer = opened.kafka.producer();
+  for (const [id, row] of [
+    [1, { text: "😀 \ufffd" }],
+    [2, { text: "cut \ud83d" }],
+    [3, { "\ud83d": "a" }],
+    ["\ud83d", { text: "a" }],
+    [4, "cut \ud83d"],
+  ])
+    await producer.send(topics, { key: JSON.stringify({ id }), value: JSON.stringify(row) });
+  const cases: readonly (readonly [kind: string, Settings, refused: readonly unknown[]])[] = [
+    ["redis", {}, ["\ud83d"]],
+    ["redis", { "value.type": "hash", "key.format": "hashes:${key}" }, [2, 3, "\ud83d"]],
+    ["opensearch", {}, ["\ud83d"]],
+    ["file-sink", { format: "csv", columns: "text" }, [2]],
+    ["file-sink", { format: "lines", "value.converter": "json", "value.converter.schemas.enable": "false" }, [4]],
+    ["s3", { "format.class": "CsvFormat" }, [2, 3]],
+  ];
+  const refused: unknown[][] = [];
+  for (const [at, [kind, settings]] of cases.entries()) {
+    const name = `halves-${at}`;
+    const config = { "connector.class": kind, topics, ...sinks[kind]?.settings(name), ...settings };
+    const letters = [...(await run(opened, name, config, 5))];
+    refused.push(letters.flatMap(([id, reason]) => (/half of a surrogate pair/.test(reason) ? [id] : [])).sort());
+    await opened.worker.delete(name);
+  }
+  assert.deepEqual(
+    refused,
+    cases.map(([, , ids]) => ids),
+  );
+}
+
 async function checkResults({ opened, sinks, copies, sql }: Services): Promise<void> {
   const { kafka, worker } = opened;
   const long = (value: number): Buffer => Buffer.from(value.toString(16).padStart(16, "0"), "hex");
@@ -276,6 +310,9 @@ async function checkTable(
 
 test("sinks preserve the values and types of records", { timeout: 600_000 }, async (context) => {
   const services = await start(context);
+  await context.test("sinks refuse half of a surrogate pair where they would write U+FFFD", () =>
+    checkSurrogates(services),
+  );
   for (const name of ["plain", "json", "avro", "protobuf", "json-schema"]) {
     const registry =
       name === "plain" || name === "json" ? {} : { "value.converter.schema.registry.url": services.registryUrl };

@@ -14,6 +14,7 @@ import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { valueToTextBytes } from "../../converters/value-text.ts";
+import { requireWellFormedText } from "../well-formed-text.ts";
 import { escapeCsvFormula, unescapeCsvFormula } from "./csv-formulas.ts";
 import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
 import {
@@ -80,7 +81,9 @@ function fileSinkFor(defaultFormat: "auto" | FileFormat): SinkConnector {
   });
 }
 
-function textLine({ value: { schema, value } }: SinkRecord): Buffer {
+function textLine(record: SinkRecord): Buffer {
+  const { schema, value } = record.value;
+  if (typeof value === "string") requireWellFormedText(record, value);
   return Buffer.concat([valueToTextBytes(schema, value ?? "null"), lineEnd]);
 }
 
@@ -148,7 +151,7 @@ function openCsv(files: FileSystem, path: string, chosen: readonly string[], del
       const fields = record.value.value;
       if (!isPlainObject(fields))
         throw new RecordRefused(record, "The record has no fields for the columns of a CSV file.");
-      if (columns.length === 0) columns = Object.keys(fields);
+      if (columns.length === 0) columns = Object.keys(fields).map((name) => requireWellFormedText(record, name));
       const isChosen = (name: string): boolean => chosen.length === 0 || chosen.includes(name);
       const other = Object.keys(fields).find((name) => isChosen(name) && !columns.includes(name));
       if (other !== undefined)
@@ -174,7 +177,7 @@ function cellOf(record: SinkRecord, name: string): string {
   const { schema, value: fields } = record.value;
   const value = getOwnField(fields as PlainObject, name) ?? null;
   if (value === null) return "";
-  if (typeof value === "string") return escapeCsvFormula(value);
+  if (typeof value === "string") return escapeCsvFormula(requireWellFormedText(record, value));
   if (Buffer.isBuffer(value) && !isUtf8(value))
     throw new RecordRefused(
       record,

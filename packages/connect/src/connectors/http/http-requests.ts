@@ -2,6 +2,7 @@
 import { printJson } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
+import { requireWellFormedText } from "../well-formed-text.ts";
 
 export interface HttpContent {
   readonly body: string | Uint8Array<ArrayBuffer>;
@@ -43,11 +44,8 @@ export function buildRequestBody(
     return { body: `[${items.join(",")}]`, type: json };
   }
   const { value } = first.value;
-  if (format === "value" && typeof value === "string") {
-    if (!value.isWellFormed())
-      throw new RecordRefused(first, "The text has half of a surrogate pair, which UTF-8 lacks.");
-    return { body: value, type: "text/plain; charset=utf-8" };
-  }
+  if (format === "value" && typeof value === "string")
+    return { body: requireWellFormedText(first, value), type: "text/plain; charset=utf-8" };
   if (format === "value" && Buffer.isBuffer(value))
     return { body: Uint8Array.from(value), type: "application/octet-stream" };
   return { body: jsonOf(first, format), type: json };

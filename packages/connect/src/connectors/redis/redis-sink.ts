@@ -22,6 +22,7 @@ import {
 import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { createWarnOnce } from "../warn-once.ts";
+import { requireWellFormedText } from "../well-formed-text.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
 import { type RedisCommand, unwrapRedisReplies } from "./redis-replies.ts";
 import { filterRedisKeysWithRows } from "./stored-rows.ts";
@@ -237,14 +238,19 @@ function named(change: RowChange, format: string): ChangeWithRowName[] {
 }
 
 /** In a hash, columns that are null have no field. */
-function commandsOf({ name, document }: RowDocumentWrite, isHash: boolean, replacesHash: boolean): RedisCommand[] {
+function commandsOf(
+  { change, name, document }: RowDocumentWrite,
+  isHash: boolean,
+  replacesHash: boolean,
+): RedisCommand[] {
   if (document === undefined) return [["del", name]];
   if (!isHash) return [["set", name, printJson(document)]];
   const entries = Object.entries(document);
   const missing = entries.filter(([, value]) => value === null).map(([column]) => column);
   const texts = entries
     .filter(([, value]) => value !== null)
-    .flatMap(([column, value]) => [column, printUnquotedJson(value)]);
+    .flatMap(([column, value]) => [column, printUnquotedJson(value)])
+    .map((text) => requireWellFormedText(change.record, text));
   const commands: RedisCommand[] = [];
   if (replacesHash) commands.push(["del", name]);
   else if (missing.length > 0) commands.push(["hdel", name, ...missing]);

@@ -9,6 +9,7 @@
 import { printJson } from "@samsa/values";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
 import { type Row, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
+import { requireWellFormedText } from "../well-formed-text.ts";
 
 export type DocumentFields = Readonly<Record<string, unknown>>;
 
@@ -64,7 +65,8 @@ function namedChange(change: RowChange, key: Row, nameOf: (text: string) => stri
   const isAmbiguous = texts.length > 1 && texts.some(({ text }) => text.includes(":"));
   // Without a colon, it differs from the plain text of every key with several columns.
   const escaped = (): string => values.map(({ text }) => text.replaceAll(/[%:,]/g, encodeURIComponent)).join(",");
-  return { change, name: nameOf(formatRowKey(key)), escapedName: isAmbiguous ? nameOf(escaped()) : undefined };
+  const name = nameOf(requireWellFormedText(change.record, formatRowKey(key)));
+  return { change, name, escapedName: isAmbiguous ? nameOf(escaped()) : undefined };
 }
 
 /** Returns a write for each change, in the same order. */

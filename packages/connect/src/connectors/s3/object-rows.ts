@@ -6,6 +6,7 @@ import { stringify } from "csv-stringify/sync";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { escapeCsvFormula } from "../files/csv-formulas.ts";
+import { requireWellFormedText } from "../well-formed-text.ts";
 import { isCsvFormat, type S3Settings } from "./settings.ts";
 
 export interface S3ObjectFormat {
@@ -40,6 +41,8 @@ export function createS3ObjectFormat(config: S3Settings): S3ObjectFormat {
       const row = written(record);
       if (isTable && !isPlainObject(row))
         throw new RecordRefused(record, "The record has no fields for the columns of a CSV file.");
+      for (const cell of isTable ? Object.entries(row as Fields).flat() : [])
+        if (typeof cell === "string") requireWellFormedText(record, cell);
       return printJson(row);
     },
     contentOf(rows) {
