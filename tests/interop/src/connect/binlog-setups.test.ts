@@ -213,6 +213,8 @@ const cases: Cases = {
       return statusOf(services.worker, shop.name);
     };
     assert.equal(await statusAfter("u AS SELECT COUNT(*) FROM t", 2), "RUNNING");
+    // MySQL refuses such a function.
+    if (flavor === "mysql") return;
     await statusAfter("a AS SELECT shift()", 3);
     await shop.untilStatus(/^RUNNING A statement on scratch.a is logged without its rows/);
   },
