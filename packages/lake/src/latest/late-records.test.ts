@@ -47,6 +47,24 @@ for (const hasAddedPartition of [true, false])
     assert.match(await warningsOf(table), hasAddedPartition ? /deleted keys.*samsa tables rebuild/ : /^$/);
   });
 
+for (const isOneCommit of [true, false])
+  test(`a record that is too late for a search is reported if a key was in two partitions in ${isOneCommit ? "one commit" : "two commits"}`, async () => {
+    const table = new MemoryTable({ isLatest: true, recordsMax: 2 });
+    await table.send(row(0, 1, "a"), row(1, 2, isOneCommit ? "a" : "b"));
+    await table.send(row(1, 3, isOneCommit ? "b" : "a"), row(1, 4, "b"), row(1, 5, "c", null));
+    assert.equal(await warningsOf(table), "");
+    await table.send(row(0, 2, "c"));
+    assert.match(await warningsOf(table), /deleted keys/);
+  });
+
+test("a late record is not reported if an incomplete search finds its deletion", async () => {
+  const table = new MemoryTable({ isLatest: true, recordsMax: 2 });
+  await table.send(row(0, 1, "a"));
+  await table.send(row(1, 3, "a", null), row(1, 4, "b"), row(1, 5, "b"));
+  await table.send(row(0, 2, "a"));
+  assert.deepEqual([await keysOf(table), await warningsOf(table)], [["b"], ""]);
+});
+
 test("a late record is reported if a newer row of its key may have kept an earlier large value", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(row(0, 1, "a", "first"));

@@ -2,10 +2,13 @@
  * A record can become readable after newer ones of other partitions were applied, as behind an open transaction. If its
  * key has moved to another partition and was deleted there, it would bring the row back. The table has no trace of the
  * deletion, so the topic is read again from the record's timestamp on.
+ *
+ * Old timestamps are usual, so a search without a result is reported only if the key may have moved: the table has seen
+ * that of a key or seen new partitions, or it cannot know because the record was waiting before its first commit.
  */
 import type { DecodedRecord } from "../columns/decoded-record.ts";
-import { committedOffsetsOf, type TableMetadata } from "../table/table-metadata.ts";
-import { partitionPositionsOf, type TableProgress } from "../topics/positions.ts";
+import { committedOffsetsOf, keepsOnlyLatestRows, type TableMetadata } from "../table/table-metadata.ts";
+import { type PartitionPosition, partitionPositionsOf, type TableProgress } from "../topics/positions.ts";
 import type { TopicReader, TopicReadOptions } from "../topics/topic-reader.ts";
 import { keyToText } from "../values/json-values.ts";
 import { disambiguateBinaryKeys, withoutEncodingPrefix } from "./key-encodings.ts";
@@ -15,11 +18,13 @@ import { type LatestRowsTable, placeholderFieldNames } from "./unchanged-values.
 /** The latest timestamps of the applied deletions, and of the applied records with unchanged values. */
 const deletionProperty = "samsa.deletion.ms";
 const unchangedProperty = "samsa.unchanged.ms";
-const addedPartitionsProperty = "samsa.partitions.added";
+const movedKeysProperty = "samsa.keys.moved";
+/** JSON with the start and end offset of each partition's records that were waiting at the first commit. */
+const waitingProperty = "samsa.first.waiting";
 const misorderedProperty = "samsa.misordered";
 
 interface TopicAccess extends Pick<TopicReadOptions, "decoder"> {
-  readonly reader: Pick<TopicReader, "read" | "offsetsAt">;
+  readonly reader: Pick<TopicReader, "read" | "offsetsAt" | "offsetLimits">;
   readonly progress: TableProgress;
 }
 
@@ -28,10 +33,11 @@ interface TopicAccess extends Pick<TopicReadOptions, "decoder"> {
  * `TopicReader.read`.
  */
 export async function withoutLateRecordsOfDeletedKeys(
-  { metadata, index }: LatestRowsTable,
+  table: LatestRowsTable,
   records: readonly DecodedRecord[],
   topic: TopicAccess,
 ): Promise<{ readonly records: readonly DecodedRecord[]; readonly properties: Readonly<Record<string, string>> }> {
+  const { metadata, index } = table;
   const stored = metadata.properties;
   const [deletionMs, unchangedMs] = [Number(stored[deletionProperty] ?? -1), Number(stored[unchangedProperty] ?? -1)];
   const properties: Record<string, string> = {};
@@ -47,35 +53,53 @@ export async function withoutLateRecordsOfDeletedKeys(
     if (row !== undefined) isMisordered ||= timestampMs < unchangedMs && !isRecordNewerThan(record, row);
     else if (timestampMs < deletionMs) late.push(record);
   }
-  const { deleted, isComplete } = await findDeleted(metadata, late, topic);
-  // Without new partitions, old timestamps are usual and no sign of a key that has moved.
-  isMisordered ||= !isComplete && addedPartitionsProperty in stored;
+  const { deleted, undecided } = await findDeleted(metadata, late, topic);
+  const haveKeysMoved = movedKeysProperty in stored || (topic.progress.ends.size > 1 && hasMovedKey(table, records));
+  const waiting: Record<number, readonly [number, number]> = JSON.parse(stored[waitingProperty] ?? "{}");
+  isMisordered ||= undecided.some(({ partition, offset }) => {
+    const [start, end] = waiting[partition] ?? [0, 0];
+    return haveKeysMoved || (offset >= start && offset < end);
+  });
+  if (haveKeysMoved) properties[movedKeysProperty] = "true";
   if (isMisordered) properties[misorderedProperty] = "true";
   if (lastDeletionMs > deletionMs) properties[deletionProperty] = String(lastDeletionMs);
   if (lastUnchangedMs > unchangedMs) properties[unchangedProperty] = String(lastUnchangedMs);
   return { records: records.filter((record) => !deleted.has(record)), properties };
 }
 
+function hasMovedKey({ index }: LatestRowsTable, records: readonly DecodedRecord[]): boolean {
+  const partitions = new Map<string, number>();
+  return records.some(({ key, partition }) => {
+    if (key === null) return false;
+    const before = partitions.get(key) ?? index.find(key)?.partition ?? partition;
+    partitions.set(key, partition);
+    return before !== partition;
+  });
+}
+
 /**
  * `late`: records whose keys have no row. A key was deleted if the table has applied a newer record of it. The search
- * has the limits of one commit.
+ * has the limits of one commit. `undecided`: the deletion may be beyond them, or no longer in the topic.
  */
 async function findDeleted(
   metadata: TableMetadata,
   late: readonly DecodedRecord[],
   { reader, decoder, progress }: TopicAccess,
-): Promise<{ readonly deleted: ReadonlySet<DecodedRecord>; readonly isComplete: boolean }> {
+): Promise<{ readonly deleted: ReadonlySet<DecodedRecord>; readonly undecided: readonly DecodedRecord[] }> {
   const positions = new Map([...partitionPositionsOf(metadata), ...progress.moved]);
   const endOf = (partition: number) => positions.get(partition)?.offset ?? 0;
   const others = [...positions].filter(([partition]) => late.some((record) => record.partition !== partition));
-  if (others.length === 0) return { deleted: new Set(), isComplete: true };
+  if (others.length === 0) return { deleted: new Set(), undecided: [] };
   const starts = await reader.offsetsAt(late.reduce((min, { timestampMs }) => Math.min(min, timestampMs), Infinity));
-  const from = new Map(
-    others.flatMap(([partition, { offset: end, leaderEpoch }]) => {
-      const offset = starts.get(partition) ?? end;
-      return offset < end ? [[partition, { offset, leaderEpoch }] as const] : [];
-    }),
-  );
+  const logStarts = await reader.offsetLimits("earliest");
+  const [from, incomplete] = [new Map<number, PartitionPosition>(), new Set<number>()];
+  for (const [partition, { offset: end, leaderEpoch }] of others) {
+    // Only an older record at the offset before shows that retention and compaction have removed no newer one.
+    const before = Math.min(starts.get(partition) ?? end, end) - 1;
+    const offset = Math.max(before, logStarts.get(partition) ?? 0);
+    if (before >= 0 && before < offset) incomplete.add(partition);
+    if (offset < end) from.set(partition, { offset, leaderEpoch });
+  }
   const keys = new Set(late.flatMap(({ key }) => [key, key && withoutEncodingPrefix(key)]));
   const { records, offsets, gapEnds } = await reader.read(from, {
     decoder,
@@ -83,18 +107,39 @@ async function findDeleted(
     rows: from.size * Math.max(...Array.from(from, ([partition, { offset }]) => endOf(partition) - offset)),
   });
   const byKey = Map.groupBy(disambiguateBinaryKeys(metadata, records).records, ({ key }) => key);
-  const deleted = late.filter((record) => {
-    const lastOfPartitions = new Map(byKey.get(record.key)?.map((each) => [each.partition, each]));
-    return [...lastOfPartitions.values()].some((each) => !isRecordNewerThan(record, each));
-  });
-  const isComplete = gapEnds.size === 0 && [...offsets].every(([partition, offset]) => offset >= endOf(partition));
-  return { deleted: new Set(deleted), isComplete };
+  const deleted = new Set(
+    late.filter((record) => {
+      const lastOfPartitions = new Map(byKey.get(record.key)?.map((each) => [each.partition, each]));
+      return [...lastOfPartitions.values()].some((each) => !isRecordNewerThan(record, each));
+    }),
+  );
+  for (const [partition, offset] of offsets)
+    if (offset < endOf(partition) || gapEnds.has(partition)) incomplete.add(partition);
+  const hasOtherIncomplete = (partition: number) => incomplete.size > (incomplete.has(partition) ? 1 : 0);
+  return { deleted, undecided: late.filter((record) => !deleted.has(record) && hasOtherIncomplete(record.partition)) };
 }
 
-/** The properties that a commit sets, also one without records. */
-export function addedPartitionsProperties(metadata: TableMetadata, { ends }: TableProgress): Record<string, string> {
-  const before = committedOffsetsOf(metadata).size;
-  return before > 0 && before < ends.size ? { [addedPartitionsProperty]: "true" } : {};
+/**
+ * The properties that a commit sets, also one without records. They apply to its own records, too. Rejects like
+ * `TopicReader.ranges`.
+ */
+export async function partitionHistoryProperties(
+  metadata: TableMetadata,
+  { reader, progress: { ends } }: Omit<TopicAccess, "decoder">,
+): Promise<Record<string, string>> {
+  if (!keepsOnlyLatestRows(metadata)) return {};
+  const committed = committedOffsetsOf(metadata);
+  if (waitingProperty in metadata.properties) return committed.size < ends.size ? { [movedKeysProperty]: "true" } : {};
+  // An earlier release may have applied deletions up to its last commit, and any unread record may have been waiting.
+  const isOfEarlierRelease = committed.size > 0;
+  const waiting = Array.from(await reader.offsetLimits("latest")).flatMap(([partition, end]) => {
+    const start = (isOfEarlierRelease ? committed : ends).get(partition) ?? 0;
+    return start < end ? [[partition, [start, end]]] : [];
+  });
+  return {
+    [waitingProperty]: JSON.stringify(Object.fromEntries(waiting)),
+    ...(isOfEarlierRelease && { [deletionProperty]: String(metadata["last-updated-ms"]) }),
+  };
 }
 
 export function misorderedRecordsWarning({ properties }: TableMetadata): string | undefined {

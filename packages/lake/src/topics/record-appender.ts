@@ -7,7 +7,7 @@ import type { ParquetFileWriter } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
 import { disambiguateBinaryKeys } from "../latest/key-encodings.ts";
 import { KeyIndex } from "../latest/key-index.ts";
-import { addedPartitionsProperties, withoutLateRecordsOfDeletedKeys } from "../latest/late-records.ts";
+import { partitionHistoryProperties, withoutLateRecordsOfDeletedKeys } from "../latest/late-records.ts";
 import { type LatestRecordsPerKey, selectLatestRecordsPerKey } from "../latest/latest-records.ts";
 import { CrossPartitionRecordOrderer } from "../latest/partition-order.ts";
 import { findMissingOrderColumn, lacksKeyColumn } from "../latest/required-columns.ts";
@@ -41,7 +41,7 @@ export interface RecordAppenderOptions {
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
   readonly versions: TableMetadataStore;
-  readonly reader: Pick<TopicReader, "read" | "offsetsAt" | "partitions" | "deleteRetentionMs">;
+  readonly reader: Pick<TopicReader, "read" | "offsetsAt" | "offsetLimits" | "partitions" | "deleteRetentionMs">;
   readonly values: ValueReader;
   readonly keysMax: () => number;
   readonly clock: Clock;
@@ -93,7 +93,9 @@ export class RecordAppender {
     const problem = unsupportedFeatureProblem(metadata) ?? rollbackProblem(metadata);
     if (problem !== undefined) throw new LakeError("refused", problem);
     const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
-    const { records: all, offsets, gapEnds, scanned, properties } = await this.#read(metadata, progress, listed);
+    const history = await partitionHistoryProperties(metadata, { reader, progress });
+    const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
+    const { records: all, offsets, gapEnds, scanned, properties } = await this.#read(withHistory, progress, listed);
     const positions = new Map(progress.moved);
     for (const [partition, { offset: from, leaderEpoch }] of progress.behind) {
       const offset = offsets.get(partition) ?? from;
@@ -119,9 +121,9 @@ export class RecordAppender {
       properties: {
         ...partitionPositionProperties(metadata, positions, progress),
         ...compaction,
+        ...history,
         ...properties,
         ...registryUseProperties(metadata, values, all, scanned?.rows),
-        ...addedPartitionsProperties(metadata, progress),
         ...commitWarningProperties(metadata, all, { names, partitions: progress.ends.size }),
       },
     };

@@ -80,10 +80,19 @@ export class TopicReader {
   }
 
   /** The first offset with at least this timestamp, in each partition that has one. Rejects like `ranges`. */
-  async offsetsAt(timestampMs: number): Promise<ReadonlyMap<number, number>> {
-    const offsets = new Map<number, number>();
+  offsetsAt(timestampMs: number): Promise<ReadonlyMap<number, number>> {
     // Negative timestamps have special meanings.
-    for (const found of await this.#kafka.admin().records.offsets(await this.partitions(), Math.max(0, timestampMs))) {
+    return this.#listOffsets(Math.max(0, timestampMs));
+  }
+
+  /** The log start offset or the high watermark of each partition. Rejects like `ranges`. */
+  offsetLimits(limit: "earliest" | "latest"): Promise<ReadonlyMap<number, number>> {
+    return this.#listOffsets(limit);
+  }
+
+  async #listOffsets(at: number | "earliest" | "latest"): Promise<ReadonlyMap<number, number>> {
+    const offsets = new Map<number, number>();
+    for (const found of await this.#kafka.admin().records.offsets(await this.partitions(), at)) {
       if (found.error !== undefined) throw found.error;
       if (found.offset >= 0) offsets.set(found.partition, found.offset);
     }

@@ -139,16 +139,77 @@ test("a resumed Iceberg table counts records as missed if they were deleted from
 });
 
 test("a restarted table does not bring back a deleted key whose older record was behind an open transaction", async () => {
-  await admin.topics.create([{ name: "grown", partitions: 1 }]);
-  await producer.send("grown", { partition: 0, key: "a", value: "{}" });
-  await writeTable("grown");
-  await admin.topics.addPartitions([{ name: "grown", partitions: 2 }]);
+  await admin.topics.create([{ name: "moved", partitions: 1 }]);
+  await producer.send("moved", { partition: 0, key: "a", value: "{}" });
+  await writeTable("moved");
+  await admin.topics.addPartitions([{ name: "moved", partitions: 2 }]);
   const timestamp = Date.now();
   await kafka.producer({ transactionalId: "open" }).transaction(async (transaction) => {
-    for (const key of ["a", "b"]) await transaction.send("grown", { partition: 0, key, value: "{}", timestamp });
-    await kafka.producer().send("grown", { partition: 1, key: "a", value: null, timestamp: timestamp + 1 });
-    assert.equal((await writeTable("grown")).rows, 0);
+    for (const key of ["a", "b"]) await transaction.send("moved", { partition: 0, key, value: "{}", timestamp });
+    await kafka.producer().send("moved", { partition: 1, key: "a", value: null, timestamp: timestamp + 1 });
+    assert.equal((await writeTable("moved")).rows, 0);
   });
-  while (!(await hasKey("grown", "b"))) assert.deepEqual((await writeTable("grown")).warnings, []);
-  assert(!(await hasKey("grown", "a")));
+  while (!(await hasKey("moved", "b"))) assert.deepEqual((await writeTable("moved")).warnings, []);
+  assert(!(await hasKey("moved", "a")));
+});
+
+const lateWarning = /became readable after newer ones.* deleted keys/;
+const tombstoneRemovals = {
+  compaction: (topic: string) => compact(topic, 0),
+  retention: (topic: string) => admin.records.delete([{ topic, partition: 0, offset: 1 }]),
+};
+
+for (const [cause, removeTombstone] of Object.entries(tombstoneRemovals)) {
+  for (const isOlder of [true, false])
+    test(`a table that is ${isOlder ? "older" : "newer"} than a partition warns of a late record if ${cause} has removed the tombstone`, async () => {
+      const topic = `late-${cause}-${isOlder}`;
+      await admin.topics.create([{ name: topic, partitions: 2 }]);
+      if (isOlder) await writeTable(topic);
+      await admin.topics.addPartitions([{ name: topic, partitions: 3 }]);
+      const timestamp = Date.now() - 1000;
+      await kafka.producer({ transactionalId: topic }).transaction(async (transaction) => {
+        await transaction.send(topic, { partition: 1, key: "a", value: "{}", timestamp });
+        await producer.send(topic, { partition: 0, key: "a", value: null });
+        assert.deepEqual((await writeTable(topic)).warnings, []);
+        await removeTombstone(topic);
+      });
+      while (!(await hasKey(topic, "a"))) await writeTable(topic);
+      assert.match((await writeTable(topic)).warnings.join(), lateWarning);
+    });
+
+  test(`a table does not warn of an old timestamp after ${cause} if no key has moved`, async () => {
+    const topic = `old-${cause}`;
+    await admin.topics.create([{ name: topic, partitions: 2 }]);
+    await producer.send(topic, { partition: 0, key: "a", value: null });
+    await writeTable(topic);
+    await removeTombstone(topic);
+    await producer.send(topic, { partition: 1, key: "b", value: "{}", timestamp: Date.now() - 60_000 });
+    assert.deepEqual((await writeTable(topic)).warnings, []);
+    assert(await hasKey(topic, "b"));
+  });
+}
+
+/** Makes one commit, without the properties about late records. */
+class EarlierReleaseVersions extends FileMetadataStore {
+  override commit(...[version, change]: Parameters<TableMetadataStore["commit"]>) {
+    if (version.number > 1) return Promise.reject(new Error("stopped"));
+    const updates = change.updates.map((update) => {
+      if (update.action !== "set-properties") return update;
+      const kept = Object.entries(update.updates).filter(([name]) => name.startsWith("samsa.offset."));
+      return { ...update, updates: Object.fromEntries(kept) };
+    });
+    return super.commit(version, { ...change, updates });
+  }
+}
+
+test("a late record does not bring back a key that an earlier release has deleted", async () => {
+  await admin.topics.create([{ name: "upgraded", partitions: 2 }]);
+  const timestamp = Date.now() - 1000;
+  await kafka.producer({ transactionalId: "upgraded" }).transaction(async (transaction) => {
+    for (const key of ["a", "b"]) await transaction.send("upgraded", { partition: 0, key, value: "{}", timestamp });
+    await producer.send("upgraded", { partition: 1, key: "a", value: null });
+    await writeTable("upgraded", { versions: new EarlierReleaseVersions(warehouse, "upgraded") });
+  });
+  while (!(await hasKey("upgraded", "b"))) assert.deepEqual((await writeTable("upgraded")).warnings, []);
+  assert(!(await hasKey("upgraded", "a")));
 });
