@@ -74,3 +74,15 @@ test("a late record is reported if a newer row of its key may have kept an earli
   await table.send(row(0, 3, "a", "second"));
   assert.match(await warningsOf(table), /outdated large values/);
 });
+
+test("a late record is reported if its row has got a new key and may have kept an earlier large value", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(row(0, 1, "a", "first"));
+  await table.send(
+    { ...row(1, 5, "a", null), headers: { "__debezium.newkey": "b" } },
+    { ...row(1, 5, "b", defaultUnavailablePlaceholder), headers: { "__debezium.oldkey": "a" } },
+  );
+  await table.send(row(0, 3, "a", "second"));
+  assert.deepEqual(await table.rows("kafka_key"), [{ kafka_key: "b", text: "first" }]);
+  assert.match(await warningsOf(table), /outdated large values/);
+});

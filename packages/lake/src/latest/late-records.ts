@@ -15,8 +15,9 @@ import { disambiguateBinaryKeys, withoutEncodingPrefix } from "./key-encodings.t
 import { isRecordNewerThan } from "./latest-records.ts";
 import { type LatestRowsTable, placeholderFieldNames } from "./unchanged-values.ts";
 
-/** The latest timestamps of the applied deletions, and of the applied records with unchanged values. */
-const deletionProperty = "samsa.deletion.ms";
+/** JSON with the latest timestamp of each partition's applied deletions. */
+const deletionsProperty = "samsa.deletions.ms";
+/** The latest timestamp of the applied records with unchanged values. */
 const unchangedProperty = "samsa.unchanged.ms";
 const movedKeysProperty = "samsa.keys.moved";
 /** JSON with the start and end offset of each partition's records that were waiting at the first commit. */
@@ -24,7 +25,8 @@ const waitingProperty = "samsa.first.waiting";
 const misorderedProperty = "samsa.misordered";
 
 interface TopicAccess extends Pick<TopicReadOptions, "decoder"> {
-  readonly reader: Pick<TopicReader, "read" | "offsetsAt" | "offsetLimits">;
+  readonly reader: Pick<TopicReader, "read" | "offsetsAt" | "offsetLimits" | "deleteRetentionMs">;
+  readonly nowMs: number;
   readonly progress: TableProgress;
 }
 
@@ -39,14 +41,18 @@ export async function withoutLateRecordsOfDeletedKeys(
 ): Promise<{ readonly records: readonly DecodedRecord[]; readonly properties: Readonly<Record<string, string>> }> {
   const { metadata, index } = table;
   const stored = metadata.properties;
-  const [deletionMs, unchangedMs] = [Number(stored[deletionProperty] ?? -1), Number(stored[unchangedProperty] ?? -1)];
+  const deletionsMs = deletionTimesOf(metadata);
+  const [deletionMs, unchangedMs] = [
+    Math.max(-1, ...Object.values(deletionsMs)),
+    Number(stored[unchangedProperty] ?? -1),
+  ];
   const properties: Record<string, string> = {};
   const late: DecodedRecord[] = [];
-  let [lastDeletionMs, lastUnchangedMs, isMisordered] = [deletionMs, unchangedMs, false];
+  let [lastUnchangedMs, isMisordered] = [unchangedMs, false];
   for (const record of records) {
-    const { key, timestampMs, isTombstone } = record;
+    const { key, partition, timestampMs, isTombstone } = record;
     if (key === null) continue;
-    if (isTombstone === true) lastDeletionMs = Math.max(lastDeletionMs, timestampMs);
+    if (isTombstone === true) deletionsMs[partition] = Math.max(deletionsMs[partition] ?? -1, timestampMs);
     else if (placeholderFieldNames(record).length > 0) lastUnchangedMs = Math.max(lastUnchangedMs, timestampMs);
     if (isTombstone === true || timestampMs >= Math.max(deletionMs, unchangedMs)) continue;
     const row = index.find(key);
@@ -54,6 +60,8 @@ export async function withoutLateRecordsOfDeletedKeys(
     else if (timestampMs < deletionMs) late.push(record);
   }
   const { deleted, undecided } = await findDeleted(metadata, late, topic);
+  // The deletion can be a change of the key, whose new row has kept the values from before this record.
+  isMisordered ||= [...deleted].some(({ timestampMs }) => timestampMs < unchangedMs);
   const haveKeysMoved = movedKeysProperty in stored || (topic.progress.ends.size > 1 && hasMovedKey(table, records));
   const waiting: Record<number, readonly [number, number]> = JSON.parse(stored[waitingProperty] ?? "{}");
   isMisordered ||= undecided.some(({ partition, offset }) => {
@@ -62,9 +70,13 @@ export async function withoutLateRecordsOfDeletedKeys(
   });
   if (haveKeysMoved) properties[movedKeysProperty] = "true";
   if (isMisordered) properties[misorderedProperty] = "true";
-  if (lastDeletionMs > deletionMs) properties[deletionProperty] = String(lastDeletionMs);
+  properties[deletionsProperty] = JSON.stringify(deletionsMs);
   if (lastUnchangedMs > unchangedMs) properties[unchangedProperty] = String(lastUnchangedMs);
   return { records: records.filter((record) => !deleted.has(record)), properties };
+}
+
+function deletionTimesOf({ properties }: TableMetadata): Record<number, number> {
+  return JSON.parse(properties[deletionsProperty] ?? "{}");
 }
 
 function hasMovedKey({ index }: LatestRowsTable, records: readonly DecodedRecord[]): boolean {
@@ -84,13 +96,17 @@ function hasMovedKey({ index }: LatestRowsTable, records: readonly DecodedRecord
 async function findDeleted(
   metadata: TableMetadata,
   late: readonly DecodedRecord[],
-  { reader, decoder, progress }: TopicAccess,
+  { reader, decoder, progress, nowMs }: TopicAccess,
 ): Promise<{ readonly deleted: ReadonlySet<DecodedRecord>; readonly undecided: readonly DecodedRecord[] }> {
   const positions = new Map([...partitionPositionsOf(metadata), ...progress.moved]);
   const endOf = (partition: number) => positions.get(partition)?.offset ?? 0;
-  const others = [...positions].filter(([partition]) => late.some((record) => record.partition !== partition));
+  const deletionsMs = deletionTimesOf(metadata);
+  const mayBeDeletedIn = (partition: number, record: DecodedRecord) =>
+    record.partition !== partition && record.timestampMs < (deletionsMs[partition] ?? -1);
+  const others = [...positions].filter(([partition]) => late.some((record) => mayBeDeletedIn(partition, record)));
   if (others.length === 0) return { deleted: new Set(), undecided: [] };
-  const starts = await reader.offsetsAt(late.reduce((min, { timestampMs }) => Math.min(min, timestampMs), Infinity));
+  const startMs = late.reduce((min, { timestampMs }) => Math.min(min, timestampMs), Infinity);
+  const starts = await reader.offsetsAt(startMs);
   const logStarts = await reader.offsetLimits("earliest");
   const [from, incomplete] = [new Map<number, PartitionPosition>(), new Set<number>()];
   for (const [partition, { offset: end, leaderEpoch }] of others) {
@@ -113,10 +129,13 @@ async function findDeleted(
       return [...lastOfPartitions.values()].some((each) => !isRecordNewerThan(record, each));
     }),
   );
+  const mayLackTombstones = gapEnds.size > 0 && nowMs - startMs >= (await reader.deleteRetentionMs());
   for (const [partition, offset] of offsets)
-    if (offset < endOf(partition) || gapEnds.has(partition)) incomplete.add(partition);
-  const hasOtherIncomplete = (partition: number) => incomplete.size > (incomplete.has(partition) ? 1 : 0);
-  return { deleted, undecided: late.filter((record) => !deleted.has(record) && hasOtherIncomplete(record.partition)) };
+    if (offset < endOf(partition) || (mayLackTombstones && gapEnds.has(partition))) incomplete.add(partition);
+  const undecided = late.filter(
+    (record) => !deleted.has(record) && incomplete.values().some((partition) => mayBeDeletedIn(partition, record)),
+  );
+  return { deleted, undecided };
 }
 
 /**
@@ -125,7 +144,7 @@ async function findDeleted(
  */
 export async function partitionHistoryProperties(
   metadata: TableMetadata,
-  { reader, progress: { ends } }: Omit<TopicAccess, "decoder">,
+  { reader, progress: { ends } }: Pick<TopicAccess, "reader" | "progress">,
 ): Promise<Record<string, string>> {
   if (!keepsOnlyLatestRows(metadata)) return {};
   const committed = committedOffsetsOf(metadata);
@@ -136,9 +155,10 @@ export async function partitionHistoryProperties(
     const start = (isOfEarlierRelease ? committed : ends).get(partition) ?? 0;
     return start < end ? [[partition, [start, end]]] : [];
   });
+  const deletionsMs = Array.from(committed.keys(), (partition) => [partition, metadata["last-updated-ms"]]);
   return {
     [waitingProperty]: JSON.stringify(Object.fromEntries(waiting)),
-    ...(isOfEarlierRelease && { [deletionProperty]: String(metadata["last-updated-ms"]) }),
+    [deletionsProperty]: JSON.stringify(Object.fromEntries(deletionsMs)),
   };
 }
 

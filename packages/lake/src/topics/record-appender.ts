@@ -139,7 +139,7 @@ export class RecordAppender {
 
   async #read(metadata: TableMetadata, progress: TableProgress, listed: FieldTypes): Promise<NextRecords> {
     const { behind, ends } = progress;
-    const { name, topic, versions, reader } = this.#options;
+    const { name, topic, versions, reader, clock } = this.#options;
     const values = valueReaderForTable(name, metadata, this.#options.values);
     const [mapping, isLatest] = [typeMappingVersionOf(metadata), keepsOnlyLatestRows(metadata)];
     const decoder = new RecordDecoder({ topic, values, mapping, isLatest, listed });
@@ -158,7 +158,8 @@ export class RecordAppender {
       if (read === undefined) continue;
       const table = { warehouse: versions.warehouse, metadata, index: this.#keys };
       const keyed = disambiguateBinaryKeys(metadata, read.records);
-      const current = await withoutLateRecordsOfDeletedKeys(table, keyed.records, { reader, decoder, progress });
+      const access = { reader, decoder, progress, nowMs: clock.nowMs() };
+      const current = await withoutLateRecordsOfDeletedKeys(table, keyed.records, access);
       const records = await fillUnchangedValues(table, current.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
         this.#rowsMax *= 2;

@@ -28,7 +28,6 @@ after(async () => {
 const compacted = {
   "cleanup.policy": "compact",
   "segment.ms": "1",
-  "delete.retention.ms": "0",
   "min.cleanable.dirty.ratio": "0",
 };
 const pollIntervalMs = 50;
@@ -57,8 +56,9 @@ async function hasKey(table: string, key: string): Promise<boolean> {
 }
 
 /** Resolves when compaction has removed the record at this offset. */
-async function compact(topic: string, offset: number): Promise<void> {
-  await admin.configs.alter([{ type: "topic", name: topic, set: compacted }]);
+async function compact(topic: string, offset: number, { deleteRetentionMs = 0 } = {}): Promise<void> {
+  const set = { ...compacted, "delete.retention.ms": String(deleteRetentionMs) };
+  await admin.configs.alter([{ type: "topic", name: topic, set }]);
   for (let round = 0; ; round++) {
     // New records close the segment and start the next cleaning. None of them replaces another one.
     await producer.send(topic, { partition: 0, key: `filler ${round}`, value: "{}" });
@@ -212,4 +212,19 @@ test("a late record does not bring back a key that an earlier release has delete
   });
   while (!(await hasKey("upgraded", "b"))) assert.deepEqual((await writeTable("upgraded")).warnings, []);
   assert(!(await hasKey("upgraded", "a")));
+});
+
+test("a table with new partitions does not warn of a late record if no removed record can be a later deletion", async () => {
+  await admin.topics.create([{ name: "quiet", partitions: 1 }]);
+  await writeTable("quiet");
+  await admin.topics.addPartitions([{ name: "quiet", partitions: 3 }]);
+  const [later, timestamp] = [kafka.producer(), Date.now() - 1000];
+  await later.send("quiet", { partition: 2, key: "expired", value: "{}" });
+  for (const value of ["{}", null]) await later.send("quiet", { partition: 0, key: "a", value });
+  await writeTable("quiet");
+  await admin.records.delete([{ topic: "quiet", partition: 2, offset: 1 }]);
+  await compact("quiet", 0, { deleteRetentionMs: 3_600_000 });
+  await later.send("quiet", { partition: 1, key: "b", value: "{}", timestamp });
+  assert.doesNotMatch((await writeTable("quiet")).warnings.join(), lateWarning);
+  assert(await hasKey("quiet", "b"));
 });
