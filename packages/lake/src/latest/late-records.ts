@@ -3,8 +3,8 @@
  * key has moved to another partition and was deleted there, it would bring the row back. The table has no trace of the
  * deletion, so the topic is read again from the record's timestamp on.
  *
- * Old timestamps are usual, so a search without a result is reported only if the key may have moved: the table has seen
- * that of a key or seen new partitions, or it cannot know because the record was waiting before its first commit.
+ * Old timestamps are usual, so an incomplete search is reported only if keys may have moved: the table has seen new
+ * partitions or a key in two partitions, or the record may be from before partitions that are older than the table.
  */
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { committedOffsetsOf, keepsOnlyLatestRows, type TableMetadata } from "../table/table-metadata.ts";
@@ -20,9 +20,17 @@ const deletionsProperty = "samsa.deletions.ms";
 /** The latest timestamp of the applied records with unchanged values. */
 const unchangedProperty = "samsa.unchanged.ms";
 const movedKeysProperty = "samsa.keys.moved";
-/** JSON with the start and end offset of each partition's records that were waiting at the first commit. */
-const waitingProperty = "samsa.first.waiting";
+const firstCommitProperty = "samsa.first.commit";
 const misorderedProperty = "samsa.misordered";
+
+/** Producers can miss new partitions for so long, by the default of `metadata.max.age.ms`. */
+const staleMetadataMs = 300_000;
+
+interface FirstCommit {
+  readonly timeMs: number;
+  /** The start and end offset of each partition's records that may have been behind an open transaction. */
+  readonly waiting: Readonly<Record<number, readonly [number, number]>>;
+}
 
 interface TopicAccess extends Pick<TopicReadOptions, "decoder"> {
   readonly reader: Pick<TopicReader, "read" | "offsetsAt" | "offsetLimits" | "deleteRetentionMs">;
@@ -31,8 +39,8 @@ interface TopicAccess extends Pick<TopicReadOptions, "decoder"> {
 }
 
 /**
- * Returns the records without those whose key was deleted later, and the properties that their commit sets. Rejects like
- * `TopicReader.read`.
+ * Returns the records without those whose key was deleted later, and the properties that their commit sets. The metadata
+ * must have the `partitionHistoryProperties`. Rejects like `TopicReader.read`.
  */
 export async function withoutLateRecordsOfDeletedKeys(
   table: LatestRowsTable,
@@ -63,11 +71,7 @@ export async function withoutLateRecordsOfDeletedKeys(
   // The deletion can be a change of the key, whose new row has kept the values from before this record.
   isMisordered ||= [...deleted].some(({ timestampMs }) => timestampMs < unchangedMs);
   const haveKeysMoved = movedKeysProperty in stored || (topic.progress.ends.size > 1 && hasMovedKey(table, records));
-  const waiting: Record<number, readonly [number, number]> = JSON.parse(stored[waitingProperty] ?? "{}");
-  isMisordered ||= undecided.some(({ partition, offset }) => {
-    const [start, end] = waiting[partition] ?? [0, 0];
-    return haveKeysMoved || (offset >= start && offset < end);
-  });
+  isMisordered ||= haveKeysMoved ? undecided.length > 0 : mayPrecedePartitions(metadata, undecided);
   if (haveKeysMoved) properties[movedKeysProperty] = "true";
   if (isMisordered) properties[misorderedProperty] = "true";
   properties[deletionsProperty] = JSON.stringify(deletionsMs);
@@ -77,6 +81,15 @@ export async function withoutLateRecordsOfDeletedKeys(
 
 function deletionTimesOf({ properties }: TableMetadata): Record<number, number> {
   return JSON.parse(properties[deletionsProperty] ?? "{}");
+}
+
+/** Whether a record's producer may not have known all partitions that the topic had at the table's first commit. */
+function mayPrecedePartitions({ properties }: TableMetadata, records: readonly DecodedRecord[]): boolean {
+  const { timeMs, waiting }: FirstCommit = JSON.parse(properties[firstCommitProperty] as string);
+  return records.some(({ partition, offset, timestampMs }) => {
+    const [start, end] = waiting[partition] ?? [0, 0];
+    return (offset >= start && offset < end) || (timestampMs >= timeMs && timestampMs < timeMs + staleMetadataMs);
+  });
 }
 
 function hasMovedKey({ index }: LatestRowsTable, records: readonly DecodedRecord[]): boolean {
@@ -144,11 +157,12 @@ async function findDeleted(
  */
 export async function partitionHistoryProperties(
   metadata: TableMetadata,
-  { reader, progress: { ends } }: Pick<TopicAccess, "reader" | "progress">,
+  { reader, progress: { ends }, nowMs }: Omit<TopicAccess, "decoder">,
 ): Promise<Record<string, string>> {
   if (!keepsOnlyLatestRows(metadata)) return {};
   const committed = committedOffsetsOf(metadata);
-  if (waitingProperty in metadata.properties) return committed.size < ends.size ? { [movedKeysProperty]: "true" } : {};
+  if (firstCommitProperty in metadata.properties)
+    return committed.size < ends.size ? { [movedKeysProperty]: "true" } : {};
   // An earlier release may have applied deletions up to its last commit, and any unread record may have been waiting.
   const isOfEarlierRelease = committed.size > 0;
   const waiting = Array.from(await reader.offsetLimits("latest")).flatMap(([partition, end]) => {
@@ -157,7 +171,10 @@ export async function partitionHistoryProperties(
   });
   const deletionsMs = Array.from(committed.keys(), (partition) => [partition, metadata["last-updated-ms"]]);
   return {
-    [waitingProperty]: JSON.stringify(Object.fromEntries(waiting)),
+    [firstCommitProperty]: JSON.stringify({
+      timeMs: nowMs,
+      waiting: Object.fromEntries(waiting),
+    } satisfies FirstCommit),
     [deletionsProperty]: JSON.stringify(Object.fromEntries(deletionsMs)),
   };
 }

@@ -93,7 +93,7 @@ export class RecordAppender {
     const problem = unsupportedFeatureProblem(metadata) ?? rollbackProblem(metadata);
     if (problem !== undefined) throw new LakeError("refused", problem);
     const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
-    const history = await partitionHistoryProperties(metadata, { reader, progress });
+    const history = await partitionHistoryProperties(metadata, { reader, progress, nowMs: clock.nowMs() });
     const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
     const { records: all, offsets, gapEnds, scanned, properties } = await this.#read(withHistory, progress, listed);
     const positions = new Map(progress.moved);

@@ -228,3 +228,18 @@ test("a table with new partitions does not warn of a late record if no removed r
   assert.doesNotMatch((await writeTable("quiet")).warnings.join(), lateWarning);
   assert(await hasKey("quiet", "b"));
 });
+
+test("a new table warns of a late record from a producer that does not know a new partition yet", async () => {
+  await admin.topics.create([{ name: "stale", partitions: 2 }]);
+  await admin.topics.addPartitions([{ name: "stale", partitions: 3 }]);
+  await writeTable("stale");
+  const timestamp = Date.now();
+  await kafka.producer({ transactionalId: "stale" }).transaction(async (transaction) => {
+    await transaction.send("stale", { partition: 1, key: "a", value: "{}", timestamp });
+    await producer.send("stale", { partition: 0, key: "a", value: null, timestamp: timestamp + 1 });
+    await writeTable("stale");
+    await tombstoneRemovals.retention("stale");
+  });
+  while (!(await hasKey("stale", "a"))) await writeTable("stale");
+  assert.match((await writeTable("stale")).warnings.join(), lateWarning);
+});
