@@ -146,7 +146,7 @@ async function findDeleted(
   for (const [partition, offset] of offsets)
     if (offset < endOf(partition) || (mayLackTombstones && gapEnds.has(partition))) incomplete.add(partition);
   const undecided = late.filter(
-    (record) => !deleted.has(record) && incomplete.values().some((partition) => mayBeDeletedIn(partition, record)),
+    (record) => !deleted.has(record) && [...incomplete].some((partition) => mayBeDeletedIn(partition, record)),
   );
   return { deleted, undecided };
 }
