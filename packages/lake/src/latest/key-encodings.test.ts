@@ -37,7 +37,7 @@ test("an Iceberg table adds no prefix to kafka_key unless a text key equals the 
   );
 });
 
-test("a table of an earlier release keeps its keys, and warns if text keys and binary keys can share a row", async () => {
+test("a latest-row table of an earlier release keeps its kafka_key values, and warns that text and binary keys can collide", async () => {
   const table = new MemoryTable({ isLatest: true, mapping: 1 });
   await table.send({ key: "abcd", value: '{"n":0}' });
   assert.deepEqual(tableWarningsOf(await table.metadata()), []);

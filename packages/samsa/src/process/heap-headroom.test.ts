@@ -17,7 +17,7 @@ test("HeapGrowthCalculator lets a small heap grow by about the headroom, whateve
   }
 });
 
-test("HeapGrowthCalculator leaves a heap larger than the headroom to V8's defaults", () => {
+test("HeapGrowthCalculator returns to V8's default growth once the heap is too large to be mostly garbage", () => {
   const growth = new HeapGrowthCalculator();
   assert.notEqual(growth.update(14 * mb), undefined);
   assert.equal(growth.update(60 * mb), undefined, "it may be garbage yet");

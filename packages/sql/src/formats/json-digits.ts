@@ -7,7 +7,7 @@ import { parseExactJson } from "@samsa/values";
 let isComplete = false;
 let areMissed = false;
 
-/** Whether each number that a double would change is an RawJsonNumber now. */
+/** Whether each number that a double would change is a RawJsonNumber now. */
 export function isReadingExactNumbers(): boolean {
   return isComplete;
 }

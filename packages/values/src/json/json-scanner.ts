@@ -8,8 +8,8 @@ import { setOwnField, toRawJsonNumber } from "./exact-number.ts";
 
 /**
  * `bigint`: integers beyond 2^53 become bigints, and other numbers doubles. `exact`: a number whose text JavaScript
- * would print differently becomes an RawJsonNumber. `text`: all numbers do. `lossless`: like `bigint`, but a number that
- * a double would round becomes an RawJsonNumber.
+ * would print differently becomes a RawJsonNumber. `text`: all numbers do. `lossless`: like `bigint`, but a number that
+ * a double would round becomes a RawJsonNumber.
  */
 export type JsonNumberMode = "bigint" | "exact" | "text" | "lossless";
 

@@ -59,7 +59,7 @@ test("printJson prints NaN, -0, bigints, Maps and bytes, which JSON.stringify lo
   );
 });
 
-test("parseLosslessJson returns an RawJsonNumber only where a double would be printed as another number", () => {
+test("parseLosslessJson returns a RawJsonNumber only where a double would be printed as another number", () => {
   const kept = ["1234567890.123456789012", "12345678.123456789", "1e400", "1e-400"];
   for (const text of kept) assert.equal(JSON.stringify(parseLosslessJson(`[${text}]`)), `[${text}]`);
   const plain = parseLosslessJson("[12.30,1e3,0.30000000000000004,9007199254740993]");

@@ -14,7 +14,7 @@ export function parseJson(json: string | Uint8Array): unknown {
   return typeof json === "string" && !longNumber.test(json) ? JSON.parse(json) : scan(json, "bigint");
 }
 
-/** No number changes: where a double would, the result has an RawJsonNumber. With `text`, it has one for each number. */
+/** No number changes: where a double would, the result has a RawJsonNumber. With `text`, it has one for each number. */
 export function parseExactJson(json: string | Uint8Array, numbers: "exact" | "text" = "exact"): unknown {
   const isPlain = numbers === "exact" && typeof json === "string" && !changedNumber.test(json);
   return isPlain ? JSON.parse(json) : scan(json, numbers);
@@ -23,7 +23,7 @@ export function parseExactJson(json: string | Uint8Array, numbers: "exact" | "te
 /** A double prints every number with at most 15 digits and an exponent of two digits as the same number. */
 const roundedNumber = new RegExp(`${"[\\d.]".repeat(16)}|\\d[eE][+-]?\\d\\d\\d`);
 
-/** Like `parseJson`, but a number that a double would round is an RawJsonNumber. `12.30` is the number 12.3. */
+/** Like `parseJson`, but a number that a double would round is a RawJsonNumber. `12.30` is the number 12.3. */
 export function parseLosslessJson(json: string | Uint8Array): unknown {
   if (typeof json !== "string") return scan(json, "lossless");
   if (!roundedNumber.test(json)) return JSON.parse(json);

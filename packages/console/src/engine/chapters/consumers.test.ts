@@ -47,7 +47,7 @@ test("consumers chapter: a record committed before processing is lost in a crash
   assert.deepEqual(last.done, ["never"]);
 });
 
-test("consumers chapter: new orders arrive when all are processed, and early actions are queued", async () => {
+test("consumers chapter: nine quick clicks on the consumer are queued, and process nine records while more are produced", async () => {
   const { run } = await play();
   for (let each = 0; each < 9; each++) await run.act("work", "");
   const frames = await run.advance(run.nowMs + 100_000, { framesMax: Number.POSITIVE_INFINITY });
