@@ -47,9 +47,9 @@ export interface NumericType {
 
 /**
  * By default an integer of the type's unit. `debezium`: the same, with reserved numbers for infinity. `text`: ISO 8601.
- * `message`: Google's `Date`, `TimeOfDay` or `Timestamp`.
+ * `message`: Google's `Date`, `TimeOfDay` or `Timestamp`. `ambiguous`: only text, because numbers have several units.
  */
-export type TimeEncoding = "debezium" | "text" | "message";
+export type TimeEncoding = "debezium" | "text" | "message" | "ambiguous";
 
 export interface DateType {
   readonly kind: "date";

@@ -179,6 +179,20 @@ test("a listed column has the schema's time unit in a value that is a map, a uni
   assert.deepEqual(await table.rows(), Array(3).fill({ at: 2000 }));
 });
 
+test("a listed column has the time unit of a pattern, and a number with several units is a misfit", async () => {
+  const table = new MemoryTable({ listedColumns: "at timestamptz" });
+  const at = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
+  const schemas = [
+    { patternProperties: { "^at$": at } },
+    { properties: { b: {} }, additionalProperties: at },
+    { properties: { at: { anyOf: [at, { ...at, title: "io.debezium.time.NanoTimestamp" }] } } },
+  ];
+  await table.send(...schemas.map((schema) => ({ value: table.encoder("JSON", schema)({ at: 2 }) })));
+  const rows = await table.rows();
+  assert.deepEqual(rows.slice(0, 2), [{ at: 2000 }, { at: 2000 }]);
+  assert.match(JSON.stringify(rows[2]), /kafka_unfit/);
+});
+
 test("a Protobuf type that doubles at each of 40 levels stays within the nested field limit, and deeper levels are JSON text", async () => {
   const table = new MemoryTable();
   const messages = Array.from({ length: 40 }, (_, n) => `message M${n} { M${n + 1} a = 1; M${n + 1} b = 2; }`);

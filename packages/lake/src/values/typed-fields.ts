@@ -55,9 +55,10 @@ export interface RecordFieldTypes {
 }
 
 export function resolveFieldTypes(
-  { schema, declared, key, isRow, isJson }: FieldTypeSources,
+  { schema: given, declared, key, isRow, isJson }: FieldTypeSources,
   listed: FieldTypes,
 ): RecordFieldTypes {
+  const schema = given && withListedTimeUnits(given, listed, isRow);
   const value =
     declared?.value && (declared.envelope === undefined ? declared.value : debeziumEnvelopeType(declared.value));
   const whole = asStructType(schema && value ? withDeclaredTypes(schema, value) : (schema ?? value));
@@ -75,6 +76,11 @@ export function resolveFieldTypes(
     types.set(name, isBase64 ? type : withDeclaredTypes(own, type));
   }
   return { struct, types: types.size === 0 ? undefined : types };
+}
+
+function withListedTimeUnits(schema: AnnotatedType, listed: FieldTypes, isRow: boolean): Type {
+  const row: Type = { kind: "struct", fields: Array.from(listed, ([name, type]) => ({ name, type })) };
+  return schema.withTimeUnits?.(isRow ? { kind: "struct", fields: [{ name: "after", type: row }] } : row) ?? schema;
 }
 
 /** The types of the listed fields in a value that is no struct, but a map, a union or a choice of objects. */

@@ -5,6 +5,7 @@ import { messageTypeAtIndexes, messageTypeByName, parseProtobuf } from "../schem
 import type { SchemaSource } from "../schemas/schema.ts";
 import type { AnnotatedType } from "./annotated-type.ts";
 import { avroToAnnotatedType } from "./avro-types.ts";
+import { JsonTimeUnitFinder } from "./json-time-units.ts";
 import { JsonSchemaTypeMapper } from "./json-types.ts";
 import { protobufToAnnotatedType } from "./protobuf-types.ts";
 
@@ -22,7 +23,9 @@ export function schemaToAnnotatedType(source: SchemaSource, message?: readonly n
   if (source.schemaType === "AVRO") return avroToAnnotatedType(parseAvro(source, { isStored: true }).type);
   if (source.schemaType === "JSON") {
     const { root, documents } = parseJsonSchema(source);
-    return new JsonSchemaTypeMapper(documents).expandableTypeOf(root);
+    const type = new JsonSchemaTypeMapper(documents).expandableTypeOf(root);
+    const finder = new JsonTimeUnitFinder(documents);
+    return { ...type, withTimeUnits: (listed) => finder.withTimeUnits(type, [[root, true]], listed) };
   }
   const schema = parseProtobuf(source);
   return protobufToAnnotatedType(

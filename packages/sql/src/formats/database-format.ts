@@ -5,6 +5,7 @@
 
 import type { RecordOrigin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
+import type { AnnotatedType } from "@samsa/registry/types";
 import {
   type ChangeOperation,
   isChangeOperation,
@@ -16,8 +17,9 @@ import {
 } from "@samsa/values";
 import type { ChangeEnvelopeKind } from "../sources/source.ts";
 import { createRowFormat } from "./create-format.ts";
-import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument } from "./documents.ts";
+import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
 import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
+import { structTypeOfColumns } from "./typed/sql-types.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
 
 /** The column that gets the operation of Debezium's envelope. */
@@ -99,6 +101,10 @@ export function changeEventValueReader(
     check,
   });
   if (envelope === "UNWRAPPED") return (bytes, row, from, origin) => read(documentOf(bytes, origin), row, from);
+  const fields = ["before", "after"].map((name) => ({ name, type: structTypeOfColumns(columns) }));
+  const rowTypeOf = memoizeByType((type: AnnotatedType | undefined) => ({
+    row: type && rowTypeOfEnvelope(type.withTimeUnits?.({ kind: "struct", fields }) ?? type),
+  }));
   const operationAt = columns.findIndex(({ name }) => name === operationColumnName);
   return (bytes, row, from, origin) => {
     const { plain, type, isJson, replacedText } = documentOf(bytes, origin);
@@ -107,7 +113,7 @@ export function changeEventValueReader(
     notes.operation = plain.op;
     const data = (plain.op === "d" ? plain.before : plain.after) ?? null;
     if (data !== null && hasMongoDocumentStrings(plain)) throw new Error(mongoDocumentStringsErrorText);
-    if (data !== null) read({ plain: data, type: type && rowTypeOfEnvelope(type), isJson, replacedText }, row, from);
+    if (data !== null) read({ plain: data, type: rowTypeOf(type).row, isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t")
       throw new Error(`The change event with op '${plain.op}' has no row in its field 'after'.`);
     if (operationAt >= 0) row[from + operationAt] = plain.op;

@@ -6,6 +6,7 @@ import type { SqlValue } from "../values/sql-value.ts";
 import { runWithExactNumbers } from "./json-digits.ts";
 import { type JsonReaderOptions, jsonFieldsReader, jsonValueReader } from "./json-readers.ts";
 import type { FormatColumn } from "./row-format.ts";
+import { valueTypeOfSqlType } from "./typed/sql-types.ts";
 import { createValueLossCheck } from "./typed/typed-check.ts";
 import { type ColumnsReader, typedColumnsReader, typedValueReader } from "./typed/typed-readers.ts";
 import { joinFieldPath } from "./typed/unread-fields.ts";
@@ -39,6 +40,16 @@ export function withHeaderTypes(schema: Type | undefined, declared: Type | undef
   return schema !== undefined && declared !== undefined ? withDeclaredTypes(schema, declared) : (schema ?? declared);
 }
 
+/** The type of a JSON Schema with the units of the times in the columns. */
+export function withTimeUnits(
+  schema: AnnotatedType | undefined,
+  columns: readonly FormatColumn[],
+  isWrapped: boolean,
+): Type | undefined {
+  const single = isWrapped ? undefined : columns[0]?.type;
+  return schema?.withTimeUnits?.(valueTypeOfSqlType(single ?? { kind: "STRUCT", fields: columns })) ?? schema;
+}
+
 /** `options.written` is the type in the header. The returned function throws if a value does not fit. */
 export function createDocumentRowReader(
   columns: readonly FormatColumn[],
@@ -47,7 +58,7 @@ export function createDocumentRowReader(
 ): (document: DecodedDocument, row: SqlValue[], from: number) => void {
   const single = isWrapped ? undefined : columns[0];
   const ofJson = memoizeByType((schema): ColumnsReader => {
-    const own = { ...options, written: withHeaderTypes(schema, options.written) };
+    const own = { ...options, written: withHeaderTypes(withTimeUnits(schema, columns, isWrapped), options.written) };
     const read = single
       ? intoRow(jsonValueReader(single.type, `\`${single.name}\``, own))
       : jsonFieldsReader(columns, "", own);

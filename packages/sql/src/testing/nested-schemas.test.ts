@@ -186,3 +186,50 @@ test("columns over a choice of objects read and write the names and units of the
   const insert = await openStream(context, required, "(n INT, b INT)", "JSON");
   assert.deepEqual(await insert("1, NULL"), { row: "[1,null]", reports: "" });
 });
+
+const millis = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
+const byPattern = { type: "object", patternProperties: { "^t$": micros, "^m$": millis } };
+
+test("a TIMESTAMP has the unit of patterns, additional properties, tuples and conditions", async (context) => {
+  const [struct, map, value] = ["STRUCT<t TIMESTAMP>", "MAP<STRING, TIMESTAMP>", { t: 2000 }];
+  for (const [p, column, plain] of [
+    [byPattern, struct, value],
+    [{ oneOf: [{ type: "string" }, byPattern] }, struct, value],
+    [{ patternProperties: { t: micros }, additionalProperties: false }, map, value],
+    [object({ a: {} }, { additionalProperties: micros }), struct, value],
+    [object({ a: micros }, { additionalProperties: micros }), map, value],
+    [{ oneOf: [{ type: "string" }, object({ a: {} }, { additionalProperties: micros })] }, struct, value],
+    [object({ a: {} }, JSON.parse(`{"if":{},"then":${JSON.stringify(object({ t: micros }))}}`)), struct, value],
+    [{ type: "array", items: [micros, micros], additionalItems: false }, "ARRAY<TIMESTAMP>", [2000]],
+    [{ allOf: [{ type: "integer" }, micros] }, "TIMESTAMP", 2000],
+    [{ ...micros, type: "number" }, "TIMESTAMP", 2000],
+  ] as const) {
+    const copy = await openStream(context, object({ p }), `(p ${column})`, "JSON");
+    const { row = "", reports } = await copy({ p: plain });
+    assert.match(row + reports, /T00:00:00\.002"[\]}]+$/, JSON.stringify(p));
+  }
+});
+
+test("a number in a TIMESTAMP is reported if its JSON Schema has several units for it", async (context) => {
+  for (const [p, column, plain] of [
+    [{ anyOf: [micros, millis] }, "TIMESTAMP", 2000],
+    [{ anyOf: [object({ t: micros }), object({ t: { type: "integer" } })] }, "STRUCT<t TIMESTAMP>", { t: 2000 }],
+    [object({ t: millis }, { additionalProperties: micros }), "MAP<STRING, TIMESTAMP>", { x: 2000 }],
+    [{ type: "array", items: [micros, millis] }, "ARRAY<TIMESTAMP>", [2000, 2]],
+  ] as const) {
+    const copy = await openStream(context, object({ p }), `(p ${column})`, "JSON");
+    const { row, reports } = await copy({ p: plain });
+    assert.equal(row, undefined);
+    assert.match(reports, /several time units/);
+  }
+});
+
+test("INSERT writes a TIMESTAMP in the unit of any part of allOf", async (context) => {
+  const copy = await openStream(
+    context,
+    object({ p: { allOf: [{ type: "integer" }, micros] } }),
+    "(p TIMESTAMP)",
+    "JSON",
+  );
+  assert.equal((await copy("'1970-01-01T00:00:02'")).row, '["1970-01-01T00:00:02.000"]');
+});

@@ -26,6 +26,8 @@ export function timeDecoder(type: DateType | TimeType): ValueDecoder {
     type.encoding !== "debezium" ? undefined : type.kind === "date" ? infiniteDays : infiniteTimestamps;
   const invalid = `is not a valid ${type.kind === "timestamptz" ? "timestamp" : type.kind}`;
   return (plain) => {
+    if (type.encoding === "ambiguous" && typeof plain !== "string")
+      return new UnconvertibleValue(plain, "has several time units in its schema");
     const value = readTime(plain, type);
     if (value === undefined) return new UnconvertibleValue(plain, invalid);
     const infinity = infinities?.get(value);

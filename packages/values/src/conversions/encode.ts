@@ -158,7 +158,7 @@ function scalarEncoder(type: ScalarType): Encode {
     case "time":
     case "timestamp":
     case "timestamptz":
-      if (type.encoding === "text") return (value) => isoText(value as Integer, type);
+      if (type.encoding === "text" || type.encoding === "ambiguous") return (value) => isoText(value as Integer, type);
       return type.encoding === "message" ? (value) => timeMessage(value as Integer, type) : (value) => value;
     default:
       return (value) => value;

@@ -9,7 +9,13 @@ import { type AnnotatedType, schemaToAnnotatedType } from "@samsa/registry/types
 import { createSchemaWriter, readSchemaPrefix, SlabAllocator, type StoredSchema } from "@samsa/registry/values";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { createDocumentRowReader, type DecodedDocument, memoizeByType, withHeaderTypes } from "../documents.ts";
+import {
+  createDocumentRowReader,
+  type DecodedDocument,
+  memoizeByType,
+  withHeaderTypes,
+  withTimeUnits,
+} from "../documents.ts";
 import { jsonFormat } from "../json.ts";
 import type { FormatColumn, FormatReadOptions, FormatSettings, RegistryFormatName, RowFormat } from "../row-format.ts";
 import { typedRowWriter } from "../typed/typed-writers.ts";
@@ -106,7 +112,10 @@ export class RegistrySubject {
   /** JSON can be read without its schema, which only adds units and encodings. */
   #jsonReader(columns: readonly FormatColumn[], isWrapped: boolean, options: FormatReadOptions): RowFormat["decode"] {
     const formatFor = memoizeByType((type) =>
-      jsonFormat(columns, isWrapped, { ...options, written: withHeaderTypes(type, options.written) }),
+      jsonFormat(columns, isWrapped, {
+        ...options,
+        written: withHeaderTypes(withTimeUnits(type, columns, isWrapped), options.written),
+      }),
     );
     const typeOf = (key: number | string): AnnotatedType | undefined => {
       try {

@@ -1,0 +1,178 @@
+/** Finds time units in the parts of a JSON Schema that its type lacks: patterns, tuples, conditions and alternatives. */
+import { matchFieldIndexes, type Type, typeOfConnectLogicalName } from "@samsa/values";
+import { compileRe2Pattern } from "../schemas/json/index.ts";
+import {
+  isJsonSchemaObject,
+  type JsonSchemaObject,
+  type JsonSchemaRefResolver,
+} from "../schemas/json/json-documents.ts";
+import { type AnnotatedField, type AnnotatedType, fallbackJsonType } from "./annotated-type.ts";
+
+/** The schemas that may describe a value. True if one describes each such value. */
+type Candidates = ReadonlyMap<JsonSchemaObject, boolean>;
+type Candidate = readonly [schema: unknown, isCertain: boolean];
+
+const anyNumber = { type: "number" };
+const entriesOf = (value: unknown) => Object.entries(isJsonSchemaObject(value) ? value : {});
+const isTime = (type: Type | undefined) => type !== undefined && (type.kind === "date" || "digits" in type);
+const unitOf = (type: Type) => ("digits" in type ? type.digits : type.kind);
+
+export class JsonTimeUnitFinder {
+  readonly #documents: JsonSchemaRefResolver;
+
+  constructor(documents: JsonSchemaRefResolver) {
+    this.#documents = documents;
+  }
+
+  /** Returns `own` itself if it has the units of all times in `listed`. */
+  withTimeUnits(own: AnnotatedType, schemas: readonly Candidate[], listed: Type): AnnotatedType {
+    const candidates = this.#withParts(schemas);
+    if (candidates.size === 0 || !(isTime(listed) || ["list", "map", "struct"].includes(listed.kind))) return own;
+    const type = own.expand?.() ?? own;
+    const result = isTime(listed) ? timeOf(type, candidates, listed) : this.#nested(type, candidates, listed);
+    return result === type ? own : result;
+  }
+
+  #withParts(schemas: readonly Candidate[]): Candidates {
+    const found = new Map<JsonSchemaObject, boolean>();
+    const pending = [...schemas];
+    for (const [schema, isCertain] of pending) {
+      if (!isJsonSchemaObject(schema) || found.get(schema) === true || found.get(schema) === isCertain) continue;
+      found.set(schema, isCertain);
+      const target = typeof schema.$ref === "string" ? this.#documents.resolve(schema, schema.$ref) : undefined;
+      for (const part of [target, schema.allOf].flat()) pending.push([part, isCertain]);
+      const dependent = [schema.dependencies, schema.dependentSchemas].flatMap(entriesOf).map(([, each]) => each);
+      for (const part of [schema.oneOf, schema.anyOf, schema.then, schema.else, dependent].flat())
+        pending.push([part, false]);
+    }
+    return found;
+  }
+
+  #nested(type: AnnotatedType, candidates: Candidates, listed: Type): AnnotatedType {
+    const members = (select: (schema: JsonSchemaObject) => unknown[]) =>
+      [...candidates].flatMap(([schema, isCertain]) =>
+        select(schema).map((each, _, all): Candidate => [each, isCertain && all.length === 1]),
+      );
+    const ofProperty = (field: AnnotatedField, column: Type) => {
+      const schemas = members((schema) => propertySchemas(schema, field.name));
+      return this.withTimeUnits(field.type, schemas, column);
+    };
+    if (type.kind === "union") {
+      const columns = listed.kind === "struct" ? listed.fields : [];
+      const indexes = matchFieldIndexes(columns, type.branches);
+      const branches = withChangedTypes(type.branches, ({ name, type: branch }, index) => {
+        const column = name === (listed.kind === "list" ? "array" : "object") ? listed : branch;
+        const named = columns[indexes[index] ?? -1]?.type;
+        return named === undefined && column === branch
+          ? branch
+          : this.withTimeUnits(branch, [...candidates], named ?? column);
+      });
+      return branches === undefined ? type : { ...type, branches };
+    }
+    if (listed.kind === "list") {
+      const own = type.kind === "list" ? type.items : fallbackJsonType;
+      const items = this.withTimeUnits(own, members(itemSchemas), listed.items);
+      return items === own ? type : { kind: "list", items };
+    }
+    const known = type.kind === "struct" ? type.fields : [];
+    const other = type.kind === "map" ? type.values : fallbackJsonType;
+    if (listed.kind === "map") {
+      const isListed =
+        type.kind === "struct" && this.withTimeUnits(other, members(otherSchemas), listed.values) === other;
+      const fields = isListed ? withChangedTypes(known, (field) => ofProperty(field, listed.values)) : undefined;
+      if (isListed) return fields === undefined ? type : { ...type, fields };
+      const values = this.withTimeUnits(other, members(valueSchemas), listed.values);
+      return values === other ? type : { kind: "map", keys: { kind: "string" }, values };
+    }
+    if (listed.kind !== "struct") return type;
+    const names = new Set(
+      [...candidates.keys()].flatMap(({ properties }) => entriesOf(properties).map(([name]) => name)),
+    );
+    const declared = Array.from(names, (name) => ({ name, type: other }));
+    const [knownAt, declaredAt] = [matchFieldIndexes(known, listed.fields), matchFieldIndexes(declared, listed.fields)];
+    const columns = new Map(
+      listed.fields.map(({ name, type: column }, index): [AnnotatedField, Type] => [
+        known[knownAt[index] ?? -1] ?? {
+          name: spellingOf(name, candidates),
+          type: other,
+          isNullable: false,
+          ...declared[declaredAt[index] ?? -1],
+        },
+        column,
+      ]),
+    );
+    const fields = withChangedTypes([...new Set([...known, ...columns.keys()])], (field) => {
+      const column = columns.get(field);
+      return column === undefined ? field.type : ofProperty(field, column);
+    });
+    return fields === undefined ? type : { kind: "struct", fields, ignoresCase: true };
+  }
+}
+
+/** Undefined if no type changes. */
+function withChangedTypes(
+  fields: readonly AnnotatedField[],
+  typeOf: (field: AnnotatedField, index: number) => AnnotatedType,
+): AnnotatedField[] | undefined {
+  const changed = fields.map((field, index) => ({ ...field, type: typeOf(field, index) }));
+  return changed.some(({ type }, index) => type !== fields[index]?.type) ? changed : undefined;
+}
+
+function timeOf(own: AnnotatedType, candidates: Candidates, listed: Type): AnnotatedType {
+  const all = Array.from(candidates, ([{ title, type }, isCertain]) => {
+    const named = typeOfConnectLogicalName(String(title));
+    const time = isTime(named) && named !== undefined && !("encoding" in named && named.encoding === "text");
+    const isNumber = [type].flat().some((name) => name === "integer" || name === "number");
+    return { time: time && (isNumber || type === undefined) ? named : undefined, isCertain, isNumber };
+  });
+  const times = all.flatMap(({ time }) => time ?? []);
+  const [first] = times;
+  if (first === undefined) return own;
+  if (times.every((time) => unitOf(time) === unitOf(first))) {
+    const types = own.kind === "union" ? own.branches.map(({ type }) => type) : [own];
+    if (types.some((type) => isTime(type) && type.base !== undefined)) return own;
+    const isOnly = all.every(({ time, isNumber }) => time !== undefined || !isNumber);
+    if (isOnly || all.some(({ time, isCertain }) => time !== undefined && isCertain)) return first;
+    // A number without a unit is read in that of its column.
+    if (unitOf(first) === unitOf(listed) && listed.kind !== "date") return own;
+  }
+  return { ...listed, encoding: "ambiguous" } as AnnotatedType;
+}
+
+/** SQL's names are in upper case, so a pattern decides the case of a property that the schema does not list. */
+function spellingOf(name: string, candidates: Candidates): string {
+  const patterns = [...candidates.keys()].flatMap(({ patternProperties }) => entriesOf(patternProperties));
+  const matches = (text: string) => patterns.some(([pattern]) => compileRe2Pattern(pattern)?.test(text));
+  return name === name.toUpperCase() && !matches(name) && matches(name.toLowerCase()) ? name.toLowerCase() : name;
+}
+
+/** A column's name may have another case than its property. A pattern that needs backtracking may match. */
+function propertySchemas(schema: JsonSchemaObject, name: string): unknown[] {
+  const own = entriesOf(schema.properties).filter(([each]) => each === name);
+  const matching = entriesOf(schema.patternProperties).flatMap(([pattern, each]) => {
+    const compiled = compileRe2Pattern(pattern);
+    if (compiled?.test(name) === true) return [each];
+    const mayMatch = compiled === undefined || (own.length === 0 && compileRe2Pattern(`(?i)${pattern}`)?.test(name));
+    return mayMatch ? [each, anyNumber] : [];
+  });
+  const found = [...own.map(([, each]) => each), ...matching];
+  return found.length > 0 ? found : [schema.additionalProperties ?? schema.unevaluatedProperties];
+}
+
+function otherSchemas(schema: JsonSchemaObject): unknown[] {
+  const patterns = entriesOf(schema.patternProperties).map(([, each]) => each);
+  return withRest(patterns, schema.additionalProperties ?? schema.unevaluatedProperties);
+}
+
+function valueSchemas(schema: JsonSchemaObject): unknown[] {
+  return [...entriesOf(schema.properties).map(([, each]) => each), ...otherSchemas(schema)];
+}
+
+function itemSchemas({ prefixItems, items, additionalItems, unevaluatedItems }: JsonSchemaObject): unknown[] {
+  const [tuple, rest] = Array.isArray(items) ? [items, additionalItems] : [prefixItems, items];
+  return withRest(Array.isArray(tuple) ? tuple : [], rest ?? unevaluatedItems);
+}
+
+/** Beside patterns and tuples, members without a schema can be numbers without a unit. */
+const withRest = (schemas: readonly unknown[], rest: unknown): unknown[] =>
+  schemas.length > 0 && (rest ?? true) === true ? [...schemas, anyNumber] : [...schemas, rest];
