@@ -185,18 +185,19 @@ test("a mirrored topic gets the retention and the cleanup policy that the source
   assert.deepEqual(copy?.configs?.map(({ value }) => value).toSorted(), ["-1", "compact"]);
 });
 
+const properties = {
+  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "allow.everyone.if.no.acl.found": "true",
+};
+const topic = { resourceType: "TOPIC", patternType: "LITERAL", resourceName: "ledger" } as const;
+const allowed = { ...topic, principal: "User:ANONYMOUS", host: "*", permissionType: "ALLOW" } as const;
+
 for (const side of ["source", "target"]) {
   test(`the status names a topic whose settings are not copied while they cannot be read in the ${side}`, async () => {
-    const properties = {
-      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-      "allow.everyone.if.no.acl.found": "true",
-    };
     await using own = await openMirrorTestClusters(() => startNode({ properties }));
     const { topics } = own.source.admin();
     const { acls } = (side === "source" ? own.source : own.target.kafka).admin();
     await topics.create([{ name: "ledger", partitions: 1, configs: { "retention.ms": "-1" } }]);
-    const topic = { resourceType: "TOPIC", patternType: "LITERAL", resourceName: "ledger" } as const;
-    const allowed = { ...topic, principal: "User:ANONYMOUS", host: "*", permissionType: "ALLOW" } as const;
     await acls.create((["READ", "CREATE", "WRITE"] as const).map((operation) => ({ ...allowed, operation })));
     await own.mirror("blind", { topics: "ledger", "sync.topic.acls.enabled": "false" });
     await waitUntil(own.target.kafka, () => /settings of ledger are not copied/.test(traceOf("blind", own)));
@@ -204,3 +205,14 @@ for (const side of ["source", "target"]) {
     await waitUntil(own.target.kafka, () => traceOf("blind", own) === "");
   });
 }
+
+test("the status drops the settings problem of a topic that is no longer copied", async () => {
+  await using own = await openMirrorTestClusters(() => startNode({ properties }));
+  const { topics, acls } = own.source.admin();
+  await topics.create([{ name: "ledger", partitions: 1 }]);
+  await acls.create((["READ", "DELETE"] as const).map((operation) => ({ ...allowed, operation })));
+  await own.mirror("blind", { topics: "ledger", "sync.topic.acls.enabled": "false" });
+  await waitUntil(own.target.kafka, () => /settings of ledger are not copied/.test(traceOf("blind", own)));
+  await topics.delete(["ledger"]);
+  await waitUntil(own.target.kafka, () => traceOf("blind", own) === "");
+});

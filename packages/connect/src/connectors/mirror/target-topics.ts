@@ -99,6 +99,8 @@ export class MirrorTargetTopics {
       }
     }
     for (const problem of problems) logger.error(problem);
+    const copied = new Set(ready.map(({ name }) => policy.remoteTopic(name)));
+    for (const name of this.#settingProblems.keys()) if (!copied.has(name)) this.#settingProblems.delete(name);
     const created = ready.filter(({ name }) => !found.has(policy.remoteTopic(name)));
     if (created.length > 0) await this.#list();
     if (created.length > 0 && this.#options.inheritsRetention) await this.copySettings(created);
