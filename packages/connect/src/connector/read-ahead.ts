@@ -2,9 +2,8 @@ import type { SinkRecord } from "./index.ts";
 
 /** A part of the context of sinks that is not public. */
 export interface ReadAheadContext {
-  /**
-   * Returns the records that the sink will get at these offsets of the record's partition. Offsets that are too far ahead
-   * are left out. Rejects if the task belongs to another worker by now.
-   */
+  /** Returns the records that the sink will get at these offsets of the record's partition. */
   readAhead(record: SinkRecord, offsets: readonly number[]): Promise<SinkRecord[]>;
+  /** Rejects if the task belongs to another worker by now. */
+  confirmOwnership(): Promise<void>;
 }

@@ -3,35 +3,42 @@ import type { ConsumedRecord } from "@samsa/client";
 import type { SinkRecord } from "../connector/index.ts";
 import type { TaskContext } from "./task-context.ts";
 
-/** More than a sink repeats after a failure. Without a limit, each batch of a second pass could read the whole topic. */
-const offsetsAheadMax = 20_000;
+/** The offsets can be far apart, and most of what is fetched after one is not needed. */
+const fetchPartitionBytesMax = 64 * 1024;
 
 /** `convert` returns undefined for a record that the sink will not get. */
 export async function readRecordsAhead(
-  { kafka, signal, confirmed }: TaskContext,
+  { kafka, configuration, signal }: TaskContext,
   { originalTopic: topic, partition, offset }: SinkRecord,
   offsets: readonly number[],
   convert: (consumed: ConsumedRecord<Buffer | null, Buffer | null>) => Promise<SinkRecord | undefined>,
 ): Promise<SinkRecord[]> {
-  const wanted = new Set(offsets.filter((each) => each > offset && each <= offset + offsetsAheadMax));
+  const wanted = new Set(offsets.filter((each) => each > offset).sort((a, b) => a - b));
+  const [first] = wanted;
   const records: SinkRecord[] = [];
-  if (wanted.size > 0) {
-    const last = Math.max(...wanted);
-    const partitions = [{ topic, partition, offset: Math.min(...wanted) }];
-    const consumer = kafka.consumer({ partitions, from: "earliest", until: "end" });
+  if (first !== undefined) {
+    const consumer = kafka.consumer({
+      partitions: [{ topic, partition, offset: first }],
+      from: "earliest",
+      until: "end",
+      isolation: configuration.framework["consumer.override.isolation.level"].toLowerCase() as "read_committed",
+      fetchPartitionBytesMax,
+    });
     try {
       for await (const batch of consumer.batches()) {
         for (const consumed of batch.filter((each) => wanted.has(each.offset))) {
           const record = await convert(consumed);
           if (record !== undefined) records.push(record);
         }
-        if (signal.aborted || (batch.at(-1)?.offset ?? -1) >= last) break;
+        const last = batch.at(-1)?.offset ?? -1;
+        const next = [...wanted].find((each) => each > last);
+        if (signal.aborted || next === undefined) break;
+        if (next > last + batch.length) await consumer.seek({ topic, partition, offset: next });
       }
     } finally {
       await consumer.close();
     }
   }
-  await confirmed();
   signal.throwIfAborted();
   return records;
 }

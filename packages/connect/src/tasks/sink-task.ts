@@ -63,6 +63,7 @@ export async function runSinkTask(
   const sink = await openUnlessStopped(connector, context, {
     commitOffsets: (offsets) => commitOffsets(context, consumer, offsets),
     readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
+    confirmOwnership: () => context.confirmed().then(() => signal.throwIfAborted()),
   });
   const task: SinkTask = new SinkTask(context, sink, storage);
   const subscription = new Subscription(context);

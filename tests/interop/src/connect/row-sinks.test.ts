@@ -232,6 +232,27 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     assert.equal((await search<Fields>("GET", "newer/_doc/1"))._seq_no, 2);
   },
 
+  async "repeated records keep documents that are far ahead or have an unchanged large value"() {
+    const topic = "db.distant";
+    const large = (changes: number, text: string) => ({ key: { id: 3 }, after: { id: 3, changes, text } });
+    await send(topic, [row(1), row(2), large(0, "long")]);
+    const producer = kafka.producer();
+    // The task fails at the first of these records, so no later one can repair a document.
+    for (const change of [row(1, 1), row(2, 1), large(1, "__debezium_unavailable_value")]) {
+      await Promise.all(Array.from({ length: 25_000 }, () => producer.send(topic, { key: null, value: "{" })));
+      await send(topic, [change]);
+    }
+    await producer.close();
+    const topicId = (await kafka.admin().topics.describe([topic]))[0]?.id;
+    await search("PUT", "distant", { mappings: { _meta: { samsa_topics: { [topic]: { topicId, number: 0 } } } } });
+    for (const [at, { after }] of [row(1, 1), row(2, 1), large(1, "long")].entries())
+      await search("PUT", `distant/_doc/${at + 1}?version_type=external&version=${3 + 25_001 * (at + 1)}`, after);
+    await add("distant", "opensearch", topic, { "consumer.override.max.poll.records": "3" });
+    await statusMatches(worker, "distant", /^FAILED/);
+    assert.deepEqual((await kafka.admin().groups.offsets("connect-distant"))[0]?.offset, 3);
+    assert.deepEqual(await copies.rowsInSearch("distant"), ["1 1", "2 1", "3 1"]);
+  },
+
   async "repeated records without a key keep the ids that the first release gave them"() {
     for (const name of ["reindexed", "recreated"]) {
       const topic = `db.${name}`;

@@ -10,6 +10,7 @@ import { placeholderPredicate, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 import { validateHttpUrl } from "../http/http-endpoint.ts";
+import { rowToDocument } from "../row-changes/document.ts";
 import {
   defaultKeyColumnName,
   hasMergedTables,
@@ -67,6 +68,9 @@ interface VersionedWrite extends RowDocumentWrite {
 }
 
 const partitionNameOf = ({ originalTopic, partition }: SinkRecord): string => `${originalTopic}-${partition}`;
+
+const isSameRow = (a: ChangeWithRowName, b: ChangeWithRowName): boolean =>
+  (a.escapedName ?? a.name) === (b.escapedName ?? b.name);
 
 /** Other tasks may write the same documents meanwhile. */
 const overwritesMax = 5;
@@ -161,15 +165,22 @@ class SearchWriter {
     for (const write of displaced) outdated.delete(write);
     const escaped = displaced.map((write) => ({ ...write, name: write.escapedName ?? write.name }));
     const lastOffsets = new Map(changes.map(({ change: { record } }) => [partitionNameOf(record), record.offset]));
-    await this.#overwrite(new Map([...outdated, ...(await this.#send(escaped))]), lastOffsets);
+    let conflicts = new Map([...outdated, ...(await this.#send(escaped))]);
+    // Each conflict is checked again, because the partition's next owner may have written a later record meanwhile.
+    for (let attempt = 0; conflicts.size > 0; attempt++) {
+      const due = await this.#planOverwrites(conflicts, lastOffsets);
+      if (attempt === overwritesMax && due.length > 0)
+        throw new Error(`The document ${due[0]?.name} has repeated version conflicts with other writers.`);
+      conflicts = await this.#send(due);
+    }
   }
 
-  /** A later version only proves that a record is repeated if it is an offset of the same partition after the batch. */
-  async #overwrite(
+  /** Returns the writes that no later record replaces, with versions that the index accepts. */
+  async #planOverwrites(
     outdated: ReadonlyMap<VersionedWrite, number>,
     lastOffsets: ReadonlyMap<string, number>,
-  ): Promise<void> {
-    let due: VersionedWrite[] = [];
+  ): Promise<VersionedWrite[]> {
+    const due: VersionedWrite[] = [];
     const groups = Map.groupBy(
       outdated,
       ([{ change }]) => `${partitionNameOf(change.record)} ${this.#indexOf(change).name}`,
@@ -186,19 +197,17 @@ class SearchWriter {
       const later = await this.#changesAt(index, { ...change.record, offset: lastOffset }, offsets);
       for (const [write, version] of keyed) {
         const offset = offsetOf(version) ?? -1;
-        if (later.get(offset)?.some((each) => this.#replaces(each, write))) continue;
+        const own = later.get(offset)?.find((each) => each.change.isTruncate || isSameRow(each, write));
+        if (own !== undefined && !(await this.#needsLargeValues(own.change, write))) continue;
         // The same version keeps the document open to the record at that offset.
         due.push({ ...write, version: offset > lastOffset ? version : version + 1 });
       }
     }
-    for (let attempt = 0; due.length > 0; attempt++) {
-      if (attempt === overwritesMax)
-        throw new Error(`The document ${due[0]?.name} has repeated version conflicts with other writers.`);
-      due = Array.from(await this.#send(due), ([write, version]) => ({ ...write, version: version + 1 }));
-    }
+    if (due.length > 0) await this.#context.confirmOwnership();
+    return due;
   }
 
-  /** Returns the changes of the index at these offsets after the record, as far as they can be read. */
+  /** Returns the readable changes of the index at these offsets after the record. A truncation has the index's name. */
   async #changesAt(
     index: OpenSearchIndex,
     record: SinkRecord,
@@ -208,8 +217,10 @@ class SearchWriter {
     for (const later of await this.#context.readAhead(record, offsets)) {
       try {
         const change = sinkRecordToRowChange(later, this.#context.config["decode.keys"]);
-        if (change?.key !== undefined && this.#indexOf(change) === index)
-          changes.set(later.offset, await this.#named(change));
+        if (change === undefined || this.#indexOf(change) !== index) continue;
+        if (change.isTruncate && !hasMergedTables(change, this.#context.config["index.format"]))
+          changes.set(later.offset, [{ change, name: index.name, escapedName: undefined }]);
+        else if (change.key !== undefined) changes.set(later.offset, await this.#named(change));
       } catch (error) {
         // A bad record is refused when its turn comes.
         if (!RecordRefused.is(error)) throw error;
@@ -218,10 +229,12 @@ class SearchWriter {
     return changes;
   }
 
-  /** Whether the later change is of the same row, and takes no large value from the stored document. */
-  #replaces(later: ChangeWithRowName, { name, escapedName }: RowDocumentWrite): boolean {
-    if ((later.escapedName ?? later.name) !== (escapedName ?? name)) return false;
-    return ![...(later.change.row?.values() ?? [])].some(({ value }) => this.#store.isPlaceholder(value));
+  /** Whether the later change takes large values from the stored document, and the write would change one of them. */
+  async #needsLargeValues(later: RowChange, { name, document }: RowDocumentWrite): Promise<boolean> {
+    const unchanged = later.row === undefined ? [] : rowToDocument(later.row, this.#store.isPlaceholder).unchanged;
+    if (unchanged.length === 0) return false;
+    const [stored] = await this.#store.read([name]);
+    return unchanged.some((column) => printJson(stored?.[column] ?? null) !== printJson(document?.[column] ?? null));
   }
 
   /** Returns the writes that are outdated, with the versions of their documents. */
@@ -279,6 +292,7 @@ class SearchWriter {
         const deleting = offset === undefined ? Math.max(version, stored + 1) : stored;
         return [{ action: "delete", index: index.name, id, version: deleting, document: undefined }];
       });
+      await this.#context.confirmOwnership();
       await this.#api.bulk(actions);
     }
     // If the table has no key, documents with a key belong to other tables.
