@@ -1,3 +1,4 @@
+/** The command `samsa tables`, against a fake catalog. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";

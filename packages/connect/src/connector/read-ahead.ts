@@ -1,3 +1,4 @@
+/** Lets a sink read later records of a partition before they are delivered. */
 import type { SinkRecord } from "./index.ts";
 
 /** A part of the context of sinks that is not public. */

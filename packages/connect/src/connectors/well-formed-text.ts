@@ -1,3 +1,4 @@
+/** Refuses texts that UTF-8 cannot represent. */
 import { RecordRefused, type SinkRecord } from "../connector/index.ts";
 
 /** For texts that a sink writes as UTF-8. The encoder would write U+FFFD, which can also give two rows one key. */

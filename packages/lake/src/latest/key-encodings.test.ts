@@ -1,3 +1,4 @@
+/** Text keys and binary keys in one table with the latest rows. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MemoryTable } from "../testing/memory-table.ts";

@@ -1,3 +1,4 @@
+/** Large values that a database's update left unchanged, and so did not send. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
