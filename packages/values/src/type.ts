@@ -41,8 +41,8 @@ export interface DecimalType {
 /** A decimal without a declared scale: each value has its own. */
 export interface NumericType {
   readonly kind: "numeric";
-  /** By default `text`. */
-  readonly encoding?: Exclude<DecimalEncoding, "bytes"> | undefined;
+  /** By default `text`. `ambiguous`: only a number, because texts have several encodings. */
+  readonly encoding?: Exclude<DecimalEncoding, "bytes"> | "ambiguous" | undefined;
 }
 
 /**

@@ -58,7 +58,7 @@ export function resolveFieldTypes(
   { schema: given, declared, key, isRow, isJson }: FieldTypeSources,
   listed: FieldTypes,
 ): RecordFieldTypes {
-  const schema = given && withListedTimeUnits(given, listed, isRow);
+  const schema = given && withListedEncodings(given, listed, isRow);
   const value =
     declared?.value && (declared.envelope === undefined ? declared.value : debeziumEnvelopeType(declared.value));
   const whole = asStructType(schema && value ? withDeclaredTypes(schema, value) : (schema ?? value));
@@ -78,9 +78,9 @@ export function resolveFieldTypes(
   return { struct, types: types.size === 0 ? undefined : types };
 }
 
-function withListedTimeUnits(schema: AnnotatedType, listed: FieldTypes, isRow: boolean): Type {
+function withListedEncodings(schema: AnnotatedType, listed: FieldTypes, isRow: boolean): Type {
   const row: Type = { kind: "struct", fields: Array.from(listed, ([name, type]) => ({ name, type })) };
-  return schema.withTimeUnits?.(isRow ? { kind: "struct", fields: [{ name: "after", type: row }] } : row) ?? schema;
+  return schema.withEncodings?.(isRow ? { kind: "struct", fields: [{ name: "after", type: row }] } : row) ?? schema;
 }
 
 /** The types of the listed fields in a value that is no struct, but a map, a union or a choice of objects. */

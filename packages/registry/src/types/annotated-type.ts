@@ -10,8 +10,8 @@ interface Annotations {
   readonly base?: AnnotatedType | undefined;
   /** Only for a type that is JSON because it is recursive, too large or one of several objects. Returns its structure. */
   readonly expand?: (() => AnnotatedType) | undefined;
-  /** Only for a whole JSON Schema. Returns the type with the units that any keyword has for the times in `listed`. */
-  readonly withTimeUnits?: ((listed: Type) => AnnotatedType) | undefined;
+  /** Only for a whole JSON Schema. Returns the type with the encodings that any keyword has for the members of `listed`. */
+  readonly withEncodings?: ((listed: Type) => AnnotatedType) | undefined;
 }
 
 /** Kafka Connect's converters add these to schemas, because Connect has more types than the formats. */

@@ -5,7 +5,7 @@ import { messageTypeAtIndexes, messageTypeByName, parseProtobuf } from "../schem
 import type { SchemaSource } from "../schemas/schema.ts";
 import type { AnnotatedType } from "./annotated-type.ts";
 import { avroToAnnotatedType } from "./avro-types.ts";
-import { JsonTimeUnitFinder } from "./json-time-units.ts";
+import { JsonEncodingFinder } from "./json-encodings.ts";
 import { JsonSchemaTypeMapper } from "./json-types.ts";
 import { protobufToAnnotatedType } from "./protobuf-types.ts";
 
@@ -24,8 +24,8 @@ export function schemaToAnnotatedType(source: SchemaSource, message?: readonly n
   if (source.schemaType === "JSON") {
     const { root, documents } = parseJsonSchema(source);
     const type = new JsonSchemaTypeMapper(documents).expandableTypeOf(root);
-    const finder = new JsonTimeUnitFinder(documents);
-    return { ...type, withTimeUnits: (listed) => finder.withTimeUnits(type, [[root, true]], listed) };
+    const finder = new JsonEncodingFinder(documents);
+    return { ...type, withEncodings: (listed) => finder.withEncodings(type, [[root, true]], listed) };
   }
   const schema = parseProtobuf(source);
   return protobufToAnnotatedType(

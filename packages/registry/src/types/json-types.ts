@@ -19,7 +19,7 @@ const formats: ReadonlyMap<unknown, AnnotatedType> = new Map<string, AnnotatedTy
   ["uuid", { kind: "uuid" }],
 ]);
 
-const connectDecimal = "org.apache.kafka.connect.data.Decimal";
+export const connectDecimalTitle = "org.apache.kafka.connect.data.Decimal";
 /** As in Confluent's converters. */
 const defaultPrecision = 64;
 
@@ -144,7 +144,8 @@ export class JsonSchemaTypeMapper {
 
   #ofName(schema: JsonSchemaObject, name: string): AnnotatedType {
     const connectType = schema["connect.type"];
-    if (schema.title === connectDecimal && (name === "number" || name === "string")) return decimalIn(schema, name);
+    if (schema.title === connectDecimalTitle && (name === "number" || name === "string"))
+      return decimalTypeOfJsonSchema(schema, name);
     switch (name) {
       case "boolean":
         return { kind: "boolean" };
@@ -240,7 +241,7 @@ function jsonNameOf(type: AnnotatedType): string {
   return physical.kind === "struct" || physical.kind === "map" ? "object" : "string";
 }
 
-function decimalIn(schema: JsonSchemaObject, name: "number" | "string"): AnnotatedType {
+export function decimalTypeOfJsonSchema(schema: JsonSchemaObject, name: "number" | "string"): AnnotatedType {
   const { parameters = {} } = readConnectAnnotations(schema);
   const precision = toSafeInteger(parameters["connect.decimal.precision"]) ?? defaultPrecision;
   const decimal = toDecimalType(precision, toSafeInteger(parameters.scale));

@@ -103,7 +103,7 @@ export function changeEventValueReader(
   if (envelope === "UNWRAPPED") return (bytes, row, from, origin) => read(documentOf(bytes, origin), row, from);
   const fields = ["before", "after"].map((name) => ({ name, type: structTypeOfColumns(columns) }));
   const rowTypeOf = memoizeByType((type: AnnotatedType | undefined) => ({
-    row: type && rowTypeOfEnvelope(type.withTimeUnits?.({ kind: "struct", fields }) ?? type),
+    row: type && rowTypeOfEnvelope(type.withEncodings?.({ kind: "struct", fields }) ?? type),
   }));
   const operationAt = columns.findIndex(({ name }) => name === operationColumnName);
   return (bytes, row, from, origin) => {

@@ -40,14 +40,14 @@ export function withHeaderTypes(schema: Type | undefined, declared: Type | undef
   return schema !== undefined && declared !== undefined ? withDeclaredTypes(schema, declared) : (schema ?? declared);
 }
 
-/** The type of a JSON Schema with the units of the times in the columns. */
-export function withTimeUnits(
+/** The type of a JSON Schema with the encodings of the times and decimals in the columns. */
+export function withColumnEncodings(
   schema: AnnotatedType | undefined,
   columns: readonly FormatColumn[],
   isWrapped: boolean,
 ): Type | undefined {
   const single = isWrapped ? undefined : columns[0]?.type;
-  return schema?.withTimeUnits?.(valueTypeOfSqlType(single ?? { kind: "STRUCT", fields: columns })) ?? schema;
+  return schema?.withEncodings?.(valueTypeOfSqlType(single ?? { kind: "STRUCT", fields: columns })) ?? schema;
 }
 
 /** `options.written` is the type in the header. The returned function throws if a value does not fit. */
@@ -58,7 +58,10 @@ export function createDocumentRowReader(
 ): (document: DecodedDocument, row: SqlValue[], from: number) => void {
   const single = isWrapped ? undefined : columns[0];
   const ofJson = memoizeByType((schema): ColumnsReader => {
-    const own = { ...options, written: withHeaderTypes(withTimeUnits(schema, columns, isWrapped), options.written) };
+    const own = {
+      ...options,
+      written: withHeaderTypes(withColumnEncodings(schema, columns, isWrapped), options.written),
+    };
     const read = single
       ? intoRow(jsonValueReader(single.type, `\`${single.name}\``, own))
       : jsonFieldsReader(columns, "", own);

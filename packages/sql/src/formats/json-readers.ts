@@ -85,6 +85,7 @@ function isEncoded(written: Type, column: SqlType): boolean {
   if (written.kind === "union")
     return kind === "STRUCT" || written.branches.some(({ type }) => needsWriterSchemaType(type, column));
   const encoding = "encoding" in written ? written.encoding : undefined;
+  if (encoding === "ambiguous") return true;
   if (kind === "DATE" || kind === "TIME" || kind === "TIMESTAMP") {
     if (written.kind === "date") return encoding !== "text" && (encoding !== undefined || kind !== "DATE");
     return (

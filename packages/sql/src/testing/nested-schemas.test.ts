@@ -233,3 +233,20 @@ test("INSERT writes a TIMESTAMP in the unit of any part of allOf", async (contex
   );
   assert.equal((await copy("'1970-01-01T00:00:02'")).row, '["1970-01-01T00:00:02.000"]');
 });
+
+test("a DECIMAL over patterns and alternatives is decoded from base64, or reported if its scale is unknown", async (context) => {
+  const decimal = (scale: string): object => ({
+    type: "string",
+    title: "org.apache.kafka.connect.data.Decimal",
+    "connect.parameters": { scale },
+  });
+  for (const [schema, expected] of [
+    [{ patternProperties: { "^p$": decimal("2") } }, /^\[-26588\.24]$/],
+    [{ anyOf: [object({ p: decimal("2") }), object({ p: { type: "null" } })] }, /^\[-26588\.24]$/],
+    [{ anyOf: [object({ p: decimal("2") }), object({ p: decimal("1") })] }, /is not a decimal/],
+  ] as const) {
+    const copy = await openStream(context, schema, "(p DECIMAL(10, 2))", "JSON");
+    const { row, reports } = await copy({ p: "1234" });
+    assert.match(row ?? reports, expected);
+  }
+});

@@ -80,6 +80,7 @@ const printed = ({ digits, scale }: Decimal): string => formatDecimal(digits, sc
 
 function readDecimal(plain: unknown, type: DecimalType | NumericType): Decimal | undefined {
   if (isPlainObject(plain)) return ofBytes(plain.value, plain.scale ?? 0);
+  if (type.encoding === "ambiguous" && typeof plain === "string") return undefined;
   const isBytes = ArrayBuffer.isView(plain) || (type.encoding === "bytes" && typeof plain === "string");
   if (isBytes) return type.kind === "decimal" ? ofBytes(plain, type.scale) : undefined;
   return parseDecimal(textOfNumber(plain) ?? "");

@@ -144,7 +144,7 @@ function scalarEncoder(type: ScalarType): Encode {
         const decimal = parseDecimal(value as string);
         return decimal === undefined
           ? new UnconvertibleValue(value, "is not a decimal")
-          : plainDecimal(decimal, type.encoding);
+          : plainDecimal(decimal, type.encoding === "ambiguous" ? "number" : type.encoding);
       };
     case "bytes": {
       const { encoding } = type;

@@ -13,8 +13,8 @@ import {
   createDocumentRowReader,
   type DecodedDocument,
   memoizeByType,
+  withColumnEncodings,
   withHeaderTypes,
-  withTimeUnits,
 } from "../documents.ts";
 import { jsonFormat } from "../json.ts";
 import type { FormatColumn, FormatReadOptions, FormatSettings, RegistryFormatName, RowFormat } from "../row-format.ts";
@@ -114,7 +114,7 @@ export class RegistrySubject {
     const formatFor = memoizeByType((type) =>
       jsonFormat(columns, isWrapped, {
         ...options,
-        written: withHeaderTypes(withTimeUnits(type, columns, isWrapped), options.written),
+        written: withHeaderTypes(withColumnEncodings(type, columns, isWrapped), options.written),
       }),
     );
     const typeOf = (key: number | string): AnnotatedType | undefined => {

@@ -18,7 +18,7 @@ export function typedRowWriter(
 ): (row: Row, from: number, report?: (misfit: string) => void) => unknown {
   const struct: SqlType = { kind: "STRUCT", fields: columns };
   const whole = isWrapped ? struct : (columns[0]?.type ?? struct);
-  const aligned = alignTypeToColumn(schema.withTimeUnits?.(valueTypeOfSqlType(whole)) ?? schema, whole);
+  const aligned = alignTypeToColumn(schema.withEncodings?.(valueTypeOfSqlType(whole)) ?? schema, whole);
   if (isWrapped && aligned.kind !== "struct" && aligned.kind !== "json")
     throw new Error("it has no fields, so it needs WRAP_SINGLE_VALUE = FALSE");
   const target = writtenTypeOf(whole, aligned, "");

@@ -1,4 +1,4 @@
-/** Finds time units in the parts of a JSON Schema that its type lacks: patterns, tuples, conditions and alternatives. */
+/** Finds time units and decimals in the parts of a JSON Schema that its type lacks: patterns, tuples, conditions and alternatives. */
 import { matchFieldIndexes, type Type, typeOfConnectLogicalName } from "@samsa/values";
 import { compileRe2Pattern } from "../schemas/json/index.ts";
 import {
@@ -7,26 +7,30 @@ import {
   type JsonSchemaRefResolver,
 } from "../schemas/json/json-documents.ts";
 import { type AnnotatedField, type AnnotatedType, fallbackJsonType } from "./annotated-type.ts";
+import { connectDecimalTitle, decimalTypeOfJsonSchema } from "./json-types.ts";
 
 /** The schemas that may describe a value. True if one describes each such value. */
 type Candidates = ReadonlyMap<JsonSchemaObject, boolean>;
 type Candidate = readonly [schema: unknown, isCertain: boolean];
 
+const numberKinds = /^(u?int|float|decimal|numeric)/;
 const anyNumber = { type: "number" };
 const entriesOf = (value: unknown) => Object.entries(isJsonSchemaObject(value) ? value : {});
 const isTime = (type: Type | undefined) => type !== undefined && (type.kind === "date" || "digits" in type);
 const unitOf = (type: Type) => ("digits" in type ? type.digits : type.kind);
+const branchTypesOf = (own: AnnotatedType) => (own.kind === "union" ? own.branches.map(({ type }) => type) : [own]);
 
-export class JsonTimeUnitFinder {
+export class JsonEncodingFinder {
   readonly #documents: JsonSchemaRefResolver;
 
   constructor(documents: JsonSchemaRefResolver) {
     this.#documents = documents;
   }
 
-  /** Returns `own` itself if it has the units of all times in `listed`. */
-  withTimeUnits(own: AnnotatedType, schemas: readonly Candidate[], listed: Type): AnnotatedType {
+  /** Returns `own` itself if it has the encodings of all times and numbers in `listed`. */
+  withEncodings(own: AnnotatedType, schemas: readonly Candidate[], listed: Type): AnnotatedType {
     const candidates = this.#withParts(schemas);
+    if (numberKinds.test(listed.kind)) return numberOf(own, candidates);
     if (candidates.size === 0 || !(isTime(listed) || ["list", "map", "struct"].includes(listed.kind))) return own;
     const type = own.expand?.() ?? own;
     const result = isTime(listed) ? timeOf(type, candidates, listed) : this.#nested(type, candidates, listed);
@@ -55,7 +59,7 @@ export class JsonTimeUnitFinder {
       );
     const ofProperty = (field: AnnotatedField, column: Type) => {
       const schemas = members((schema) => propertySchemas(schema, field.name));
-      return this.withTimeUnits(field.type, schemas, column);
+      return this.withEncodings(field.type, schemas, column);
     };
     if (type.kind === "union") {
       const columns = listed.kind === "struct" ? listed.fields : [];
@@ -65,23 +69,23 @@ export class JsonTimeUnitFinder {
         const named = columns[indexes[index] ?? -1]?.type;
         return named === undefined && column === branch
           ? branch
-          : this.withTimeUnits(branch, [...candidates], named ?? column);
+          : this.withEncodings(branch, [...candidates], named ?? column);
       });
       return branches === undefined ? type : { ...type, branches };
     }
     if (listed.kind === "list") {
       const own = type.kind === "list" ? type.items : fallbackJsonType;
-      const items = this.withTimeUnits(own, members(itemSchemas), listed.items);
+      const items = this.withEncodings(own, members(itemSchemas), listed.items);
       return items === own ? type : { kind: "list", items };
     }
     const known = type.kind === "struct" ? type.fields : [];
     const other = type.kind === "map" ? type.values : fallbackJsonType;
     if (listed.kind === "map") {
       const isListed =
-        type.kind === "struct" && this.withTimeUnits(other, members(otherSchemas), listed.values) === other;
+        type.kind === "struct" && this.withEncodings(other, members(otherSchemas), listed.values) === other;
       const fields = isListed ? withChangedTypes(known, (field) => ofProperty(field, listed.values)) : undefined;
       if (isListed) return fields === undefined ? type : { ...type, fields };
-      const values = this.withTimeUnits(other, members(valueSchemas), listed.values);
+      const values = this.withEncodings(other, members(valueSchemas), listed.values);
       return values === other ? type : { kind: "map", keys: { kind: "string" }, values };
     }
     if (listed.kind !== "struct") return type;
@@ -118,6 +122,19 @@ function withChangedTypes(
   return changed.some(({ type }, index) => type !== fields[index]?.type) ? changed : undefined;
 }
 
+/** Connect writes a decimal in base64, which can consist of digits. */
+function numberOf(own: AnnotatedType, candidates: Candidates): AnnotatedType {
+  const texts = [...candidates].filter(([{ type }]) => [type].flat().includes("string"));
+  const decimals = texts.filter(([{ title }]) => title === connectDecimalTitle);
+  const types = decimals.map(([schema]) => decimalTypeOfJsonSchema(schema, "string"));
+  const [first] = types;
+  if (first === undefined) return own;
+  const isOnly = decimals.length === texts.length || decimals.some(([, isCertain]) => isCertain);
+  if (!isOnly || new Set(types.map((type) => JSON.stringify(type))).size > 1)
+    return { kind: "numeric", encoding: "ambiguous" };
+  return branchTypesOf(own).some((type) => type.kind === "decimal" && type.encoding === "bytes") ? own : first;
+}
+
 function timeOf(own: AnnotatedType, candidates: Candidates, listed: Type): AnnotatedType {
   const all = Array.from(candidates, ([{ title, type }, isCertain]) => {
     const named = typeOfConnectLogicalName(String(title));
@@ -129,8 +146,7 @@ function timeOf(own: AnnotatedType, candidates: Candidates, listed: Type): Annot
   const [first] = times;
   if (first === undefined) return own;
   if (times.every((time) => unitOf(time) === unitOf(first))) {
-    const types = own.kind === "union" ? own.branches.map(({ type }) => type) : [own];
-    if (types.some((type) => isTime(type) && type.base !== undefined)) return own;
+    if (branchTypesOf(own).some((type) => isTime(type) && type.base !== undefined)) return own;
     const isOnly = all.every(({ time, isNumber }) => time !== undefined || !isNumber);
     if (isOnly || all.some(({ time, isCertain }) => time !== undefined && isCertain)) return first;
     // A number without a unit is read in that of its column.
