@@ -193,6 +193,18 @@ test("a listed column has the time unit of a pattern, and a number with several 
   assert.match(JSON.stringify(rows[2]), /kafka_unfit/);
 });
 
+test("a string in a listed struct has no quotes if its JSON Schema has no single type for it", async () => {
+  const table = new MemoryTable({ listedColumns: "p struct<at timestamptz, s string>" });
+  const at = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
+  const values = [
+    { anyOf: [{ properties: { at, s: { type: "string" } } }, { properties: { b: {} } }] },
+    { properties: { at, s: {} } },
+    { patternProperties: { "^at$": at } },
+  ].map((p) => table.encoder("JSON", { properties: { p } })({ p: { at: 2, s: "x" } }));
+  await table.send(...values.map((value) => ({ value })));
+  assert.deepEqual(await table.rows(), Array(3).fill({ p: [2000, "x"] }));
+});
+
 test("a Protobuf type that doubles at each of 40 levels stays within the nested field limit, and deeper levels are JSON text", async () => {
   const table = new MemoryTable();
   const messages = Array.from({ length: 40 }, (_, n) => `message M${n} { M${n + 1} a = 1; M${n + 1} b = 2; }`);

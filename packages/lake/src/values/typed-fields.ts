@@ -66,7 +66,7 @@ export function resolveFieldTypes(
   const types = new Map<string, Type>();
   const fields = struct?.fields ?? (isRow || schema === undefined ? [] : listedFieldsOf(schema, listed));
   for (const { name, type: own } of [...(key?.fields ?? []), ...fields]) {
-    const type = expandedForColumn(own, listed.get(name));
+    const type = expandedForColumn(own, listed.get(name), isJson);
     const isUntyped = isJson && type.kind === "json" && type.encoding === "inline";
     if (!isUntyped) types.set(name, type);
   }
@@ -92,18 +92,19 @@ function listedFieldsOf(schema: AnnotatedType, listed: FieldTypes): readonly Fie
 }
 
 /** JSON inside a schema, such as a recursion, gets its names and units as far as the listed type reaches into it. */
-function expandedForColumn(own: AnnotatedType, listed: Type | undefined): Type {
-  if (listed === undefined || listed.kind === "string" || listed.kind === "json") return own;
-  const type = own.expand?.() ?? own;
+function expandedForColumn(own: AnnotatedType, listed: Type | undefined, isJson: boolean): Type {
+  if (listed === undefined || listed.kind === "json") return own;
+  const type = listed.kind === "string" ? own : (own.expand?.() ?? own);
+  if (isJson && type.kind === "json" && type.encoding === "inline") return listed;
   if (type.kind === "list" && listed.kind === "list")
-    return { ...type, items: expandedForColumn(type.items, listed.items) };
+    return { ...type, items: expandedForColumn(type.items, listed.items, isJson) };
   if (type.kind === "map" && listed.kind === "map")
-    return { ...type, values: expandedForColumn(type.values, listed.values) };
+    return { ...type, values: expandedForColumn(type.values, listed.values, isJson) };
   if (type.kind !== "struct" || listed.kind !== "struct") return type;
   const members = new Map(listed.fields.map((field) => [field.name, field.type]));
   const fields = type.fields.map((field) => ({
     ...field,
-    type: expandedForColumn(field.type, members.get(field.name)),
+    type: expandedForColumn(field.type, members.get(field.name), isJson),
   }));
   return { ...type, fields };
 }
