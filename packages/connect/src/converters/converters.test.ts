@@ -5,6 +5,7 @@ import type { Data } from "../connector/index.ts";
 import type { ConverterContext } from "./converter.ts";
 import { plainConverter } from "./plain-converter.ts";
 import { numberConverters } from "./simple-converters.ts";
+import { valueToTextBytes } from "./value-text.ts";
 
 const read = (json: object): Data => plainConverter.fromBytes("", Buffer.from(JSON.stringify(json))) as Data;
 
@@ -29,4 +30,11 @@ test("the JSON converter reports a payload field that the record's schema lacks"
   const schema = { type: "struct", fields: [{ field: "id", type: "int32" }] };
   assert.equal(read({ schema, payload: { id: 1 } }).loss, undefined);
   assert.match(String(read({ schema, payload: { id: 1, note: "a" } }).loss), /such as note/);
+});
+
+test("the default, text and header converters refuse half of a surrogate pair, except within JSON", () => {
+  assert.throws(() => plainConverter.toBytes("", { value: "a\ud83d" }), /half of a surrogate pair/);
+  assert.throws(() => valueToTextBytes(undefined, "\ude00"), /half of a surrogate pair/);
+  assert.equal(String(plainConverter.toBytes("", { value: "😀" })), "😀");
+  assert.equal(String(valueToTextBytes(undefined, ["\ud83d"])), '["\\ud83d"]');
 });

@@ -2,10 +2,10 @@
  * For connectors that name no converter: texts and bytes as they are, everything else as JSON. It reads both, and JSON
  * with a schema in each record, too.
  */
-import { toBufferView } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { type Converter, defineConverterPlugin } from "./converter.ts";
 import { JsonConverter } from "./json-converter.ts";
+import { valueToTextBytes } from "./value-text.ts";
 
 const json = new JsonConverter({ hasSchemas: undefined, decimals: "NUMERIC", replacesNull: false });
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -14,8 +14,8 @@ export const plainConverter: Converter = {
   structs: json.structs,
   toBytes(topic, data) {
     const { value } = data;
-    if (typeof value === "string") return Buffer.from(value);
-    return ArrayBuffer.isView(value) ? toBufferView(value) : json.toBytes(topic, data);
+    const isUnchanged = typeof value === "string" || ArrayBuffer.isView(value);
+    return isUnchanged ? valueToTextBytes(undefined, value) : json.toBytes(topic, data);
   },
   fromBytes(topic, bytes) {
     // Only objects and lists: a text such as 007 or 1.50 would not be the same as a number.

@@ -12,9 +12,13 @@ export function valueToText(schema: Schema | undefined, value: unknown): string 
   return typeof json === "string" ? json : JSON.stringify(json);
 }
 
-/** Like `valueToText`, but bytes that are not UTF-8 stay unchanged. */
-export const valueToTextBytes = (schema: Schema | undefined, value: unknown): Buffer =>
-  ArrayBuffer.isView(value) ? toBufferView(value) : Buffer.from(valueToText(schema, value));
+/** Like `valueToText`, but bytes that are not UTF-8 stay unchanged. Throws where the encoder would write U+FFFD. */
+export function valueToTextBytes(schema: Schema | undefined, value: unknown): Buffer {
+  if (ArrayBuffer.isView(value)) return toBufferView(value);
+  const text = valueToText(schema, value);
+  if (!text.isWellFormed()) throw new Error("A text has half of a surrogate pair, which UTF-8 cannot represent.");
+  return Buffer.from(text);
+}
 
 const dayMs = 86_400_000;
 

@@ -105,8 +105,10 @@ export class SourceKeyFormatChecker {
     const aspects = () => {
       const { keyFormat, converters } = this.#configuration;
       const decimals = converters.key.structs?.decimals ?? "text";
+      // The plain converter refuses half of a surrogate pair, which the connector's own can have written.
+      const plain = typeof key.value === "string" ? { ...key, value: key.value.toWellFormed() } : key;
       const isPlain =
-        bytes === null || bytes.equals((plainConverter.toBytes(topic, key) as Buffer | null) ?? Buffer.of());
+        bytes === null || bytes.equals((plainConverter.toBytes(topic, plain) as Buffer | null) ?? Buffer.of());
       const type = printType(encodedTypeOfConnectSchema(key.schema, { decimals }));
       return {
         converter: [keyFormat, isPlain || keyFormat],
