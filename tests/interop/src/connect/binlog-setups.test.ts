@@ -89,134 +89,57 @@ const cases: Cases = {
     await shop.untilStatus(/foreign keys change in cascaded.a, cascaded.b, cascaded.c\. /);
   },
 
-  async "the status names a logged statement that calls a stored function"(services) {
-    const other = `CREATE DATABASE caller; ${keyed("caller.a", 1)}
-      CREATE FUNCTION next_id() RETURNS int DETERMINISTIC BEGIN UPDATE called.t SET id = 2; RETURN 2; END`;
-    const shop = await Shop.create(services, "called", `${keyed("t", 1)} ${other}`);
-    await shop.add();
-    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
-    await shop.sql.query("SET binlog_format = STATEMENT; INSERT INTO caller.a VALUES (Next_id())");
-    await shop.untilStatus(/^RUNNING A statement on caller.a is logged without its rows/);
-  },
-
-  async "the status names a logged statement on a table whose triggers the user may not see"(services) {
-    const other = `CREATE DATABASE unseen; ${keyed("unseen.a", 1)}
-      CREATE TRIGGER unseen.moved AFTER INSERT ON unseen.a FOR EACH ROW UPDATE triggered.t SET id = id + 1`;
-    const shop = await Shop.create(services, "triggered", `${keyed("t", 1)} ${other}`);
+  async "the status names the table of each logged statement once, also after a restart"(services) {
+    const merged = `CREATE TABLE m (id int PRIMARY KEY) ENGINE MyISAM; CREATE DATABASE outside; ${keyed("outside.a", 1)}
+      CREATE TABLE outside.m (id int PRIMARY KEY) ENGINE MERGE UNION (named.m) INSERT_METHOD LAST`;
+    const shop = await Shop.create(services, "named", `${keyed("t", 1)} ${merged}`);
     await shop.add(await leastPrivileged(services, shop));
-    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
-    await shop.sql.query("SET binlog_format = STATEMENT; INSERT INTO unseen.a VALUES (2)");
-    await shop.untilStatus(/^RUNNING .*GRANT TRIGGER ON unseen.a TO/);
-    await shop.sql.query("GRANT TRIGGER ON unseen.a TO triggered@localhost; INSERT INTO unseen.a VALUES (3)");
-    await shop.untilStatus(/^RUNNING A statement on unseen.a is logged without its rows/);
-  },
-
-  async "the status names a logged statement with a call if the user may not see stored functions"(services) {
-    const other = `CREATE DATABASE hiding; ${keyed("hiding.a", 1)}
-      CREATE FUNCTION hiding.\`next-id\`() RETURNS int DETERMINISTIC BEGIN UPDATE hidden.t SET id = id + 1; RETURN 2; END`;
-    const shop = await Shop.create(services, "hidden", `${keyed("t", 1)} ${other}`);
-    const settings = await leastPrivileged(services, shop);
-    await shop.sql.query(`REVOKE SELECT ON *.* FROM hidden@localhost; GRANT SELECT ON hidden.* TO hidden@localhost;
-      GRANT TRIGGER ON hiding.a TO hidden@localhost`);
-    await shop.add(settings);
-    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
-    const call = "SET binlog_format = STATEMENT; REPLACE INTO hiding.a VALUES (hiding.`next-id`())";
-    await shop.sql.query(call);
-    await shop.untilStatus(/^RUNNING Statements on hiding.a .*GRANT SELECT ON \*\.\* TO/);
-    await shop.stop();
-    await shop.sql.query(`GRANT SELECT ON *.* TO hidden@localhost; ${call}`);
-    await shop.request("PUT", "resume");
-    await shop.untilStatus(/^RUNNING A statement on hiding.a is logged without its rows/);
-  },
-
-  async "the status names a logged statement whose trigger is dropped before the connector reads it"(services) {
-    const shop = await Shop.create(services, "late", `${keyed("t", 1)} CREATE DATABASE gone; ${keyed("gone.a", 1)}`);
-    await shop.add();
-    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
-    await shop.stop();
-    await shop.sql.query(`CREATE TRIGGER gone.moved AFTER INSERT ON gone.a FOR EACH ROW UPDATE late.t SET id = id + 1;
-      SET binlog_format = STATEMENT; INSERT INTO gone.a VALUES (2); DROP TRIGGER gone.moved`);
-    await shop.request("PUT", "resume");
-    await shop.untilStatus(/^RUNNING Statements on gone.a are logged without their rows, and DDL has followed/);
-    await shop.stop();
-    await shop.sql.query(`${keyed("gone.b", 1)} DROP TABLE gone.b`);
-    await shop.request("PUT", "resume");
-    await shop.untilStatus(/^RUNNING Statements on gone.b /);
-  },
-
-  async "the status names a logged statement whose trigger is dropped, also if the connector restarts between them"(
-    services,
-  ) {
-    const shop = await Shop.create(services, "lagging", `${keyed("t", 1)} CREATE DATABASE lost; ${keyed("lost.a", 1)}`);
-    await shop.add();
-    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
-    await shop.stop();
-    await shop.sql.query(`CREATE TRIGGER lost.moved AFTER INSERT ON lost.a FOR EACH ROW UPDATE lagging.t SET id = id + 1;
-      SET binlog_format = STATEMENT; INSERT INTO lost.a VALUES (2)`);
-    // The connector fails at the next statement, which is then skipped.
-    await shop.sql.query("INSERT INTO t VALUES (9)");
-    const beforeDrop = await shop.position();
-    await shop.sql.query("DROP TRIGGER lost.moved");
-    await shop.request("PUT", "resume");
-    await shop.untilStatus(/^FAILED .*logged as a statement/s);
-    await shop.stop();
-    await shop.resumeAt(beforeDrop);
-    await shop.untilStatus(/^RUNNING Statements on lost.a are logged without their rows, and DDL has followed/);
-  },
-
-  async "the status is empty if unrelated views and procedures are replaced after a logged statement"(services) {
-    const shop = await Shop.create(
-      services,
-      "deployed",
-      `${keyed("t", 1)} CREATE DATABASE beat; ${keyed("beat.a", 1)}`,
-    );
-    await shop.add();
     const changes = await shop.follow("t");
     await eventuallyEquals(changes, ["r(id)1"]);
     await shop.stop();
-    await shop.sql.query(`SET binlog_format = STATEMENT; REPLACE INTO beat.a VALUES (1); SET binlog_format = ROW;
-      CREATE OR REPLACE VIEW v AS SELECT * FROM t; DROP VIEW IF EXISTS v; DROP PROCEDURE IF EXISTS p; INSERT INTO t VALUES (2)`);
+    await shop.sql.query(`SET binlog_format = STATEMENT; INSERT INTO outside.m VALUES (1); DELETE FROM outside.m;
+      DELETE FROM outside.a; DROP DATABASE outside; SET binlog_format = ROW; INSERT INTO t VALUES (2)`);
     await shop.request("PUT", "resume");
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+    await shop.stop();
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^RUNNING Statements on outside.a .*\nStatements on outside.m .*\nWhen that is checked/);
+  },
+
+  async "statement.ignore.list skips logged statements, unless they name a table that is read or not listed"(services) {
+    const other = `CREATE DATABASE beat; ${keyed("beat.a", 1)} ${keyed("beat.b", 1)}`;
+    const shop = await Shop.create(services, "beating", `${keyed("t", 1)} ${other}`);
+    await assert.rejects(shop.add({ "statement.ignore.list": "(" }), /statement.ignore.list|missing closing/);
+    await shop.add({ "statement.ignore.list": "beat.a,beating.t" });
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
+    await shop.sql.query(`SET binlog_format = STATEMENT; REPLACE INTO beat.a VALUES (1); UPDATE beat.a SET id = 2;
+      SET binlog_format = ROW; INSERT INTO t VALUES (2)`);
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
     assert.equal(await statusOf(services.worker, shop.name), "RUNNING");
-    await shop.stop();
-    await shop.sql.query(`CREATE VIEW beat.v AS SELECT * FROM t; SET binlog_format = STATEMENT;
-      INSERT INTO beat.v VALUES (3); DROP VIEW beat.v`);
-    await shop.request("PUT", "resume");
-    await shop.untilStatus(/^RUNNING Statements on beat.v /);
+    await shop.sql.query("SET binlog_format = STATEMENT; UPDATE beat.a, beat.b SET b.id = 3");
+    await shop.untilStatus(/^RUNNING Statements on beat.b /);
+    await shop.sql.query("DELETE FROM t");
+    await shop.untilStatus(/^FAILED .*A change of beating.t is logged as a statement/s);
   },
 
-  async "the status names a foreign key or a logged statement that cascades into a table that is read"(services) {
-    const child = "CREATE TABLE t (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES owning.a (id) ON DELETE CASCADE)";
-    const tables = `CREATE DATABASE owning; ${keyed("owning.a", 1)} ${child}; INSERT INTO t VALUES (1)`;
-    const shop = await Shop.create(services, "owned", tables);
+  async "the status names a logged CREATE TEMPORARY TABLE with a query, also if a table that is read has its name"(
+    services,
+  ) {
+    const shop = await Shop.create(services, "scratch", `${keyed("t", 1)} ${keyed("u", 1)}`);
     await shop.add();
-    const changes = await shop.follow("t");
-    await eventuallyEquals(changes, ["r(id)1"]);
-    await shop.sql.query(`SET binlog_format = STATEMENT; DELETE FROM owning.a;
-      SET binlog_format = ROW; INSERT INTO owning.a VALUES (2); INSERT INTO t VALUES (2)`);
-    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
-    await shop.untilStatus(/^RUNNING .*(?:foreign keys change in owned.t|A statement on owning.a)/);
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.sql.query("SET binlog_format = STATEMENT; CREATE TEMPORARY TABLE u AS SELECT COUNT(*) FROM t");
+    await shop.untilStatus(/^RUNNING Statements on scratch.u /);
   },
 
-  async "the status names a logged CREATE TEMPORARY TABLE only if its query calls a stored function"(services) {
-    const shift = "CREATE FUNCTION shift() RETURNS int DETERMINISTIC BEGIN UPDATE t SET id = id + 10; RETURN 1; END";
-    const shop = await Shop.create(services, "scratch", `${keyed("t", 1)} ${keyed("u", 1)} ${shift}`);
+  async "the connector fails if CREATE TABLE AS VALUES is logged as a statement"(services) {
+    const shop = await Shop.create(services, "listed", keyed("t", 1));
     await shop.add();
-    const changes = await shop.follow("t");
-    await eventuallyEquals(changes, ["r(id)1"]);
-    const statusAfter = async (creation: string, id: number): Promise<string> => {
-      await using session = await services.server.connect();
-      await session.query(`USE scratch; SET binlog_format = STATEMENT; CREATE TEMPORARY TABLE ${creation}`);
-      await shop.sql.query(`INSERT INTO t VALUES (${id})`);
-      await eventuallyEquals(() => changes().at(-1), `c(id)${id}`);
-      return statusOf(services.worker, shop.name);
-    };
-    assert.equal(await statusAfter("u AS SELECT COUNT(*) FROM t", 2), "RUNNING");
-    // MySQL refuses such a function.
-    if (flavor === "mysql") return;
-    await statusAfter("a AS SELECT shift()", 3);
-    await shop.untilStatus(/^RUNNING A statement on scratch.a is logged without its rows/);
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    const row = flavor === "mysql" ? "ROW(1)" : "(1)";
+    await shop.sql.query(`SET binlog_format = STATEMENT; CREATE TABLE u AS VALUES ${row}`);
+    await shop.untilStatus(/^FAILED .*A change of listed.u is logged as a statement/s);
   },
 
   async "the connector fails if CREATE TABLE AS TABLE is logged as a statement"(services) {
@@ -354,8 +277,7 @@ const cases: Cases = {
   },
 
   async "a statement-based binlog event fails the source only if the statement changes a captured table"(services) {
-    const other = `CREATE DATABASE other; ${keyed("other.a", 1)} ${keyed("other.b", 1)}
-      CREATE TRIGGER other.counted AFTER INSERT ON other.b FOR EACH ROW UPDATE other.a SET id = id + 1`;
+    const other = `CREATE DATABASE other; ${keyed("other.a", 1)}`;
     const shop = await Shop.create(services, "logged", `${keyed("t", 1)} ${other}`);
     await shop.add();
     const changes = await shop.follow("t");
@@ -366,10 +288,10 @@ const cases: Cases = {
     const temporary = "CREATE TEMPORARY TABLE s (id int); INSERT INTO s VALUES (1); DROP TEMPORARY TABLE s";
     await logged(`UPDATE other.a x SET x.id = 2; ${temporary}`, 2);
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
-    assert.equal(await statusOf(services.worker, shop.name), "RUNNING");
-    await logged("UPDATE other.a JOIN t USING (id) SET a.id = 3; INSERT INTO other.b VALUES (2)", 3);
+    await shop.untilStatus(/^RUNNING Statements on logged\.s .*\nStatements on other\.a /);
+    await logged("UPDATE other.a JOIN t USING (id) SET a.id = 3", 3);
     await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3"]);
-    await shop.untilStatus(/^RUNNING A statement on other\.b is logged without its rows/);
+    await shop.untilStatus(/^RUNNING A statement that joins logged\.t is logged without its rows/);
     await logged("UPDATE t x SET x.id = 9 WHERE id = 1", 4);
     await shop.untilStatus(/^FAILED.*A change of logged\.t is logged as a statement/);
   },

@@ -115,62 +115,9 @@ function labelsIn(type: string): readonly string[] {
   return Array.from(type.matchAll(/'((?:[^']|'')*)'/g), ([, label = ""]) => label.replaceAll("''", "'"));
 }
 
-/** Whether a statement that writes to this name can change other tables, too. */
-export async function mayWriteOtherTables(server: MysqlDatabase, { database, table }: TableName): Promise<boolean> {
-  const found = await server.query(
-    `SELECT 1 FROM information_schema.TABLES WHERE ${ofTable} AND TABLE_TYPE = 'VIEW' UNION ALL
-      SELECT 1 FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ?`,
-    [database, table, database, table],
-  );
-  return found.length > 0;
-}
-
-/** The catalog hides the triggers of a table from users without this privilege. */
-export async function hasTriggerPrivilege(server: MysqlDatabase, { database, table }: TableName): Promise<boolean> {
-  const grants = (await server.grants()).matchAll(/^GRANT .*?(?:ALL PRIVILEGES|TRIGGER).*? ON (.*?) TO /gm);
-  const objects = ["*.*", `${database}.*`, `${database}.${table}`];
-  return [...grants].some(([, object = ""]) => objects.includes(object.replaceAll(/[`\\]/g, "")));
-}
-
-export const hasGlobalPrivilege = (grants: string, privilege: string): boolean =>
-  new RegExp(String.raw`(?:ALL PRIVILEGES|${privilege}(?:,.*)?) ON \*\.\*`).test(grants);
-
-/** In upper case, and of a name such as `next-id` only the last word, as in the `calls` of a statement. */
-export async function readStoredFunctionNames(server: MysqlDatabase): Promise<ReadonlySet<string>> {
-  const found = await server.query(
-    "SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_TYPE = 'FUNCTION' AND ROUTINE_SCHEMA <> 'sys'",
-  );
-  return new Set(
-    found.map((row) =>
-      String(row.ROUTINE_NAME)
-        .replace(/^.*[^\w$\u0080-\uffff]/s, "")
-        .toUpperCase(),
-    ),
-  );
-}
-
 /** Since MySQL 9.6, the server executes and logs the actions of foreign keys by default. */
 export const areCascadesInBinlog = async (server: MysqlDatabase): Promise<boolean> =>
   (await server.variable("innodb_native_foreign_keys")) === "OFF";
-
-/** The tables that changes of the parent cascade into, if the server logs cascades. It does not for a logged statement. */
-export async function readLoggedCascadeTargets(server: MysqlDatabase, parent: TableName): Promise<TableName[]> {
-  if (!(await areCascadesInBinlog(server))) return [];
-  const reached = new Map([[fullTableName(parent), parent]]);
-  for (const { database, table } of reached.values()) {
-    const found = await server.query(
-      `SELECT CONSTRAINT_SCHEMA, TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS
-        WHERE UNIQUE_CONSTRAINT_SCHEMA = ? AND REFERENCED_TABLE_NAME = ?
-        AND (UPDATE_RULE IN ('CASCADE', 'SET NULL') OR DELETE_RULE IN ('CASCADE', 'SET NULL'))`,
-      [database, table],
-    );
-    for (const row of found) {
-      const child = { database: String(row.CONSTRAINT_SCHEMA), table: String(row.TABLE_NAME) };
-      reached.set(fullTableName(child), child);
-    }
-  }
-  return [...reached.values()].slice(1);
-}
 
 /** The tables whose rows a foreign key changes, unless the binlog has such changes. */
 export async function readCascadeTargetTables(

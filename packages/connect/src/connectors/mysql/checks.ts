@@ -4,15 +4,15 @@ import type { TopicRoutingContext } from "../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
-import {
-  fullTableName,
-  hasGlobalPrivilege,
-  readCatalogColumns,
-  readCatalogTables,
-  unloggedDatabaseProblems,
-} from "./catalog.ts";
+import { fullTableName, readCatalogColumns, readCatalogTables, unloggedDatabaseProblems } from "./catalog.ts";
 import type { MysqlDatabase } from "./database.ts";
-import { capturedTableFilter, isSnapshotEnabled, type MysqlSettings, mysqlAddressOf } from "./settings.ts";
+import {
+  capturedTableFilter,
+  ignoredStatementFilter,
+  isSnapshotEnabled,
+  type MysqlSettings,
+  mysqlAddressOf,
+} from "./settings.ts";
 
 /** The check has a time limit. The snapshot checks each table again. */
 const checkedTablesMax = 200;
@@ -21,6 +21,8 @@ export async function validateMysqlSettings(
   server: MysqlDatabase,
   config: MysqlSettings,
 ): Promise<readonly SettingError[]> {
+  // It throws if an expression is invalid.
+  ignoredStatementFilter(config);
   const setting = config.url === undefined ? "database.hostname" : "url";
   const ofServer = (await serverErrors(server, config)).map((message) => ({ setting, message }));
   return [...ofServer, ...(await tableErrors(server, config))];
@@ -138,3 +140,6 @@ async function tableErrors(server: MysqlDatabase, config: MysqlSettings): Promis
   // The tables of a list may be created later. Until then the status says that there are none.
   return [];
 }
+
+const hasGlobalPrivilege = (grants: string, privilege: string): boolean =>
+  new RegExp(String.raw`(?:ALL PRIVILEGES|${privilege}(?:,.*)?) ON \*\.\*`).test(grants);

@@ -83,6 +83,9 @@ export const mysqlSettingDefinitions = {
     importance: "high",
   },
   "table.exclude.list": tables("Regular expressions for the tables to exclude."),
+  "statement.ignore.list": tables(
+    "Regular expressions for tables that are not read, as database.table, whose logged statements change no table that is read. The status does not name them.",
+  ),
   "column.include.list": tables("Regular expressions for the columns to read, as database.table.column. All if empty."),
   "column.exclude.list": tables("Regular expressions for the columns to exclude."),
   "message.key.columns": {
@@ -250,4 +253,10 @@ export function capturedTableFilter(config: MysqlSettings): (name: TableName) =>
     (only === undefined || only === database) &&
     ofDatabase(database) &&
     ofTable(`${database}.${table}`);
+}
+
+/** Amazon RDS logs its heartbeats as statements on tables of the database `mysql`. */
+export function ignoredStatementFilter(config: MysqlSettings): (name: TableName) => boolean {
+  const isUnlisted = tableNameMatcher([], config["statement.ignore.list"]);
+  return ({ database, table }) => database === "mysql" || !isUnlisted(`${database}.${table}`);
 }

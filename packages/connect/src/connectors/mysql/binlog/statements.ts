@@ -20,16 +20,12 @@ export interface LoggedWrite {
   readonly type: "write";
   /** It can have more names than the statement changes, such as aliases. */
   readonly tables: readonly TableName[];
-  /** The names before parentheses, in upper case, which include those of stored functions. */
-  readonly calls?: ReadonlySet<string>;
   /** It creates a temporary table, which can have the name of one that is read. */
   readonly isTemporary?: boolean;
 }
 
 export type BinlogStatement =
-  /** `mayRemoveCode`: it may remove a trigger or a stored function, or it drops the `views`. */
-  | { readonly type: "harmless"; readonly mayRemoveCode?: boolean; readonly views?: readonly TableName[] }
-  | { readonly type: "unknown" | "commit" | "rollback" | "xaCommit" | "xaRollback" | "grant" }
+  | { readonly type: "harmless" | "unknown" | "commit" | "rollback" | "xaCommit" | "xaRollback" | "grant" }
   | { readonly type: "savepoint" | "rollbackTo"; readonly name: string }
   /** `isEmpty`: the table has no rows after the statement. `hasCascade`: a foreign key changes its rows. */
   | {
@@ -56,8 +52,6 @@ const harmlessVerbs = words("BEGIN RELEASE REVOKE FLUSH OPTIMIZE REPAIR INSTALL 
 const harmlessObjects = words(
   "DATABASE SCHEMA INDEX UNIQUE FULLTEXT SPATIAL VECTOR VIEW ALGORITHM SQL DEFINER TRIGGER PROCEDURE FUNCTION AGGREGATE PACKAGE EVENT USER ROLE SERVER SEQUENCE TEMPORARY INSTANCE TABLESPACE UNDO LOGFILE LIBRARY JSON",
 );
-/** The definitions of triggers and stored functions begin with one of these. Statements reach procedures only through them. */
-const codeObjects = words("DEFINER TRIGGER FUNCTION PACKAGE");
 const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED QUICK IGNORE INTO FROM");
 const partitionVerbs = words("DROP TRUNCATE EXCHANGE CONVERT");
 const alterVerbs = words("ADD ALTER DROP REORGANIZE");
@@ -68,10 +62,7 @@ const unknown: BinlogStatement = { type: "unknown" };
 
 /** `database`: the session's default. */
 export function parseBinlogStatement(sql: string, database: string): BinlogStatement {
-  const statement = statementOf(new Tokens(sql, database));
-  if (statement.type !== "write") return statement;
-  const calls = sql.matchAll(/(?<![\w$\u0080-\uffff])([\w$\u0080-\uffff]+)[`"]?\s*\(/g);
-  return { ...statement, calls: new Set(Array.from(calls, ([, name = ""]) => name.toUpperCase())) };
+  return statementOf(new Tokens(sql, database));
 }
 
 /** The binlog has a statement in the character set of its client, and it is decoded as UTF-8. */
@@ -113,17 +104,13 @@ function statementOf(tokens: Tokens): BinlogStatement {
       return alteration(tokens);
     case "DROP":
       if (tokens.skipTable()) return { type: "dropOrRename", tables: tokens.tablesUntil(";"), targets: [] };
-      if (!tokens.skip("VIEW")) return removal(tokens);
-      return { type: "harmless", mayRemoveCode: true, views: tokens.tablesUntil(";") };
+      return removal(tokens);
     default:
       return harmlessVerbs.has(verb) ? harmless : writing(verb, tokens);
   }
 }
 
-function otherObject(tokens: Tokens, { isNew } = { isNew: false }): BinlogStatement {
-  const word = tokens.word();
-  return harmlessObjects.has(word) ? { type: "harmless", mayRemoveCode: !isNew && codeObjects.has(word) } : unknown;
-}
+const otherObject = (tokens: Tokens): BinlogStatement => (harmlessObjects.has(tokens.word()) ? harmless : unknown);
 
 /** DROP or CREATE OR REPLACE of something other than a table. */
 function removal(tokens: Tokens): BinlogStatement {
@@ -135,7 +122,7 @@ function removal(tokens: Tokens): BinlogStatement {
 function creation(tokens: Tokens): BinlogStatement {
   const isReplacement = tokens.skip("OR", "REPLACE");
   const isTemporary = tokens.isNext("TEMPORARY", "TABLE") && tokens.skip("TEMPORARY");
-  if (!tokens.skip("TABLE")) return isReplacement ? removal(tokens) : otherObject(tokens, { isNew: true });
+  if (!tokens.skip("TABLE")) return isReplacement ? removal(tokens) : otherObject(tokens);
   const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
   const table = tokens.table();
   let hasCascade = false;
@@ -143,7 +130,7 @@ function creation(tokens: Tokens): BinlogStatement {
   while (!tokens.hasEnded) {
     const word = tokens.word();
     hasCascade ||= isCascade(word, tokens);
-    if (word === "SELECT" || word === "TABLE" || (word === "VALUES" && tokens.skip("(")))
+    if (word === "SELECT" || word === "TABLE" || (word === "VALUES" && (tokens.isNext("(") || tokens.isNext("ROW"))))
       return { type: "write", tables: [table], isTemporary };
   }
   return isTemporary ? harmless : { type: "create", table, isEmpty, isReplacement, hasCascade };

@@ -24,11 +24,10 @@ import { hasGtidsMissingFrom } from "../gtids.ts";
 import { type BinlogPosition, isAtOrAfterPosition, isSameBinlogPosition, resetOffsetsHint } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
 import { buildMysqlTableMapping, type MysqlTableMapping } from "../records/table-mapping.ts";
-import { isSnapshotEnabled } from "../settings.ts";
+import { ignoredStatementFilter, isSnapshotEnabled } from "../settings.ts";
 import { buildBinlogTableMapping } from "./binlog-table-mapping.ts";
 import type { SnapshotBinlogPosition } from "./snapshot-start.ts";
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
-import { StatementWriteDetector } from "./statement-writes.ts";
 
 /** While no table that is read changes, the position is committed so often, so that it does not become too old. */
 const idleCommitMs = 10_000;
@@ -50,7 +49,7 @@ export class BinlogChangeReader {
   readonly #reading: MysqlSourceRun;
   readonly #transactions: CommittedTransactionReader;
   readonly #server: SourceServerInfo;
-  readonly #writes: StatementWriteDetector;
+  readonly #areStatementsIgnored: (table: TableName) => boolean;
   /** Null for tables that are not read. */
   readonly #shapes = new WeakMap<BinlogTable, MysqlTableMapping | null>();
   readonly #created = new Set<string>();
@@ -66,7 +65,7 @@ export class BinlogChangeReader {
     this.#reading = reading;
     this.#transactions = transactions;
     this.#server = server;
-    this.#writes = new StatementWriteDetector(reading);
+    this.#areStatementsIgnored = ignoredStatementFilter(reading.context.config);
     this.#yieldedMs = reading.context.clock.monotonicMs();
     const { rows, events, gtidOfRows, gtids } = reading.position;
     if ((rows > 0 || events) && gtidOfRows === undefined && gtids !== "") this.#unverifiedStart = reading.position;
@@ -233,22 +232,18 @@ export class BinlogChangeReader {
     const reading = this.#reading;
     if (hasUndecodedName(statement)) {
       this.haveTablesChanged = true;
-      this.#writes.clear();
       return reading.status.addDifference(
         `A statement in ${transactionOf(at)} has a name that is not UTF-8. If it has changed the rows of a table that is read, that change is missing, and its session needs SET NAMES utf8mb4. ${resetOffsetsHint}`,
       );
     }
     switch (statement.type) {
       case "harmless":
-        if (statement.mayRemoveCode) this.#reportUncheckedWrites(at, statement.views);
-        return this.#writes.clear();
       case "commit":
       case "rollback":
       case "savepoint":
       case "rollbackTo":
         return;
       case "create":
-        if (statement.isReplacement) this.#reportUncheckedWrites(at, [statement.table]);
         for (const table of this.#readAmong([statement.table])) {
           if (statement.isReplacement && this.#hasRows(fullTableName(table))) await this.#truncate(table, at);
           this.#create(fullTableName(table), statement.isEmpty);
@@ -259,8 +254,7 @@ export class BinlogChangeReader {
         for (const table of this.#readAmong([statement.table])) await this.#truncate(table, at);
         return;
       case "write":
-        await this.#requireUnread({ ...statement, tables: this.#stored(statement.tables) }, at);
-        return yield* this.#writes.store(at.event.timestampMs);
+        return this.#reportLoggedWrite(statement, at);
       case "moveRows":
         for (const name of this.#readAmong(statement.tables).map(fullTableName)) {
           this.haveTablesChanged = true;
@@ -270,7 +264,6 @@ export class BinlogChangeReader {
         }
         return;
       case "alter":
-        this.#writes.clear();
         for (const table of this.#readAmong([statement.table])) await this.#alter(table, statement);
         return yield* reading.storeTables();
       case "dropOrRename":
@@ -280,13 +273,12 @@ export class BinlogChangeReader {
           .map(fullTableName)
           .join();
         for (const name of reading.tables.keys()) if (name.startsWith(prefix)) this.#reportDropped(name);
-        this.#reportUncheckedWrites(at);
         this.haveTablesChanged = true;
         return;
       }
       case "grant":
         this.haveTablesChanged = true;
-        return this.#writes.clear();
+        return;
       default:
         // Such as the call of a function, which names no table.
         return this.#reportPossibleLoss("A statement", at);
@@ -333,8 +325,6 @@ export class BinlogChangeReader {
     at: TransactionEvent,
   ): Promise<void> {
     const replaced = new Set(this.#readAmong(targets).map(fullTableName));
-    this.#reportUncheckedWrites(at, tables);
-    this.#writes.clear();
     for (const [name, table] of new Map(this.#readAmong(tables).map((each) => [fullTableName(each), each]))) {
       this.haveTablesChanged = true;
       this.#renamed.set(name, table);
@@ -399,28 +389,24 @@ export class BinlogChangeReader {
     reading.records.addTruncate(buildMysqlTableMapping(table, columns, {}, settings), this.#originOf(at, 0));
   }
 
-  async #requireUnread(write: LoggedWrite, at: TransactionEvent): Promise<void> {
-    const effect = await this.#writes.effectOf(write);
-    if (effect.type === "none")
-      return this.#reading.warn(
-        "Changes that are logged as statements are skipped, because they affect no captured table.",
-      );
-    const name = fullTableName(effect.table);
-    if (effect.type === "unknown")
-      return this.#reading.status.addDifference(
-        `Statements on ${name} are logged without their rows. If their triggers or functions change a table that is read, those changes are missing. Set binlog_format=ROW in that session, or let the connector see them: GRANT ${effect.privilege} TO ${await this.#reading.database.user()};`,
-      );
-    if (effect.type === "possible") return this.#reportPossibleLoss(`A statement on ${name}`, at);
-    throw wrongFormat(`A change of ${name} is logged as a statement`, "binlog_format=ROW", at);
-  }
-
-  /** After DDL that may have removed triggers or functions. `among`: it has only removed these tables or views. */
-  #reportUncheckedWrites({ event }: TransactionEvent, among?: readonly TableName[]): void {
-    const names = among && this.#stored(among).map(fullTableName);
-    const name = this.#writes.tablesCheckedSince(event.timestampMs).find((each) => names?.includes(each) ?? true);
-    if (name === undefined) return;
-    this.#reading.status.addDifference(
-      `Statements on ${name} are logged without their rows, and DDL has followed before they were checked. If a trigger, view or function that it has removed has changed a table that is read, that change is missing. Their session needs binlog_format=ROW. ${resetOffsetsHint}`,
+  /** A statement on any table can change one that is read, through triggers, functions, views or foreign keys. */
+  async #reportLoggedWrite({ tables, isTemporary }: LoggedWrite, at: TransactionEvent): Promise<void> {
+    const { isRead, database, status, tables: known } = this.#reading;
+    const names = this.#stored(tables);
+    // The names can be those of aliases, columns and temporary tables.
+    const mayExist = async (name: TableName): Promise<boolean> => (await database.access(name)) !== "missing";
+    for (const table of isTemporary ? [] : names.filter(isRead)) {
+      const name = fullTableName(table);
+      if (!known.has(name) && !(await mayExist(table))) continue;
+      for (const other of names)
+        if (!isRead(other) && (await mayExist(other)))
+          return this.#reportPossibleLoss(`A statement that joins ${name}`, at);
+      throw wrongFormat(`A change of ${name} is logged as a statement`, "binlog_format=ROW", at);
+    }
+    const table = names.find((name) => !this.#areStatementsIgnored(name));
+    if (table === undefined) return;
+    status.addDifference(
+      `Statements on ${fullTableName(table)} are logged without their rows. If they cannot change a table that is read, add their table to statement.ignore.list. Otherwise changes may be missing, and their session needs binlog_format=ROW. ${resetOffsetsHint}`,
     );
   }
 
