@@ -3,7 +3,6 @@ import { isNestedType, mapTypeMembers, type Type } from "@samsa/values";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
 import { binaryKeyCollisionWarning } from "../latest/key-encodings.ts";
-import { misorderedRecordsWarning } from "../latest/late-records.ts";
 import { findMissingOrderColumn } from "../latest/required-columns.ts";
 import { isRecordTruncated, lastTruncateRecords } from "../latest/truncations.ts";
 import { outdatedBranchProblems, rollbackProblem } from "../table/replaced-columns.ts";
@@ -12,6 +11,7 @@ import { rollbackWarning } from "../table/rollbacks.ts";
 import { ignoredFeatureWarnings } from "../table/supported-features.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 import { compactionLossWarning } from "./compacted-records.ts";
+import { misorderedRecordsWarning } from "./late-records.ts";
 
 /** A JSON list of the columns with times whose source has nanoseconds. */
 const cutProperty = "samsa.cut.columns";

@@ -7,7 +7,6 @@ import type { ParquetFileWriter } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
 import { disambiguateBinaryKeys } from "../latest/key-encodings.ts";
 import { KeyIndex } from "../latest/key-index.ts";
-import { partitionHistoryProperties, withoutLateRecordsOfDeletedKeys } from "../latest/late-records.ts";
 import { type LatestRecordsPerKey, selectLatestRecordsPerKey } from "../latest/latest-records.ts";
 import { CrossPartitionRecordOrderer } from "../latest/partition-order.ts";
 import { findMissingOrderColumn, lacksKeyColumn } from "../latest/required-columns.ts";
@@ -31,6 +30,7 @@ import type { ValueReader } from "../values/value-reader.ts";
 import { commitWarningProperties } from "./commit-warnings.ts";
 import { compactionLossProperties } from "./compacted-records.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
+import { partitionHistoryProperties, withoutLateRecordsOfDeletedKeys } from "./late-records.ts";
 import { partitionPositionProperties, type TableProgress } from "./positions.ts";
 import type { TopicReader, TopicReadResult } from "./topic-reader.ts";
 

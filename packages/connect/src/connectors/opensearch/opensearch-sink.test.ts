@@ -1,3 +1,4 @@
+/** The OpenSearch sink at version conflicts, against a fake server. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SinkRecord } from "../../connector/index.ts";

@@ -7,13 +7,13 @@
  * partitions or a key in two partitions, or the record may be from before partitions that are older than the table.
  */
 import type { DecodedRecord } from "../columns/decoded-record.ts";
+import { disambiguateBinaryKeys, withoutEncodingPrefix } from "../latest/key-encodings.ts";
+import { isRecordNewerThan } from "../latest/latest-records.ts";
+import { type LatestRowsTable, placeholderFieldNames } from "../latest/unchanged-values.ts";
 import { committedOffsetsOf, keepsOnlyLatestRows, type TableMetadata } from "../table/table-metadata.ts";
-import { type PartitionPosition, partitionPositionsOf, type TableProgress } from "../topics/positions.ts";
-import type { TopicReader, TopicReadOptions } from "../topics/topic-reader.ts";
 import { keyToText } from "../values/json-values.ts";
-import { disambiguateBinaryKeys, withoutEncodingPrefix } from "./key-encodings.ts";
-import { isRecordNewerThan } from "./latest-records.ts";
-import { type LatestRowsTable, placeholderFieldNames } from "./unchanged-values.ts";
+import { type PartitionPosition, partitionPositionsOf, type TableProgress } from "./positions.ts";
+import type { TopicReader, TopicReadOptions } from "./topic-reader.ts";
 
 /** JSON with the latest timestamp of each partition's applied deletions. */
 const deletionsProperty = "samsa.deletions.ms";

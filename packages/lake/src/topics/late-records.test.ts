@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 import { MemoryTable, type SentRecord } from "../testing/memory-table.ts";
-import { tableWarningsOf } from "../topics/commit-warnings.ts";
+import { tableWarningsOf } from "./commit-warnings.ts";
 
 function row(partition: number, timestamp: number, key: string | Buffer, text: string | null = "text"): SentRecord {
   return { partition, timestamp, key, value: text === null ? null : JSON.stringify({ text }) };
