@@ -103,7 +103,22 @@ const cases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
     await shop.stop();
     await shop.request("PUT", "resume");
-    await shop.untilStatus(/^RUNNING Statements on outside.a .*\nStatements on outside.m .*\nWhen that is checked/);
+    await shop.untilStatus(/^RUNNING Statements on outside.a .*\nStatements on outside.m .*\noutside.m is a MERGE/);
+  },
+
+  async "the status names a MERGE table with a part that is read, also a later one"(services) {
+    const part = (name: string): string => `CREATE TABLE ${name} (id int PRIMARY KEY) ENGINE MyISAM;`;
+    const merge = (name: string, parts: string): string =>
+      `CREATE TABLE whole.${name} (id int PRIMARY KEY) ENGINE MERGE UNION (${parts});`;
+    const others = `${part("whole.p")} ${merge("unread", "whole.p")} ${merge("broken", "whole.missing")}`;
+    const tables = `${part("t")} CREATE DATABASE whole; ${others} ${merge("a", "whole.p, parted.t")}`;
+    const shop = await Shop.create(services, "parted", tables);
+    await shop.add(await leastPrivileged(services, shop));
+    await shop.untilStatus(/^RUNNING whole.a is a MERGE table.*\nWhen that/);
+    await shop.sql.query(`${merge("b", "t")} DROP TABLE whole.b`);
+    await shop.untilStatus(/^RUNNING whole.b is a MERGE table/);
+    await shop.sql.query("ALTER TABLE whole.unread UNION = (t)");
+    await shop.untilStatus(/^RUNNING whole.unread is a MERGE table/);
   },
 
   async "statement.ignore.list skips logged statements, unless they name a table that is read or not listed"(services) {
@@ -134,12 +149,12 @@ const cases: Cases = {
   },
 
   async "the connector fails if CREATE TABLE AS VALUES is logged as a statement"(services) {
-    const shop = await Shop.create(services, "listed", keyed("t", 1));
+    const shop = await Shop.create(services, "valued", keyed("t", 1));
     await shop.add();
     await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
     const row = flavor === "mysql" ? "ROW(1)" : "(1)";
     await shop.sql.query(`SET binlog_format = STATEMENT; CREATE TABLE u AS VALUES ${row}`);
-    await shop.untilStatus(/^FAILED .*A change of listed.u is logged as a statement/s);
+    await shop.untilStatus(/^FAILED .*A change of valued.u is logged as a statement/s);
   },
 
   async "the connector fails if CREATE TABLE AS TABLE is logged as a statement"(services) {

@@ -139,6 +139,21 @@ export async function readCascadeTargetTables(
   return cascading;
 }
 
+/** Each MERGE table with its parts. */
+export async function readMergeTables(server: MysqlDatabase): Promise<[TableName, readonly TableName[]][]> {
+  const found = await server.query(
+    "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES WHERE UPPER(ENGINE) = 'MRG_MYISAM' ORDER BY 1, 2",
+  );
+  const tables: [TableName, readonly TableName[]][] = [];
+  for (const row of found) {
+    const table = { database: String(row.TABLE_SCHEMA), table: String(row.TABLE_NAME) };
+    // The server cannot open a table that lacks a part.
+    const creation = parseBinlogStatement(await server.definition(table).catch(() => ""), table.database);
+    tables.push([table, creation.type === "create" ? creation.merged : []]);
+  }
+  return tables;
+}
+
 /** Returns undefined if the user may not see the binlog's filters. */
 export async function unloggedDatabaseProblems(
   server: MysqlDatabase,

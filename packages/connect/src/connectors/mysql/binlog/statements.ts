@@ -11,6 +11,8 @@ export interface TableAlteration {
   /** What it may do to existing rows. */
   readonly effect: "harmless" | "changeValues" | "removeRows";
   readonly hasCascade: boolean;
+  /** The parts of a MERGE table. */
+  readonly merged: readonly TableName[];
   /** In upper case. */
   readonly columns: Readonly<Record<"ADD" | "DROP", readonly string[]>>;
 }
@@ -34,6 +36,7 @@ export type BinlogStatement =
       readonly isEmpty: boolean;
       readonly isReplacement: boolean;
       readonly hasCascade: boolean;
+      readonly merged: readonly TableName[];
     }
   | TableAlteration
   | { readonly type: "truncate"; readonly table: TableName }
@@ -126,18 +129,24 @@ function creation(tokens: Tokens): BinlogStatement {
   const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
   const table = tokens.table();
   let hasCascade = false;
+  const merged: TableName[] = [];
   // With binlog_format=ROW, the server logs the definition without the query, and then the rows.
   while (!tokens.hasEnded) {
     const word = tokens.word();
     hasCascade ||= isCascade(word, tokens);
+    merged.push(...mergedTables(word, tokens));
     if (word === "SELECT" || word === "TABLE" || (word === "VALUES" && (tokens.isNext("(") || tokens.isNext("ROW"))))
       return { type: "write", tables: [table], isTemporary };
   }
-  return isTemporary ? harmless : { type: "create", table, isEmpty, isReplacement, hasCascade };
+  return isTemporary ? harmless : { type: "create", table, isEmpty, isReplacement, hasCascade, merged };
 }
 
 const isCascade = (word: string, tokens: Tokens): boolean =>
   (word === "DELETE" || word === "UPDATE") && (tokens.isNext("CASCADE") || tokens.isNext("SET", "NULL"));
+
+function mergedTables(word: string, tokens: Tokens): TableName[] {
+  return word === "UNION" && (tokens.skip("=", "(") || tokens.skip("(")) ? tokens.tablesUntil(")") : [];
+}
 
 function renaming(tokens: Tokens): BinlogStatement {
   const sources: TableName[] = [];
@@ -159,6 +168,7 @@ function alteration(tokens: Tokens): BinlogStatement {
   const tables = [table];
   let [isRenamed, changesValues, removesRows, hasCascade] = [false, false, false, false];
   let verb = "";
+  const merged: TableName[] = [];
   const columns = { ADD: [] as string[], DROP: [] as string[] };
   while (!tokens.hasEnded) {
     const word = tokens.word();
@@ -170,6 +180,7 @@ function alteration(tokens: Tokens): BinlogStatement {
     // REORGANIZE PARTITION drops the rows that are in none of the new lists.
     removesRows ||= verb === "REORGANIZE" && word === "VALUES" && tokens.isNext("IN");
     hasCascade ||= isCascade(word, tokens);
+    merged.push(...mergedTables(word, tokens));
     if (word === "ADD" || word === "DROP") columns[word].push(...tokens.nextColumns());
     if (partitionVerbs.has(word) && tokens.skip("PARTITION")) movesRows = true;
     else if (word === "IMPORT" || word === "DISCARD") movesRows ||= tokens.skip("TABLESPACE");
@@ -185,7 +196,7 @@ function alteration(tokens: Tokens): BinlogStatement {
   if (movesRows) return { type: "moveRows", tables };
   if (isRenamed) return { type: "dropOrRename", tables, targets: tables.slice(1) };
   const effect = removesRows ? "removeRows" : changesValues ? "changeValues" : "harmless";
-  return { type: "alter", table, effect, hasCascade, columns };
+  return { type: "alter", table, effect, hasCascade, merged, columns };
 }
 
 /** Whether the word of a new column's definition gives existing rows a value. */

@@ -236,6 +236,9 @@ export class BinlogChangeReader {
         `A statement in ${transactionOf(at)} has a name that is not UTF-8. If it has changed the rows of a table that is read, that change is missing, and its session needs SET NAMES utf8mb4. ${resetOffsetsHint}`,
       );
     }
+    if ("merged" in statement && statement.merged.length > 0)
+      for (const table of this.#stored([statement.table]))
+        reading.reportMergeTable(table, this.#stored(statement.merged));
     switch (statement.type) {
       case "harmless":
       case "commit":

@@ -16,6 +16,7 @@ import {
   readCascadeTargetTables,
   readCatalogTables,
   readCharacterSets,
+  readMergeTables,
   unloggedDatabaseProblems,
 } from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
@@ -215,6 +216,7 @@ async function* commit(reading: MysqlSourceRun): SourceBatches {
 async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly CatalogTable[]): Promise<void> {
   const { database, isRead, cascadingTables, status } = reading;
   for (const table of await readCascadeTargetTables(database, isRead)) cascadingTables.add(fullTableName(table));
+  for (const [table, parts] of await readMergeTables(database)) reading.reportMergeTable(table, parts);
   const unlogged = await unloggedDatabaseProblems(database, tables);
   for (const message of unlogged ?? []) status.addDifference(`${message} ${resetOffsetsHint}`);
   if (unlogged === undefined)

@@ -101,6 +101,14 @@ export class MysqlSourceRun {
     this.#keys.set(name, key);
   }
 
+  /** The binlog has a row only for the table that its statement names, which is the MERGE table or one of its parts. */
+  reportMergeTable(table: TableName, parts: readonly TableName[]): void {
+    if (![table, ...parts].some(this.isRead)) return;
+    this.status.addDifference(
+      `${fullTableName(table)} is a MERGE table. Changes through it are missing in the topics of its parts, and the other way round. After such changes, read the table again with samsa connect snapshot.`,
+    );
+  }
+
   batch(): SourceBatch {
     const offset = binlogPositionToSourceOffset(this.position, this.context.clock.nowMs());
     return { records: this.records.take(), partition: { server: this.shapeSettings.prefix }, offset };
