@@ -9,9 +9,9 @@ const partitionsMax = 20_000;
 
 export const partitionListSchema = Type.Array(Type.Object(partition), { maxItems: partitionsMax });
 const offsetListSchema = Type.Array(Type.Object({ ...partition, offset }), { maxItems: partitionsMax });
-/** `current` is the committed offset that the preview has shown; null if there was none. */
+/** `current` is the committed offset that the preview has shown; null if there was none. Without it nothing is compared. */
 export const plannedOffsetsSchema = Type.Array(
-  Type.Object({ ...partition, offset, current: Type.Union([offset, Type.Null()]) }),
+  Type.Object({ ...partition, offset, current: Type.Optional(Type.Union([offset, Type.Null()])) }),
   { maxItems: partitionsMax },
 );
 

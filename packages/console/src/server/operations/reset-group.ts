@@ -21,7 +21,11 @@ export const resetGroup = defineApiOperation({
       );
     const offsets = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
     const now = await groups.planOffsets(group, { offsets });
-    if (now.some(({ error, current }, index) => error === undefined && current !== planned[index]?.current))
+    const hasChanged = now.some(({ error, current }, index) => {
+      const previewed = planned[index]?.current;
+      return error === undefined && previewed !== undefined && current !== previewed;
+    });
+    if (hasChanged)
       throw new KafkaError(
         "BAD_VALUE",
         `The offsets of group ${group} have changed since the preview, so nothing was reset. Check the preview again.`,

@@ -114,7 +114,7 @@ export class MysqlEventDecoder {
     const { table, types, hasColumnNames } = readTableMapHead(body);
     const unknownType = types.find((type) => !decodedTypes.has(type));
     const problem = !hasColumnNames
-      ? "do not name their columns. For future changes, set binlog_row_metadata to FULL with SET PERSIST"
+      ? "do not name their columns. For future changes, run SET PERSIST binlog_row_metadata = 'FULL'"
       : unknownType === undefined
         ? undefined
         : `have a column of the unknown type ${unknownType}`;
