@@ -45,7 +45,7 @@ test("the object store uses the catalog's latest vended credentials, or else the
 test("a remote catalog cannot select a local directory", () => {
   const open = (location: string) => () => openCatalogTableWarehouse(location, () => ({}), { world, isLocal: false });
   assert.throws(open("file:///etc"), /keeps the table in file:\/\/\/etc, which is not supported\. Expected s3:/);
-  assert.throws(open("gs://lake/orders"), /Only s3:/);
+  assert.throws(open("gs://lake/orders"), /Expected s3:/);
 });
 
 test("Iceberg catalog settings are validated at startup", () => {
