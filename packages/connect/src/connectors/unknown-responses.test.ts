@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
-import { type BinlogEvent, BinlogEventDecoder } from "./mysql/binlog/binlog-events.ts";
+import { type BinlogEvent, BinlogEventDecoder, bodyAt, codeAt } from "./mysql/binlog/binlog-events.ts";
 import { CommittedTransactionReader } from "./mysql/binlog/committed-transactions.ts";
 import { parseBinlogStatement } from "./mysql/binlog/statements.ts";
 import { type BinlogPosition, initialBinlogPosition } from "./mysql/position.ts";
@@ -79,6 +79,7 @@ seeded(
       ["ALTER TABLE t CONVERT TO CHARSET utf8mb4", "harmless"],
       ["CREATE OR REPLACE SCHEMA shop", "dropDatabase"],
       ["CREATE OR REPLACE VIEW v AS SELECT 1", "harmless"],
+      ["ALTER TABLE t ENGINE BLACKHOLE", "removeRows"],
       ["SELECT f()", "unknown"],
       ["MERGE INTO t", "unknown"],
     ] as const);
@@ -86,10 +87,8 @@ seeded(
     const statement = parseBinlogStatement(prefix + sql, "shop");
     assert.equal(statement.type === "alter" ? statement.effect : statement.type, type, prefix + sql);
     const code = pick([0, 1, 6, 20, 26, 33, 39, 40, 172, 255]);
-    assert.equal(
-      new BinlogEventDecoder(new Map(), "mariadb").decode(code, {} as never, Buffer.alloc(0)).type,
-      "unknown",
-    );
+    const packet = Buffer.alloc(bodyAt).fill(code, codeAt, codeAt + 1);
+    assert.equal(new BinlogEventDecoder(new Map(), "mariadb").decode(packet, { size: 0 } as never).type, "unknown");
   },
 );
 

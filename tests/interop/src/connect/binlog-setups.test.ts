@@ -121,6 +121,68 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING whole.unread is a MERGE table/);
   },
 
+  async "the status names a MERGE table that the user may not see at its first change, but no table with a trigger"(
+    services,
+  ) {
+    const tables = `CREATE TABLE p (id int PRIMARY KEY) ENGINE MyISAM; ${keyed("t", 1)} CREATE DATABASE veiled;
+      CREATE TABLE veiled.m (id int PRIMARY KEY) ENGINE MERGE UNION (veiling.p) INSERT_METHOD LAST; ${keyed("veiled.a", 1)}
+      CREATE TRIGGER veiled.copy AFTER INSERT ON veiled.a FOR EACH ROW INSERT INTO veiling.t VALUES (NEW.id)`;
+    const shop = await Shop.create(services, "veiling", tables);
+    const settings = await leastPrivileged(services, shop);
+    await shop.sql.query("REVOKE SELECT ON *.* FROM veiling@localhost; GRANT SELECT ON veiling.* TO veiling@localhost");
+    await shop.add(settings);
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.sql.query("INSERT INTO p VALUES (1); INSERT INTO veiled.a VALUES (2); INSERT INTO veiled.m VALUES (2)");
+    await shop.untilStatus(/^RUNNING veiled.m may be a MERGE table.*\nWhen that/);
+    await shop.sql.query("TRUNCATE t; RENAME TABLE veiled.m TO veiled.n; TRUNCATE veiled.n");
+    await shop.untilStatus(/^RUNNING veiled.n may be a MERGE table.*\nveiling.t was truncated/);
+  },
+
+  async "the status names a truncate record that may be for a temporary table"(services) {
+    const shop = await Shop.create(services, "shadowed", keyed("t", 1) + keyed("u", 1));
+    await shop.add({ "skipped.operations": "none" });
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
+    await shop.sql.query("TRUNCATE u; SET binlog_format = STATEMENT; CREATE TEMPORARY TABLE t (id int); TRUNCATE t");
+    await eventuallyEquals(changes, ["r(id)1", "t()"]);
+    await shop.untilStatus(/^RUNNING shadowed.t has a truncate record .*\nWhen that/);
+  },
+
+  async "the status names ALTER TABLE to an engine that drops the rows"(services) {
+    const shop = await Shop.create(services, "emptied", keyed("t", 1) + keyed("u", 1));
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.sql.query("ALTER TABLE u ENGINE = MyISAM, ADD engine int; ALTER TABLE t ENGINE = 'merge'");
+    await shop.untilStatus(/^RUNNING (?!.*emptied.u).*may have removed rows of emptied.t /s);
+  },
+
+  async "the status names a new TIMESTAMP column if the server gives it an implicit default"(services) {
+    const shop = await Shop.create(services, "stamped", keyed("t", 1) + keyed("u", 1));
+    await shop.add();
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
+    await shop.sql.query("ALTER TABLE u ADD at timestamp; INSERT INTO t VALUES (2)");
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+    const explicitDefaults = (value: string) => `SET GLOBAL explicit_defaults_for_timestamp = ${value},
+      SESSION explicit_defaults_for_timestamp = ${value}`;
+    try {
+      await shop.sql.query(`${explicitDefaults("OFF")}; ALTER TABLE t ADD at timestamp`);
+      const [[row]] = await shop.sql.query<RowDataPacket[]>("SELECT at FROM t");
+      assert.notEqual(row?.at, null);
+      await shop.untilStatus(/^RUNNING ALTER TABLE may have changed values or keys of stamped.t .*\nWhen that/);
+    } finally {
+      await shop.sql.query(explicitDefaults("ON"));
+    }
+  },
+
+  async "the connector fails at a logged statement on a table whose name is a modifier"(services) {
+    const shop = await Shop.create(services, "hurried", keyed("quick", 1));
+    await shop.add();
+    await eventuallyEquals(await shop.follow("quick"), ["r(id)1"]);
+    await shop.sql.query("SET binlog_format = STATEMENT; DELETE FROM quick");
+    await shop.untilStatus(/^FAILED .*A change of hurried.quick is logged as a statement/s);
+  },
+
   async "statement.ignore.list skips logged statements, unless they name a table that is read or not listed"(services) {
     const other = `CREATE DATABASE beat; ${keyed("beat.a", 1)} ${keyed("beat.b", 1)}`;
     const shop = await Shop.create(services, "beating", `${keyed("t", 1)} ${other}`);

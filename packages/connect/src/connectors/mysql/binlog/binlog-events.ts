@@ -38,16 +38,25 @@ type Content =
   /** `problem` continues "Rows of TABLE". */
   | { readonly type: "undecodable"; readonly table: TableName; readonly problem: string }
   | { readonly type: "statement"; readonly statement: BinlogStatement }
-  /** `isPartial`: the rows lack columns, because binlog_row_image was not FULL. */
+  /**
+   * `isPartial`: the rows lack columns, because binlog_row_image was not FULL.
+   * `locked`: the tables that the statement may write, which include the parts of a MERGE table.
+   */
   | {
       readonly type: "rows";
       readonly table: BinlogTable;
+      readonly locked: readonly BinlogTable[];
       readonly changes: readonly ChangedRow[];
       readonly isPartial: boolean;
     };
 
 /** `end`: the position behind the event. Newer servers write 0 within a transaction. */
 export type BinlogEvent = Content & { readonly end: number; readonly timestampMs: number };
+
+/** A packet has a status byte, and then the event's header. */
+export const [codeAt, bodyAt] = [5, 20];
+const flagsAt = 18;
+const threadSpecificFlag = 4;
 
 /** The codes are those of MariaDB's `Log_event_type`. */
 const harmlessCodes: ReadonlySet<number> = new Set(
@@ -78,18 +87,31 @@ export class BinlogEventDecoder {
   readonly #flavor: MysqlServerFlavor;
   /** By the ids of the tables. */
   readonly #maps = new Map<number, BinlogTableMap>();
+  /** The tables of the current statement. Their maps precede its rows. */
+  #locked: BinlogTable[] = [];
+  #hasRows = false;
 
   constructor(characterSets: CharacterSets, flavor: MysqlServerFlavor) {
     this.#flavor = flavor;
     this.#characterSets = characterSets;
   }
 
-  /** Must be called before the library decodes the next event. `body`: the event without header and checksum. */
-  decode(code: number, event: LibraryEvent, body: Buffer): BinlogEvent {
-    return { ...this.#contentOf(code, event, body), end: event.nextPosition, timestampMs: event.timestamp };
+  /** Must be called before the library decodes the next event. */
+  decode(packet: Buffer, event: LibraryEvent): BinlogEvent {
+    return { ...this.#contentOf(packet, event), end: event.nextPosition, timestampMs: event.timestamp };
   }
 
-  #contentOf(code: number, event: LibraryEvent, body: Buffer): Content {
+  /** Must be called for a repeated table map that is not decoded. */
+  addLockedTable(tableId: number): void {
+    if (this.#hasRows) this.#locked = [];
+    this.#hasRows = false;
+    const table = this.#maps.get(tableId)?.table;
+    if (table !== undefined && !this.#locked.includes(table)) this.#locked.push(table);
+  }
+
+  #contentOf(packet: Buffer, event: LibraryEvent): Content {
+    const code = packet.readUInt8(codeAt);
+    const body = packet.subarray(bodyAt, bodyAt + event.size);
     switch (code) {
       case rotate:
         return { type: "rotate", file: (event as RotateEvent).binlogName, pos: (event as RotateEvent).position };
@@ -104,10 +126,7 @@ export class BinlogEventDecoder {
         return { type: body[0] === 0 ? "prepare" : "commit" };
       case query:
       case compressedQuery:
-        return {
-          type: "statement",
-          statement: parseBinlogStatement((event as QueryEvent).query, (event as QueryEvent).schema),
-        };
+        return { type: "statement", statement: queryStatement(event as QueryEvent, packet.readUInt16LE(flagsAt)) };
       case executeLoad:
         return { type: "statement", statement: loadStatement(body) };
       case tableMap:
@@ -123,6 +142,7 @@ export class BinlogEventDecoder {
     const known = this.#maps.get(event.tableId);
     if (known?.body.equals(body) === true) known.prepare(event);
     else this.#maps.set(event.tableId, new BinlogTableMap(event, body, this.#characterSets, this.#flavor));
+    this.addLockedTable(event.tableId);
   }
 
   #rowsOf(code: number, event: RowsEvent): Content {
@@ -137,7 +157,8 @@ export class BinlogEventDecoder {
     });
     const { columns_present_bitmap: first, columns_present_bitmap2: second = first, numberOfColumns } = event;
     const isPartial = !hasAllBits(first, numberOfColumns) || !hasAllBits(second, numberOfColumns);
-    return { type: "rows", table: map.table, changes, isPartial };
+    this.#hasRows = true;
+    return { type: "rows", table: map.table, locked: this.#locked, changes, isPartial };
   }
 }
 
@@ -149,6 +170,11 @@ function hasAllBits(bitmap: Buffer, count: number): boolean {
 function beginOf({ gtid, standalone, xidFormatId, xidGtrid, xidBqual }: MariadbGtidEvent): Content {
   const id = xidGtrid && `${xidGtrid.toString("hex")},${xidBqual?.toString("hex")},${xidFormatId}`;
   return { type: "begin", gtid, isStandalone: standalone, xid: id };
+}
+
+function queryStatement(event: QueryEvent, flags: number): BinlogStatement {
+  const statement = parseBinlogStatement(event.query, event.schema);
+  return statement.type === "truncate" ? { ...statement, mayBeTemporary: (flags & threadSpecificFlag) > 0 } : statement;
 }
 
 const loadHeaderBytes = 26;

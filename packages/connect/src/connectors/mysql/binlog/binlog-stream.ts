@@ -7,9 +7,9 @@ import { mysqlConnectionOptions, sessionTimeoutVariablesSql } from "../database.
 import { emptyGtidSet } from "../gtids.ts";
 import { type BinlogPosition, resetOffsetsHint } from "../position.ts";
 import type { MysqlAddress, MysqlServerFlavor } from "../settings.ts";
-import { type BinlogEvent, BinlogEventDecoder } from "./binlog-events.ts";
+import { type BinlogEvent, BinlogEventDecoder, bodyAt, codeAt } from "./binlog-events.ts";
 import type { CharacterSets } from "./character-sets.ts";
-import { bodyAt, codeAt, MysqlEventDecoder, transactionPayloadEventType } from "./mysql-events.ts";
+import { MysqlEventDecoder, transactionPayloadEventType } from "./mysql-events.ts";
 import { unpackTransactionPayload } from "./transaction-payload.ts";
 
 export interface SizedBinlogEvent {
@@ -196,9 +196,9 @@ export class BinlogStream implements BinlogEventStream {
     const code = this.#packet.readUInt8(codeAt);
     if (this.#mysql !== undefined && code !== transactionPayloadEventType)
       return this.#mysql.decode(this.#packet, decoded);
-    const body = this.#packet.subarray(bodyAt, bodyAt + decoded.size);
     const command = this.#connection?._command;
-    if (this.#mysql === undefined || command === undefined) return [this.#decoder.decode(code, decoded, body)];
+    if (this.#mysql === undefined || command === undefined) return [this.#decoder.decode(this.#packet, decoded)];
+    const body = this.#packet.subarray(bodyAt, bodyAt + decoded.size);
     this.#payload = { packets: unpackTransactionPayload(body, decoded.nextPosition, this.#checksumBytes), command };
     return [];
   }

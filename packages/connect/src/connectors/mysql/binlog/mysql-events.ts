@@ -5,13 +5,11 @@
  * become one `begin`. That also numbers the events of a transaction as Debezium's offsets do.
  */
 import type { GtidEvent, BinlogEvent as LibraryEvent, QueryEvent } from "@vlasky/zongji";
-import { type BinlogEvent, BinlogEventDecoder, isRowsEventType } from "./binlog-events.ts";
+import { type BinlogEvent, BinlogEventDecoder, bodyAt, codeAt, isRowsEventType } from "./binlog-events.ts";
 import type { CharacterSets } from "./character-sets.ts";
 import type { TableName } from "./statements.ts";
 import { blobType, readTableMapHead, vectorType } from "./table-map.ts";
 
-/** A packet has a status byte, and then the event's header. */
-export const [codeAt, bodyAt] = [5, 20];
 export const transactionPayloadEventType = 40;
 const [query, format, tableMap, ignorable, anonymousGtid, partialUpdate] = [2, 15, 19, 28, 34, 39];
 const gtidCodes: ReadonlySet<number> = new Set([33, anonymousGtid, 42]);
@@ -97,7 +95,7 @@ export class MysqlEventDecoder {
     const isMasked = mapped !== undefined && problem !== undefined;
     if (isMasked && code !== tableMap) return { type: "undecodable", table: mapped.table, problem, end, timestampMs };
     if (isMasked || harmlessCodes.has(code)) return { type: "harmless", end, timestampMs };
-    return this.#decoder.decode(code, decoded, packet.subarray(bodyAt, bodyAt + decoded.size));
+    return this.#decoder.decode(packet, decoded);
   }
 
   #tableOf(packet: Buffer): MappedTable | undefined {
@@ -108,6 +106,7 @@ export class MysqlEventDecoder {
     const body = packet.subarray(bodyAt, packet.length - this.#checksumBytes);
     // Each statement repeats the map of its table, and decoding that costs more than decoding its rows.
     if (this.#tableOf(packet)?.body.equals(body) === true) {
+      this.#decoder.addLockedTable(packet.readUIntLE(bodyAt, tableIdBytes));
       packet[codeAt] = ignorable;
       return packet;
     }

@@ -11,6 +11,8 @@ export interface TableAlteration {
   /** What it may do to existing rows. */
   readonly effect: "harmless" | "changeValues" | "removeRows";
   readonly hasCascade: boolean;
+  /** With explicit_defaults_for_timestamp=OFF, existing rows get a value in such a column. */
+  readonly addsTimestamp: boolean;
   /** The parts of a MERGE table. */
   readonly merged: readonly TableName[];
   /** In upper case. */
@@ -39,7 +41,8 @@ export type BinlogStatement =
       readonly merged: readonly TableName[];
     }
   | TableAlteration
-  | { readonly type: "truncate"; readonly table: TableName }
+  /** `mayBeTemporary`: the statement, or the procedure that has run it, has used a temporary table. */
+  | { readonly type: "truncate"; readonly table: TableName; readonly mayBeTemporary?: boolean }
   | { readonly type: "dropDatabase"; readonly database: string }
   | LoggedWrite
   /** ALTER TABLE that adds or removes rows. */
@@ -55,7 +58,9 @@ const harmlessVerbs = words("BEGIN RELEASE REVOKE FLUSH OPTIMIZE REPAIR INSTALL 
 const harmlessObjects = words(
   "DATABASE SCHEMA INDEX UNIQUE FULLTEXT SPATIAL VECTOR VIEW ALGORITHM SQL DEFINER TRIGGER PROCEDURE FUNCTION AGGREGATE PACKAGE EVENT USER ROLE SERVER SEQUENCE TEMPORARY INSTANCE TABLESPACE UNDO LOGFILE LIBRARY JSON",
 );
-const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED QUICK IGNORE INTO FROM");
+const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED IGNORE INTO");
+/** A table loses its rows when it gets one of these engines. */
+const enginesWithoutRows = words("BLACKHOLE MERGE MRG_MYISAM FEDERATED SPIDER CONNECT");
 const partitionVerbs = words("DROP TRUNCATE EXCHANGE CONVERT");
 const alterVerbs = words("ADD ALTER DROP REORGANIZE");
 /** What ALTER TABLE adds and drops besides columns. */
@@ -166,7 +171,7 @@ function alteration(tokens: Tokens): BinlogStatement {
   if (!tokens.skipTable()) return otherObject(tokens);
   const table = tokens.table();
   const tables = [table];
-  let [isRenamed, changesValues, removesRows, hasCascade] = [false, false, false, false];
+  let [isRenamed, changesValues, removesRows, hasCascade, addsTimestamp] = [false, false, false, false, false];
   let verb = "";
   const merged: TableName[] = [];
   const columns = { ADD: [] as string[], DROP: [] as string[] };
@@ -176,9 +181,11 @@ function alteration(tokens: Tokens): BinlogStatement {
     changesValues ||= word === "MODIFY" || word === "CHANGE" || word === "PRIMARY";
     changesValues ||= word === "RENAME" && tokens.isNext("COLUMN");
     changesValues ||= verb === "ADD" && fillsColumn(word, tokens);
+    addsTimestamp ||= verb === "ADD" && word === "TIMESTAMP" && !tokens.isNext("NULL");
     changesValues ||= word === "CONVERT" && losesCharacters(tokens);
     // REORGANIZE PARTITION drops the rows that are in none of the new lists.
     removesRows ||= verb === "REORGANIZE" && word === "VALUES" && tokens.isNext("IN");
+    removesRows ||= word === "ENGINE" && enginesWithoutRows.has(tokens.nextOptionValue());
     hasCascade ||= isCascade(word, tokens);
     merged.push(...mergedTables(word, tokens));
     if (word === "ADD" || word === "DROP") columns[word].push(...tokens.nextColumns());
@@ -196,7 +203,7 @@ function alteration(tokens: Tokens): BinlogStatement {
   if (movesRows) return { type: "moveRows", tables };
   if (isRenamed) return { type: "dropOrRename", tables, targets: tables.slice(1) };
   const effect = removesRows ? "removeRows" : changesValues ? "changeValues" : "harmless";
-  return { type: "alter", table, effect, hasCascade, merged, columns };
+  return { type: "alter", table, effect, hasCascade, addsTimestamp, merged, columns };
 }
 
 /** Whether the word of a new column's definition gives existing rows a value. */
@@ -220,6 +227,9 @@ function writing(verb: string, tokens: Tokens): BinlogStatement {
     case "UPDATE":
       return { type: "write", tables: tokens.tablesUntil("SET") };
     case "DELETE":
+      // QUICK is not reserved, so elsewhere it is a name.
+      tokens.skip("QUICK");
+      tokens.skipAll(modifiers);
       return { type: "write", tables: tokens.tablesUntil("WHERE") };
     case "LOAD":
       return tokens.skipPast("TABLE") ? { type: "write", tables: [tokens.table()] } : unknown;
@@ -307,6 +317,11 @@ class Tokens {
       return { database: this.#database, table: first };
     this.#take();
     return { database: first, table: this.text() };
+  }
+
+  /** The value of a table option, in upper case. */
+  nextOptionValue(): string {
+    return this.#peek(this.isNext("=") ? 1 : 0)?.text.toUpperCase() ?? "";
   }
 
   /** The columns that ADD or DROP names, in upper case. ADD can have a list in parentheses. */

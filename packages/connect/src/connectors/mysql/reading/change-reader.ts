@@ -19,7 +19,7 @@ import {
   type TableName,
 } from "../binlog/statements.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
-import { areCascadesInBinlog, fullTableName, readCatalogColumns } from "../catalog.ts";
+import { areCascadesInBinlog, fullTableName, readCatalogColumns, readCatalogTables } from "../catalog.ts";
 import { hasGtidsMissingFrom } from "../gtids.ts";
 import { type BinlogPosition, isAtOrAfterPosition, isSameBinlogPosition, resetOffsetsHint } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
@@ -175,10 +175,10 @@ export class BinlogChangeReader {
           `Rows of ${fullTableName(event.table)} in ${transactionOf(each)} ${event.problem}. ${resetOffsetsHint}`,
         );
       if (event.type !== "rows") continue;
-      const { table, changes, isPartial } = event;
+      const { table, locked, changes, isPartial } = event;
       const skipped = each.number < firstEvent ? changes.length : Math.min(toSkip, changes.length);
       if (each.number >= firstEvent) toSkip -= skipped;
-      const shape = each.isUndone || skipped === changes.length ? null : yield* this.#shapeOf(table);
+      const shape = each.isUndone || skipped === changes.length ? null : yield* this.#shapeOf(table, locked);
       if (shape !== null && !this.#isInSnapshot(shape)) {
         if (isPartial) throw wrongFormat(`Rows of ${fullTableName(table)} lack columns`, "binlog_row_image=FULL", each);
         for (const [row, { before, after }] of changes.entries()) {
@@ -201,9 +201,10 @@ export class BinlogChangeReader {
     return shape.keySchema === undefined && this.#reading.position.unfinished.includes(fullTableName(shape));
   }
 
-  async *#shapeOf(table: BinlogTable): SourceBatches<MysqlTableMapping | null> {
+  async *#shapeOf(table: BinlogTable, locked: readonly BinlogTable[]): SourceBatches<MysqlTableMapping | null> {
     const known = this.#shapes.get(table);
     if (known !== undefined) return known;
+    await this.#reportHiddenMergeTable(table, locked);
     const shape = this.#reading.isRead(table) ? await buildBinlogTableMapping(this.#reading, table) : null;
     this.#shapes.set(table, shape);
     if (shape === null) return null;
@@ -212,6 +213,25 @@ export class BinlogChangeReader {
     if (!this.#isInSnapshot(shape)) this.#reading.noteKey(shape);
     yield* this.#reading.storeTables();
     return shape;
+  }
+
+  /** The catalog lacks a table that the user may not see. A trigger can lock the same tables as a MERGE table. */
+  async #reportHiddenMergeTable(table: BinlogTable, locked: readonly BinlogTable[]): Promise<void> {
+    const { database, isRead } = this.#reading;
+    for (const part of locked) {
+      if (part === table || !isRead(part) || part.columns?.length !== table.columns?.length) continue;
+      if ((await readCatalogTables(database, part))[0]?.isTransactional !== false) continue;
+      if ((await database.definition(table).catch(() => "")) === "")
+        this.#reading.reportMergeTable(table, [part], "may be");
+    }
+  }
+
+  /** TRUNCATE of a MERGE table empties its parts, which the binlog does not name. */
+  async #reportHiddenTruncation(name: TableName): Promise<void> {
+    const { database } = this.#reading;
+    if ((await database.access(name).catch(() => "denied")) !== "denied") return;
+    const parts = (await readCatalogTables(database)).filter(({ isTransactional }) => !isTransactional);
+    this.#reading.reportMergeTable(name, parts, "may be");
   }
 
   #originOf({ event, gtid, writer, file, pos }: TransactionEvent, row: number): ChangeOrigin {
@@ -254,8 +274,14 @@ export class BinlogChangeReader {
         }
         return yield* reading.storeTables();
       case "truncate":
-        for (const table of this.#readAmong([statement.table])) await this.#truncate(table, at);
-        return;
+        for (const table of this.#readAmong([statement.table])) {
+          await this.#truncate(table, at);
+          if (statement.mayBeTemporary && !this.#skipsTruncations)
+            reading.status.addDifference(
+              `${fullTableName(table)} has a truncate record from a session with temporary tables. If one of them had that name, sinks have lost the table's rows: read it again with samsa connect snapshot.`,
+            );
+        }
+        return this.#reportHiddenTruncation(statement.table);
       case "write":
         return this.#reportLoggedWrite(statement, at);
       case "moveRows":
@@ -297,8 +323,8 @@ export class BinlogChangeReader {
     return this.#stored(tables).filter((table) => this.#reading.isRead(table));
   }
 
-  async #alter(table: TableName, { effect, hasCascade, columns }: TableAlteration): Promise<void> {
-    const { status, droppedColumns } = this.#reading;
+  async #alter(table: TableName, { effect, hasCascade, addsTimestamp, columns }: TableAlteration): Promise<void> {
+    const { database, status, droppedColumns } = this.#reading;
     const name = fullTableName(table);
     if (hasCascade) await this.#addCascade(table);
     if (!this.#hasRows(name)) return;
@@ -311,7 +337,8 @@ export class BinlogChangeReader {
       status.addDifference(
         `ALTER TABLE may have removed rows of ${name} without row change events. ${resetOffsetsHint}`,
       );
-    if (effect === "changeValues" || readded.length > 0)
+    const fillsTimestamp = addsTimestamp && (await database.variable("explicit_defaults_for_timestamp")) === "OFF";
+    if (effect === "changeValues" || fillsTimestamp || readded.length > 0)
       status.addDifference(
         `ALTER TABLE may have changed values or keys of ${name} without a change each. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice. ${resetOffsetsHint}`,
       );

@@ -102,10 +102,10 @@ export class MysqlSourceRun {
   }
 
   /** The binlog has a row only for the table that its statement names, which is the MERGE table or one of its parts. */
-  reportMergeTable(table: TableName, parts: readonly TableName[]): void {
+  reportMergeTable(table: TableName, parts: readonly TableName[], verb: "is" | "may be" = "is"): void {
     if (![table, ...parts].some(this.isRead)) return;
     this.status.addDifference(
-      `${fullTableName(table)} is a MERGE table. Changes through it are missing in the topics of its parts, and the other way round. After such changes, read the table again with samsa connect snapshot.`,
+      `${fullTableName(table)} ${verb} a MERGE table. Changes through it are missing in the topics of its parts, and the other way round. After such changes, read the table again with samsa connect snapshot.`,
     );
   }
 
