@@ -37,6 +37,7 @@ test("BSON values that the MongoDB driver cannot write are converted to JSON, an
   assert.throws(() => bytesOf(jsonOf(documentWith(6, ""))), /deprecated type \$undefined/);
   assert.throws(() => bytesOf(jsonOf(documentWith(9, "ffffffffffffff7f"))), /beyond the year/);
   assert.throws(() => bytesOf('{"a": 1,"a": 2}'), /field a twice/);
+  assert.throws(() => bytesOf('{"a": "\ud83d"}'), /half of a surrogate pair/);
   assert.throws(() => jsonOf(documentWith(2, "02000000ff00")), /not valid UTF-8/);
 });
 

@@ -1,5 +1,6 @@
 /** Reads Extended JSON into the driver's values. Documents become Maps, which keep the order of all fields. */
 import { JsonScanner } from "@samsa/values";
+import { valueToTextBytes } from "../../../converters/value-text.ts";
 import type { MongoDriver } from "../connection.ts";
 import { extendedJsonKeyPattern } from "./bson-to-json.ts";
 
@@ -11,7 +12,7 @@ const dateMsMax = 8.64e15;
 
 /** Throws if the text is invalid, or has a value that the driver cannot write. */
 export function parseExtendedJson(driver: MongoDriver, text: string): unknown {
-  const scanner = new JsonScanner().reset(Buffer.from(text));
+  const scanner = new JsonScanner().reset(valueToTextBytes(undefined, text));
   const value = readValue(driver, scanner, 0);
   scanner.finish();
   return value;
