@@ -4,7 +4,7 @@ import { type TestContext, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { makeCertificate } from "../../../../packages/samsa/src/security/make-certificate.ts";
 import { CopiedDatabase, eventually, type Services } from "./copied-database.ts";
-import { PostgresServer } from "./postgres-server.ts";
+import { PostgresServer, replicationSlotsMax } from "./postgres-server.ts";
 import { openConnectFixture } from "./workers.ts";
 
 type Create = (ddl: string) => Promise<CopiedDatabase>;
@@ -467,6 +467,7 @@ test("the PostgreSQL source captures changes or reports the problem with unusual
   concurrency: true,
   timeout: 300_000,
 }, async (context) => {
+  assert(cases.size <= replicationSlotsMax, "the server needs a replication slot for each case");
   const [server, place] = await Promise.all([PostgresServer.start(), openConnectFixture(context)]);
   context.after(() => server.close());
   const kafka = new Kafka({ brokers: place.bootstrap });

@@ -11,12 +11,14 @@ import { freePorts } from "../targets.ts";
 
 /** Debian's nobody: PostgreSQL refuses to run as root. */
 const nobody = 65_534;
+/** Cases that share a server run at once, and each needs a slot. */
+export const replicationSlotsMax = 32;
 const settings = {
   wal_level: "logical",
   listen_addresses: "127.0.0.1",
-  max_connections: "100",
-  max_replication_slots: "24",
-  max_wal_senders: "24",
+  max_connections: String(4 * replicationSlotsMax),
+  max_replication_slots: String(replicationSlotsMax),
+  max_wal_senders: String(replicationSlotsMax),
   // A killed server keeps what the page cache has.
   fsync: "off",
   wal_keep_size: "64MB",
