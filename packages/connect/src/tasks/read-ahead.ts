@@ -13,8 +13,8 @@ export async function readRecordsAhead(
   offsets: readonly number[],
   convert: (consumed: ConsumedRecord<Buffer | null, Buffer | null>) => Promise<SinkRecord | undefined>,
 ): Promise<SinkRecord[]> {
-  const wanted = new Set(offsets.filter((each) => each > offset).sort((a, b) => a - b));
-  const [first] = wanted;
+  const requested = new Set(offsets.filter((each) => each > offset).sort((a, b) => a - b));
+  const [first] = requested;
   const records: SinkRecord[] = [];
   if (first !== undefined) {
     const consumer = kafka.consumer({
@@ -26,12 +26,12 @@ export async function readRecordsAhead(
     });
     try {
       for await (const batch of consumer.batches()) {
-        for (const consumed of batch.filter((each) => wanted.has(each.offset))) {
+        for (const consumed of batch.filter((each) => requested.has(each.offset))) {
           const record = await convert(consumed);
           if (record !== undefined) records.push(record);
         }
         const last = batch.at(-1)?.offset ?? -1;
-        const next = [...wanted].find((each) => each > last);
+        const next = [...requested].find((each) => each > last);
         if (signal.aborted || next === undefined) break;
         if (next > last + batch.length) await consumer.seek({ topic, partition, offset: next });
       }

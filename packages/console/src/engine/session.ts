@@ -43,9 +43,9 @@ export class SimulationSession {
   }
 
   async #begin({ chapter, seed, actions, untilMs }: SimulationRequest & { call: "begin" }): Promise<SimulationFrame[]> {
-    const wanted = tutorialChapters[chapter];
-    if (wanted === undefined) throw new Error(`There is no chapter ${chapter}.`);
-    const run = await ChapterSimulation.begin(wanted, seed);
+    const requested = tutorialChapters[chapter];
+    if (requested === undefined) throw new Error(`There is no chapter ${chapter}.`);
+    const run = await ChapterSimulation.begin(requested, seed);
     this.#run = run;
     const frames = await run.advance(run.nowMs);
     for (const { name, argument, atMs } of actions) frames.push(...(await run.act(name, argument, atMs)));

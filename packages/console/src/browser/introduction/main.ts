@@ -12,9 +12,9 @@ customElements.define("samsa-own-cluster", OwnClusterDemoElement);
 customElements.define("samsa-own-disk", DiskBenchmarkElement);
 
 function openChapter(): void {
-  const wanted = chapterIdFromHash(location.hash);
+  const requested = chapterIdFromHash(location.hash);
   const chapters = [...document.querySelectorAll<HTMLElement>("main > section")];
-  const opened = chapters.find(({ id }) => id === wanted) ?? chapters[0];
+  const opened = chapters.find(({ id }) => id === requested) ?? chapters[0];
   for (const chapter of chapters) {
     chapter.hidden = chapter !== opened;
     const figure = chapter.querySelector("samsa-figure");

@@ -60,8 +60,8 @@ export async function countRecordsBetween(
 
 function countIn({ bytes, aborted }: FetchResult, from: number, to: number): number {
   let records = 0;
-  for (const place of iterateCompleteBatches(bytes, aborted))
-    if (place.isReadable) records += countOf(bytes, place, from, to);
+  for (const bounds of iterateCompleteBatches(bytes, aborted))
+    if (bounds.isReadable) records += countOf(bytes, bounds, from, to);
   return records;
 }
 

@@ -58,11 +58,11 @@ export async function findMatchesInBatches(
     if (query.matches?.(partition, readable) !== false) found(record);
   };
   try {
-    for (const place of iterateCompleteBatches(bytes, aborted)) {
+    for (const bounds of iterateCompleteBatches(bytes, aborted)) {
       if (turns.isOver) await turns.next();
-      if (place.lastOffset < from) continue;
-      if (place.isMessage) findInMessage(bytes, place, query, take);
-      else if (place.isReadable) await findInBatch(bytes, place, query, turns, take);
+      if (bounds.lastOffset < from) continue;
+      if (bounds.isMessage) findInMessage(bytes, bounds, query, take);
+      else if (bounds.isReadable) await findInBatch(bytes, bounds, query, turns, take);
     }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
@@ -85,7 +85,7 @@ async function findInBatch(
   for (const { pattern } of query.texts) hasTexts &&= await isSomewhereIn(bytes, pattern, turns);
   if (!hasTexts && !hasSchemas) return;
   const isAppendTime = recordBatch.timestampType(batches, at) === timestampType.LOG_APPEND_TIME;
-  const place = { at: 0, index: 0 };
+  const cursor = { at: 0, index: 0 };
   const candidates: Candidate[] = [];
   const visit = (view: RecordView): void => {
     const namesSchema = hasSchemas && mayNameSchema(view);
@@ -93,7 +93,7 @@ async function findInBatch(
       candidates.push({ record: recordOf(view, isAppendTime), namesSchema });
   };
   for (let isOver = false; !isOver; ) {
-    isOver = visitRecords(batches, at, bytes, bytes.length, place, recordsAtOnce, visit);
+    isOver = visitRecords(batches, at, bytes, bytes.length, cursor, recordsAtOnce, visit);
     await takeMatches(candidates.splice(0), query, found);
     if (!isOver && turns.isOver) await turns.next();
   }

@@ -8,7 +8,6 @@ import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
-import { singleClickButtonProps } from "../../parts/activate-once.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
@@ -17,6 +16,7 @@ import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
+import { singleClickButtonProps } from "../../parts/single-click-button.ts";
 import { formatRecordCount, type GroupProgress, groupCommandName, groupPagePath } from "./format-group.tsx";
 import "./groups.css";
 import {
