@@ -55,6 +55,7 @@ export { listOffsetsForTimestamp, listOffsetsTimestamps } from "./offsets/list-o
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";
 export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.ts";
+export { partitionerNames, resolvePartitioner } from "./producer/partitioners/partitioner.ts";
 export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";

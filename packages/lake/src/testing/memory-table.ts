@@ -75,8 +75,8 @@ export class MemoryTable {
               return found === undefined ? [] : [[partition, found.offset]];
             }),
           ),
-        offsetLimits: async (limit) =>
-          new Map(Array.from(this.#partitions, (all = [], index) => [index, limit === "latest" ? all.length : 0])),
+        startOffsets: async () => new Map(),
+        maxTimestamps: async () => new Map(),
         partitions: async () => [],
         deleteRetentionMs: async () => 0,
       },

@@ -1,6 +1,7 @@
 /** A record can become readable after newer ones of other partitions, for example behind an open transaction. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { type partitionerNames, resolvePartitioner } from "@samsa/client/internals";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 import { MemoryTable, type SentRecord } from "../testing/memory-table.ts";
 import { tableWarningsOf } from "./commit-warnings.ts";
@@ -36,26 +37,32 @@ test("the deletion of a binary key does not apply to a late record with the text
   assert.deepEqual(await keysOf(table), ["user"]);
 });
 
-for (const hasAddedPartition of [true, false])
-  test(`a record that is too late for a search of its deletion is ${hasAddedPartition ? "reported after partitions were added" : "not reported if no partition was added"}`, async () => {
+/** Returns a key that the partitioner puts into this one of two partitions. */
+function keyIn(partition: number, name: (typeof partitionerNames)[number], start: string | Buffer): Buffer {
+  for (let key = Buffer.from(start); ; key = Buffer.concat([key, Buffer.from([48 + key.length])]))
+    if (resolvePartitioner(name)?.({ topic: "", key, value: null, partitionCount: 2 }) === partition) return key;
+}
+
+for (const name of ["murmur2_random", "consistent_random"] as const)
+  test(`a record that is too late for a search is reported only if the partitioner ${name} does not explain its partition`, async () => {
     const table = new MemoryTable({ isLatest: true, recordsMax: 2 });
-    await table.send(row(0, 1, "a"), row(hasAddedPartition ? 0 : 1, 1, "b"));
-    await table.send(row(1, 3, "b"), row(1, 4, "b"), row(1, 5, "c", null));
-    assert.equal(await warningsOf(table), "");
-    await table.send(row(0, 2, "d"));
-    assert.deepEqual(await keysOf(table), ["a", "d", "b"]);
-    assert.match(await warningsOf(table), hasAddedPartition ? /deleted keys.*samsa tables rebuild/ : /^$/);
+    const starts = Array.from({ length: 40 }, (_, index) =>
+      index % 2 === 0 ? `k${index}-` : Buffer.from([255, index]),
+    );
+    await table.send(...starts.map((start) => row(1, 5, keyIn(1, name, start), null)));
+    await table.send(...starts.map((start) => row(0, 2, keyIn(0, name, start))));
+    assert.deepEqual([(await keysOf(table)).length, await warningsOf(table)], [40, ""]);
+    await table.send(row(0, 2, keyIn(1, name, "k38-")));
+    assert.match(await warningsOf(table), /deleted keys.*samsa tables rebuild/);
   });
 
-for (const isOneCommit of [true, false])
-  test(`a record that is too late for a search is reported if a key was in two partitions in ${isOneCommit ? "one commit" : "two commits"}`, async () => {
-    const table = new MemoryTable({ isLatest: true, recordsMax: 2 });
-    await table.send(row(0, 1, "a"), row(1, 2, isOneCommit ? "a" : "b"));
-    await table.send(row(1, 3, isOneCommit ? "b" : "a"), row(1, 4, "b"), row(1, 5, "c", null));
-    assert.equal(await warningsOf(table), "");
-    await table.send(row(0, 2, "c"));
-    assert.match(await warningsOf(table), /deleted keys/);
-  });
+test("a record that is too late for a search is reported if a deletion was not in its partitioner's partition", async () => {
+  const table = new MemoryTable({ isLatest: true, recordsMax: 2 });
+  const key = keyIn(0, "murmur2_random", "a");
+  await table.send(row(1, 3, "b"), row(1, 4, "b"), row(1, 5, key, null));
+  await table.send(row(0, 2, key));
+  assert.match(await warningsOf(table), /deleted keys/);
+});
 
 test("a late record is not reported if an incomplete search finds its deletion", async () => {
   const table = new MemoryTable({ isLatest: true, recordsMax: 2 });

@@ -27,10 +27,11 @@ import { RecordDecoder } from "../values/record-decoder.ts";
 import { registryUseProperties, valueReaderForTable } from "../values/registry-use.ts";
 import { JsonToParquetScanner } from "../values/row-scanner.ts";
 import type { ValueReader } from "../values/value-reader.ts";
+import { earlierReleaseDeletionProperties } from "./applied-deletions.ts";
 import { commitWarningProperties } from "./commit-warnings.ts";
 import { compactionLossProperties } from "./compacted-records.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
-import { partitionHistoryProperties, withoutLateRecordsOfDeletedKeys } from "./late-records.ts";
+import { withoutLateRecordsOfDeletedKeys } from "./late-records.ts";
 import { partitionPositionProperties, type TableProgress } from "./positions.ts";
 import type { TopicReader, TopicReadResult } from "./topic-reader.ts";
 
@@ -41,7 +42,10 @@ export interface RecordAppenderOptions {
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
   readonly versions: TableMetadataStore;
-  readonly reader: Pick<TopicReader, "read" | "offsetsAt" | "offsetLimits" | "partitions" | "deleteRetentionMs">;
+  readonly reader: Pick<
+    TopicReader,
+    "read" | "offsetsAt" | "startOffsets" | "maxTimestamps" | "partitions" | "deleteRetentionMs"
+  >;
   readonly values: ValueReader;
   readonly keysMax: () => number;
   readonly clock: Clock;
@@ -93,7 +97,7 @@ export class RecordAppender {
     const problem = unsupportedFeatureProblem(metadata) ?? rollbackProblem(metadata);
     if (problem !== undefined) throw new LakeError("refused", problem);
     const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
-    const history = await partitionHistoryProperties(metadata, { reader, progress, nowMs: clock.nowMs() });
+    const history = await earlierReleaseDeletionProperties(metadata, reader);
     const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
     const { records: all, offsets, gapEnds, scanned, properties } = await this.#read(withHistory, progress, listed);
     const positions = new Map(progress.moved);
@@ -139,7 +143,7 @@ export class RecordAppender {
 
   async #read(metadata: TableMetadata, progress: TableProgress, listed: FieldTypes): Promise<NextRecords> {
     const { behind, ends } = progress;
-    const { name, topic, versions, reader, clock } = this.#options;
+    const { name, topic, versions, reader } = this.#options;
     const values = valueReaderForTable(name, metadata, this.#options.values);
     const [mapping, isLatest] = [typeMappingVersionOf(metadata), keepsOnlyLatestRows(metadata)];
     const decoder = new RecordDecoder({ topic, values, mapping, isLatest, listed });
@@ -158,8 +162,7 @@ export class RecordAppender {
       if (read === undefined) continue;
       const table = { warehouse: versions.warehouse, metadata, index: this.#keys };
       const keyed = disambiguateBinaryKeys(metadata, read.records);
-      const access = { reader, decoder, progress, nowMs: clock.nowMs() };
-      const current = await withoutLateRecordsOfDeletedKeys(table, keyed.records, access);
+      const current = await withoutLateRecordsOfDeletedKeys(table, keyed.records, { reader, decoder, progress });
       const records = await fillUnchangedValues(table, current.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
         this.#rowsMax *= 2;

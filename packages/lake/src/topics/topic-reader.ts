@@ -82,21 +82,29 @@ export class TopicReader {
   /** The first offset with at least this timestamp, in each partition that has one. Rejects like `ranges`. */
   offsetsAt(timestampMs: number): Promise<ReadonlyMap<number, number>> {
     // Negative timestamps have special meanings.
-    return this.#listOffsets(Math.max(0, timestampMs));
+    return this.#listOffsets(Math.max(0, timestampMs), "offset");
   }
 
-  /** The log start offset or the high watermark of each partition. Rejects like `ranges`. */
-  offsetLimits(limit: "earliest" | "latest"): Promise<ReadonlyMap<number, number>> {
-    return this.#listOffsets(limit);
+  /** The log start offset of each partition. Rejects like `ranges`. */
+  startOffsets(): Promise<ReadonlyMap<number, number>> {
+    return this.#listOffsets("earliest", "offset");
   }
 
-  async #listOffsets(at: number | "earliest" | "latest"): Promise<ReadonlyMap<number, number>> {
-    const offsets = new Map<number, number>();
+  /** The latest timestamp of each partition that has one. Rejects like `ranges`. */
+  maxTimestamps(): Promise<ReadonlyMap<number, number>> {
+    return this.#listOffsets("max-timestamp", "timestamp");
+  }
+
+  async #listOffsets(
+    at: number | "earliest" | "max-timestamp",
+    field: "offset" | "timestamp",
+  ): Promise<ReadonlyMap<number, number>> {
+    const values = new Map<number, number>();
     for (const found of await this.#kafka.admin().records.offsets(await this.partitions(), at)) {
       if (found.error !== undefined) throw found.error;
-      if (found.offset >= 0) offsets.set(found.partition, found.offset);
+      if (found.offset >= 0) values.set(found.partition, found[field]);
     }
-    return offsets;
+    return values;
   }
 
   /** How long compaction keeps tombstones. Rejects with `KafkaError`. */

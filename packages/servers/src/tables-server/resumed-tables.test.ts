@@ -56,8 +56,8 @@ async function hasKey(table: string, key: string): Promise<boolean> {
 }
 
 /** Resolves when compaction has removed the record at this offset. */
-async function compact(topic: string, offset: number, { deleteRetentionMs = 0 } = {}): Promise<void> {
-  const set = { ...compacted, "delete.retention.ms": String(deleteRetentionMs) };
+async function compact(topic: string, offset: number): Promise<void> {
+  const set = { ...compacted, "delete.retention.ms": "0" };
   await admin.configs.alter([{ type: "topic", name: topic, set }]);
   for (let round = 0; ; round++) {
     // New records close the segment and start the next cleaning. None of them replaces another one.
@@ -177,15 +177,27 @@ for (const [cause, removeTombstone] of Object.entries(tombstoneRemovals)) {
       assert.match((await writeTable(topic)).warnings.join(), lateWarning);
     });
 
-  test(`a table does not warn of an old timestamp after ${cause} if no key has moved`, async () => {
-    const topic = `old-${cause}`;
+  test(`a table warns of a record that is written after ${cause} has removed a later tombstone of its key`, async () => {
+    const [topic, timestamp] = [`written-${cause}`, Date.now() - 60_000];
     await admin.topics.create([{ name: topic, partitions: 2 }]);
     await producer.send(topic, { partition: 0, key: "a", value: null });
+    // An older record that follows the tombstone does not show that the search is complete.
+    await producer.send(topic, { partition: 0, key: "b", value: "{}", timestamp: timestamp - 1 });
     await writeTable(topic);
     await removeTombstone(topic);
-    await producer.send(topic, { partition: 1, key: "b", value: "{}", timestamp: Date.now() - 60_000 });
+    await producer.send(topic, { partition: 1, key: "a", value: "{}", timestamp });
+    assert.match((await writeTable(topic)).warnings.join(), lateWarning);
+  });
+
+  test(`a table does not warn of an old timestamp after ${cause} if the default partitioner has placed all keys`, async () => {
+    const topic = `old-${cause}`;
+    await admin.topics.create([{ name: topic, partitions: 2 }]);
+    assert.equal((await producer.send(topic, { key: "a", value: null })).partition, 0);
+    await writeTable(topic);
+    await removeTombstone(topic);
+    assert.equal((await producer.send(topic, { key: "d", value: "{}", timestamp: Date.now() - 60_000 })).partition, 1);
     assert.deepEqual((await writeTable(topic)).warnings, []);
-    assert(await hasKey(topic, "b"));
+    assert(await hasKey(topic, "d"));
   });
 }
 
@@ -202,17 +214,21 @@ class EarlierReleaseVersions extends FileMetadataStore {
   }
 }
 
-test("a late record does not bring back a key that an earlier release has deleted", async () => {
-  await admin.topics.create([{ name: "upgraded", partitions: 2 }]);
-  const timestamp = Date.now() - 1000;
-  await kafka.producer({ transactionalId: "upgraded" }).transaction(async (transaction) => {
-    for (const key of ["a", "b"]) await transaction.send("upgraded", { partition: 0, key, value: "{}", timestamp });
-    await producer.send("upgraded", { partition: 1, key: "a", value: null });
-    await writeTable("upgraded", { versions: new EarlierReleaseVersions(warehouse, "upgraded") });
+for (const [time, aheadMs] of [
+  ["past", -1000],
+  ["future", 600_000],
+] as const)
+  test(`a late record does not bring back a key that an earlier release has deleted with a timestamp in the ${time}`, async () => {
+    const [topic, timestamp] = [`upgraded-${time}`, Date.now() + aheadMs];
+    await admin.topics.create([{ name: topic, partitions: 2 }]);
+    await kafka.producer({ transactionalId: topic }).transaction(async (transaction) => {
+      for (const key of ["a", "b"]) await transaction.send(topic, { partition: 0, key, value: "{}", timestamp });
+      await producer.send(topic, { partition: 1, key: "a", value: null, timestamp: timestamp + 1 });
+      await writeTable(topic, { versions: new EarlierReleaseVersions(warehouse, topic) });
+    });
+    while (!(await hasKey(topic, "b"))) assert.deepEqual((await writeTable(topic)).warnings, []);
+    assert(!(await hasKey(topic, "a")));
   });
-  while (!(await hasKey("upgraded", "b"))) assert.deepEqual((await writeTable("upgraded")).warnings, []);
-  assert(!(await hasKey("upgraded", "a")));
-});
 
 test("a table with new partitions does not warn of a late record if no removed record can be a later deletion", async () => {
   await admin.topics.create([{ name: "quiet", partitions: 1 }]);
@@ -223,23 +239,7 @@ test("a table with new partitions does not warn of a late record if no removed r
   for (const value of ["{}", null]) await later.send("quiet", { partition: 0, key: "a", value });
   await writeTable("quiet");
   await admin.records.delete([{ topic: "quiet", partition: 2, offset: 1 }]);
-  await compact("quiet", 0, { deleteRetentionMs: 3_600_000 });
   await later.send("quiet", { partition: 1, key: "b", value: "{}", timestamp });
   assert.doesNotMatch((await writeTable("quiet")).warnings.join(), lateWarning);
   assert(await hasKey("quiet", "b"));
-});
-
-test("a new table warns of a late record from a producer that does not know a new partition yet", async () => {
-  await admin.topics.create([{ name: "stale", partitions: 2 }]);
-  await admin.topics.addPartitions([{ name: "stale", partitions: 3 }]);
-  await writeTable("stale");
-  const timestamp = Date.now();
-  await kafka.producer({ transactionalId: "stale" }).transaction(async (transaction) => {
-    await transaction.send("stale", { partition: 1, key: "a", value: "{}", timestamp });
-    await producer.send("stale", { partition: 0, key: "a", value: null, timestamp: timestamp + 1 });
-    await writeTable("stale");
-    await tombstoneRemovals.retention("stale");
-  });
-  while (!(await hasKey("stale", "a"))) await writeTable("stale");
-  assert.match((await writeTable("stale")).warnings.join(), lateWarning);
 });
