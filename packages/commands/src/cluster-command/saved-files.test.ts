@@ -77,6 +77,11 @@ async function linesFrom(content: Buffer, chunkBytes: number): Promise<string[]>
   return lines;
 }
 
+test("samsa produce refuses input with the byte-order mark of UTF-16 that is not valid UTF-16", async () => {
+  for (const hex of ["fffe610000d86200", "fffe610062"])
+    await assert.rejects(linesFrom(Buffer.from(hex, "hex"), 1000), /not valid UTF-16/);
+});
+
 test("samsa produce strips the byte-order mark and carriage returns from lines, and keeps all other bytes", async () => {
   const expected = ["ein Brötchen", "книга"].map((line) => Buffer.from(line).toString("latin1"));
   for (const [name, save] of Object.entries(savings))

@@ -1,4 +1,5 @@
 /** Splits a stream into lines, as bytes and without line ends. */
+import { StartError } from "../calling/start-error.ts";
 import { encodingFromBom } from "../properties/file-text.ts";
 
 const lineFeed = 0x0a;
@@ -28,7 +29,7 @@ const headBytes = 3;
 
 /**
  * Removes the byte-order mark, and converts UTF-16, in which the Windows shell writes files, to UTF-8. Input without a
- * mark is not changed.
+ * mark is not changed. Throws `StartError` for invalid UTF-16.
  */
 export async function* stripBom(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let head: Buffer | undefined = Buffer.alloc(0);
@@ -36,11 +37,16 @@ export async function* stripBom(input: AsyncIterable<Uint8Array>): AsyncGenerato
   const begin = (bytes: Buffer): Uint8Array => {
     const encoding = encodingFromBom(bytes);
     if (encoding === "utf-8") return bytes.subarray(headBytes);
-    if (encoding !== undefined) decoder = new TextDecoder(encoding);
+    if (encoding !== undefined) decoder = new TextDecoder(encoding, { fatal: true });
     return decoded(bytes);
   };
-  const decoded = (bytes: Uint8Array) =>
-    decoder === undefined ? bytes : Buffer.from(decoder.decode(bytes, { stream: true }));
+  const decoded = (bytes: Uint8Array, stream = true) => {
+    try {
+      return decoder === undefined ? bytes : Buffer.from(decoder.decode(bytes, { stream }));
+    } catch (cause) {
+      throw new StartError("The input is not valid UTF-16, although it begins with that byte-order mark.", { cause });
+    }
+  };
   for await (const chunk of input) {
     if (head === undefined) {
       yield decoded(chunk);
@@ -52,4 +58,5 @@ export async function* stripBom(input: AsyncIterable<Uint8Array>): AsyncGenerato
     head = undefined;
   }
   if (head !== undefined) yield begin(head);
+  decoded(Buffer.alloc(0), false);
 }
