@@ -90,6 +90,13 @@ test("Avro values are resolved to the reader's schema, but never to a logical ty
   assert.equal(resolved(symbols("A", "B"), "B", symbols("A")), '{"a":"A"}');
   assert.throws(() => resolved(decimal(2), hex("01"), decimal(3)), /scale 2 cannot be read as .* scale 3/);
   assert.throws(() => resolved(time("millis"), 1, time("micros")), /millis cannot be read as one in micros/);
+  const named = (name: string) => ({ type: "long", "connect.name": `io.debezium.time.${name}` });
+  assert.throws(
+    () => resolved(named("Timestamp"), 1, named("MicroTimestamp")),
+    /millis cannot be read as one in micros/,
+  );
+  assert.throws(() => resolved(named("Date"), 1, time("millis")), /days cannot be read as one in millis/);
+  assert.equal(resolved(named("MicroTimestamp"), 1, time("micros")), '{"a":1}');
   const renamed = sourceOf("AVRO", record("R", { name: "b", aliases: ["a"], type: "long" }));
   assert.equal(read(avro("int"), hex("02"), renamed), '{"b":1}');
 });

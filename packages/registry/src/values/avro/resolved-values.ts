@@ -8,6 +8,7 @@ import {
   javaScriptKindsByAvroKind,
   unionBranchName,
 } from "../../schemas/avro/plain-values.ts";
+import { avroToAnnotatedType } from "../../types/avro-types.ts";
 import { recordInvalidUtf8Text } from "../invalid-utf8.ts";
 import { avscBranchName, toAvscName } from "./library-types.ts";
 import { javaScriptKindOf } from "./written-values.ts";
@@ -53,10 +54,14 @@ function textOfBytes(bytes: unknown): string {
 }
 
 /** Compatibility ignores logical types, but with another unit the same number is another value. */
-function unitOf({ properties: { logicalType, scale } }: Exclude<AvroType, AvroUnionType>): string | undefined {
+function unitOf(avro: Exclude<AvroType, AvroUnionType>): string | undefined {
+  const { logicalType, scale } = avro.properties;
   if (logicalType === "decimal") return `decimals with the scale ${JSON.stringify(scale ?? 0)}`;
-  if (typeof logicalType !== "string") return undefined;
-  return logicalType === "date" ? "days" : /^(?:time|timestamp|local-timestamp)-(\w+)$/.exec(logicalType)?.[1];
+  // Debezium's times have only a Connect name.
+  const type = avroToAnnotatedType(avro);
+  if ("encoding" in type && type.encoding === "text") return undefined;
+  if ("digits" in type) return ["seconds", "millis", "micros", "nanos"][type.digits / 3];
+  return type.kind === "date" ? "days" : undefined;
 }
 
 function fromUnion(reader: AvroType, writer: AvroUnionType): Resolve {
