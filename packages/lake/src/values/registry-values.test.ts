@@ -1,7 +1,7 @@
 /** Records with schemas: their columns and types in all formats, new fields, and schemas that are too large for columns. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { UnconvertibleValue } from "@samsa/values";
+import { printJson, UnconvertibleValue } from "@samsa/values";
 import { nestedFieldCount, nestedFieldsMax } from "../columns/nested-evolution.ts";
 import { tableColumnsMax } from "../columns/schema-evolution.ts";
 import { currentSchema } from "../table/table-metadata.ts";
@@ -199,10 +199,49 @@ test("a string in a listed struct has no quotes if its JSON Schema has no single
   const values = [
     { anyOf: [{ properties: { at, s: { type: "string" } } }, { properties: { b: {} } }] },
     { properties: { at, s: {} } },
+    { type: ["object", "string"], properties: { at, s: {} } },
     { patternProperties: { "^at$": at } },
   ].map((p) => table.encoder("JSON", { properties: { p } })({ p: { at: 2, s: "x" } }));
   await table.send(...values.map((value) => ({ value })));
-  assert.deepEqual(await table.rows(), Array(3).fill({ p: [2000, "x"] }));
+  assert.deepEqual(await table.rows(), Array(4).fill({ p: [2000, "x"] }));
+});
+
+test("a string in a listed branch of a JSON Schema's union has no quotes", async () => {
+  const table = new MemoryTable({ listedColumns: "p list<string>, q struct<array list<string>, integer long>" });
+  const either = { type: ["array", "integer"] };
+  await table.send({ value: table.encoder("JSON", { properties: { p: either, q: either } })({ p: ["x"], q: ["x"] }) });
+  assert.deepEqual(await table.rows(), [{ p: ["x"], q: [["x"], null] }]);
+});
+
+test("a listed time has the unit of a schema behind $recursiveRef or $dynamicRef", async () => {
+  const table = new MemoryTable({ listedColumns: "p struct<at timestamptz>" });
+  const at = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
+  const draft = (name: string) => ({ $schema: `https://json-schema.org/draft/${name}/schema` });
+  const tree = { $id: "urn:tree", $dynamicAnchor: "node", properties: { p: { $dynamicRef: "#node" } } };
+  const schemas = [
+    { ...draft("2019-09"), $recursiveAnchor: true, properties: { at, p: { $recursiveRef: "#" } } },
+    { ...draft("2020-12"), $dynamicAnchor: "node", $ref: "urn:tree", properties: { at }, $defs: { tree } },
+  ];
+  await table.send(...schemas.map((schema) => ({ value: table.encoder("JSON", schema)({ p: { at: 2 } }) })));
+  assert.deepEqual(await table.rows(), Array(2).fill({ p: [2000] }));
+});
+
+test("a value that may lack the unit or scale of its neighbours in a JSON Schema is a misfit", async () => {
+  const at = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
+  const price = { type: "string", title: "org.apache.kafka.connect.data.Decimal" };
+  const cases: readonly (readonly [string, object, unknown])[] = [
+    ["list<decimal(9,2)>", { items: [price] }, ["AQ==", "12"]],
+    ["map<string,decimal(9,2)>", { patternProperties: { "^a": price } }, { b: "12" }],
+    ["list<timestamptz>", { items: [at, {}], additionalItems: false }, [2, 3]],
+    ["list<timestamptz>", { contains: at }, [2]],
+    ["map<string,timestamptz>", { properties: { a: true }, additionalProperties: at }, { a: 2 }],
+    ["struct<a timestamptz>", { allOf: [{ properties: { a: {} } }], unevaluatedProperties: at }, { a: 2 }],
+  ];
+  for (const [type, schema, p] of cases) {
+    const table = new MemoryTable({ listedColumns: `p ${type}` });
+    await table.send({ value: table.encoder("JSON", { properties: { p: schema } })({ p }) });
+    assert.match(printJson(await table.rows()), /kafka_unfit/, JSON.stringify(schema));
+  }
 });
 
 test("a Protobuf type that doubles at each of 40 levels stays within the nested field limit, and deeper levels are JSON text", async () => {

@@ -100,8 +100,15 @@ function expandedForColumn(own: AnnotatedType, listed: Type | undefined, isJson:
     return { ...type, items: expandedForColumn(type.items, listed.items, isJson) };
   if (type.kind === "map" && listed.kind === "map")
     return { ...type, values: expandedForColumn(type.values, listed.values, isJson) };
+  const members = new Map(listed.kind === "struct" ? listed.fields.map((field) => [field.name, field.type]) : []);
+  if (type.kind === "union") {
+    const branches = type.branches.map((branch) => ({
+      ...branch,
+      type: expandedForColumn(branch.type, members.get(branch.name) ?? listed, isJson),
+    }));
+    return { ...type, branches };
+  }
   if (type.kind !== "struct" || listed.kind !== "struct") return type;
-  const members = new Map(listed.fields.map((field) => [field.name, field.type]));
   const fields = type.fields.map((field) => ({
     ...field,
     type: expandedForColumn(field.type, members.get(field.name), isJson),

@@ -2,6 +2,7 @@
 import { matchFieldIndexes, type Type, typeOfConnectLogicalName } from "@samsa/values";
 import { compileRe2Pattern } from "../schemas/json/index.ts";
 import {
+  hasSubschemas,
   isJsonSchemaObject,
   type JsonSchemaObject,
   type JsonSchemaRefResolver,
@@ -14,7 +15,8 @@ type Candidates = ReadonlyMap<JsonSchemaObject, boolean>;
 type Candidate = readonly [schema: unknown, isCertain: boolean];
 
 const numberKinds = /^(u?int|float|decimal|numeric)/;
-const anyNumber = { type: "number" };
+/** Stands for values without a unit or scale. */
+const anyScalar = { type: ["number", "string"] };
 const entriesOf = (value: unknown) => Object.entries(isJsonSchemaObject(value) ? value : {});
 const isTime = (type: Type | undefined) => type !== undefined && (type.kind === "date" || "digits" in type);
 const unitOf = (type: Type) => ("digits" in type ? type.digits : type.kind);
@@ -44,7 +46,8 @@ export class JsonEncodingFinder {
       if (!isJsonSchemaObject(schema) || found.get(schema) === true || found.get(schema) === isCertain) continue;
       found.set(schema, isCertain);
       const target = typeof schema.$ref === "string" ? this.#documents.resolve(schema, schema.$ref) : undefined;
-      for (const part of [target, schema.allOf].flat()) pending.push([part, isCertain]);
+      for (const part of [target, this.#documents.resolveDynamic(schema), schema.allOf].flat())
+        pending.push([part, isCertain]);
       const dependent = [schema.dependencies, schema.dependentSchemas].flatMap(entriesOf).map(([, each]) => each);
       for (const part of [schema.oneOf, schema.anyOf, schema.then, schema.else, dependent].flat())
         pending.push([part, false]);
@@ -169,26 +172,39 @@ function propertySchemas(schema: JsonSchemaObject, name: string): unknown[] {
     const compiled = compileRe2Pattern(pattern);
     if (compiled?.test(name) === true) return [each];
     const mayMatch = compiled === undefined || (own.length === 0 && compileRe2Pattern(`(?i)${pattern}`)?.test(name));
-    return mayMatch ? [each, anyNumber] : [];
+    return mayMatch ? [each, anyScalar] : [];
   });
   const found = [...own.map(([, each]) => each), ...matching];
-  return found.length > 0 ? found : [schema.additionalProperties ?? schema.unevaluatedProperties];
+  return found.length > 0 ? found : restSchemas(schema, schema.additionalProperties, schema.unevaluatedProperties);
 }
 
 function otherSchemas(schema: JsonSchemaObject): unknown[] {
   const patterns = entriesOf(schema.patternProperties).map(([, each]) => each);
-  return withRest(patterns, schema.additionalProperties ?? schema.unevaluatedProperties);
+  return withRest(patterns, restSchemas(schema, schema.additionalProperties, schema.unevaluatedProperties));
 }
 
 function valueSchemas(schema: JsonSchemaObject): unknown[] {
-  return [...entriesOf(schema.properties).map(([, each]) => each), ...otherSchemas(schema)];
+  return [...entriesOf(schema.properties).map(([, each]) => orAnyScalar(each)), ...otherSchemas(schema)];
 }
 
-function itemSchemas({ prefixItems, items, additionalItems, unevaluatedItems }: JsonSchemaObject): unknown[] {
+function itemSchemas(schema: JsonSchemaObject): unknown[] {
+  const { prefixItems, items, additionalItems, unevaluatedItems, contains } = schema;
   const [tuple, rest] = Array.isArray(items) ? [items, additionalItems] : [prefixItems, items];
-  return withRest(Array.isArray(tuple) ? tuple : [], rest ?? unevaluatedItems);
+  const some = [tuple, rest === undefined ? contains : undefined].flat().filter((each) => each !== undefined);
+  return withRest(some, restSchemas(schema, rest, unevaluatedItems));
 }
 
-/** Beside patterns and tuples, members without a schema can be numbers without a unit. */
-const withRest = (schemas: readonly unknown[], rest: unknown): unknown[] =>
-  schemas.length > 0 && (rest ?? true) === true ? [...schemas, anyNumber] : [...schemas, rest];
+/** `unevaluated` does not describe the members that a subschema lists. */
+function restSchemas(schema: JsonSchemaObject, additional: unknown, unevaluated: unknown): unknown[] {
+  const isUncertain = additional === undefined && isJsonSchemaObject(unevaluated) && hasSubschemas(schema);
+  return isUncertain ? [unevaluated, anyScalar] : [additional ?? unevaluated];
+}
+
+/** Beside patterns and tuples, members without a type can be values without a unit. */
+const withRest = (schemas: readonly unknown[], rest: unknown[]): unknown[] =>
+  schemas.length > 0 ? [...schemas, ...rest].map(orAnyScalar) : rest;
+
+function orAnyScalar(schema: unknown): unknown {
+  if (!isJsonSchemaObject(schema)) return schema === false ? schema : anyScalar;
+  return schema.type !== undefined || hasSubschemas(schema) ? schema : { ...schema, ...anyScalar };
+}

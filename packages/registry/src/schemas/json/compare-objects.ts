@@ -1,7 +1,13 @@
 /** Compares the properties of objects: optional, required and dependent ones. */
 import type { Incompatibility } from "../schema.ts";
 import { ruleNameOfKeyword } from "./compare-values.ts";
-import { isJsonSchema, isJsonSchemaObject, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
+import {
+  hasSubschemas,
+  isJsonSchema,
+  isJsonSchemaObject,
+  type JsonSchema,
+  type JsonSchemaObject,
+} from "./json-documents.ts";
 import type { JsonSchemaComparisonContext } from "./json-rule.ts";
 
 export function compareObjectSchemas(
@@ -38,13 +44,9 @@ function schemasOf(value: unknown): ReadonlyMap<string, JsonSchema> {
   return new Map(entries.filter((entry): entry is [string, JsonSchema] => isJsonSchema(entry[1])));
 }
 
-/** Subschemas of these keywords can evaluate further properties. */
-const applicators = ["$ref", "$dynamicRef", "$recursiveRef", "allOf", "anyOf", "oneOf", "if", "dependentSchemas"];
-
-/** Without applicators, `unevaluatedProperties` means the same as `additionalProperties`. */
+/** Without subschemas, `unevaluatedProperties` means the same as `additionalProperties`. */
 function additionalOf(schema: JsonSchemaObject): unknown {
-  const hasApplicators = applicators.some((keyword) => keyword in schema);
-  return schema.additionalProperties ?? (hasApplicators ? undefined : schema.unevaluatedProperties);
+  return schema.additionalProperties ?? (hasSubschemas(schema) ? undefined : schema.unevaluatedProperties);
 }
 
 /** The schemas for additional properties: anything, nothing, or those whose pattern matches the name. */

@@ -41,6 +41,16 @@ export class JsonSchemaRefResolver {
       : resource.anchors.get(fragment);
   }
 
+  /** Resolves `$dynamicRef` or `$recursiveRef`. An anchor of the root overrides that of an inner resource. */
+  resolveDynamic(schema: JsonSchemaObject): JsonSchema | undefined {
+    const reference = schema.$dynamicRef ?? schema.$recursiveRef;
+    const target = typeof reference === "string" ? this.resolve(schema, reference) : undefined;
+    const { root, anchors } = this.#resources.get("") as Resource;
+    if (!isJsonSchemaObject(target) || !isJsonSchemaObject(root)) return target;
+    if (target.$recursiveAnchor === true && root.$recursiveAnchor === true) return root;
+    return (typeof target.$dynamicAnchor === "string" && anchors.get(target.$dynamicAnchor)) || target;
+  }
+
   #resource(root: JsonSchema, id: string): Resource {
     const resource: Resource = { root, id, anchors: new Map() };
     this.#resources.set(id, resource);
@@ -50,7 +60,7 @@ export class JsonSchemaRefResolver {
   #index(value: unknown, outer: Resource): void {
     if (Array.isArray(value)) for (const each of value) this.#index(each, outer);
     if (!isJsonSchemaObject(value)) return;
-    const { $id: id, $anchor: anchor } = value;
+    const { $id: id, $anchor, $dynamicAnchor } = value;
     let resource = outer;
     if (typeof id === "string" && id.startsWith("#")) outer.anchors.set(id.slice(1), value);
     else if (typeof id === "string") {
@@ -58,7 +68,7 @@ export class JsonSchemaRefResolver {
       // Others may also refer to the document by the name of the reference.
       if (outer.root === value) this.#resources.set(outer.id, resource);
     }
-    if (typeof anchor === "string") resource.anchors.set(anchor, value);
+    for (const anchor of [$anchor, $dynamicAnchor]) if (typeof anchor === "string") resource.anchors.set(anchor, value);
     this.#resourceOf.set(value, resource);
     for (const [keyword, each] of Object.entries(value))
       if (!keywordsWithLiteralValues.has(keyword) && typeof each === "object") this.#index(each, resource);
@@ -78,6 +88,11 @@ export class JsonSchemaRefResolver {
 export function isJsonSchemaObject(value: unknown): value is JsonSchemaObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
+
+const applicators = ["$ref", "$dynamicRef", "$recursiveRef", "allOf", "anyOf", "oneOf", "if", "dependentSchemas"];
+
+/** Whether other schemas describe the same value. */
+export const hasSubschemas = (schema: JsonSchemaObject): boolean => applicators.some((keyword) => keyword in schema);
 
 export function isJsonSchema(value: unknown): value is JsonSchema {
   return typeof value === "boolean" || isJsonSchemaObject(value);
