@@ -6,11 +6,15 @@ import { type RegistryOptions, resolveRegistryOptions } from "./client/registry-
 import { SchemaStore } from "./client/schema-store.ts";
 import { createRegistryValueType } from "./values/registry-value.ts";
 
-export function createJsonTextValueType(options: RegistryOptions, logger: Logger): ValueType<unknown> {
+export function createJsonTextValueType(
+  options: RegistryOptions,
+  logger: Logger,
+  hasLongsAsStrings: boolean,
+): ValueType<unknown> {
   const world = createRealWorld({ logger });
   const schemas = new SchemaStore(new RegistryApi(world, logger, resolveRegistryOptions(options, logger)), world.clock);
   return createRegistryValueType(
-    { schemas, reader: undefined, logger, exactNumbers: true, namesBranches: true },
+    { schemas, reader: undefined, logger, exactNumbers: true, namesBranches: { hasLongsAsStrings } },
     undefined,
   );
 }

@@ -53,7 +53,7 @@ export class ClusterSchemaRegistry implements AsyncDisposable {
   }
 
   /** The registry is searched when the first record names a schema. A topic may contain any bytes, so none are refused. */
-  values(): ValueType<DecodedValue> {
+  values(hasLongsAsStrings: boolean): ValueType<DecodedValue> {
     const logger = createTerminalWarningLogger(this.#terminal);
     const unknown = new Set<number | string>();
     let type: ValueType<DecodedValue> | undefined;
@@ -72,7 +72,7 @@ export class ClusterSchemaRegistry implements AsyncDisposable {
           unknown.add(readSchemaPrefix(bytes, origin).key);
         });
       finding ??= this.#findIfAny().then(async (options) => {
-        type = options && (await registryValueType(options, logger));
+        type = options && (await registryValueType(options, logger, hasLongsAsStrings));
         isSearched = true;
       });
       return finding.then(() => prepare(bytes, origin));

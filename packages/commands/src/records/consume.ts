@@ -138,10 +138,11 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         await using ofCluster = new ClusterSchemaRegistry(kafka, options, terminal);
         const address =
           (await registryOptionsFromProperties(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
-        const requested = address && (await registryValueType(address, createTerminalWarningLogger(terminal)));
+        const isJson = options.json === true;
+        const requested = address && (await registryValueType(address, createTerminalWarningLogger(terminal), isJson));
         // A program that reads the output gets the stored bytes, whichever schemas exist.
         const isAutomatic = registry !== false && terminal.isOutputTty && !terminal.isForKafkaScripts;
-        const type = requested ?? (isAutomatic ? ofCluster.values() : undefined);
+        const type = requested ?? (isAutomatic ? ofCluster.values(isJson) : undefined);
         const isHinted = requested === undefined && registry !== false && types.valueType === undefined;
         const read = {
           ...(type === undefined || types.keyType !== undefined ? {} : { key: type }),
@@ -221,7 +222,9 @@ async function printRecords(
   // A member of a group must commit and leave, or its successor waits for its session and repeats its records.
   const restoreTerminate = settings.group === undefined ? undefined : terminal.onTerminate?.(end);
   let isOver = false;
+  let drain: Promise<unknown> | undefined;
   const endInTime = () => {
+    if (drain !== undefined) return;
     isOver = true;
     end();
   };
@@ -237,6 +240,10 @@ async function printRecords(
         isHintUseful = false;
         terminal.writeMessage("These values seem to have a schema. --registry URL decodes them.");
       }
+      // Records that wait in memory for a slow reader must not be committed.
+      drain = terminal.waitForDrain?.();
+      if (drain !== undefined) await drain;
+      drain = undefined;
       timer?.refresh();
       if (++count === maxMessages) {
         // Commits the last record explicitly, because the loop ends before it counts as processed.

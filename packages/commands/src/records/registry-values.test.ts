@@ -147,6 +147,12 @@ test("samsa consume and produce keep the branch of a union, and report invalid U
   await samsa(line, "produce", "copies");
   assert.equal(String((await consume("copies")).output), line);
 
+  const longs = await schemas.avro("longs-value", { type: "array", items: ["long", "string"] });
+  await kafka.producer({ value: longs }).send("longs", { value: [1, 2n ** 53n, "9007199254740992"] });
+  const inJson = await samsa("", "consume", "longs", "--from-beginning", "--until-end", "--json");
+  await samsa(JSON.stringify(JSON.parse(String(inJson.output)).value), "produce", "longs");
+  assert.equal(String((await consume("longs")).output), '[1,9007199254740992,"9007199254740992"]\n'.repeat(2));
+
   const refused = await samsa(Buffer.from('["K\xf6ln"]\n', "latin1"), "produce", "copies");
   assert.match(refused.stderr, /The value of line 1 is not valid UTF-8/);
   const message = await schemas.protobuf("damaged-value", 'syntax = "proto2"; message M { optional string a = 1; }');

@@ -34,10 +34,14 @@ export function splitOffRegistryProperties(
 }
 
 /** Records without a schema are returned unchanged: keys are often strings. */
-export async function registryValueType(options: RegistryOptions, logger: Logger): Promise<ValueType<DecodedValue>> {
+export async function registryValueType(
+  options: RegistryOptions,
+  logger: Logger,
+  hasLongsAsStrings: boolean,
+): Promise<ValueType<DecodedValue>> {
   const { RegistryError } = await import("@samsa/registry/api");
   const { createJsonTextValueType: textReader } = await import("@samsa/registry/text-reader");
-  const type = textReader(options, logger);
+  const type = textReader(options, logger, hasLongsAsStrings);
   const logged = new Set<string>();
   return {
     isNullable: true,

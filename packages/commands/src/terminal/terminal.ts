@@ -1,4 +1,6 @@
 /** The input and output of a command: the process's own streams, or a test's. */
+import { once } from "node:events";
+import { fstatSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import type { WriteStream } from "node:tty";
 import { escapeControlsKeepingLines } from "./readable.ts";
@@ -16,6 +18,8 @@ export interface Terminal {
   /** The width of the output in characters. */
   readonly columns?: number | undefined;
   write(text: string | Uint8Array): void;
+  /** Resolves when the reader of the output has caught up. Returns undefined if it is not behind. */
+  waitForDrain?(): Promise<unknown> | undefined;
   /** Writes a line to standard error, which scripts do not parse. */
   writeMessage(line: string): void;
   /** Writes an error to standard error. The command continues, and ends with exit code 1. */
@@ -30,6 +34,14 @@ export interface InteractiveTerminal {
   readonly keys: NodeJS.ReadableStream;
   readonly screen: NodeJS.WritableStream & Partial<Pick<WriteStream, "columns">>;
 }
+
+/** If the reader closes the pipe, as `head` does, the process exits without an error. */
+function exitOnOutputError({ code, message }: NodeJS.ErrnoException): never {
+  if (code !== "EPIPE") processTerminal.writeError(`The output cannot be written: ${message}`);
+  process.exit();
+}
+
+let isOutputFile: boolean | undefined;
 
 export const processTerminal: Terminal = {
   get isOutputTty() {
@@ -51,10 +63,18 @@ export const processTerminal: Terminal = {
     return process.stdout.columns;
   },
   write(text) {
-    // If the reader closes the pipe, as `head` does, the process exits without an error.
-    if (process.stdout.listenerCount("error") === 0) process.stdout.on("error", () => process.exit());
-    process.stdout.write(text);
+    const { stdout } = process;
+    if (stdout.listenerCount("error") === 0) stdout.on("error", exitOnOutputError);
+    isOutputFile ??= fstatSync(stdout.fd).isFile();
+    try {
+      // Node's stream ignores a write that a full disk has cut short.
+      if (isOutputFile) writeFileSync(stdout.fd, text);
+      else stdout.write(text);
+    } catch (error) {
+      exitOnOutputError(error as Error);
+    }
   },
+  waitForDrain: () => (process.stdout.writableNeedDrain ? once(process.stdout, "drain") : undefined),
   writeMessage: (line) => console.error(escapeControlsKeepingLines(line)),
   writeError(line) {
     console.error(escapeControlsKeepingLines(line));

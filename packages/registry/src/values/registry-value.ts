@@ -5,7 +5,7 @@ import { type Logger, messageOf } from "@samsa/env";
 import type { SchemaIdOrGuid, SchemaStore } from "../client/schema-store.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { avroDecoder } from "./avro/avro-codec.ts";
-import { withNamedUnionBranches } from "./avro/avro-json.ts";
+import { type PrintedJsonForm, withNamedUnionBranches } from "./avro/avro-json.ts";
 import type { SchemaValueDecoder, SchemaValueEncoder } from "./codec.ts";
 import { lastInvalidUtf8Text } from "./invalid-utf8.ts";
 import { exactJsonDecoder, jsonDecoder } from "./json-codec.ts";
@@ -28,8 +28,8 @@ export interface SchemaReaderOptions {
   readonly reader: ProtobufReader | undefined;
   /** Whether numbers in JSON stay as they were written. Only without a reader. */
   readonly exactNumbers?: boolean;
-  /** Whether a value of an Avro union names its branch if its JSON looks like another one. Only without a reader. */
-  readonly namesBranches?: boolean;
+  /** If set, a value of an Avro union names its branch if its JSON looks like another one. Only without a reader. */
+  readonly namesBranches?: PrintedJsonForm;
   /** Gets one warning for each schema and each kind of data that its values lack. */
   readonly logger?: Logger;
 }
@@ -141,7 +141,7 @@ function readersFor(source: SchemaSource, reading: SchemaReaderOptions, warn: Wa
   if (expected !== source.schemaType) throw new Error(`it is of the type ${source.schemaType}, not ${expected}`);
   if (source.schemaType === "AVRO") {
     const decoder = avroDecoder(source, reader?.source);
-    return withUtf8Warning(namesBranches ? withNamedUnionBranches(decoder, source) : decoder, warn);
+    return withUtf8Warning(namesBranches ? withNamedUnionBranches(decoder, source, namesBranches) : decoder, warn);
   }
   if (source.schemaType === "JSON")
     return withUtf8Warning(exactNumbers ? exactJsonDecoder : jsonDecoder(reader?.source), warn);

@@ -95,39 +95,51 @@ function isBareValue(branch: AvroType | undefined, name: string | undefined, inn
   return isUnionWrapped(values) || (isText && named !== bareBranchOf(values, ""));
 }
 
-/** Bytes, NaN and infinities are printed as strings. They name their branch if a string would belong to another one. */
-export function withNamedUnionBranches(decoder: SchemaValueDecoder, source: SchemaSource): SchemaValueDecoder {
-  const { type } = parseAvro(source, { isStored: true });
-  return { decode: (bytes, start) => nameBranches(type, decoder.decode(bytes, start)) };
+export interface PrintedJsonForm {
+  /** Whether longs beyond 2^53 are printed as strings. */
+  readonly hasLongsAsStrings: boolean;
 }
 
-function nameBranches(type: AvroType, value: unknown): unknown {
+/** Bytes, NaN and infinities are printed as strings. They name their branch if a string would belong to another one. */
+export function withNamedUnionBranches(
+  decoder: SchemaValueDecoder,
+  source: SchemaSource,
+  form: PrintedJsonForm,
+): SchemaValueDecoder {
+  const { type } = parseAvro(source, { isStored: true });
+  return { decode: (bytes, start) => nameBranches(type, decoder.decode(bytes, start), form) };
+}
+
+function nameBranches(type: AvroType, value: unknown, form: PrintedJsonForm): unknown {
   if (value === null) return null;
   switch (type.kind) {
     case "union":
-      return nameBranch(type, value);
+      return nameBranch(type, value, form);
     case "array":
-      return (value as readonly unknown[]).map((item) => nameBranches(type.items, item));
+      return (value as readonly unknown[]).map((item) => nameBranches(type.items, item, form));
     case "map":
-      return mapObjectValues(value as PlainObject, (_, item) => nameBranches(type.values, item));
+      return mapObjectValues(value as PlainObject, (_, item) => nameBranches(type.values, item, form));
     case "record":
       return Object.fromEntries(
-        type.fields.map((field) => [field.name, nameBranches(field.type, (value as PlainObject)[field.name])]),
+        type.fields.map((field) => [field.name, nameBranches(field.type, (value as PlainObject)[field.name], form)]),
       );
     default:
       return value;
   }
 }
 
-function nameBranch(union: AvroUnionType, value: unknown): unknown {
+function nameBranch(union: AvroUnionType, value: unknown, form: PrintedJsonForm): unknown {
   const { branches } = union;
   if (isUnionWrapped(union))
     return mapObjectValues(value as PlainObject, (name, inner) =>
-      nameBranches(branches.find((each) => unionBranchName(each) === name) as AvroType, inner),
+      nameBranches(branches.find((each) => unionBranchName(each) === name) as AvroType, inner, form),
     );
   const branch = bareBranchOf(union, value) as AvroType;
-  const isText = isBytes(value) || (typeof value === "number" && !Number.isFinite(value));
-  if (!isText || bareBranchOf(union, "") === branch) return nameBranches(branch, value);
+  const isText =
+    isBytes(value) ||
+    (typeof value === "number" && !Number.isFinite(value)) ||
+    (typeof value === "bigint" && form.hasLongsAsStrings);
+  if (!isText || bareBranchOf(union, "") === branch) return nameBranches(branch, value, form);
   const name = unionBranchName(branch);
   if (isBareValue(bareBranchOf(union, {}), name, ""))
     throw new Error(`the value cannot be shown as JSON, where the union branch ${name} would be ambiguous`);
