@@ -60,6 +60,7 @@ export interface ConnectorConfiguration {
   /** The short name of the key converter, and whether it has schemas. */
   readonly keyFormat: string;
   readonly transform: Transform;
+  readonly hasCustomTransform: boolean;
   /** Returns the transforms that decide the key of a record, with their settings. */
   readonly keySteps: TransformChain["keySteps"];
   /** The settings of topics that a source creates. */
@@ -151,6 +152,7 @@ export async function readConnectorConfiguration(
     converters: made,
     keyFormat: formatOf(given.texts["key.converter"] ?? defaults["key.converter"], made.key),
     transform: chain.apply,
+    hasCustomTransform: chain.hasCustomTransform,
     keySteps: chain.keySteps,
     newTopicConfigs: newTopics.configs,
     errors: onceEach(errors.map(({ setting, message }) => ({ setting: shown(setting), message: hide(message) }))),

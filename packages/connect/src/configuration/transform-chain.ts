@@ -19,6 +19,7 @@ import { type RawSettings, readSettings } from "./read-settings.ts";
 export interface TransformChain {
   readonly apply: Transform;
   readonly keySteps: (record: ConnectRecord) => unknown[];
+  readonly hasCustomTransform: boolean;
   readonly errors: readonly SettingError[];
   /** The settings that belong to the transforms, with their full names. */
   readonly definitions: SettingDefinitions;
@@ -99,6 +100,7 @@ export function createTransformChain(
     if (predicate !== undefined) conditions.set(name, predicate);
   }
   const steps: TransformStep[] = [];
+  let hasCustomTransform = false;
   for (const name of requested.transforms) {
     const prefix = `transforms.${name}.`;
     const found = transformNamed(available, given.texts[`${prefix}type`] ?? "");
@@ -108,6 +110,7 @@ export function createTransformChain(
       continue;
     }
     const { plugin, side } = found;
+    hasCustomTransform ||= !builtInTransforms.includes(plugin);
     const read = readSettings(plugin.config, given, prefix);
     const when = readSettings(transformSettings, given, prefix);
     errors.push(...read.errors, ...when.errors);
@@ -127,7 +130,7 @@ export function createTransformChain(
     steps.push({ apply, name: plugin.names[0], settings: read.values, hasSide: plugin.hasSides === true });
   }
   const keySteps = (record: ConnectRecord): unknown[] => findKeyChangingTransforms(steps, record);
-  return { apply: chained(steps.map(({ apply }) => apply)), keySteps, errors, definitions };
+  return { apply: chained(steps.map(({ apply }) => apply)), keySteps, hasCustomTransform, errors, definitions };
 }
 
 function chained(steps: readonly Transform[]): Transform {

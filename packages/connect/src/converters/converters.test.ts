@@ -1,8 +1,10 @@
 /** What the converters without a registry do with values that do not fit. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Data } from "../connector/index.ts";
+import type { Data, Schema } from "../connector/index.ts";
 import type { ConverterContext } from "./converter.ts";
+import { decimalToBytes } from "./decimals.ts";
+import { simpleHeaderConverter } from "./header-converter.ts";
 import { plainConverter } from "./plain-converter.ts";
 import { numberConverters } from "./simple-converters.ts";
 import { valueToTextBytes } from "./value-text.ts";
@@ -37,4 +39,16 @@ test("the default, text and header converters refuse half of a surrogate pair, e
   assert.throws(() => valueToTextBytes(undefined, "\ude00"), /half of a surrogate pair/);
   assert.equal(String(plainConverter.toBytes("", { value: "😀" })), "😀");
   assert.equal(String(valueToTextBytes(undefined, ["\ud83d"])), '["\\ud83d"]');
+});
+
+test("the header converter writes undefined as null", () => {
+  assert.equal(simpleHeaderConverter.toBytes("", { value: undefined }), null);
+});
+
+test("a value that does not fit its map, struct or decimal schema is refused", () => {
+  const write = (schema: Schema, value: unknown) => () => plainConverter.toBytes("", { schema, value });
+  assert.throws(write({ type: "map", values: { type: "int32" } }, new Set([1])), /not a map/);
+  const fields = [{ field: "id", type: "int32", optional: true }] as const;
+  assert.throws(write({ type: "struct", fields }, Promise.resolve({ id: 1 })), /not an object/);
+  assert.throws(() => decimalToBytes(Buffer.from("1234", "base64"), 0), /not a decimal/);
 });

@@ -20,7 +20,8 @@ export function decimalScaleOf({ parameters }: Schema): number {
 }
 
 function decimalOf(value: unknown) {
-  const decimal = parseDecimal(printUnquotedJson(value));
+  // The base64 of bytes can look like a number.
+  const decimal = ArrayBuffer.isView(value) ? undefined : parseDecimal(printUnquotedJson(value));
   if (decimal === undefined) throw new ConversionError(new UnconvertibleValue(value, "is not a decimal"));
   return decimal;
 }

@@ -9,7 +9,7 @@ const maybeJson = /^(?:-?\d|[[{]|true$|false$|null$)/;
 
 export const simpleHeaderConverter: Converter = {
   toBytes: (_, { schema, value }) =>
-    value === null ? null : valueToTextBytes(schema, formatLogicalTime(schema, value) ?? value),
+    (value ?? null) === null ? null : valueToTextBytes(schema, formatLogicalTime(schema, value) ?? value),
   fromBytes: (_, bytes) => (bytes === null ? { value: null } : valueIn(bytes)),
 };
 

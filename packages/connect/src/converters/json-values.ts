@@ -4,7 +4,7 @@
  */
 import {
   isMap,
-  isRawJsonNumber,
+  isPlainObject,
   parseLosslessJson,
   setOwnField,
   shortestFloat32,
@@ -15,16 +15,14 @@ import type { Schema } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
 import { decimalScaleOf, decimalToBytes, decimalToJsonNumber } from "./decimals.ts";
+import { isDate, toPlainForm } from "./plain-forms.ts";
 import {
   dateValueMapper,
-  hasOwnToJson,
-  isDate,
   listMapper,
   mapEntriesOf,
   namedEntriesOf,
   structMapper,
   throwConversionError,
-  toWrittenForm,
   type ValueMapper,
 } from "./value-mappers.ts";
 
@@ -64,25 +62,24 @@ function jsonNumber(value: number): unknown {
   return Object.is(value, -0) ? toRawJsonNumber("-0.0") : value;
 }
 
-/** A Date becomes ISO text, a Set a list, and a Map an object, or a list of pairs unless its keys are strings. */
-function withoutSchema(value: unknown, depth = 0): unknown {
+/** A Date becomes ISO text, and a Map a list of pairs. */
+function withoutSchema(given: unknown, depth = 0): unknown {
+  const value = toPlainForm(given);
   if (typeof value === "bigint") return toRawJsonNumber(String(value));
   if (typeof value === "number") return jsonNumber(value);
-  if (typeof value !== "object" || value === null || isRawJsonNumber(value)) return value;
+  if (typeof value !== "object" || value === null) return value;
   if (depth > depthMax) throw new Error(`The value is nested more than ${depthMax} levels deep.`);
   if (ArrayBuffer.isView(value)) return toBufferView(value).toString("base64");
   const inner = (member: unknown): unknown => withoutSchema(member, depth + 1);
   if (Array.isArray(value)) return value.map(inner);
-  const form = isDate(value) ? value.toJSON() : toWrittenForm(value, false);
-  if (form === null && !hasOwnToJson(value)) throwConversionError(String(value), "cannot be written as JSON");
-  if (form !== value) return inner(form);
-  const isObject = isMap(value)
-    ? [...value.keys()].every((key) => typeof key === "string")
-    : !(Symbol.iterator in value);
-  if (!isObject) return Array.from(value as Iterable<unknown>, inner);
-  const object: Record<string, unknown> = {};
-  for (const [name, member] of mapEntriesOf(value)) setOwnField(object, name as string, inner(member));
-  return object;
+  if (isPlainObject(value)) {
+    const object: Record<string, unknown> = {};
+    for (const [name, member] of Object.entries(value))
+      if (typeof member !== "function") setOwnField(object, name, inner(member));
+    return object;
+  }
+  if (isDate(value)) return value.toJSON() ?? throwConversionError(String(value), "cannot be written as JSON");
+  return isMap(value) ? Array.from(value, inner) : value;
 }
 
 function encoderOf(schema: Schema | undefined, rules: WritingRules): ValueMapper {

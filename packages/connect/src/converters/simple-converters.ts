@@ -27,7 +27,7 @@ export const textConverterPlugin = defineConverterPlugin({
   },
   create: () => ({
     structs: { hasSchema: false, decimals: "number" },
-    toBytes: (_, { schema, value }) => (value === null ? null : valueToTextBytes(schema, value)),
+    toBytes: (_, { schema, value }) => ((value ?? null) === null ? null : valueToTextBytes(schema, value)),
     fromBytes: (_, bytes) => ({
       schema: { type: "string", optional: true },
       value: bytes === null ? null : utf8.decode(bytes),

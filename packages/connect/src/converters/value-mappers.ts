@@ -5,7 +5,6 @@ import {
   getOwnField,
   isMap,
   isPlainObject,
-  isRawJsonNumber,
   multiplyAdd,
   type PlainObject,
   setOwnField,
@@ -14,6 +13,7 @@ import {
   UnconvertibleValue,
 } from "@samsa/values";
 import type { Schema } from "../connector/index.ts";
+import { isDate, toPlainForm } from "./plain-forms.ts";
 
 export type ValueMapper = (value: unknown) => unknown;
 
@@ -46,9 +46,6 @@ export interface FieldMapper {
   readonly change: ValueMapper;
 }
 
-const hasMembers = (value: unknown): value is object =>
-  isPlainObject(value) || (typeof value === "object" && value !== null && !ArrayBuffer.isView(value) && !isDate(value));
-
 export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
   // Other names are read directly, so that the getters of a class work.
   const steps = fields.map(({ from, to = from, alias, change }) => ({
@@ -58,8 +55,12 @@ export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
     change,
     isInherited: from in {},
   }));
+  const hasFields = (value: unknown): boolean =>
+    isPlainObject(value) ||
+    isMap(value) ||
+    (typeof value === "object" && value !== null && !Array.isArray(value) && fields.some(({ from }) => from in value));
   return (value) => {
-    if (!hasMembers(value) || Array.isArray(value)) return throwConversionError(value, "is not an object");
+    if (!hasFields(value)) return throwConversionError(value, "is not an object");
     const given = (isMap(value) ? Object.fromEntries(namedEntriesOf(value)) : value) as PlainObject;
     const changed: Record<string, unknown> = {};
     for (const { from, to, alias, change, isInherited } of steps) {
@@ -76,7 +77,8 @@ export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
 
 export function mapEntriesOf(value: unknown): (readonly [unknown, unknown])[] {
   if (isMap(value)) return [...value];
-  return hasMembers(value) ? Object.entries(value) : throwConversionError(value, "is not a map");
+  const form = toPlainForm(value, []);
+  return isPlainObject(form) ? Object.entries(form) : throwConversionError(value, "is not a map");
 }
 
 /** Returns the entries with their keys as text. Throws if that would lose a key. */
@@ -103,9 +105,6 @@ export function toBytes(value: unknown): Buffer {
 
 const dayMs = 86_400_000;
 
-export const isDate = (value: unknown): value is { toJSON(): string } =>
-  typeof value === "object" && Object.prototype.toString.call(value) === "[object Date]";
-
 /** Turns a JavaScript Date into the number that the schema's name stands for, or into ISO text. Other values stay. */
 export function dateValueMapper({ type, name }: Schema): ValueMapper {
   const named = typeOfConnectLogicalName(name);
@@ -120,38 +119,3 @@ export function dateValueMapper({ type, name }: Schema): ValueMapper {
     return multiplyAdd(ms, 10 ** (named.digits - 3), 0);
   };
 }
-
-/**
- * Without a schema, an object stands for its properties. It stands for the result of its `toJSON` if it has none, or if
- * that result is a scalar and the caller does not need fields. Dates, bytes, Maps and Sets have forms of their own.
- */
-export function toSchemalessForm(value: unknown, needsFields: boolean): unknown {
-  if (!hasMembers(value) || Array.isArray(value) || isRawJsonNumber(value)) return value;
-  const isOrdinary = isPlainObject(value) && !(Symbol.iterator in value);
-  if (isOrdinary && !hasToJson(value)) return value;
-  const tag = Object.prototype.toString.call(value);
-  if (tag.endsWith("ArrayBuffer]")) return Buffer.from(value as ArrayBuffer);
-  const hasProperties = !isMap(value) && tag !== "[object Set]" && Object.keys(value).some((name) => name !== "toJSON");
-  if (hasToJson(value) && !(hasProperties && needsFields)) {
-    const json = value.toJSON() ?? null;
-    if (!hasProperties || (json !== null && !hasMembers(json)) || isRawJsonNumber(json)) return json;
-  }
-  return isOrdinary || !hasProperties ? value : Object.fromEntries(Object.entries(value));
-}
-
-/** Returns what converters write for a value without a schema. */
-export function toWrittenForm(value: unknown, needsFields: boolean): unknown {
-  if (!hasOwnToJson(value)) return toSchemalessForm(value, needsFields);
-  const json = value.toJSON();
-  if (!hasOwnToJson(json)) return toSchemalessForm(json, needsFields);
-  // The function has copied itself with the other properties.
-  const { toJSON: _, ...properties } = json;
-  return properties;
-}
-
-const hasToJson = (value: object): value is { toJSON(): unknown } =>
-  "toJSON" in value && typeof value.toJSON === "function";
-
-/** Such a function is copied with the properties, and `JSON.stringify` calls it. */
-export const hasOwnToJson = (value: unknown): value is PlainObject & { toJSON(): unknown } =>
-  isPlainObject(value) && Object.hasOwn(value, "toJSON") && hasToJson(value);

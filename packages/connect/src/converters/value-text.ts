@@ -3,10 +3,11 @@ import { formatIsoDate, formatIsoTime, formatIsoTimestamp, toBufferView } from "
 import type { Schema } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { toJsonValue } from "./json-values.ts";
+import { toPlainForm } from "./plain-forms.ts";
 
 /** Strings stay as they are, bytes are read as UTF-8, and objects become JSON. */
 export function valueToText(schema: Schema | undefined, value: unknown): string {
-  if (typeof value !== "object") return String(value);
+  if (typeof value !== "object") return String(toPlainForm(value));
   if (ArrayBuffer.isView(value)) return toBufferView(value).toString();
   const json = toJsonValue(schema, value, "NUMERIC");
   return typeof json === "string" ? json : JSON.stringify(json);

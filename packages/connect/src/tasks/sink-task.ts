@@ -15,6 +15,7 @@ import type {
 } from "../connector/index.ts";
 import { RecordRefused } from "../connector/index.ts";
 import type { ReadAheadContext } from "../connector/read-ahead.ts";
+import { withPlainValues } from "../transforms/custom-transform.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { compileRegex } from "../transforms/patterns.ts";
 import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
@@ -298,7 +299,7 @@ class SinkTask {
 
   /** Returns undefined if the record is left out. */
   async #converted(consumed: Consumed, isPreview = false): Promise<SinkRecord | undefined> {
-    const { converters, transform } = this.#context.configuration;
+    const { converters, transform, hasCustomTransform } = this.#context.configuration;
     const { topic, topicId = "", partition, offset, timestamp } = consumed;
     const header = (name: string) => consumed.headerList.findLast(({ key }) => key === name)?.value;
     let stage: FailureStage = "KEY_CONVERTER";
@@ -315,7 +316,8 @@ class SinkTask {
       const typed = this.#types.apply(header(typesHeaderName), topic, key, value, consumed.key);
       stage = "TRANSFORMATION";
       const given = { topic, partition, offset, ...typed, headers, timestampMs: timestamp };
-      const changed = transform(given, (problem) => this.#context.progress.problem(problem));
+      const transformed = transform(given, (problem) => this.#context.progress.problem(problem));
+      const changed = transformed && hasCustomTransform ? withPlainValues(given, transformed) : transformed;
       if (transformsDroppedTruncate(given, changed)) this.#context.progress.problem(droppedTruncateWarning(topic));
       if (changed !== undefined && transformsDroppedBeforeImage(given, changed))
         this.#context.progress.problem(droppedBeforeImageWarning(topic));

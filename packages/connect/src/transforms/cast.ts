@@ -5,7 +5,7 @@ import {
   getStructFieldData,
   type NamedFieldData,
   replaceNullSetting,
-  requireStructValue,
+  requireChangeableValue,
   TransformedSchemaCache,
   withFields,
 } from "./structs.ts";
@@ -60,9 +60,13 @@ export const castTransform: TransformPlugin = defineTransformPlugin({
     const pairs = spec.map((each) => parseColonPair(each, "spec"));
     const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false)] as const);
     const schemas = new TransformedSchemaCache();
-    return (record) => {
+    const names = pairs.map(([name]) => name);
+    return (record, report) => {
       if (record[side].value === null) return record;
-      const data = { ...record[side], value: requireStructValue(record[side], "Cast", replacesNull) };
+      const data = {
+        ...record[side],
+        value: requireChangeableValue(record[side], names, "Cast", replacesNull, report),
+      };
       const changed = casters.flatMap(([name, castField]): NamedFieldData[] => {
         const field = getStructFieldData(data, name);
         return data.schema !== undefined && field.schema === undefined ? [] : [{ name, ...castField(field) }];

@@ -3,8 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { isMap, isPlainObject } from "@samsa/values";
 import type { Data, Schema, SettingDefinitions, Settings } from "../connector/index.ts";
-import { isDate, mapEntriesOf } from "../converters/value-mappers.ts";
-import { isClassInstance } from "./structs.ts";
+import { isClassInstance, isDate, toPlainValue } from "../converters/plain-forms.ts";
 import type { ConnectRecord, TransformPlugin } from "./transform.ts";
 
 export interface CustomTransform<Definitions extends SettingDefinitions = SettingDefinitions> {
@@ -50,6 +49,13 @@ export function customTransformPlugin(name: string, custom: CustomTransform): Tr
   };
 }
 
+/** Sinks get the result of a custom transform without a converter in between. An unchanged key keeps its identity. */
+export function withPlainValues(given: ConnectRecord, changed: ConnectRecord): ConnectRecord {
+  const plain = <Given extends Data>(data: Given): Given =>
+    data.schema !== undefined || data === given.key ? data : { ...data, value: toPlainValue(data.value, undefined) };
+  return { ...changed, key: plain(changed.key), value: plain(changed.value), headers: changed.headers.map(plain) };
+}
+
 /** The function may change its argument, but dead letters and the comparison of keys need the original. */
 function copyOf<Copied extends Data>(data: Copied): Copied {
   const copy = (value: unknown): unknown => {
@@ -83,7 +89,7 @@ const dataFields: readonly string[] = ["value", "schema", "logical", "columns", 
 /** Converters would omit such a field. */
 function fieldOutside(schema: Schema | undefined, value: unknown): string | undefined {
   if (schema === undefined || !(Array.isArray(value) || isPlainObject(value) || isMap(value))) return undefined;
-  for (const [name, member] of mapEntriesOf(value)) {
+  for (const [name, member] of isMap(value) ? value : Object.entries(value)) {
     const own = schema.fields?.find(({ field }) => field === name) ?? schema.items ?? schema.values;
     const found = own === undefined && schema.type === "struct" ? String(name) : fieldOutside(own, member);
     if (found !== undefined) return found;

@@ -3,11 +3,13 @@ import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { timestampSchema } from "../connector/logical-names.ts";
-import { hasOwnToJson, toSchemalessForm } from "../converters/value-mappers.ts";
+import { toPlainForm } from "../converters/plain-forms.ts";
 import {
   getStructFieldData,
   type NamedFieldData,
   replaceNullSetting,
+  requireChangeableValue,
+  requireReadableValue,
   requireStructValue,
   schemaOfField,
   structFieldsOf,
@@ -56,7 +58,9 @@ const extractField = defineTransformPlugin({
       if (data.value === null) return record;
       for (const name of path) {
         const value =
-          data.value === null ? null : requireStructValue(data, "ExtractField", config["replace.null.with.default"]);
+          data.value === null
+            ? null
+            : requireReadableValue(data, [name], "ExtractField", config["replace.null.with.default"]);
         const found = getStructFieldData({ ...data, value }, name);
         if (found.schema === undefined && data.schema !== undefined)
           throw new Error(`The record has no field ${config.field}.`);
@@ -148,13 +152,14 @@ const replaceField = defineTransformPlugin({
   },
   create({ exclude, include, renames, "replace.null.with.default": replacesNull }, side) {
     const names = new Map(renames.map((each) => parseColonPair(each, "renames")));
+    const named = [...exclude, ...include, ...names.keys()];
     const isKept = (name: string) => !exclude.includes(name) && (include.length === 0 || include.includes(name));
     const rename = (name: string) => (isKept(name) ? (names.get(name) ?? name) : undefined);
     const schemas = new TransformedSchemaCache();
     return (record, report) => {
       const data = record[side];
       if (data.value === null) return record;
-      const value = requireStructValue(data, "ReplaceField", replacesNull);
+      const value = requireChangeableValue(data, named, "ReplaceField", replacesNull, report);
       const changed = withRenamedFields({ ...data, value }, rename, schemas);
       if (names.size > 0 && Object.keys(changed.value as object).length < Object.keys(value).filter(isKept).length)
         report?.(sameNames("ReplaceField", "Remove the other field with exclude."));
@@ -191,7 +196,7 @@ const valueToKey = defineTransformPlugin({
     return (record, report) => {
       // Rows with a key replace those of an earlier snapshot, and a compacted topic would refuse this record.
       if (record.value.value === null) return isTruncateMarker(record) ? undefined : record;
-      const value = requireStructValue(record.value, "ValueToKey", replacesNull);
+      const value = requireReadableValue(record.value, fields, "ValueToKey", replacesNull);
       const key = Object.fromEntries(fields.map((field) => [field, getStructFieldData({ value }, field).value]));
       const changed = schemas.apply(record.value, key, change);
       if (!fields.some((field) => Object.hasOwn(value, field))) report?.(missing);
@@ -233,11 +238,11 @@ const flatten = defineTransformPlugin({
       for (const [name, value] of Object.entries(requireStructValue(data, "Flatten"))) {
         const { schema, logical } = getStructFieldData(data, name);
         const inner = prefix + name + delimiter;
+        const form = schema === undefined && typeof value === "object" ? toPlainForm(value) : value;
         if (schema === undefined && value === null && logical?.kind === "struct")
           for (const field of flatTypes(logical, inner)) add(field.name, null);
-        else if (schema === undefined ? !isPlainObject(toSchemalessForm(value, false)) : schema.type !== "struct")
-          add(prefix + name, value);
-        else if (value !== null) flat({ schema, logical, value }, inner, add, depth + 1);
+        else if (schema === undefined ? !isPlainObject(form) : schema.type !== "struct") add(prefix + name, value);
+        else if (value !== null) flat({ schema, logical, value: form }, inner, add, depth + 1);
         else if (schema !== undefined) for (const { field } of flatFields(schema, inner, true)) add(field, null);
       }
     };
@@ -251,13 +256,6 @@ const flatten = defineTransformPlugin({
         setOwnField(value, name, each);
       };
       flat(data, "", add, 0);
-      // A copied toJSON would look for the nested fields.
-      const json = hasOwnToJson(data.value) ? data.value.toJSON() : undefined;
-      if (isPlainObject(json)) {
-        const flatJson = {};
-        flat({ value: json }, "", (name, each) => setOwnField(flatJson, name, each), 0);
-        value.toJSON = () => flatJson;
-      }
       return { ...record, [side]: schemas.apply(data, value, change) };
     };
   },

@@ -7,9 +7,10 @@ import { castValue } from "./cast-values.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
 import {
   getStructFieldData,
+  hasOwnField,
   type NamedFieldData,
   replaceNullSetting,
-  requireStructValue,
+  requireChangeableValue,
   TransformedSchemaCache,
   withFields,
 } from "./structs.ts";
@@ -32,17 +33,23 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
   create: ({ fields, replacement, "replace.null.with.default": replacesNull }, side) => {
     const schemas = new TransformedSchemaCache();
     const unmasked = `The transform MaskField has not masked ${fields.join(", ")}, because the values are Debezium's envelopes. Put unwrap before it.`;
-    return (record, report) => {
-      if (record[side].value === null) return record;
-      const value = requireStructValue(record[side], "MaskField", replacesNull);
-      if (isChangeEvent(record[side]) && !fields.some((name) => Object.hasOwn(value, name))) report?.(unmasked);
-      const data = { ...record[side], value };
-      const masked = fields.flatMap((name): NamedFieldData[] => {
+    const mask = (data: Data, names: readonly string[]): Data => {
+      const masked = names.flatMap((name): NamedFieldData[] => {
         const field = getStructFieldData(data, name);
         if (data.schema !== undefined && field.schema === undefined) return [];
         return [{ name, ...maskedType(field), value: maskOf(field, replacement) }];
       });
-      return { ...record, [side]: withFields(data, masked, schemas, true) };
+      return withFields(data, masked, schemas);
+    };
+    return (record, report) => {
+      const data = record[side];
+      if (data.value === null) return record;
+      // A toJSON among the properties can copy them into other fields, so it must not read the old values.
+      const given = data.schema === undefined && hasOwnField(data.value, "toJSON") ? mask(data, fields) : data;
+      const value = requireChangeableValue(given, fields, "MaskField", replacesNull, report);
+      if (isChangeEvent(data) && !fields.some((name) => Object.hasOwn(value, name))) report?.(unmasked);
+      const names = given === data ? fields : fields.filter((name) => Object.hasOwn(value, name));
+      return { ...record, [side]: mask({ ...given, value }, names) };
     };
   },
 });

@@ -6,6 +6,8 @@ import { compileRegex, regexSyntaxError } from "./patterns.ts";
 import {
   getStructFieldData,
   replaceNullSetting,
+  requireChangeableValue,
+  requireReadableValue,
   requireStructValue,
   TransformedSchemaCache,
   withRenamedFields,
@@ -91,16 +93,18 @@ const headerFrom = defineTransformPlugin({
     const schemas = new TransformedSchemaCache();
     const isMoved = operation.toLowerCase() === "move";
     const unlessMoved = (name: string) => (fields.includes(name) ? undefined : name);
-    return (record) => {
+    return (record, report) => {
       const data = record[side];
       if (data.value === null) return record;
-      const given = { ...data, value: requireStructValue(data, "HeaderFrom", replacesNull) };
+      const given = { ...data, value: requireReadableValue(data, fields, "HeaderFrom", replacesNull) };
       const added = fields.map((field, index) => ({
         key: headers[index] ?? field,
         ...getStructFieldData(given, field),
       }));
       const all = { ...record, headers: [...record.headers, ...added] };
-      return isMoved ? { ...all, [side]: withRenamedFields(given, unlessMoved, schemas) } : all;
+      if (!isMoved) return all;
+      const value = requireChangeableValue(data, fields, "HeaderFrom", replacesNull, report);
+      return { ...all, [side]: withRenamedFields({ ...data, value }, unlessMoved, schemas) };
     };
   },
 });

@@ -3,14 +3,13 @@
  *
  * Invariant: a change of a value's fields is also made to its schema, or to its `logical` if it has no schema.
  */
-// biome-ignore lint/style/noRestrictedImports: a pure function
-import { isDeepStrictEqual } from "node:util";
 import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, type PlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
 import { valueTypeOfConnectData } from "../connector/types.ts";
-import { hasOwnToJson, toSchemalessForm } from "../converters/value-mappers.ts";
+import { isClassInstance, toPlainForm } from "../converters/plain-forms.ts";
+import type { ReportProblem } from "./transform.ts";
 
 export interface NamedFieldData extends Data {
   readonly name: string;
@@ -26,19 +25,21 @@ export const replaceNullSetting = {
   },
 } as const;
 
-/** Such an object can have getters and `toJSON`, which a copy of its properties lacks. */
-export const isClassInstance = (value: unknown): value is PlainObject =>
-  isPlainObject(value) && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null;
-
-function plainValueOf({ schema, value }: Data): unknown {
-  if (schema === undefined) return toSchemalessForm(value, true);
+/** Returns the value in the form in which its fields can be read and copied. It has the getters of `names`, too. */
+export function plainValueOf({ schema, value }: Data, names: readonly string[] = []): unknown {
+  if (schema === undefined) return toPlainForm(value, names);
   if (schema.fields === undefined || !isClassInstance(value)) return value;
   return Object.fromEntries(schema.fields.flatMap(({ field }) => (field in value ? [[field, value[field]]] : [])));
 }
 
 /** Throws if the value has no fields. `replacesNull`: fields that are null get their defaults. */
-export function requireStructValue(data: Data, what: string, replacesNull = false): PlainObject {
-  const value = plainValueOf(data);
+export function requireStructValue(
+  data: Data,
+  what: string,
+  replacesNull = false,
+  names?: readonly string[],
+): PlainObject {
+  const value = plainValueOf(data, names);
   if (!isPlainObject(value))
     throw new Error(
       `${what} needs a record with fields, and this one is ${value === null ? "null" : `a ${typeof value}`}.`,
@@ -49,6 +50,43 @@ export function requireStructValue(data: Data, what: string, replacesNull = fals
     if (defaultValue !== undefined) setOwnField(replaced, field, value[field] ?? defaultValue);
   return replaced;
 }
+
+/** For transforms that only read `names`. They get these properties even if `toJSON` omits or changes them. */
+export function requireReadableValue(
+  data: Data,
+  names: readonly string[],
+  what: string,
+  replacesNull: boolean,
+): PlainObject {
+  if (data.schema !== undefined) return requireStructValue(data, what, replacesNull);
+  if (names.every((name) => hasOwnField(data.value, name))) return data.value as PlainObject;
+  const own = names.filter((name) => hasOwnField(data.value, name));
+  const fields = requireStructValue(data, what, false, names);
+  return { ...fields, ...Object.fromEntries(own.map((name) => [name, (data.value as PlainObject)[name]])) };
+}
+
+/** For transforms that change `names`. A `toJSON` can write such a property under another name, which stays unchanged. */
+export function requireChangeableValue(
+  data: Data,
+  names: readonly string[],
+  what: string,
+  replacesNull: boolean,
+  report: ReportProblem | undefined,
+): PlainObject {
+  // The named getters alone would hide that the other getters of the instance are lost.
+  const hasOnlyGetters = isClassInstance(data.value) && Object.keys(data.value).length === 0;
+  const value = requireStructValue(data, what, replacesNull, hasOnlyGetters ? [] : names);
+  if (data.schema === undefined && value !== data.value)
+    for (const name of names)
+      if (hasOwnField(data.value, name) && !Object.hasOwn(value, name))
+        report?.(
+          `The transform ${what} does not find ${name} in the result of a value's toJSON. Name a field of that result.`,
+        );
+  return value;
+}
+
+export const hasOwnField = (value: unknown, name: string): boolean =>
+  isPlainObject(value) && Object.hasOwn(value, name);
 
 export function schemaOfField(schema: Schema | undefined, name: string): Schema | undefined {
   const found = schema?.fields?.find(({ field }) => field === name);
@@ -78,7 +116,10 @@ export function getStructFieldData({ schema, logical, value }: Data, name: strin
 export function fieldDataAtPath(data: Data, path: readonly string[]): Data | undefined {
   let found: Data = data;
   for (const name of path) {
-    if (!isPlainObject(found.value) || !Object.hasOwn(found.value, name)) return undefined;
+    if (!hasOwnField(found.value, name)) {
+      found = { ...found, value: plainValueOf(found, [name]) };
+      if (!hasOwnField(found.value, name)) return undefined;
+    }
     found = getStructFieldData(found, name);
   }
   return found;
@@ -118,34 +159,13 @@ export function structWithFields({ logical: _, ...schema }: Schema, fields: read
 
 export const structFieldsOf = (type: Type): readonly TypeField[] => (type.kind === "struct" ? type.fields : []);
 
-/** A copied `toJSON` may still return the old values, such as those that were masked. */
-function withVisibleChanges(original: PlainObject, changed: PlainObject, isMask = false): PlainObject {
-  if (!hasOwnToJson(changed)) return changed;
-  const json = changed.toJSON();
-  if (!isPlainObject(json)) return changed;
-  const before = isMask ? changed.toJSON.call(original) : undefined;
-  const isOutdated = (name: string): boolean => {
-    if (json[name] === original[name]) return true;
-    if (json[name] === undefined) return false;
-    return !Object.hasOwn(changed, name) || (isPlainObject(before) && isDeepStrictEqual(json[name], before[name]));
-  };
-  const names = Object.keys({ ...original, ...changed }).filter(isOutdated);
-  const hidden = names.filter((name) => changed[name] !== original[name]).map((name) => [name, changed[name]]);
-  return hidden.length === 0 ? changed : { ...changed, toJSON: () => ({ ...json, ...Object.fromEntries(hidden) }) };
-}
-
 const unknownField: Schema = { type: "string", optional: true };
 
-/** Adds fields, or replaces those with the same names, and so also their `logical`. `isMask`: the old values must not be written in any form. */
-export function withFields(
-  data: Data,
-  added: readonly NamedFieldData[],
-  schemas: TransformedSchemaCache,
-  isMask = false,
-): Data {
+/** Adds fields, or replaces those with the same names, and so also their `logical`. */
+export function withFields(data: Data, added: readonly NamedFieldData[], schemas: TransformedSchemaCache): Data {
   const value = { ...(data.value as PlainObject) };
   for (const field of added) setOwnField(value, field.name, field.value);
-  return schemas.apply(data, withVisibleChanges(data.value as PlainObject, value, isMask), {
+  return schemas.apply(data, value, {
     schema(schema) {
       if (schema.type !== "struct") return schema;
       const fields = new Map<string, SchemaField>((schema.fields ?? []).map((field) => [field.field, field]));
@@ -180,7 +200,7 @@ export function withRenamedFields(
     const found = rename(name);
     return found === undefined ? [] : [renamed(found)];
   };
-  return schemas.apply(data, withVisibleChanges(data.value as PlainObject, value), {
+  return schemas.apply(data, value, {
     schema(schema) {
       const fields = schema.fields?.flatMap((each) => kept(each.field, (field) => ({ ...each, field })));
       return fields === undefined ? schema : structWithFields(schema, fields);

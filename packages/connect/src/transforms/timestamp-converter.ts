@@ -3,6 +3,7 @@ import { normalizeInteger, parseIsoTime, parseIsoTimestamp, printJson, type Type
 import type { Data, Schema } from "../connector/index.ts";
 import { dateSchema, timeSchema, timestampSchema } from "../connector/logical-names.ts";
 import { valueTypeOfConnectData } from "../connector/types.ts";
+import { isDate, toPlainForm } from "../converters/plain-forms.ts";
 import { isBlankText } from "./cast-values.ts";
 import { type DatePattern, parseDatePattern } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
@@ -11,7 +12,7 @@ import { parseTime } from "./date-patterns/parse-time.ts";
 import {
   getStructFieldData,
   replaceNullSetting,
-  requireStructValue,
+  requireChangeableValue,
   TransformedSchemaCache,
   withFields,
 } from "./structs.ts";
@@ -49,7 +50,8 @@ function int64Of(value: bigint): number | bigint {
 
 /** Throws if the value is not a time. A declared type has precedence over `unix.precision`. */
 function timeMsOf(data: Data, forms: TimeForms): number {
-  const { value } = data;
+  const value = toPlainForm(data.value);
+  if (isDate(value) && !Number.isNaN(Number(value))) return Number(value);
   const type = valueTypeOfConnectData(data);
   if (typeof value === "string") return timeMsOfText(value, type, forms);
   const notTime = (): Error => new Error(`${printJson(value).slice(0, 100)} is not a time.`);
@@ -123,13 +125,19 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
     const converted = (data: Data): unknown =>
       data.value === null || isBlankText(data.value) ? null : write(timeMsOf(data, forms), forms);
     const schemas = new TransformedSchemaCache();
-    return (record) => {
+    return (record, report) => {
       const given = record[side];
       if (given.value === null) return record;
       if (field === "") return { ...record, [side]: { schema: given.schema && schema, value: converted(given) } };
       const data = {
         ...given,
-        value: requireStructValue(given, "TimestampConverter", config["replace.null.with.default"]),
+        value: requireChangeableValue(
+          given,
+          [field],
+          "TimestampConverter",
+          config["replace.null.with.default"],
+          report,
+        ),
       };
       const found = getStructFieldData(data, field);
       if (data.schema !== undefined && found.schema === undefined) return record;

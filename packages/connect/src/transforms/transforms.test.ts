@@ -7,7 +7,7 @@ import type { Schema, SinkRecord } from "../connector/index.ts";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
 import { sinkRecordToRowChange } from "../connectors/row-changes/row-change.ts";
 import { plainConverter } from "../converters/plain-converter.ts";
-import { customTransformPlugin, transform } from "./custom-transform.ts";
+import { customTransformPlugin, transform, withPlainValues } from "./custom-transform.ts";
 import { parseDatePattern } from "./date-patterns/date-pattern.ts";
 import { parseTime } from "./date-patterns/parse-time.ts";
 import type { ConnectRecord } from "./transform.ts";
@@ -35,6 +35,8 @@ function chainOf(settings: Readonly<Record<string, string>>) {
   assert.deepEqual(chain.errors, []);
   return chain.apply;
 }
+
+const written = (record: ConnectRecord | undefined) => String(record && plainConverter.toBytes("", record.value));
 
 type Expected = Partial<Record<"topic" | "key" | "value" | "headers", unknown>>;
 const expectations: readonly (readonly [settings: Readonly<Record<string, string>>, expected: Expected])[] = [
@@ -314,7 +316,6 @@ test("transforms preserve the values that objects expose through getters and toJ
   }
   const unchanged = transform((record) => record);
   const custom = customTransformPlugin("custom", unchanged).create({}, "value", Date.now);
-  const written = (record: ConnectRecord | undefined) => String(record && plainConverter.toBytes("", record.value));
   for (const apply of [custom, chainOf({ type: "Flatten" }), chainOf({ type: "ReplaceField", exclude: "other" })]) {
     assert.match(written(apply(recordOf(new Order(), true))), /"id":"7"/);
     assert.equal(written(apply(recordOf({ price: new Price() }))), '{"price":"12.30"}');
@@ -370,10 +371,63 @@ test("transforms use the properties of a schemaless object whose toJSON returns 
   });
 });
 
-test("transforms accept an object with a tag of its own, such as an error", () => {
-  const error = Object.assign(new Error(), { code: 7 });
-  assert.deepEqual(chainOf({ type: "ValueToKey", fields: "code" })(recordOf(error))?.key.value, { code: 7 });
-  assert.deepEqual(chainOf({ type: "Flatten" })(recordOf({ error }))?.value.value, { "error.code": 7 });
+test("transforms accept an object with a tag of its own, a Map, and a getter that their settings name", () => {
+  class Row {
+    readonly #code = 7;
+    get code(): number {
+      return this.#code;
+    }
+  }
+  for (const row of [{ code: 7, [Symbol.toStringTag]: "Row" }, new Map([["code", 7]]), new Row()]) {
+    assert.deepEqual(chainOf({ type: "ValueToKey", fields: "code" })(recordOf(row))?.key.value, { code: 7 });
+    const cast = () => chainOf({ type: "Cast", spec: "code:string" })(recordOf(row));
+    if (row instanceof Row) assert.throws(cast, /type Row cannot be written/);
+    else assert.equal(written(cast()), '{"code":"7"}');
+  }
+});
+
+test("ValueToKey reads a property that a toJSON among the properties changes", () => {
+  const record = recordOf({ id: 7, toJSON: () => ({ id: "u7" }) });
+  assert.deepEqual(chainOf({ type: "ValueToKey", fields: "id" })(record)?.key.value, { id: 7 });
+});
+
+test("MaskField masks the copies that a toJSON makes of a property, and reports a field that its result lacks", () => {
+  const mask = chainOf({ type: "MaskField", fields: "card" });
+  const problems: string[] = [];
+  const value = {
+    card: "4111",
+    toJSON(): unknown {
+      return { number: this.card };
+    },
+  };
+  assert.equal(written(mask(recordOf(value), (problem) => problems.push(problem))), '{"number":""}');
+  assert.match(problems.join(), /MaskField does not find card/);
+  assert.throws(() => mask(recordOf({ card: "4111", toJSON: () => "4111" })), /needs a record with fields/);
+});
+
+test("Flatten flattens the result of a nested toJSON", () => {
+  const record = recordOf({ by: { id: 7, secret: "x", toJSON: () => ({ id: 7 }) } });
+  assert.equal(written(chainOf({ type: "Flatten" })(record)), '{"by.id":7}');
+});
+
+test("TimestampConverter reads a Date", () => {
+  const convert = chainOf({ type: "TimestampConverter", field: "at", "target.type": "unix" });
+  assert.equal(written(convert(recordOf({ at: new Date(5) }))), '{"at":5}');
+});
+
+test("route reports that it replaces a field of the key", () => {
+  const route = chainOf({ type: "route", "topic.regex": ".*", "topic.replacement": "all", "key.field.name": "id" });
+  const problems: string[] = [];
+  route({ ...recordOf({}), key: { value: { id: 7 } } }, (problem) => problems.push(problem));
+  assert.match(problems.join(), /replaces a field/);
+});
+
+test("sinks get the result of a custom transform in plain forms, and the same key if it is unchanged", () => {
+  const given = recordOf({});
+  const result = withPlainValues(given, { ...given, value: { value: { tags: new Set(["a"]) } } });
+  assert.deepEqual(result.value.value, { tags: ["a"] });
+  assert.equal(result.key, given.key);
+  assert.throws(() => withPlainValues(given, { ...given, value: { value: [new Error("a")] } }), /type Error/);
 });
 
 test("a toJSON function among the properties does not undo the change of a transform", () => {
@@ -391,7 +445,7 @@ test("a toJSON function among the properties does not undo the change of a trans
 test("a masked or removed field stays hidden if a toJSON among the properties formats its old value", () => {
   const user = { card: 4111, toJSON: () => ({ card: "4111" }) };
   for (const [settings, expected] of [
-    [{ type: "MaskField", fields: "card" }, '{"card":0}'],
+    [{ type: "MaskField", fields: "card" }, '{"card":""}'],
     [{ type: "ReplaceField", exclude: "card" }, "{}"],
   ] as const) {
     const record = chainOf(settings)(recordOf(user));

@@ -3,17 +3,17 @@
  * them, and a field is known from its first value on.
  */
 import { sanitizeName } from "@samsa/registry/types";
-import { isMap, isRawJsonNumber, parseFloatExactly, printUnquotedJson } from "@samsa/values";
+import { isRawJsonNumber, parseFloatExactly, printUnquotedJson } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
 import { logicalTypeNames, timestampSchema } from "../../connector/logical-names.ts";
-import { isDate, mapEntriesOf, namedEntriesOf, throwConversionError, toWrittenForm } from "../value-mappers.ts";
+import { isDate } from "../plain-forms.ts";
+import { mapEntriesOf, namedEntriesOf } from "../value-mappers.ts";
 
 const depthMax = 50;
 const optional = true;
 
-/** Returns `known` itself if the value fits. Throws if the value is too deep. `isSanitized`: the format replaces characters in names. */
-export function widenSchema(known: Schema | undefined, given: unknown, isSanitized: boolean, depth = 0): Schema {
-  const value = toWrittenForm(given, known?.type === "struct");
+/** Returns `known` itself if the plain value fits. Throws if the value is too deep. `isSanitized`: the format replaces characters in names. */
+export function widenSchema(known: Schema | undefined, value: unknown, isSanitized: boolean, depth = 0): Schema {
   if (depth > depthMax) throw new Error(`The value is nested more than ${depthMax} levels deep.`);
   if (value === null || value === undefined) return known ?? { type: "string", optional };
   if (ArrayBuffer.isView(value)) return among(known, ["bytes"], "bytes");
@@ -53,8 +53,6 @@ function structWith(known: Schema | undefined, value: object, isSanitized: boole
   const before = known?.type === "struct" ? (known.fields ?? []) : [];
   const fields = new Map<string, SchemaField>(before.map((field) => [field.field, field]));
   let hasChanged = known?.type !== "struct";
-  if (Symbol.iterator in value && !isMap(value))
-    throwConversionError([...(value as Iterable<unknown>)], "is not an array");
   const entries = namedEntriesOf(value);
   for (const [key, each] of entries) {
     // Null says nothing about the type.

@@ -440,6 +440,43 @@ for (const [index, [title, object]] of (
     }
   });
 
+test("converters refuse a schemaless value that has no plain form", async () => {
+  class Secret {
+    readonly #id = 7;
+    read(): number {
+      return this.#id;
+    }
+  }
+  const error = Object.assign(new Error("a"), { code: 7 });
+  for (const object of [
+    error,
+    new Blob(["a"]),
+    Promise.resolve(),
+    /a/,
+    Symbol("a"),
+    [1].values(),
+    new Secret(),
+    [() => 1],
+  ])
+    for (const converter of [plainConverter, converterNamed("avro")])
+      await assert.rejects(async () => converter.toBytes("refused", { value: { object } }), /cannot be written/);
+});
+
+test("converters write Sets and arrays of floats as lists, and private fields by toJSON", async () => {
+  class Order {
+    readonly id = 7;
+    readonly #total = 5;
+    toJSON(): unknown {
+      return { id: this.id, total: this.#total };
+    }
+  }
+  const value = { tags: new Set(["a"]), vector: Float32Array.of(1.5), order: new Order(), method: () => 1 };
+  for (const converter of [plainConverter, converterNamed("avro")]) {
+    const read = await converter.fromBytes("", await converter.toBytes("plain-forms", { value }));
+    assert.deepEqual(read.value, { tags: ["a"], vector: [1.5], order: { id: 7, total: 5 } });
+  }
+});
+
 test("converters write an ArrayBuffer in a schemaless value as bytes", async () => {
   const [value, avro] = [{ body: Uint8Array.of(255).buffer }, converterNamed("avro")];
   assert.equal(String(plainConverter.toBytes("", { value })), '{"body":"/w=="}');

@@ -17,6 +17,7 @@ import type { SchemaStore } from "@samsa/registry/values";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
 import { ConverterUnavailableError } from "../converter.ts";
+import { toPlainValue } from "../plain-forms.ts";
 import { withFieldNumbers } from "./field-numbers.ts";
 import { widenSchema } from "./inferred-schema.ts";
 import { registryRetryOptions, type SubjectNameStrategy } from "./registry-settings.ts";
@@ -64,10 +65,11 @@ export class SchemaWriterCache {
   }
 
   /** Rejects with ConverterUnavailableError if the registry cannot be reached. */
-  write(topic: string, schema: Schema | undefined, value: unknown): Buffer | Promise<Buffer> {
-    if (schema !== undefined) return this.#write(topic, schema, value, false);
-    if (!this.#inferred.has(topic)) return this.#readNewest(topic).then(() => this.write(topic, schema, value));
+  write(topic: string, schema: Schema | undefined, given: unknown): Buffer | Promise<Buffer> {
+    if (schema !== undefined) return this.#write(topic, schema, given, false);
+    if (!this.#inferred.has(topic)) return this.#readNewest(topic).then(() => this.write(topic, schema, given));
     const known = this.#inferred.get(topic);
+    const value = toPlainValue(given, known);
     const fitting = widenSchema(known, value, this.#options.format.type !== "JSON");
     if (fitting === known) return this.#write(topic, fitting, value, true);
     if (this.#unextendable.has(topic))

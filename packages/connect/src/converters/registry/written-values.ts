@@ -9,7 +9,6 @@ import {
   namedEntriesOf,
   structMapper,
   throwConversionError,
-  toWrittenForm,
   type ValueMapper,
 } from "../value-mappers.ts";
 import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
@@ -28,8 +27,7 @@ interface WriteOptions {
 /** `type` is that of the registered schema. */
 export function registryValueWriter(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
   const change = presentWriterOf(schema, withoutDebeziumLogicalType(type), options);
-  return (original) => {
-    const value = options.isInferred ? toWrittenForm(original, schema.type === "struct") : original;
+  return (value) => {
     const given = value === undefined || (value === null && options.replacesNull) ? (schema.default ?? null) : value;
     return given === null ? null : change(given);
   };
