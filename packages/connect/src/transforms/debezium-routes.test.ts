@@ -4,12 +4,17 @@ import { test } from "node:test";
 import { createTransformChain } from "../configuration/transform-chain.ts";
 import type { Data, Schema } from "../connector/index.ts";
 import { JsonConverter } from "../converters/json-converter.ts";
-import type { ConnectRecord } from "./transform.ts";
+import type { ConnectRecord, ReportProblem } from "./transform.ts";
 
 const text = (value: string | null): Data => ({ schema: { type: "string", optional: true }, value });
 const event = { id: text("1"), aggregatetype: text("order"), aggregateid: text("7"), payload: text('{"total":5}') };
 
-function routed(settings: Record<string, string>, columns: Record<string, Data>, op = "c"): ConnectRecord | undefined {
+function routed(
+  settings: Record<string, string>,
+  columns: Record<string, Data>,
+  op = "c",
+  report?: ReportProblem,
+): ConnectRecord | undefined {
   const given = Object.entries({ type: "outbox", ...settings });
   const texts = Object.fromEntries(given.map(([name, value]) => [`transforms.it.${name}`, value]));
   const chain = createTransformChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, Date.now);
@@ -20,7 +25,7 @@ function routed(settings: Record<string, string>, columns: Record<string, Data>,
   const schema: Schema = { type: "struct", fields: [{ type: "struct", fields, field: "after" }] };
   const value = { schema, value: { op, source: {}, after, ts_ms: 99 } };
   const position = { topic: "shop.outbox", partition: undefined, offset: undefined, timestampMs: undefined };
-  return chain.apply({ ...position, key: { value: null }, value, headers: [] });
+  return chain.apply({ ...position, key: { value: null }, value, headers: [] }, report);
 }
 
 test("the outbox transform takes the record's timestamp from a column in each time mode, and rejects other values", () => {
@@ -60,4 +65,20 @@ test("the outbox transform writes an expanded JSON payload inside an envelope as
   const converter = new JsonConverter({ hasSchemas: true, decimals: "NUMERIC", replacesNull: false });
   const expected = '{"schema":null,"payload":{"payload":{"total":5},"price":12.30}}';
   assert.equal(String(converter.toBytes(record.topic, record.value)), expected);
+});
+
+test("the outbox transform reports an update that it skips", () => {
+  const problems: string[] = [];
+  assert.equal(
+    routed({}, {}, "u", (problem) => problems.push(problem)),
+    undefined,
+  );
+  assert.match(problems.join(), /skipped an update/);
+});
+
+test("the outbox transform rejects a partition that is not a whole number, and two envelope fields with one name", () => {
+  const placed = (placement: string, part: string) => () =>
+    routed({ "table.fields.additional.placement": placement }, { part: text(part) });
+  for (const part of ["", "eu", "1.5"]) assert.throws(placed("part:partition", part), /not a partition/);
+  assert.throws(placed("part:envelope:payload", "1"), /name of its own/);
 });

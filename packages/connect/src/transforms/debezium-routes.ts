@@ -6,18 +6,14 @@ import { toJsonValue } from "../converters/json-values.ts";
 import { dayMs } from "./date-patterns/hybrid-calendar.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
 import { compileRegex, regexSyntaxError } from "./patterns.ts";
-import {
-  fieldDataAtPath,
-  type NamedFieldData,
-  requireStructValue,
-  TransformedSchemaCache,
-  withFields,
-} from "./structs.ts";
+import { fieldDataAtPath, type NamedFieldData, plainValueOf, TransformedSchemaCache, withFields } from "./structs.ts";
 import { defineTransformPlugin } from "./transform.ts";
 
 const sameKeys = "so rows of different tables with the same key replace each other";
 const keyWithoutFields = `The transform route cannot add the table's name to a key without fields, ${sameKeys}. Put it before the transform that extracts the key, or set key.enforce.uniqueness=false if the keys are unique.`;
 const emptyTableName = `The transform route adds an empty name to the keys, ${sameKeys}. Set key.field.replacement.`;
+const replacedKeyField =
+  "The transform route replaces a field that the keys already have, so different rows can get the same key. Set another key.field.name.";
 
 export const logicalTableRouter = defineTransformPlugin({
   names: ["route", "io.debezium.transforms.ByLogicalTableRouter"],
@@ -59,18 +55,22 @@ export const logicalTableRouter = defineTransformPlugin({
       const topic = topics.replaced(record.topic, config["topic.replacement"]);
       if (topic === undefined || topic === "") return record;
       if (!config["key.enforce.uniqueness"] || (record.key.value ?? null) === null) return { ...record, topic };
-      if (!isPlainObject(record.key.value)) {
+      const key = { ...record.key, value: plainValueOf(record.key) };
+      if (!isPlainObject(key.value)) {
         report?.(keyWithoutFields);
         return { ...record, topic };
       }
       const table = keys?.replaced(record.topic, config["key.field.replacement"]) ?? record.topic;
       if (table === "") report?.(emptyTableName);
       const field: NamedFieldData = { name: config["key.field.name"], schema: { type: "string" }, value: table };
-      const key = { ...record.key, value: requireStructValue(record.key, "route") };
+      if (Object.hasOwn(key.value, field.name) && key.value[field.name] !== table) report?.(replacedKeyField);
       return { ...record, topic, key: withFields(key, [field], schemas) };
     };
   },
 });
+
+const skippedUpdate =
+  "The transform outbox has skipped an update of the outbox table. Only inserted rows become events, so insert a new row instead.";
 
 type Placement = "envelope" | "header" | "partition";
 
@@ -131,7 +131,7 @@ export const outboxEventRouter = defineTransformPlugin({
       default: "warn",
       values: ["warn", "error", "fatal"],
       importance: "low",
-      doc: "fatal: the task stops when a row is updated; otherwise updates are skipped.",
+      doc: "fatal: the task stops when a row is updated; otherwise updates are skipped, which the status says.",
     },
     "route.by.field": {
       type: "string",
@@ -163,9 +163,14 @@ export const outboxEventRouter = defineTransformPlugin({
   create(config) {
     const topics = compileRegex(config["route.topic.regex"]);
     const additional = config["table.fields.additional.placement"].map(additionalOf);
-    const isEnveloped = additional.some(({ placement }) => placement === "envelope");
+    const enveloped = additional.filter(({ placement }) => placement === "envelope");
+    const isEnveloped = enveloped.length > 0;
+    const named = [{ field: config["table.field.event.payload"], alias: "payload" }, ...enveloped];
+    for (const { field, alias } of enveloped)
+      if (named.some((other) => other.alias === alias && other.field !== field))
+        throw new Error(`In table.fields.additional.placement, ${field} needs a name of its own instead of ${alias}.`);
     const schemas = new TransformedSchemaCache();
-    return (record) => {
+    return (record, report) => {
       if (record.value.value === null) return undefined;
       if (!isChangeEvent(record.value)) return record;
       const op = fieldDataAtPath(record.value, ["op"])?.value;
@@ -175,6 +180,7 @@ export const outboxEventRouter = defineTransformPlugin({
           throw new Error(
             "A row of the outbox table was updated, but only inserts are expected (table.op.invalid.behavior=fatal).",
           );
+        report?.(skippedUpdate);
         return undefined;
       }
       const row = fieldDataAtPath(record.value, ["after"]) ?? { value: null };
@@ -194,7 +200,7 @@ export const outboxEventRouter = defineTransformPlugin({
         const { schema, value } = column(field);
         if (placement === "header") headers.push({ key: alias, schema, value });
         else if (placement === "envelope") envelope.push({ name: alias, schema, value });
-        else if (value !== null) partition = Number(value);
+        else if (value !== null) partition = partitionOf(value, field);
       }
       const payload = payloadOf(column(config["table.field.event.payload"]), config["table.expand.json.payload"]);
       const isEmpty = payload.value === null || (typeof payload.value === "string" && payload.value.trim() === "");
@@ -232,6 +238,14 @@ export const outboxEventRouter = defineTransformPlugin({
   },
 });
 
+function partitionOf(value: unknown, column: string): number {
+  const text = printUnquotedJson(value);
+  if (/^\s*\d+(?:\.0*)?\s*$/.test(text)) return Number(text);
+  throw new Error(
+    `The column ${column} of the outbox has ${JSON.stringify(text.slice(0, 100))}, which is not a partition.`,
+  );
+}
+
 function structOf(parts: readonly (Data & { readonly name: string })[]): Schema {
   return { type: "struct", fields: parts.map(({ name, schema }) => ({ type: "string", ...schema, field: name })) };
 }
@@ -256,7 +270,7 @@ function timeMsOf(data: Data, column: string): number | undefined {
   const isCounted = typeof units === "bigint" || (typeof units === "number" && Number.isFinite(units));
   if (isCounted) {
     const whole = typeof units === "bigint" ? units : BigInt(Math.floor(units));
-    const timeMs = Number(whole / 10n ** BigInt(digits - 3));
+    const timeMs = Number((whole * 1000n) / 10n ** BigInt(digits));
     if (Number.isSafeInteger(timeMs)) return timeMs;
   }
   throw new Error(
