@@ -107,3 +107,20 @@ test("untyped JSON is stored in a nested column if each value matches the JSON t
 test("a list of numbers without a time unit does not fit a column of timestamp lists", async () => {
   assert.deepEqual(await rowsAfterChange([{ type: "array", items: millis }, [1]], [list("long"), [5]]), [unfit([5])]);
 });
+
+test("a map whose key is a time with nanoseconds has its original in kafka_unfit", async () => {
+  const table = new MemoryTable({ listedColumns: "v map<timestamptz, int>" });
+  const time = "1970-01-01T00:00:00.0000015Z";
+  const maps = [{ [time]: 1 }, [[time, 1]]];
+  await table.send(...maps.map((v) => JSON.stringify({ v })));
+  assert.deepEqual(
+    await table.rows(),
+    maps.map((v) => ({ v: new Map([[1, 1]]), ...unfit(v) })),
+  );
+});
+
+test("a record's negative timestamp is in kafka_unfit, unless it is -1 for none", async () => {
+  const table = new MemoryTable();
+  await table.send({ value: "{}", timestamp: -1 }, { value: "{}", timestamp: -5000 });
+  assert.deepEqual(await table.rows("kafka_timestamp"), [{}, { kafka_unfit: '{"kafka_timestamp":-5000}' }]);
+});

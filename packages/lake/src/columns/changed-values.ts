@@ -3,6 +3,7 @@ import {
   createConverter,
   createDecoder,
   createValuePrinter,
+  isMap,
   isNestedType,
   isPlainObject,
   matchFieldIndexes,
@@ -88,7 +89,8 @@ export function createTimeTruncationCheck(source: Type, target: Type): ValuePred
   const pattern = new RegExp(String.raw`\d\d:\d\d[.,]\d{${digits}}0*[1-9]`);
   const isCut: ValuePredicate = (plain) => {
     if (typeof plain === "string") return pattern.test(plain);
-    return Array.isArray(plain) ? plain.some(isCut) : isPlainObject(plain) && Object.values(plain).some(isCut);
+    if (Array.isArray(plain)) return plain.some(isCut);
+    return isMap(plain) ? [...plain].some(isCut) : isPlainObject(plain) && Object.entries(plain).some(isCut);
   };
   return isCut;
 }
@@ -96,7 +98,10 @@ export function createTimeTruncationCheck(source: Type, target: Type): ValuePred
 /** Only the members that `within` has count, which also ends the walk of a shared or recursive type. */
 function timeDigits(type: Type, within: Type = type): readonly number[] {
   if (type.kind === "list") return within.kind === "list" ? timeDigits(type.items, within.items) : [];
-  if (type.kind === "map") return within.kind === "map" ? timeDigits(type.values, within.values) : [];
+  if (type.kind === "map")
+    return within.kind === "map"
+      ? [...timeDigits(type.keys, within.keys), ...timeDigits(type.values, within.values)]
+      : [];
   if (!isNestedType(type)) return "digits" in type ? [type.digits] : [];
   const others = new Map(structOrUnionFieldsOf(within)?.map((field) => [field.name, field.type]));
   return (structOrUnionFieldsOf(type) ?? []).flatMap(({ name, type: member }) => {

@@ -46,6 +46,11 @@ export function timestampCell(timestampMs: number): Cell {
   return timestampMs < 0 || timestampMs > timestampMsMax ? null : multiplyAdd(timestampMs, 1000, 0);
 }
 
+/** Whether the timestamp belongs in `kafka_unfit`. -1 stands for none. */
+export function isUnfitTimestamp(timestampMs: number): boolean {
+  return timestampMs < -1 || timestampMs > timestampMsMax;
+}
+
 interface Target {
   readonly index: number;
   readonly column: Column;
@@ -83,7 +88,7 @@ class RowMaker {
   #unfitText(cells: Cell[], record: DecodedRecord): string | null {
     try {
       const rest = record.fields === undefined ? record.text() : this.#fill(cells, record);
-      if (record.timestampMs <= timestampMsMax) return rest === null ? null : printJson(rest);
+      if (!isUnfitTimestamp(record.timestampMs)) return rest === null ? null : printJson(rest);
       const others = record.fields === undefined ? [["value", rest]] : ((rest as Map<string, unknown> | null) ?? []);
       return printJson(new Map([["kafka_timestamp", record.timestampMs], ...(others as [string, unknown][])]));
     } catch {

@@ -55,7 +55,10 @@ export interface RecordPosition {
   readonly timestampMs: number;
 }
 
-/** A key moves to another partition when partitions are added. Across partitions, only timestamps give an order. */
+/**
+ * A key moves to another partition when partitions are added. Across partitions, only timestamps give an order. Negative
+ * ones are all equal, because rows do not have them.
+ */
 export function isRecordNewerThan(record: RecordPosition, before: RecordPosition): boolean {
-  return record.partition === before.partition || record.timestampMs >= before.timestampMs;
+  return record.partition === before.partition || Math.max(-1, record.timestampMs) >= before.timestampMs;
 }

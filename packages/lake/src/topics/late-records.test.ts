@@ -93,3 +93,13 @@ test("a late record is reported if its row has got a new key and may have kept a
   assert.deepEqual(await table.rows("kafka_key"), [{ kafka_key: "b", text: "first" }]);
   assert.match(await warningsOf(table), /outdated large values/);
 });
+
+test("of a key's records with negative timestamps in two partitions, the one that is read last counts", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(row(0, -100, "a", "first"));
+  await table.send(row(1, -50, "a", "second"));
+  assert.deepEqual(
+    (await table.rows()).map(({ text }) => text),
+    ["second"],
+  );
+});

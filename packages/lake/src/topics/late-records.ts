@@ -23,6 +23,8 @@ import type { TopicReader, TopicReadOptions } from "./topic-reader.ts";
 /** The latest timestamp of the applied records with unchanged values. */
 const unchangedProperty = "samsa.unchanged.ms";
 const misorderedProperty = "samsa.misordered";
+/** The search needs an older record, and the offsets before its start can be markers or aborted records. */
+const lookBackOffsets = 8;
 
 interface TopicAccess extends Pick<TopicReadOptions, "decoder"> {
   readonly reader: Pick<TopicReader, "read" | "offsetsAt" | "startOffsets">;
@@ -76,21 +78,25 @@ async function findDeleted(
   const searched = new Set<number>();
   for (const record of late) for (const partition of findDeletingPartitions(deletions, record)) searched.add(partition);
   const startMs = late.reduce((min, { timestampMs }) => Math.min(min, timestampMs), Infinity);
-  const starts = await reader.offsetsAt(startMs - deletions.disorderMs);
-  const logStarts = await reader.startOffsets();
-  const [from, incomplete] = [new Map<number, PartitionPosition>(), new Set<number>()];
+  const searchMs = startMs - deletions.disorderMs;
+  const [starts, logStarts] = [await reader.offsetsAt(searchMs), await reader.startOffsets()];
+  const from = new Map<number, PartitionPosition>();
+  // By partition, an offset below which no deletion is newer than the records. Removed offsets can hide one.
+  const provenOffsets = new Map<number, number>();
   for (const [partition, { offset: end, leaderEpoch }] of positions) {
-    if (!searched.has(partition)) continue;
-    // Only an older record at the offset before shows that retention and compaction have removed no newer deletion.
-    const before = Math.min(starts.get(partition) ?? end, end) - 1;
-    const offset = Math.max(before, logStarts.get(partition) ?? 0);
-    if (before >= 0 && before < offset) incomplete.add(partition);
-    if (offset < end) from.set(partition, { offset, leaderEpoch });
+    const start = Math.min(starts.get(partition) ?? end, end);
+    const offset = Math.max(start - lookBackOffsets, logStarts.get(partition) ?? 0);
+    if (searched.has(partition) && offset < end) from.set(partition, { offset, leaderEpoch });
+    if (offset === 0) provenOffsets.set(partition, 0);
   }
   const keys = new Set(late.flatMap(({ key }) => [key, key && withoutEncodingPrefix(key)]));
   const { records, offsets, gapEnds } = await reader.read(from, {
     decoder,
-    scan: (partition, { offset, key }) => offset >= endOf(partition) || !keys.has(keyToText(key)),
+    scan(partition, { offset, key, timestamp }) {
+      if (offset >= endOf(partition)) return true;
+      if (timestamp < searchMs) provenOffsets.set(partition, offset);
+      return !keys.has(keyToText(key));
+    },
     rows: from.size * Math.max(...Array.from(from, ([partition, { offset }]) => endOf(partition) - offset)),
   });
   const byKey = Map.groupBy(disambiguateBinaryKeys(metadata, records).records, ({ key }) => key);
@@ -100,10 +106,11 @@ async function findDeleted(
       return [...lastOfPartitions.values()].some((each) => !isRecordNewerThan(record, each));
     }),
   );
-  for (const [partition, offset] of offsets)
-    if (offset < endOf(partition) || gapEnds.has(partition)) incomplete.add(partition);
+  const isSearched = (partition: number) =>
+    (offsets.get(partition) ?? -1) >= endOf(partition) &&
+    (gapEnds.get(partition) ?? 0) <= (provenOffsets.get(partition) ?? -1);
   const isDecided = (record: DecodedRecord) =>
-    deleted.has(record) || !findDeletingPartitions(deletions, record).some((partition) => incomplete.has(partition));
+    deleted.has(record) || findDeletingPartitions(deletions, record).every(isSearched);
   return { deleted, isComplete: late.every(isDecided) };
 }
 

@@ -10,7 +10,7 @@ import { JsonScanner } from "@samsa/values";
 import { type CellConverter, createCellConverter, UnconvertibleCellValue } from "../columns/cells.ts";
 import { type Cell, type Column, isKafkaMetadataColumn, isSupportedColumn } from "../columns/column.ts";
 import { type DecodedValue, type FieldTypes, RawJsonText } from "../columns/decoded-record.ts";
-import { kafkaMetadataColumnIndexes, timestampCell } from "../columns/table-rows.ts";
+import { isUnfitTimestamp, kafkaMetadataColumnIndexes, timestampCell } from "../columns/table-rows.ts";
 import { ParquetFileWriter } from "../files/parquet-file.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
 import { headersToJson, keyToText } from "./json-values.ts";
@@ -37,8 +37,6 @@ interface Slot {
 }
 
 const openingBrace = 0x7b;
-/** Later timestamps may belong in `kafka_unfit`. */
-const timestampMsMax = 9e15;
 const plainRecord: DecodedValue = { fields: undefined, text: () => null };
 /** Records with these fields may be envelopes, or have Connect's schema. */
 const wrapperNames = [
@@ -84,7 +82,7 @@ export class JsonToParquetScanner {
   /** Returns false if the record must be decoded instead. */
   add(partition: number, record: RawRecord): boolean {
     const { value, timestamp } = record;
-    if (value === null || value[0] !== openingBrace || timestamp > timestampMsMax) return false;
+    if (value === null || value[0] !== openingBrace || isUnfitTimestamp(timestamp)) return false;
     const slots = this.#slots;
     for (const slot of slots) {
       slot.cell = null;

@@ -177,17 +177,23 @@ for (const [cause, removeTombstone] of Object.entries(tombstoneRemovals)) {
       assert.match((await writeTable(topic)).warnings.join(), lateWarning);
     });
 
-  test(`a table warns of a record that is written after ${cause} has removed a later tombstone of its key`, async () => {
-    const [topic, timestamp] = [`written-${cause}`, Date.now() - 60_000];
-    await admin.topics.create([{ name: topic, partitions: 2 }]);
-    await producer.send(topic, { partition: 0, key: "a", value: null });
-    // An older record that follows the tombstone does not show that the search is complete.
-    await producer.send(topic, { partition: 0, key: "b", value: "{}", timestamp: timestamp - 1 });
-    await writeTable(topic);
-    await removeTombstone(topic);
-    await producer.send(topic, { partition: 1, key: "a", value: "{}", timestamp });
-    assert.match((await writeTable(topic)).warnings.join(), lateWarning);
-  });
+  for (const isAborted of [false, true])
+    test(`a table warns of a late record if ${cause} has removed a tombstone that an older ${isAborted ? "aborted" : "committed"} record follows`, async () => {
+      const [topic, timestamp] = [`followed-${cause}-${isAborted}`, Date.now() - 60_000];
+      await admin.topics.create([{ name: topic, partitions: 2 }]);
+      await producer.send(topic, { partition: 0, key: "a", value: null });
+      // An older record that follows the tombstone does not show that the search is complete, committed or not.
+      const older = { partition: 0, key: "b", value: "{}", timestamp: timestamp - 1 };
+      const transaction = kafka.producer({ transactionalId: topic }).transaction(async (each) => {
+        await each.send(topic, older);
+        if (isAborted) throw new Error("aborted");
+      });
+      await (isAborted ? assert.rejects(transaction) : transaction);
+      await writeTable(topic);
+      await removeTombstone(topic);
+      await producer.send(topic, { partition: 1, key: "a", value: "{}", timestamp });
+      assert.match((await writeTable(topic)).warnings.join(), lateWarning);
+    });
 
   test(`a table does not warn of an old timestamp after ${cause} if the default partitioner has placed all keys`, async () => {
     const topic = `old-${cause}`;
