@@ -81,6 +81,14 @@ export class JsonEncodingFinder {
       const items = this.withEncodings(own, members(itemSchemas), listed.items);
       return items === own ? type : { kind: "list", items };
     }
+    if (listed.kind === "map" && type.kind === "map" && type.encoding === "entries") {
+      const entries = [...this.#withParts(members(itemSchemas))];
+      const schemas = entries.flatMap(([entry, isCertain]) =>
+        propertySchemas(entry, "value").map((each): Candidate => [each, isCertain]),
+      );
+      const values = this.withEncodings(type.values, schemas, listed.values);
+      return values === type.values ? type : { ...type, values };
+    }
     const known = type.kind === "struct" ? type.fields : [];
     const other = type.kind === "map" ? type.values : fallbackJsonType;
     if (listed.kind === "map") {

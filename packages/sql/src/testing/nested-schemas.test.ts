@@ -250,3 +250,37 @@ test("a DECIMAL over patterns and alternatives is decoded from base64, or report
     assert.match(row ?? reports, expected);
   }
 });
+
+test("the members of a union's branch and of Connect's map entries are read like those of an object", async (context) => {
+  const either = { type: ["object", "string"], properties: { s: {} } };
+  const mapOf = (value: object) => ({
+    type: "array",
+    "connect.type": "map",
+    items: object({ key: { type: "string" }, value }),
+  });
+  const timed = mapOf({ patternProperties: { "^at$": micros } });
+  for (const [schema, column, p, expected] of [
+    [either, "STRUCT<`object` STRUCT<s STRING>, `string` STRING>", { s: "x" }, '{"object":{"S":"x"},"string":null}'],
+    [
+      either,
+      "STRUCT<`object` STRUCT<s STRUCT<a INT>>, `string` STRING>",
+      { s: { a: 1 } },
+      '{"object":{"S":{"A":1}},"string":null}',
+    ],
+    [mapOf({}), "MAP<STRING, STRING>", [{ key: "k", value: "x" }], '{"k":"x"}'],
+    [
+      timed,
+      "MAP<STRING, STRUCT<at TIMESTAMP>>",
+      [{ key: "k", value: { at: 2_000_000 } }],
+      '{"k":{"AT":"1970-01-01T00:00:02.000"}}',
+    ],
+  ] as const) {
+    const copy = await openStream(context, object({ p: schema }), `(p ${column})`, "JSON");
+    assert.deepEqual(await copy({ p }), { row: `[${expected}]`, reports: "" });
+  }
+});
+
+test("a recursive branch of an Avro union is JSON text in its field", async (context) => {
+  const copy = await openStream(context, record({ p: ["string", "R"] }));
+  assert.equal((await copy({ p: { p: "x" } })).row, '[{"STRING":null,"R":"{\\"p\\":\\"x\\"}"}]');
+});

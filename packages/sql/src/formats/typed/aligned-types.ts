@@ -9,24 +9,29 @@ import type { SqlType, StructField } from "../../values/sql-type.ts";
 /** Returns the type that describes the same plain values, in the structure of `column`. */
 export function alignTypeToColumn(written: AnnotatedType, column: SqlType): AnnotatedType {
   const type = viewOf(written, column.kind);
-  if (type.kind === "list" && column.kind === "ARRAY")
-    return { ...type, items: alignTypeToColumn(type.items, column.items) };
+  if (type.kind === "list" && column.kind === "ARRAY") return { ...type, items: alignMember(type.items, column.items) };
   if (type.kind === "map" && column.kind === "MAP")
     return {
       ...type,
       keys: alignTypeToColumn(type.keys, column.keys),
-      values: alignTypeToColumn(type.values, column.values),
+      values: alignMember(type.values, column.values),
     };
   if (type.kind === "struct" && column.kind === "STRUCT")
-    return { ...type, fields: alignedFields(type.fields, column.fields) };
+    return { ...type, fields: alignedFields(type.fields, column.fields, alignMember) };
   if (type.kind !== "union") return type;
   if (column.kind === "STRUCT" && matchFieldsToColumns(type.branches, column.fields).some((each) => each !== undefined))
-    return { ...type, branches: alignedFields(type.branches, column.fields) };
+    return { ...type, branches: alignedFields(type.branches, column.fields, alignTypeToColumn) };
   const branches = type.branches.map((branch) => {
     const aligned = alignTypeToColumn(branch.type, column);
     return aligned.kind === nestedKindsByColumnKind[column.kind] ? { ...branch, type: aligned } : branch;
   });
   return { ...type, branches };
+}
+
+/** A string has no quotes in a VARCHAR, also if the schema allows any JSON. A branch keeps that type, which accepts objects. */
+function alignMember(written: AnnotatedType, column: SqlType): AnnotatedType {
+  const isText = column.kind === "VARCHAR" && written.kind === "json" && written.encoding === "inline";
+  return isText ? { kind: "json" } : alignTypeToColumn(written, column);
 }
 
 /** Whether the type is a union, and each field of the column is one of its branches. */
@@ -41,11 +46,15 @@ export const nestedKindsByColumnKind: Partial<Record<SqlType["kind"], AnnotatedT
   STRUCT: "struct",
 };
 
-function alignedFields(fields: readonly AnnotatedField[], columns: readonly StructField[]): AnnotatedField[] {
+function alignedFields(
+  fields: readonly AnnotatedField[],
+  columns: readonly StructField[],
+  align: typeof alignTypeToColumn,
+): AnnotatedField[] {
   const columnsByField = new Map(matchFieldsToColumns(fields, columns).map((field, at) => [field, columns[at]]));
   return fields.map((field) => {
     const own = columnsByField.get(field);
-    return own === undefined ? field : { ...field, type: alignTypeToColumn(field.type, own.type) };
+    return own === undefined ? field : { ...field, type: align(field.type, own.type) };
   });
 }
 
