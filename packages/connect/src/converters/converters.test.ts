@@ -52,3 +52,9 @@ test("a value that does not fit its map, struct or decimal schema is refused", (
   assert.throws(write({ type: "struct", fields }, Promise.resolve({ id: 1 })), /not an object/);
   assert.throws(() => decimalToBytes(Buffer.from("1234", "base64"), 0), /not a decimal/);
 });
+
+test("the JSON converter writes the bytes of a DataView in a field of the type bytes", () => {
+  const value = [new DataView(Uint8Array.of(255).buffer)];
+  const schema: Schema = { type: "array", items: { type: "bytes" } };
+  assert.equal(String(plainConverter.toBytes("", { schema, value })), '["/w=="]');
+});

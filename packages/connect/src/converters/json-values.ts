@@ -105,7 +105,8 @@ function presentEncoderOf(schema: Schema, rules: WritingRules): ValueMapper {
   }
   switch (schema.type) {
     case "bytes":
-      return (value) => (Buffer.isBuffer(value) ? value : Buffer.from(value as Uint8Array)).toString("base64");
+      return (value) =>
+        (ArrayBuffer.isView(value) ? toBufferView(value) : Buffer.from(value as Uint8Array)).toString("base64");
     case "float":
       return (value) =>
         withoutSchema(typeof value === "number" && Math.fround(value) === value ? shortestFloat32(value) : value);

@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import { type RunningNode, startNode } from "samsa";
 import { type SourceBatch, sink, source } from "../connector/index.ts";
 import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
+import { customTransformPlugin, transform } from "../transforms/custom-transform.ts";
 import { sinkBatchBytesMax } from "./sink-task.ts";
 import { sourceQueueBytesMax } from "./source-queue.ts";
 
@@ -123,4 +124,23 @@ test("a sink's onRevoked, and its deprecated alias left, are called when partiti
     await waitUntil(kafka, () => revoked.has(name));
   }
   await worker.delete("single");
+});
+
+test("a sink gets a Set that a custom transform returns as a list", async () => {
+  const values: unknown[] = [];
+  const connectors = {
+    tagged: once({ records: [{ value: { value: { tags: new Set(["a"]) } } }], offset: {} }),
+    tags: sink({ config: {}, write: (records) => void values.push(...records.map(({ value }) => value.value)) }),
+  };
+  const wrap = transform((record) => ({ ...record, value: { value: new Set([record.value.value]) } }));
+  const transforms = [customTransformPlugin("wrap", wrap)];
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors, transforms });
+  const { worker } = opened;
+  await worker.configure("tagged", { "connector.class": "tagged", topic: "tagged" });
+  assert.equal(await outcomeOf(opened, "tagged", 1), undefined);
+  const wrapped = { transforms: "it", "transforms.it.type": "wrap" };
+  await worker.configure("tags", { "connector.class": "tags", topics: "tagged", ...wrapped });
+  assert.equal(await outcomeOf(opened, "tags", 1), undefined);
+  assert.deepEqual(values, [[{ tags: ["a"] }]]);
+  for (const name of worker.names) await worker.delete(name);
 });

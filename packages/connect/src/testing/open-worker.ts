@@ -7,6 +7,7 @@ import type { MachineAccess, SinkConnector, SourceConnector } from "../connector
 import { builtInConnectors } from "../connectors/built-in.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import type { ConnectorState } from "../storage/statuses.ts";
+import type { TransformPlugin } from "../transforms/index.ts";
 import { Worker, type WorkerOptions } from "../worker/worker.ts";
 
 export interface TestWorker extends AsyncDisposable {
@@ -39,6 +40,7 @@ export async function openTestWorker(
     replaces = {},
     logger = silentLogger,
     defaults = {},
+    transforms = [],
     secrets = noSecretProviders,
     access = {},
     port = 8083,
@@ -52,6 +54,7 @@ export async function openTestWorker(
     readonly replaces?: Readonly<Record<string, readonly string[]>>;
     readonly logger?: Logger;
     readonly defaults?: StringMap;
+    readonly transforms?: readonly TransformPlugin[];
   } = {},
 ): Promise<TestWorker> {
   const connection = typeof cluster === "string" ? { brokers: cluster } : cluster;
@@ -62,7 +65,7 @@ export async function openTestWorker(
   const worker = new Worker({
     connection,
     world: createRealWorld({ logger }),
-    plugins: new PluginRegistry([...plugins, ...builtInConnectors("test")], "test"),
+    plugins: new PluginRegistry([...plugins, ...builtInConnectors("test")], "test", transforms),
     secrets,
     defaults,
     groupId: "connect-cluster",

@@ -8,6 +8,7 @@ import {
   shortestFloat32,
   type Type,
   throwIfUnconvertible,
+  toBufferView,
 } from "@samsa/values";
 import type { Data, SchemaType } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
@@ -96,7 +97,7 @@ function stringOf(data: Data): string {
   const { schema, value } = data;
   // Sinks would take the JSON text of this list for the new value.
   if (Array.isArray(value) && isPlaceholder(value)) return defaultUnavailablePlaceholder;
-  if (ArrayBuffer.isView(value)) return Buffer.from(value as Uint8Array).toString("base64");
+  if (ArrayBuffer.isView(value)) return toBufferView(value).toString("base64");
   if (typeof value !== "number") return valueToText(schema, value);
   if (typeof operandOf(data) === "bigint") return formatLogicalTime(schema, value) ?? String(value);
   return javaFloatText(schema?.type === "float" ? shortestFloat32(Math.fround(value)) : value);
