@@ -271,6 +271,27 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await eventuallyEquals(() => copies.rowsInSearch("recreated"), ["1 0", "2 0", "9 0"]);
   },
 
+  async "the status reports repeated records without a key whose ids in the first release had the routed topic"() {
+    await send("eu.visits", [{ after: { id: 1, changes: 0 } }]);
+    await search("PUT", "visits/_doc/visits-0-0", { id: 1, changes: 0 });
+    const route = {
+      "transforms.t.type": "RegexRouter",
+      "transforms.t.regex": ".*",
+      "transforms.t.replacement": "visits",
+    };
+    await add("visits", "opensearch", "eu.visits", { transforms: "t", ...route });
+    await statusMatches(worker, "visits", /^RUNNING The index visits .* is stored twice/);
+  },
+
+  async "a record restores a document that another program has deleted"() {
+    await send("db.removed", [row(1)]);
+    await add("removed", "opensearch", "db.removed");
+    await eventuallyEquals(() => copies.rowsInSearch("removed"), ["1 0"]);
+    await search("DELETE", "removed/_doc/1?version_type=external&version=50");
+    await send("db.removed", [row(1, 1)]);
+    await eventuallyEquals(() => copies.rowsInSearch("removed"), ["1 1"]);
+  },
+
   async "a key.format that names a column instead of the key is refused"() {
     await assert.rejects(add("named", "redis", "db.users", { "key.format": `users:\${id}` }), /the same key/);
   },

@@ -1,18 +1,27 @@
 /** What the items of a bulk response mean. Only listed ones are a success or a bad record; all others are retried. */
 
+/** A stored document. Its sequence number changes at every write, also if its version does not. */
+export interface DocumentRevision {
+  readonly version: number;
+  readonly sequenceNumber: number;
+  readonly primaryTerm: number;
+}
+
 export interface BulkAction {
   readonly action: "index" | "delete";
   readonly index: string;
   readonly id: string;
   /** A write with a lower version than the document's is refused with 409. */
   readonly version: number;
+  /** The write is refused unless the document is still this one, or unless it raises the version of a deleted one. */
+  readonly replaces?: DocumentRevision | "deleted" | undefined;
   /** JSON; undefined for a deletion. */
   readonly document: string | undefined;
 }
 
 export type BulkResult =
   | { readonly type: "written"; readonly hasReplaced: boolean }
-  /** The index has a later version of the document. */
+  /** The index has a later version of the document, or not the one that the action replaces. */
   | { readonly type: "outdated"; readonly version: number }
   | { readonly type: "refused"; readonly reason: string };
 
@@ -36,6 +45,13 @@ const documentErrors: ReadonlySet<unknown> = new Set([
 
 /** The reasons of `illegal_argument_exception` that are caused by the document, unlike a missing pipeline or write index. */
 const documentReasons = /immense term|^mapper \[|^can't merge|^Limit of (?:total fields|mapping depth)|^object field/i;
+
+/** The server takes a version or a sequence number, not both. With the latter it raises the stored version by one. */
+export function bulkConditionOf({ version, replaces }: BulkAction): object {
+  if (typeof replaces === "object")
+    return { if_seq_no: replaces.sequenceNumber, if_primary_term: replaces.primaryTerm };
+  return { version, version_type: replaces === "deleted" ? "external" : "external_gte" };
+}
 
 /** Returns a result for each action. Throws if any item is neither a success nor a bad record. */
 export function parseBulkResults(actions: readonly BulkAction[], response: unknown): BulkResult[] {

@@ -11,16 +11,58 @@ function recordAt(offset: number, op: string, id?: number): SinkRecord {
   return { ...position, key, value, headers: [], timestampMs: 0 };
 }
 
-/** Writes the first record of the log. At each bulk request the document has the next of these versions. */
-async function acceptedVersions(log: readonly SinkRecord[], versions: number[]): Promise<number[]> {
-  const accepted: number[] = [];
+/** A document with the server's rules for versions and sequence numbers. */
+class StoredDocument {
+  version: number;
+  /** Who has written it last; undefined if it is deleted. */
+  writer: string | undefined;
+  #sequence = 0;
+
+  constructor(version: number, writer: string | undefined) {
+    this.version = version;
+    this.writer = writer;
+  }
+
+  get metadata() {
+    return {
+      _id: "1",
+      found: this.writer !== undefined,
+      _version: this.version,
+      _seq_no: this.#sequence,
+      _primary_term: 1,
+    };
+  }
+
+  write(version: number, writer: string | undefined): void {
+    this.version = version;
+    this.writer = writer;
+    this.#sequence++;
+  }
+
+  respondToBulk(body: string) {
+    const { index, delete: deletion } = JSON.parse(body.split("\n")[0] ?? "");
+    const { version = this.version + 1, version_type: type, if_seq_no: sequence } = index ?? deletion;
+    const isAccepted =
+      sequence === undefined
+        ? version >= this.version + (type === "external" ? 1 : 0)
+        : sequence === this.#sequence && this.writer !== undefined;
+    const reason = sequence === undefined ? `current version [${this.version}]` : "required seqNo";
+    if (isAccepted) this.write(version, index && "sink");
+    const item = isAccepted
+      ? { status: 200 }
+      : { status: 409, error: { type: "version_conflict_engine_exception", reason } };
+    return { items: [{ [index ? "index" : "delete"]: item }] };
+  }
+}
+
+/** Writes the first record of the log. `whileFrozen` runs after the sink's ownership is confirmed for the last time. */
+async function writeFirst(log: readonly SinkRecord[], stored: StoredDocument, whileFrozen?: () => void): Promise<void> {
+  let isOwner = true;
   const respond = (path: string, body: string) => {
-    if (path !== "/_bulk") return { users: {} };
-    const { version } = JSON.parse(body.split("\n")[0] ?? "").index;
-    const stored = versions.shift() ?? 0;
-    const error = { type: "version_conflict_engine_exception", reason: `current version [${stored}]` };
-    if (version >= stored) accepted.push(version);
-    return { items: [{ index: version >= stored ? { status: 200 } : { status: 409, error } }] };
+    if (path === "/_bulk") return stored.respondToBulk(body);
+    if (path === "/_mget") return { docs: [stored.metadata] };
+    if (path.endsWith("_mapping")) return { users: {} };
+    return { _shards: { failed: 0 }, hits: { hits: path === "/users/_search" ? [stored.metadata] : [] } };
   };
   const request = async ({ url, body }: { url: URL; body: string }) => {
     return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(respond(url.pathname, body))) };
@@ -36,21 +78,49 @@ async function acceptedVersions(log: readonly SinkRecord[], versions: number[]):
       "ssl.truststore.certificates": "",
       "unavailable.value.placeholder": "unavailable",
     },
-    kafka: { admin, cluster: { world: { http: { request } } } },
+    kafka: {
+      admin,
+      cluster: { metadata: { topics: new Map([["users", { partitions: [0] }]]) }, world: { http: { request } } },
+    },
     clock: { monotonicMs: () => 0 },
     readAhead: async (_: SinkRecord, offsets: number[]) => log.filter(({ offset }) => offsets.includes(offset)),
-    confirmOwnership: async () => {},
+    async confirmOwnership() {
+      assert.ok(isOwner, "The task is stopped.");
+      isOwner = whileFrozen === undefined;
+      whileFrozen?.();
+    },
   } as never);
   await sink?.write(log.slice(0, 1));
-  return accepted;
 }
 
-test("a delayed overwrite keeps the document that the partition's next owner has written meanwhile", async () => {
-  const log = [recordAt(0, "c", 1), recordAt(1, "c", 2), recordAt(2, "u", 1)];
-  assert.deepEqual(await acceptedVersions(log, [2, 2]), [2]);
-  assert.deepEqual(await acceptedVersions(log, [2, 3, 3]), []);
+test("a record replaces a document that another program has written or deleted", async () => {
+  for (const writer of ["program", undefined]) {
+    const stored = new StoredDocument(2, writer);
+    await writeFirst([recordAt(0, "c", 1), recordAt(1, "c", 2)], stored);
+    assert.equal(stored.writer, "sink");
+  }
+});
+
+test("a frozen worker keeps what the partition's next owner has written meanwhile, whatever its version is", async () => {
+  for (const first of [recordAt(0, "c", 1), recordAt(0, "d", 1), recordAt(0, "t")]) {
+    for (const version of [2, 3, 4]) {
+      const stored = new StoredDocument(2, "program");
+      const writing = writeFirst([first, recordAt(1, "c", 2)], stored, () => stored.write(version, "next owner"));
+      await writing.catch((error) => assert.match(error.message, /is stopped/));
+      assert.equal(stored.writer, "next owner");
+    }
+  }
+});
+
+test("a frozen worker keeps a deleted document that the partition's next owner has written again", async () => {
+  const stored = new StoredDocument(2, undefined);
+  const writing = writeFirst([recordAt(0, "c", 1), recordAt(1, "c", 2)], stored, () => stored.write(3, "next owner"));
+  await assert.rejects(writing, /is stopped/);
+  assert.equal(stored.writer, "next owner");
 });
 
 test("a repeated record does not restore a document that a truncate record has deleted", async () => {
-  assert.deepEqual(await acceptedVersions([recordAt(0, "c", 1), recordAt(1, "t")], [2, 2]), []);
+  const stored = new StoredDocument(2, undefined);
+  await writeFirst([recordAt(0, "c", 1), recordAt(1, "t")], stored);
+  assert.equal(stored.writer, undefined);
 });

@@ -5,6 +5,9 @@
  * A record may be written again after a failure. Its offset is the document's version, so an old record never replaces a
  * newer one of its partition. Updates by other programs raise versions, too. So a record is only skipped if the record at
  * the offset of the document's version will write that document.
+ *
+ * A write that overrides a later version names the document that it replaces. That is read before the task's ownership is
+ * confirmed, so a worker that freezes afterwards cannot replace what the partition's next owner writes.
  */
 import { placeholderPredicate, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
@@ -63,14 +66,15 @@ const definitions = {
 
 type Context = SinkContext<typeof definitions> & ReadAheadContext;
 
-interface VersionedWrite extends RowDocumentWrite {
-  readonly version: number;
-}
+type VersionedWrite = RowDocumentWrite & Pick<BulkAction, "version" | "replaces">;
 
 const partitionNameOf = ({ originalTopic, partition }: SinkRecord): string => `${originalTopic}-${partition}`;
 
 const isSameRow = (a: ChangeWithRowName, b: ChangeWithRowName): boolean =>
   (a.escapedName ?? a.name) === (b.escapedName ?? b.name);
+
+const expectsNoDocument = ({ replaces, isContested, name, escapedName }: VersionedWrite): boolean =>
+  replaces === "deleted" || (isContested === true && name !== escapedName);
 
 /** Other tasks may write the same documents meanwhile. */
 const overwritesMax = 5;
@@ -142,6 +146,11 @@ class SearchWriter {
     for (const [index, own] of Map.groupBy(writes, ({ change }) => this.#indexOf(change))) {
       await index.addFields(own);
       this.#reportSharing(index, own);
+      if (await index.hasFormerIdOf(own.flatMap(({ change }) => (change.key === undefined ? [change.record] : [])))) {
+        this.#report(
+          `The index ${index.name} has documents without a key whose ids have the topic's name after the transforms. New ids have the original name, so a record that is read again is stored twice. Delete the index, and reset the connector's offsets.`,
+        );
+      }
     }
     const versioned: VersionedWrite[] = [];
     for (const write of writes) {
@@ -175,7 +184,7 @@ class SearchWriter {
     }
   }
 
-  /** Returns the writes that no later record replaces, with versions that the index accepts. */
+  /** Returns the writes that no later record replaces, each with the document that it overwrites. */
   async #planOverwrites(
     outdated: ReadonlyMap<VersionedWrite, number>,
     lastOffsets: ReadonlyMap<string, number>,
@@ -193,14 +202,16 @@ class SearchWriter {
       const index = this.#indexOf(change);
       const offsetOf = await index.offsetReader(change.record);
       const lastOffset = lastOffsets.get(partitionNameOf(change.record)) ?? 0;
-      const offsets = keyed.map(([, version]) => offsetOf(version) ?? -1);
+      const stored = await this.#api.revisions(keyed.map(([{ name }]) => splitDocumentName(name)));
+      // Only the conflict shows the version of a deleted document.
+      const offsets = keyed.map(([, version], at) => offsetOf(stored[at]?.version ?? version) ?? -1);
       const later = await this.#changesAt(index, { ...change.record, offset: lastOffset }, offsets);
-      for (const [write, version] of keyed) {
-        const offset = offsetOf(version) ?? -1;
-        const own = later.get(offset)?.find((each) => each.change.isTruncate || isSameRow(each, write));
+      for (const [at, [write, version]] of keyed.entries()) {
+        const own = later.get(offsets[at] ?? -1)?.find((each) => each.change.isTruncate || isSameRow(each, write));
         if (own !== undefined && !(await this.#needsLargeValues(own.change, write))) continue;
-        // The same version keeps the document open to the record at that offset.
-        due.push({ ...write, version: offset > lastOffset ? version : version + 1 });
+        const replaces = stored[at] ?? "deleted";
+        if (replaces === "deleted" && write.document === undefined) continue;
+        due.push({ ...write, version: (stored[at]?.version ?? version) + 1, replaces });
       }
     }
     if (due.length > 0) await this.#context.confirmOwnership();
@@ -240,9 +251,9 @@ class SearchWriter {
   /** Returns the writes that are outdated, with the versions of their documents. */
   async #send(writes: readonly VersionedWrite[]): Promise<Map<VersionedWrite, number>> {
     const results = await this.#api.bulk(
-      writes.map(({ name, version, document }) => {
+      writes.map(({ name, version, replaces, document }) => {
         const action = document === undefined ? "delete" : "index";
-        return { action, ...splitDocumentName(name), version, document: document && printJson(document) };
+        return { action, ...splitDocumentName(name), version, replaces, document: document && printJson(document) };
       }),
     );
     const outdated = new Map<VersionedWrite, number>();
@@ -250,9 +261,9 @@ class SearchWriter {
       const result = results[at];
       if (result?.type === "refused") throw new RecordRefused(write.change.record, result.reason);
       if (result?.type === "outdated") outdated.set(write, result.version);
-      else if (result?.hasReplaced && write.isContested && write.name !== write.escapedName) {
+      else if (result?.hasReplaced && expectsNoDocument(write)) {
         this.#report(
-          `Two tasks have written the new document ${write.name.slice(0, 200)} at the same moment. If their keys differ, one row is missing: change it again in its source, and set tasks.max=1.`,
+          `Two tasks have written the new document ${write.name.slice(0, 200)} at the same moment, so it may be outdated. If their keys differ, one row is missing. Change the row again in its source, and set tasks.max=1.`,
         );
       }
     }
@@ -277,7 +288,8 @@ class SearchWriter {
     for await (const page of this.#api.versions(index.name)) {
       const offsets = page.map((document) => offsetOf(document.version) ?? -1);
       const later = await this.#changesAt(index, record, offsets);
-      const actions = page.flatMap(({ id, version: stored }): BulkAction[] => {
+      const actions = page.flatMap((revision): BulkAction[] => {
+        const { id, version: stored } = revision;
         const partition = partitionOfDocumentId(id, index.topicInIdOf(record));
         if (others.some((topic) => partitionOfDocumentId(id, topic) !== undefined)) return [];
         const isUnknown = partition === undefined && (others.length > 0 || partitions !== 1);
@@ -289,8 +301,8 @@ class SearchWriter {
         const offset = stored > version && partition === undefined ? offsetOf(stored) : undefined;
         const name = joinDocumentName(index.name, id);
         if (later.get(offset ?? -1)?.some((each) => each.name === name || each.escapedName === name)) return [];
-        const deleting = offset === undefined ? Math.max(version, stored + 1) : stored;
-        return [{ action: "delete", index: index.name, id, version: deleting, document: undefined }];
+        const replaces = stored < version ? undefined : revision;
+        return [{ action: "delete", index: index.name, id, version, replaces, document: undefined }];
       });
       await this.#context.confirmOwnership();
       await this.#api.bulk(actions);

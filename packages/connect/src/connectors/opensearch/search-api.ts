@@ -4,7 +4,13 @@ import { parseExactJson } from "@samsa/values";
 import { type ConnectorContext, RecordRefused, type SettingDefinitions } from "../../connector/index.ts";
 import { type HttpEndpoint, httpRequestTimeoutMs, parseHttpEndpoint } from "../http/http-endpoint.ts";
 import type { DocumentFields } from "../row-names/row-writes.ts";
-import { type BulkAction, type BulkResult, parseBulkResults } from "./bulk-items.ts";
+import {
+  type BulkAction,
+  type BulkResult,
+  bulkConditionOf,
+  type DocumentRevision,
+  parseBulkResults,
+} from "./bulk-items.ts";
 
 export interface IndexMapping {
   readonly _meta?: DocumentFields;
@@ -13,24 +19,29 @@ export interface IndexMapping {
   readonly properties?: DocumentFields;
 }
 
-export interface DocumentVersion {
+interface DocumentName {
+  readonly index: string;
   readonly id: string;
-  readonly version: number;
 }
 
-interface Failure {
+interface Hit {
+  readonly _id: string;
+  readonly _version: number;
+  readonly _seq_no: number;
+  readonly _primary_term: number;
+}
+
+interface FoundDocument extends Hit {
+  readonly found?: boolean;
+  readonly _source?: DocumentFields;
   readonly error?: { readonly type?: string; readonly reason?: string };
-}
-
-interface FoundDocuments {
-  readonly docs?: readonly (Failure & { readonly found?: boolean; readonly _source?: DocumentFields })[];
 }
 
 interface Page {
   readonly _scroll_id?: string;
   readonly timed_out?: boolean;
   readonly _shards?: { readonly failed?: number };
-  readonly hits?: { readonly hits?: readonly { readonly _id: string; readonly _version: number }[] };
+  readonly hits?: { readonly hits?: readonly Hit[] };
 }
 
 interface Response {
@@ -62,9 +73,9 @@ export class OpenSearchApi {
 
   async bulk(actions: readonly BulkAction[]): Promise<BulkResult[]> {
     if (actions.length === 0) return [];
-    const lines = actions.flatMap(({ action, index, id, version, document }) => [
-      JSON.stringify({ [action]: { _index: index, _id: id, version, version_type: "external_gte" } }),
-      ...(document === undefined ? [] : [document]),
+    const lines = actions.flatMap((each) => [
+      JSON.stringify({ [each.action]: { _index: each.index, _id: each.id, ...bulkConditionOf(each) } }),
+      ...(each.document === undefined ? [] : [each.document]),
     ]);
     const { status, text } = await this.#request("POST", "_bulk", `${lines.join("\n")}\n`, tooLarge);
     // The worker halves the batch until it fits.
@@ -100,29 +111,33 @@ export class OpenSearchApi {
   }
 
   /** Undefined for documents that do not exist. */
-  async documents(
-    names: readonly { readonly index: string; readonly id: string }[],
-  ): Promise<(DocumentFields | undefined)[]> {
+  async documents(names: readonly DocumentName[]): Promise<(DocumentFields | undefined)[]> {
+    return (await this.#get(names, true)).map((found) => found?._source);
+  }
+
+  /** Undefined for documents that do not exist. */
+  async revisions(names: readonly DocumentName[]): Promise<(DocumentRevision | undefined)[]> {
+    return (await this.#get(names, false)).map((found) => found && revisionOf(found));
+  }
+
+  async #get(names: readonly DocumentName[], withSource: boolean): Promise<(FoundDocument | undefined)[]> {
+    if (names.length === 0) return [];
     const body = JSON.stringify({ docs: names.map(({ index, id }) => ({ _index: index, _id: id })) });
-    const { docs } = parseExactJson((await this.#request("POST", "_mget", body)).text) as FoundDocuments;
+    const { text } = await this.#request("POST", withSource ? "_mget" : "_mget?_source=false", body);
+    const { docs } = parseExactJson(text) as { readonly docs?: readonly FoundDocument[] };
     return names.map(({ index, id }, at) => {
       const { found, _source, error } = docs?.[at] ?? {};
-      if (found === true && _source !== undefined) return _source;
+      if (found === true && (_source !== undefined || !withSource)) return docs?.[at];
       if (found === false || error?.type === "index_not_found_exception") return undefined;
       const reason = error === undefined ? "the response has no _source" : `${error.type}: ${error.reason}`;
       throw new Error(`The document ${id} of the index ${index} cannot be read: ${reason}`);
     });
   }
 
-  /** Undefined if the document does not exist. */
-  async version(index: string, id: string): Promise<number | undefined> {
-    const path = `${encodeURIComponent(index)}/_doc/${encodeURIComponent(id)}?_source=false`;
-    const { text } = await this.#request("GET", path, undefined, missing);
-    return (JSON.parse(text) as { readonly _version?: number })._version;
-  }
-
   /** Yields all documents of the index, in pages. */
-  async *versions(index: string): AsyncGenerator<readonly DocumentVersion[], void, undefined> {
+  async *versions(
+    index: string,
+  ): AsyncGenerator<readonly (DocumentRevision & { readonly id: string })[], void, undefined> {
     const read = async (path: string, body?: object): Promise<Page> => {
       const page = JSON.parse((await this.#request("POST", path, body && JSON.stringify(body))).text) as Page;
       if (page._shards?.failed !== 0 || page.timed_out === true)
@@ -130,13 +145,13 @@ export class OpenSearchApi {
       return page;
     };
     await read(`${encodeURIComponent(index)}/_refresh`);
-    const query = { size: pageSize, version: true, _source: false, sort: ["_doc"] };
+    const query = { size: pageSize, version: true, seq_no_primary_term: true, _source: false, sort: ["_doc"] };
     let page = await read(`${encodeURIComponent(index)}/_search?scroll=2m`, query);
     for (;;) {
       const hits = page.hits?.hits;
       if (hits === undefined) throw new Error(`The response to a search in the index ${index} has no list of hits.`);
       if (hits.length === 0) return;
-      yield hits.map(({ _id, _version }) => ({ id: _id, version: _version }));
+      yield hits.map((hit) => ({ id: hit._id, ...revisionOf(hit) }));
       page = await read("_search/scroll", { scroll: "2m", scroll_id: page._scroll_id });
     }
   }
@@ -171,4 +186,8 @@ export class OpenSearchApi {
       url = new URL(location, url);
     }
   }
+}
+
+function revisionOf({ _version, _seq_no, _primary_term }: Hit): DocumentRevision {
+  return { version: _version, sequenceNumber: _seq_no, primaryTerm: _primary_term };
 }

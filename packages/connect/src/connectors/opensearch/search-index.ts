@@ -88,8 +88,17 @@ export class OpenSearchIndex {
     const idIn = (generation: number): string => documentIdWithoutKey(this.topicInIdOf(record), record, generation);
     if (number === first) return idIn(0);
     // The first release gave no suffix to the records of a recreated topic, and one of them may be repeated.
-    const version = hasOriginalIds ? undefined : await this.#api.version(this.name, idIn(0));
-    return idIn(version === documentVersionOf(number, record.offset) ? 0 : number);
+    const [stored] = hasOriginalIds ? [] : await this.#api.revisions([{ index: this.name, id: idIn(0) }]);
+    return idIn(stored?.version === documentVersionOf(number, record.offset) ? 0 : number);
+  }
+
+  /** Whether the index has the id that the first release gave to one of these records without a key, instead of today's. */
+  async hasFormerIdOf(records: readonly SinkRecord[]): Promise<boolean> {
+    if (Object.values(this.#generations).every(({ hasOriginalIds, first }) => hasOriginalIds && !first)) return false;
+    const names = records
+      .filter((record) => this.topicInIdOf(record) !== record.topic)
+      .map((record) => ({ index: this.name, id: documentIdWithoutKey(record.topic, record, 0) }));
+    return (await this.#api.revisions(names)).some((stored) => stored !== undefined);
   }
 
   /** Returns the topic in the id of a record without a key. Call `generationOf` first. */
