@@ -14,36 +14,68 @@ interface Kept extends StoredOffset {
 }
 
 export class SourceOffsetStore {
-  readonly #connectors = new Map<string, Map<string, Kept>>();
+  /**
+   * A source partition can have several keys. They are in different partitions of the topic and have no order, so a
+   * tombstone only deletes its own key.
+   */
+  #connectors = new Map<string, Map<string, readonly Kept[]>>();
+  /** Gets the records during a second replay. */
+  #next: SourceOffsetStore | undefined;
 
   replay(key: string, text: string | undefined): void {
+    if (this.#next === undefined) this.#apply(key, text);
+    else this.#next.replay(key, text);
+  }
+
+  #apply(key: string, text: string | undefined): void {
     const [connector, partition] = JSON.parse(key) as unknown[];
     if (typeof connector !== "string") return;
-    const offsets = this.#connectors.get(connector) ?? new Map<string, Kept>();
+    const offsets = this.#connectors.get(connector) ?? new Map<string, readonly Kept[]>();
     this.#connectors.set(connector, offsets);
     const id = canonicalJson(partition);
     const offset = text === undefined ? null : JSON.parse(text);
-    if (offset === null) offsets.delete(id);
-    else offsets.set(id, { key, partition: asJsonObject(partition), offset: asJsonObject(offset) });
+    const kept = offsets.get(id)?.filter((each) => each.key !== key) ?? [];
+    if (offset !== null) kept.unshift({ key, partition: asJsonObject(partition), offset: asJsonObject(offset) });
+    if (kept.length === 0) offsets.delete(id);
+    else offsets.set(id, kept);
     if (offsets.size === 0) this.#connectors.delete(connector);
   }
 
-  clear(): void {
-    this.#connectors.clear();
+  /** Running sources still read their offsets, so only the result of a second replay counts. */
+  clear(replayed: Promise<void>): void {
+    const next = new SourceOffsetStore();
+    this.#next = next;
+    void replayed.then(() => {
+      if (this.#next !== next) return;
+      this.#next = undefined;
+      this.#connectors = next.#connectors;
+    });
   }
 
   of(connector: string): readonly StoredOffset[] {
     const stored = this.#connectors.get(connector)?.values() ?? [];
-    return Array.from(stored, ({ partition, offset }) => ({ partition, offset }));
+    return [...stored].flatMap(([kept]) =>
+      kept === undefined ? [] : { partition: kept.partition, offset: kept.offset },
+    );
   }
 
   get(connector: string, partition: SourcePartition): SourceOffset | undefined {
-    return this.#connectors.get(connector)?.get(canonicalJson(partition))?.offset;
+    return this.#kept(connector, partition)[0]?.offset;
   }
 
   /** `offset`: undefined deletes it. */
   record(connector: string, partition: SourcePartition, offset: SourceOffset | undefined): RecordToStore {
-    const kept = this.#connectors.get(connector)?.get(canonicalJson(partition));
+    const [kept] = this.#kept(connector, partition);
     return { key: kept?.key ?? JSON.stringify([connector, partition]), value: offset };
+  }
+
+  /** Like `record`, and deletes the partition's other keys. */
+  replacingRecords(connector: string, partition: SourcePartition, offset: SourceOffset | undefined): RecordToStore[] {
+    const others = this.#kept(connector, partition).slice(1);
+    return [...others.map(({ key }) => ({ key, value: undefined })), this.record(connector, partition, offset)];
+  }
+
+  #kept(connector: string, partition: SourcePartition): readonly Kept[] {
+    return this.#connectors.get(connector)?.get(canonicalJson(partition)) ?? [];
   }
 }

@@ -64,10 +64,11 @@ export class ConnectorOffsets {
       );
     await this.#ended(name, type);
     if (type === "source") {
+      await this.#storage.ofSources.caughtUp();
       const { offsets } = this.#storage;
       const requested = entries ?? offsets.of(name).map(({ partition }) => ({ partition, offset: null }));
       await this.#storage.storeOffsets(
-        requested.map(({ partition, offset }) => offsets.record(name, partition, offset ?? undefined)),
+        requested.flatMap(({ partition, offset }) => offsets.replacingRecords(name, partition, offset ?? undefined)),
       );
       return;
     }

@@ -301,3 +301,56 @@ test("a problem that a transform reports is in the status of a source and of a s
   }
   for (const name of ["colliding", "ignoring"]) await worker.delete(name);
 });
+
+test("a reset of a source's offsets includes those that an open transaction still hides", async () => {
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { counter } });
+  const { worker, kafka } = opened;
+  await worker.configure("hidden", { "connector.class": "counter", topic: "hidden" }, { initialState: "STOPPED" });
+  await opened.reaches("hidden", "STOPPED");
+  const [offsets] = await kafka.admin().topics.describe(["connect-offsets"]);
+  const partitions = offsets?.error === undefined ? (offsets?.partitions ?? []) : [];
+  // Its writes show when the reset has fenced the connector's task.
+  const task = kafka.producer({ transactionalId: "connect-cluster-hidden-0" });
+  const other = kafka.producer({ transactionalId: "other" });
+  let reset: Promise<void> | undefined;
+  await other.transaction(async (transaction) => {
+    for (const { partition } of partitions)
+      await transaction.send("connect-offsets", { key: '["other",{}]', value: "{}", partition });
+    await kafka.producer().send("connect-offsets", { key: '["hidden",{}]', value: '{"count":3}' });
+    await task.transaction(() => {});
+    reset = worker.offsets.change(worker.connector("hidden"), "source", undefined);
+    const write = () => task.transaction((each) => each.send("connect-status", { key: "ignored", value: null }));
+    await waitUntil(kafka, () =>
+      write().then(
+        () => false,
+        () => true,
+      ),
+    );
+  });
+  await reset;
+  assert.deepEqual(await worker.offsets.of(worker.connector("hidden"), "source"), []);
+  await worker.delete("hidden");
+});
+
+test("a new connector does not run the tasks that compaction has left of a deleted one with its name", async () => {
+  const kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  const compact = { "cleanup.policy": "compact" };
+  await kafka.admin().topics.create([{ name: "connect-configs", partitions: 1, configs: compact }]);
+  const properties = { "connector.class": "slow", topic: "former", name: "reused" };
+  await kafka.producer().send("connect-configs", [
+    { key: "task-reused-0", value: JSON.stringify({ properties }) },
+    { key: "commit-reused", value: '{"tasks":1}' },
+  ]);
+  await kafka.close();
+  const divided = Promise.withResolvers<Record<string, string>[]>();
+  const slow = source({ ...counter, tasks: () => divided.promise });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { slow } });
+  const { worker } = opened;
+  const configured = worker.configure("reused", { "connector.class": "slow", topic: "reused" });
+  await waitUntil(opened.kafka, () => worker.names.includes("reused"));
+  assert.deepEqual(worker.connector("reused").tasks, []);
+  divided.resolve([{}]);
+  await configured;
+  await opened.read("reused", 5);
+  await worker.delete("reused");
+});

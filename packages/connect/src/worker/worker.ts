@@ -23,6 +23,7 @@ import {
   type StringMap,
   type TargetState,
   targetStateRecord,
+  taskConfigRecords,
 } from "../storage/configurations.ts";
 import { activeTopicRecord } from "../storage/statuses.ts";
 import { type StorageTopics, WorkerStorage } from "../storage/storage.ts";
@@ -162,7 +163,9 @@ export class Worker {
           `No connector can be added, because the limit of ${connectorsMax} connectors is reached.`,
         );
       const state = isNew && how.initialState !== undefined ? [targetStateRecord(name, how.initialState)] : [];
-      await write([...state, connectorConfigRecord(name, complete)]);
+      // Compaction removes the tombstone of a deleted connector, but leaves its tasks.
+      const noTasks = isNew ? taskConfigRecords(name, []) : [];
+      await write([...noTasks, ...state, connectorConfigRecord(name, complete)]);
       return isNew;
     });
     // A client that requests the state next should not get that of the former tasks.
