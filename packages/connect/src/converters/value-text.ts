@@ -2,6 +2,7 @@
 import { formatIsoDate, formatIsoTime, formatIsoTimestamp, toBufferView } from "@samsa/values";
 import type { Schema } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
+import { requireWellFormedText } from "../connector/well-formed-text.ts";
 import { toJsonValue } from "./json-values.ts";
 import { toPlainForm } from "./plain-forms.ts";
 
@@ -16,9 +17,7 @@ export function valueToText(schema: Schema | undefined, value: unknown): string 
 /** Like `valueToText`, but bytes that are not UTF-8 stay unchanged. Throws where the encoder would write U+FFFD. */
 export function valueToTextBytes(schema: Schema | undefined, value: unknown): Buffer {
   if (ArrayBuffer.isView(value)) return toBufferView(value);
-  const text = valueToText(schema, value);
-  if (!text.isWellFormed()) throw new Error("A text has half of a surrogate pair, which UTF-8 cannot represent.");
-  return Buffer.from(text);
+  return Buffer.from(requireWellFormedText(undefined, valueToText(schema, value)));
 }
 
 const dayMs = 86_400_000;

@@ -12,9 +12,9 @@ import {
 import { stringify } from "csv-stringify/sync";
 import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.ts";
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
+import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { valueToTextBytes } from "../../converters/value-text.ts";
-import { requireWellFormedText } from "../well-formed-text.ts";
 import { escapeCsvFormula, unescapeCsvFormula } from "./csv-formulas.ts";
 import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
 import {

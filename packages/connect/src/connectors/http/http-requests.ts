@@ -1,8 +1,8 @@
 /** Records as HTTP requests. */
 import { printJson } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
+import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
-import { requireWellFormedText } from "../well-formed-text.ts";
 
 export interface HttpContent {
   readonly body: string | Uint8Array<ArrayBuffer>;

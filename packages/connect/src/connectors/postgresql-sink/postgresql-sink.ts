@@ -125,7 +125,7 @@ async function write(
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       const unwritten = await offsets.unwritten(transaction, records);
       const changes = unwritten.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
-      for (const [table, ofTable] of tables.group(changes.map(withTruncatedColumnNames))) {
+      for (const [table, ofTable] of tables.group(withTruncatedColumnNames(changes))) {
         await writers.admit(transaction, table.name, ofTable);
         await table.apply(transaction, ofTable);
       }

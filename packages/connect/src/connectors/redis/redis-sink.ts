@@ -4,6 +4,7 @@ import { parseExactJson, placeholderPredicate, printJson, printUnquotedJson } fr
 import type { Redis } from "ioredis";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
+import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import {
   hasMergedTables,
   mergedTablesReason,
@@ -22,7 +23,6 @@ import {
 import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { createWarnOnce } from "../warn-once.ts";
-import { requireWellFormedText } from "../well-formed-text.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
 import { type RedisCommand, unwrapRedisReplies } from "./redis-replies.ts";
 import { filterRedisKeysWithRows } from "./stored-rows.ts";

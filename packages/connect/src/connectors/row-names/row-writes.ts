@@ -7,9 +7,9 @@
  * Invariant: a row is stored under one name, and keeps it until it is deleted.
  */
 import { printJson } from "@samsa/values";
+import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
 import { type Row, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
-import { requireWellFormedText } from "../well-formed-text.ts";
 
 export type DocumentFields = Readonly<Record<string, unknown>>;
 

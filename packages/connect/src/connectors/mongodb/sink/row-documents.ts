@@ -13,6 +13,7 @@ import {
   type Value,
 } from "@samsa/values";
 import { RecordRefused } from "../../../connector/index.ts";
+import { requireWellFormedText } from "../../../connector/well-formed-text.ts";
 import type { Row, RowChange } from "../../row-changes/row-change.ts";
 import type { MongoDriver } from "../connection.ts";
 import { parseDocumentId } from "../documents/document-ids.ts";
@@ -49,10 +50,8 @@ const dateMsMax = 8.64e15;
 const keyText = (key: Row): string =>
   printJson(Array.from(key, ([name, { value }]) => (key.size > 1 ? [name, value] : value)));
 
-/** The driver would write U+FFFD, which can also give two rows one key. */
 function requireWellFormedTexts(value: unknown): void {
-  if (typeof value === "string" && !value.isWellFormed())
-    throw new Error("a text has half of a surrogate pair, which MongoDB cannot store");
+  if (typeof value === "string") requireWellFormedText(undefined, value);
   if (Array.isArray(value) || isMap(value)) for (const item of value) requireWellFormedTexts(item);
 }
 
