@@ -60,6 +60,7 @@ export class WorkerGroup {
   #own: WorkerAddress | undefined;
   #member: GroupMember | undefined;
   #assignment: WorkerAssignment | undefined;
+  #memberId = "";
   #leader: WorkerGroupLeader;
   /** This worker has assigned the tasks of the next generation. */
   #hasAssigned = false;
@@ -81,6 +82,11 @@ export class WorkerGroup {
   /** Whether the group certainly has given none of this worker's tasks to others. */
   get isHeld(): boolean {
     return this.#kafka.cluster.world.clock.monotonicMs() < (this.#member?.heldUntilMs ?? 0);
+  }
+
+  /** It changes if the group has removed this worker, so that others may have run its tasks in between. */
+  get memberId(): string {
+    return this.#memberId;
   }
 
   /** Undefined before `join`. */
@@ -136,7 +142,7 @@ export class WorkerGroup {
         },
         assign: (members) => this.#assign(members, own),
       },
-      assigned: (bytes) => this.#assigned(decodeAssignment(bytes)),
+      assigned: (bytes, memberId) => this.#assigned(decodeAssignment(bytes), memberId),
       lost: () => {
         this.#leader = undefined;
         this.#hasAssigned = false;
@@ -212,7 +218,8 @@ export class WorkerGroup {
     return new Map(Array.from(shares, ([id, tasks]) => [id, encodeAssignment({ ...common, tasks })]));
   }
 
-  #assigned(assignment: WorkerAssignment): void {
+  #assigned(assignment: WorkerAssignment, memberId: string): void {
+    this.#memberId = memberId;
     this.#problem = undefined;
     this.#assignment = assignment;
     this.#leader = this.#hasAssigned ? "self" : assignment.leader;

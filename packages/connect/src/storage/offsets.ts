@@ -21,6 +21,7 @@ export class SourceOffsetStore {
   #connectors = new Map<string, Map<string, readonly Kept[]>>();
   /** Gets the records during a second replay. */
   #next: SourceOffsetStore | undefined;
+  readonly #listeners = new Map<string, () => void>();
 
   replay(key: string, text: string | undefined): void {
     if (this.#next === undefined) this.#apply(key, text);
@@ -39,6 +40,12 @@ export class SourceOffsetStore {
     if (kept.length === 0) offsets.delete(id);
     else offsets.set(id, kept);
     if (offsets.size === 0) this.#connectors.delete(connector);
+    this.#listeners.get(`${id} ${connector}`)?.();
+  }
+
+  /** The listener is called after each record of the partition. It replaces an earlier one. */
+  setListener(connector: string, partition: SourcePartition, listener: () => void): void {
+    this.#listeners.set(`${canonicalJson(partition)} ${connector}`, listener);
   }
 
   /** Running sources still read their offsets, so only the result of a second replay counts. */

@@ -4,6 +4,7 @@
  * Invariant: an offset is committed only when all records before it are written or left out on purpose.
  */
 import type { ConsumedRecord, Consumer, KafkaError, OffsetToCommit, Producer } from "@samsa/client";
+import { sleep } from "@samsa/env";
 import { typesHeaderName } from "@samsa/values";
 import type {
   OpenSink,
@@ -262,13 +263,33 @@ class SinkTask {
         // After a pause of the whole process, another worker may have written these records.
         await this.#context.confirmed();
         if (this.#context.signal.aborted) return;
-        await this.#write(converted);
+        await this.#write(converted).finally(() => this.#reportLateWrite(batch));
         progress.worked();
         counts.newestMs = batch.at(-1)?.timestamp;
       }
     } finally {
       await this.#deadLetters?.close();
     }
+  }
+
+  /** A worker that freezes during a write cannot take it back. Only sinks with their own offsets refuse such a write. */
+  async #reportLateWrite(batch: readonly Consumed[]): Promise<void> {
+    const { kafka, configuration, connectorName, confirmed, isHeld, progress } = this.#context;
+    const [first, last] = [batch[0], batch.at(-1)];
+    if (isHeld() || !isRowSink(configuration) || this.#sink.offsets !== undefined || !first || !last) return;
+    await confirmed();
+    if (isHeld()) return;
+    // The next owner needs this time to commit what it has written.
+    await sleep(kafka.cluster.world.clock, 2 * commitMs);
+    const { topic, partition } = last;
+    const committed = await kafka.admin().groups.offsets(sinkGroup(connectorName, configuration.framework));
+    if (
+      !committed.some((each) => each.topic === topic && each.partition === partition && each.offset > last.offset + 1)
+    )
+      return;
+    progress.problem(
+      `A worker was still writing the offsets ${first.offset} to ${last.offset} of ${topic}-${partition} when another one took over, so their rows may have earlier values in the target. Stop the connector, set this partition's offset to ${first.offset}, and resume it.`,
+    );
   }
 
   /** Halves a refused batch until the bad record is found. An outage rejects, and everything is written again later. */

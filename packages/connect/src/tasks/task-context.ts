@@ -53,6 +53,8 @@ export interface TaskContext {
   readonly progress: TaskProgressListener;
   /** Resolves when the group confirms that the task belongs to this worker, or when the signal is aborted. */
   readonly confirmed: () => Promise<void>;
+  /** Whether the task certainly has not been given to another worker. */
+  readonly isHeld: () => boolean;
   /** The task reads or writes the topic. */
   readonly usesTopic: (topic: string) => void;
 }

@@ -29,6 +29,8 @@ import { clearStoredProblems, withStoredDataLossProblems, withStoredProblems } f
 interface Started {
   readonly task: RunningTask;
   readonly counts: TaskMetrics;
+  /** False once another worker has the task or may have had it. Then it must stop, even if it is assigned here again. */
+  readonly isOwn: () => boolean;
 }
 
 export class ConnectorTasks {
@@ -109,7 +111,9 @@ export class ConnectorTasks {
     const own = group.tasksOf(this.#name).filter((task) => task < count);
     const isOther = !isSame(requested, this.#current);
     const given = this.#own.filter((task) => task < count && !own.includes(task));
-    await this.#stop(isOther ? this.running : this.running.filter((task) => !own.includes(task)));
+    await this.#stop(
+      isOther ? this.running : this.running.filter((task) => !own.includes(task) || !this.#tasks.get(task)?.isOwn()),
+    );
     this.#current = requested;
     this.#own = own;
     for (const task of this.#reports.keys()) if (!own.includes(task)) this.#forget(task, task >= count);
@@ -148,6 +152,14 @@ export class ConnectorTasks {
     const { clock } = kafka.cluster.world;
     const counts = createEmptyTaskMetrics();
     const startedFor = this.#current;
+    const { memberId } = group;
+    let isLost = false;
+    const isOwn = (): boolean => {
+      // Another worker would have fenced a source. A sink could still write the records that it has read before.
+      isLost ||=
+        !group.tasksOf(this.#name).includes(task) || (connector.type === "sink" && group.memberId !== memberId);
+      return !isLost;
+    };
     const running = new RunningTask({
       clock,
       report: (state, trace) => {
@@ -168,7 +180,8 @@ export class ConnectorTasks {
           signal,
           access,
           progress,
-          confirmed: () => group.confirmed(signal),
+          confirmed: () => group.confirmed(signal).then(() => (isOwn() ? undefined : whenAborted(signal))),
+          isHeld: () => group.isHeld && isOwn(),
           usesTopic: (topic) => this.#usesTopic(task, topic),
         };
         const own = { connector: this.#name, task, hide };
@@ -189,7 +202,7 @@ export class ConnectorTasks {
         return runSourceTask({ ...context, progress: ofSource }, { ...options, hasConnector });
       },
     });
-    return { task: running, counts };
+    return { task: running, counts, isOwn };
   }
 
   async #stop(tasks: readonly number[]): Promise<void> {

@@ -17,11 +17,20 @@ export function withStoredProblems(
   { connector, task, hide }: { readonly connector: string; readonly task: number; hide(text: string): string },
   progress: TaskProgressListener,
 ): TaskProgressListener {
-  const stored = storage.offsets.get(connector, partitionOf(task))?.problems;
-  let problems = typeof stored === "string" ? (JSON.parse(stored) as readonly string[]) : [];
+  const readStored = (): readonly string[] => {
+    const stored = storage.offsets.get(connector, partitionOf(task))?.problems;
+    return typeof stored === "string" ? JSON.parse(stored) : [];
+  };
+  let problems = readStored();
   const show = (): void =>
     progress.problem([...problems, `This message remains until: samsa connect restart ${connector}`].join("\n"));
   if (problems.length > 0) show();
+  // An earlier run of the task, also on another worker, can store a problem after this one has begun.
+  storage.offsets.setListener(connector, partitionOf(task), () => {
+    const added = readStored().filter((each) => !problems.includes(each));
+    problems = [...added, ...problems].slice(0, storedMax);
+    if (added.length > 0) show();
+  });
   return {
     ...progress,
     problem(reason) {

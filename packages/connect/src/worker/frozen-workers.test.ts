@@ -1,0 +1,81 @@
+/** Sinks of a worker that was out of its group, while another worker may have run its tasks. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import type { Kafka } from "@samsa/client";
+import { type RunningNode, startNode } from "samsa";
+import { sink } from "../connector/index.ts";
+import { rowSinkSettings } from "../connectors/row-changes/row-settings.ts";
+import { openTestWorker, waitUntil } from "../testing/open-worker.ts";
+
+let node: RunningNode;
+before(async () => {
+  node = await startNode();
+});
+after(() => node.stop());
+
+/** As at the end of their sessions. */
+async function removeMembers(kafka: Kafka, groupId: string): Promise<void> {
+  const { groups } = kafka.admin();
+  const [group] = await groups.describe([groupId]);
+  assert(group !== undefined && group.error === undefined);
+  await groups.removeMembers(
+    groupId,
+    group.members.map(({ memberId }) => ({ memberId })),
+  );
+}
+
+test("a sink does not write records that it has read before its worker lost its membership", async () => {
+  const written: unknown[] = [];
+  const collector = sink({ config: {}, write: (records) => void written.push(...records.map(({ offset }) => offset)) });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { collector } });
+  const { worker, kafka } = opened;
+  const { group } = worker;
+  const confirmed = group.confirmed.bind(group);
+  const [waiting, back] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  group.confirmed = (...parameters) => {
+    waiting.resolve();
+    return back.promise.then(() => confirmed(...parameters));
+  };
+  await kafka.producer().send("waited", { value: "old" });
+  await worker.configure("waited", { "connector.class": "collector", topics: "waited" });
+  await waiting.promise;
+  // Another worker has run the task, and has left again.
+  await kafka.producer().send("waited", { value: "new" });
+  await removeMembers(kafka, "connect-waited");
+  await kafka.admin().groups.alterOffsets("connect-waited", [{ topic: "waited", partition: 0, offset: 2 }]);
+  const { workers } = group;
+  await removeMembers(kafka, "connect-cluster");
+  await waitUntil(kafka, () => group.workers !== workers);
+  back.resolve();
+  await kafka.producer().send("waited", { value: "next" });
+  await waitUntil(kafka, () => written.includes(2));
+  assert.deepEqual(written, [2]);
+  await worker.delete("waited");
+});
+
+test("a row sink's status reports a write that has ended after another worker has written later records", async () => {
+  const [writing, back] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const rows = sink({
+    config: rowSinkSettings,
+    write() {
+      writing.resolve();
+      return back.promise;
+    },
+  });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { rows } });
+  const { worker, kafka } = opened;
+  await kafka.producer().send("late", { key: "1", value: '{"id":1}' });
+  await worker.configure("late", { "connector.class": "rows", topics: "late" });
+  await writing.promise;
+  await kafka.producer().send("late", { key: "1", value: null });
+  await removeMembers(kafka, "connect-late");
+  await kafka.admin().groups.alterOffsets("connect-late", [{ topic: "late", partition: 0, offset: 2 }]);
+  const { workers } = worker.group;
+  await removeMembers(kafka, "connect-cluster");
+  await waitUntil(kafka, () => worker.group.workers !== workers);
+  back.resolve();
+  const trace = (): string => worker.storage.statuses.tasks("late").get(0)?.trace ?? "";
+  await waitUntil(kafka, () => trace() !== "");
+  assert.match(trace(), /offsets 0 to 0 of late-0 .* earlier values/);
+  await worker.delete("late");
+});
