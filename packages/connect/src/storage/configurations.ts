@@ -12,6 +12,8 @@ export type StringMap = Readonly<Record<string, string>>;
 
 export interface RecordToStore {
   readonly key: string;
+  /** By default it follows from the key. */
+  readonly partition?: number;
   /** Undefined deletes the key. */
   readonly value: unknown;
 }

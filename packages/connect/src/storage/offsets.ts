@@ -11,6 +11,8 @@ export interface StoredOffset {
 interface Kept extends StoredOffset {
   /** As the topic has it: other workers write the names of a partition in another order. */
   readonly key: string;
+  /** The key stays in this partition of the topic, even if more are added, because its records need an order. */
+  readonly topicPartition: number;
 }
 
 export class SourceOffsetStore {
@@ -23,20 +25,21 @@ export class SourceOffsetStore {
   #next: SourceOffsetStore | undefined;
   readonly #listeners = new Map<string, () => void>();
 
-  replay(key: string, text: string | undefined): void {
-    if (this.#next === undefined) this.#apply(key, text);
-    else this.#next.replay(key, text);
+  replay(key: string, text: string | undefined, topicPartition = 0): void {
+    if (this.#next === undefined) this.#apply(key, text, topicPartition);
+    else this.#next.replay(key, text, topicPartition);
   }
 
-  #apply(key: string, text: string | undefined): void {
+  #apply(key: string, text: string | undefined, topicPartition: number): void {
     const [connector, partition] = JSON.parse(key) as unknown[];
     if (typeof connector !== "string") return;
     const offsets = this.#connectors.get(connector) ?? new Map<string, readonly Kept[]>();
     this.#connectors.set(connector, offsets);
     const id = canonicalJson(partition);
     const offset = text === undefined ? null : JSON.parse(text);
-    const kept = offsets.get(id)?.filter((each) => each.key !== key) ?? [];
-    if (offset !== null) kept.unshift({ key, partition: asJsonObject(partition), offset: asJsonObject(offset) });
+    const kept = offsets.get(id)?.filter((each) => each.key !== key || each.topicPartition !== topicPartition) ?? [];
+    if (offset !== null)
+      kept.unshift({ key, topicPartition, partition: asJsonObject(partition), offset: asJsonObject(offset) });
     if (kept.length === 0) offsets.delete(id);
     else offsets.set(id, kept);
     if (offsets.size === 0) this.#connectors.delete(connector);
@@ -73,13 +76,17 @@ export class SourceOffsetStore {
   /** `offset`: undefined deletes it. */
   record(connector: string, partition: SourcePartition, offset: SourceOffset | undefined): RecordToStore {
     const [kept] = this.#kept(connector, partition);
-    return { key: kept?.key ?? JSON.stringify([connector, partition]), value: offset };
+    if (kept === undefined) return { key: JSON.stringify([connector, partition]), value: offset };
+    return { key: kept.key, partition: kept.topicPartition, value: offset };
   }
 
   /** Like `record`, and deletes the partition's other keys. */
   replacingRecords(connector: string, partition: SourcePartition, offset: SourceOffset | undefined): RecordToStore[] {
     const others = this.#kept(connector, partition).slice(1);
-    return [...others.map(({ key }) => ({ key, value: undefined })), this.record(connector, partition, offset)];
+    return [
+      ...others.map(({ key, topicPartition }) => ({ key, partition: topicPartition, value: undefined })),
+      this.record(connector, partition, offset),
+    ];
   }
 
   #kept(connector: string, partition: SourcePartition): readonly Kept[] {

@@ -2,7 +2,7 @@
 import type { Kafka, Producer } from "@samsa/client";
 import type { ReplayedTopic } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
-import { messageWithCauses } from "../connect-error.ts";
+import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { SourceStorage } from "../tasks/source-task.ts";
 import { type ConfigRecordWriter, ConfigurationWriter } from "./configuration-writer.ts";
 import { ConfigStore, type ConfigStoreEvents, type RecordToStore } from "./configurations.ts";
@@ -33,15 +33,19 @@ export class WorkerStorage {
   readonly configurations: ConfigStore;
   readonly offsets: SourceOffsetStore = new SourceOffsetStore();
   readonly statuses: StatusStore;
+  readonly #kafka: Kafka;
   readonly #logger: Logger;
   readonly #producer: Producer<string | null, string | null>;
   readonly #writer: ConfigurationWriter;
   readonly #configsTopic: ReplayedTopic;
   readonly #offsetsTopic: ReplayedTopic;
   readonly #statusesTopic: ReplayedTopic;
+  /** The number of partitions of the offsets topic that are replayed. */
+  #offsetPartitions: number | undefined;
 
   constructor(kafka: Kafka, logger: Logger, options: WorkerStorageOptions) {
     const { topics, groupId, events, reported, requireLeader } = options;
+    this.#kafka = kafka;
     this.#logger = logger;
     this.#producer = kafka.producer({ deliveryTimeoutMs: storingMsMax });
     this.configurations = new ConfigStore(events);
@@ -56,6 +60,7 @@ export class WorkerStorage {
   /** Resolves when all topics are replayed. */
   async open(): Promise<void> {
     await Promise.all([this.#configsTopic, this.#offsetsTopic, this.#statusesTopic].map((topic) => topic.open()));
+    this.#offsetPartitions = await this.#countOffsetPartitions();
   }
 
   /** Changes configurations. They are decided one after the other. */
@@ -86,8 +91,22 @@ export class WorkerStorage {
   }
 
   get ofSources(): SourceStorage {
+    return { offsets: this.offsets, topic: this.#offsetsTopic.name, caughtUp: () => this.#offsetsCaughtUp() };
+  }
+
+  async #offsetsCaughtUp(): Promise<void> {
     const topic = this.#offsetsTopic;
-    return { offsets: this.offsets, topic: topic.name, caughtUp: () => topic.caughtUp() };
+    const count = await this.#countOffsetPartitions();
+    this.#offsetPartitions ??= count;
+    if (count !== undefined && count > (this.#offsetPartitions ?? count))
+      throw new ConnectError(500, `Partitions were added to ${topic.name}. Restart the worker, so that it reads them.`);
+    await topic.caughtUp();
+  }
+
+  /** Undefined if the broker does not know the new topic yet. */
+  async #countOffsetPartitions(): Promise<number | undefined> {
+    const [topic] = await this.#kafka.admin().topics.describe([this.#offsetsTopic.name]);
+    return topic === undefined || topic.error !== undefined ? undefined : topic.partitions.length;
   }
 
   async close(): Promise<void> {
@@ -99,7 +118,10 @@ export class WorkerStorage {
     if (records.length === 0) return;
     await this.#producer.send(
       topic.name,
-      records.map(({ key, value }) => ({ key, value: value === undefined ? null : JSON.stringify(value) })),
+      records.map(({ value, ...location }) => ({
+        ...location,
+        value: value === undefined ? null : JSON.stringify(value),
+      })),
     );
   }
 }

@@ -265,10 +265,14 @@ class SourceTask {
     const { storage } = this.#options;
     const positions = newest.map(
       ({ owner = this.#context.connectorName, partition, offset, offsetJson }): RoutedRecord => {
-        const { key } = storage.offsets.record(owner, partition, offset);
+        const { key, value: _, ...location } = storage.offsets.record(owner, partition, offset);
         return {
           topic: storage.topic,
-          record: { key: Buffer.from(key), value: offsetJson === undefined ? null : Buffer.from(offsetJson) },
+          record: {
+            ...location,
+            key: Buffer.from(key),
+            value: offsetJson === undefined ? null : Buffer.from(offsetJson),
+          },
         };
       },
     );

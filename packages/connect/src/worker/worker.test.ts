@@ -354,3 +354,31 @@ test("a new connector does not run the tasks that compaction has left of a delet
   await opened.read("reused", 5);
   await worker.delete("reused");
 });
+
+test("a source's offset stays in its partition of connect-offsets, and new partitions require a restart of the worker", async () => {
+  const own = await startNode();
+  const config = { "connector.class": "counter", topic: "grown" };
+  const countOf = async ({ worker }: TestWorker) =>
+    (await worker.offsets.of(worker.connector("grown"), "source"))[0]?.offset?.count;
+  {
+    await using first = await openTestWorker(own.bootstrapServers, { connectors: { counter } });
+    await first.worker.configure("grown", config);
+    await waitUntil(first.kafka, async () => (await countOf(first)) === 5);
+    await first.kafka.admin().topics.addPartitions([{ name: "connect-offsets", partitions: 7 }]);
+    await waitUntil(first.kafka, () =>
+      countOf(first).then(
+        () => false,
+        (error) => /Restart the worker/.test(error.message),
+      ),
+    );
+  }
+  {
+    await using second = await openTestWorker(own.bootstrapServers, { connectors: { counter } });
+    await second.worker.configure("grown", { ...config, to: "7" });
+    await second.read("grown", 7);
+    const partitions = Array.from({ length: 7 }, (_, partition) => ({ topic: "connect-offsets", partition }));
+    const ends = await second.kafka.admin().records.offsets(partitions, "latest");
+    assert.equal(ends.filter((end) => end.error === undefined && end.offset > 0).length, 1);
+  }
+  await own.stop();
+});
