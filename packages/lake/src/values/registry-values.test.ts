@@ -207,7 +207,7 @@ test("a string in a listed struct has no quotes if its JSON Schema has no single
 });
 
 test("a string in a listed branch of a JSON Schema's union has no quotes", async () => {
-  const table = new MemoryTable({ listedColumns: "p list<string>, q struct<array list<string>, integer long>" });
+  const table = new MemoryTable({ listedColumns: "p list<string>, q struct<ARRAY list<string>, integer long>" });
   const either = { type: ["array", "integer"] };
   await table.send({ value: table.encoder("JSON", { properties: { p: either, q: either } })({ p: ["x"], q: ["x"] }) });
   assert.deepEqual(await table.rows(), [{ p: ["x"], q: [["x"], null] }]);

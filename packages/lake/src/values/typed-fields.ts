@@ -6,6 +6,7 @@ import {
   getOwnField,
   isNestedType,
   isPlainObject,
+  matchFieldIndexes,
   type PlainObject,
   type RecordTypes,
   type StructType,
@@ -100,20 +101,16 @@ function expandedForColumn(own: AnnotatedType, listed: Type | undefined, isJson:
     return { ...type, items: expandedForColumn(type.items, listed.items, isJson) };
   if (type.kind === "map" && listed.kind === "map")
     return { ...type, values: expandedForColumn(type.values, listed.values, isJson) };
-  const members = new Map(listed.kind === "struct" ? listed.fields.map((field) => [field.name, field.type]) : []);
-  if (type.kind === "union") {
-    const branches = type.branches.map((branch) => ({
-      ...branch,
-      type: expandedForColumn(branch.type, members.get(branch.name) ?? listed, isJson),
+  const expanded = (fields: readonly Field[], otherwise?: Type) => {
+    const members = listed.kind === "struct" ? listed.fields : [];
+    const indexes = matchFieldIndexes(members, fields);
+    return fields.map((field, index) => ({
+      ...field,
+      type: expandedForColumn(field.type, members[indexes[index] ?? -1]?.type ?? otherwise, isJson),
     }));
-    return { ...type, branches };
-  }
-  if (type.kind !== "struct" || listed.kind !== "struct") return type;
-  const fields = type.fields.map((field) => ({
-    ...field,
-    type: expandedForColumn(field.type, members.get(field.name), isJson),
-  }));
-  return { ...type, fields };
+  };
+  if (type.kind === "union") return { ...type, branches: expanded(type.branches, listed) };
+  return type.kind === "struct" ? { ...type, fields: expanded(type.fields) } : type;
 }
 
 const anyJson: Type = { kind: "json", encoding: "inline" };
