@@ -90,9 +90,8 @@ const cases: Cases = {
   },
 
   async "the status names the table of each logged statement once, also after a restart"(services) {
-    const merged = `CREATE TABLE m (id int PRIMARY KEY) ENGINE MyISAM; CREATE DATABASE outside; ${keyed("outside.a", 1)}
-      CREATE TABLE outside.m (id int PRIMARY KEY) ENGINE MERGE UNION (named.m) INSERT_METHOD LAST`;
-    const shop = await Shop.create(services, "named", `${keyed("t", 1)} ${merged}`);
+    const others = `CREATE DATABASE outside; ${keyed("outside.a", 1)} ${keyed("outside.m", 2)}`;
+    const shop = await Shop.create(services, "named", `${keyed("t", 1)} ${others}`);
     await shop.add(await leastPrivileged(services, shop));
     const changes = await shop.follow("t");
     await eventuallyEquals(changes, ["r(id)1"]);
@@ -103,39 +102,18 @@ const cases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
     await shop.stop();
     await shop.request("PUT", "resume");
-    await shop.untilStatus(/^RUNNING Statements on outside.a .*\nStatements on outside.m .*\noutside.m is a MERGE/);
+    await shop.untilStatus(/^RUNNING Statements on outside.a .*\nStatements on outside.m .*\nWhen that/);
   },
 
-  async "the status names a MERGE table with a part that is read, also a later one"(services) {
-    const part = (name: string): string => `CREATE TABLE ${name} (id int PRIMARY KEY) ENGINE MyISAM;`;
-    const merge = (name: string, parts: string): string =>
-      `CREATE TABLE whole.${name} (id int PRIMARY KEY) ENGINE MERGE UNION (${parts});`;
-    const others = `${part("whole.p")} ${merge("unread", "whole.p")} ${merge("broken", "whole.missing")}`;
-    const tables = `${part("t")} CREATE DATABASE whole; ${others} ${merge("a", "whole.p, parted.t")}`;
-    const shop = await Shop.create(services, "parted", tables);
-    await shop.add(await leastPrivileged(services, shop));
-    await shop.untilStatus(/^RUNNING whole.a is a MERGE table.*\nWhen that/);
-    await shop.sql.query(`${merge("b", "t")} DROP TABLE whole.b`);
-    await shop.untilStatus(/^RUNNING whole.b is a MERGE table/);
-    await shop.sql.query("ALTER TABLE whole.unread UNION = (t)");
-    await shop.untilStatus(/^RUNNING whole.unread is a MERGE table/);
-  },
-
-  async "the status names a MERGE table that the user may not see at its first change, but no table with a trigger"(
-    services,
-  ) {
-    const tables = `CREATE TABLE p (id int PRIMARY KEY) ENGINE MyISAM; ${keyed("t", 1)} CREATE DATABASE veiled;
-      CREATE TABLE veiled.m (id int PRIMARY KEY) ENGINE MERGE UNION (veiling.p) INSERT_METHOD LAST; ${keyed("veiled.a", 1)}
-      CREATE TRIGGER veiled.copy AFTER INSERT ON veiled.a FOR EACH ROW INSERT INTO veiling.t VALUES (NEW.id)`;
-    const shop = await Shop.create(services, "veiling", tables);
-    const settings = await leastPrivileged(services, shop);
-    await shop.sql.query("REVOKE SELECT ON *.* FROM veiling@localhost; GRANT SELECT ON veiling.* TO veiling@localhost");
-    await shop.add(settings);
-    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
-    await shop.sql.query("INSERT INTO p VALUES (1); INSERT INTO veiled.a VALUES (2); INSERT INTO veiled.m VALUES (2)");
-    await shop.untilStatus(/^RUNNING veiled.m may be a MERGE table.*\nWhen that/);
-    await shop.sql.query("TRUNCATE t; RENAME TABLE veiled.m TO veiled.n; TRUNCATE veiled.n");
-    await shop.untilStatus(/^RUNNING veiled.n may be a MERGE table.*\nveiling.t was truncated/);
+  async "the status names tables with another engine than InnoDB until they are converted or accepted"(services) {
+    const tables = `${keyed("t", 1)} CREATE TABLE a (id int PRIMARY KEY) ENGINE MyISAM; CREATE TABLE b LIKE a`;
+    const shop = await Shop.create(services, "engines", tables);
+    await shop.add({ ...(await leastPrivileged(services, shop)), "engine.ignore.list": "engines.b" });
+    await shop.untilStatus(/^RUNNING The binlog can lack changes of engines.a \(MyISAM\), because .*list\.$/);
+    await shop.sql.query("SET default_storage_engine = MEMORY; CREATE TABLE c (id int PRIMARY KEY)");
+    await shop.untilStatus(/^RUNNING The binlog can lack changes of engines.a \(MyISAM\), engines.c \(MEMORY\), /);
+    await shop.sql.query("ALTER TABLE a ENGINE InnoDB; REPAIR TABLE b; DROP TABLE c");
+    await shop.untilStatus(/^RUNNING engines.c was dropped.*\n.*rows of engines.b .*\n.*rows of engines.a /);
   },
 
   async "the status names a truncate record that may be for a temporary table"(services) {
@@ -148,31 +126,17 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING shadowed.t has a truncate record .*\nWhen that/);
   },
 
-  async "the status names ALTER TABLE to an engine that drops the rows"(services) {
-    const shop = await Shop.create(services, "emptied", keyed("t", 1) + keyed("u", 1));
+  async "the status names DDL whose result depends on the settings of its session"(services) {
+    const generated =
+      "CREATE TABLE g (id int PRIMARY KEY, third double AS (id / 3) STORED); INSERT INTO g (id) VALUES (1)";
+    const shop = await Shop.create(services, "stamped", keyed("t", 1) + generated);
     await shop.add();
     await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
-    await shop.sql.query("ALTER TABLE u ENGINE = MyISAM, ADD engine int; ALTER TABLE t ENGINE = 'merge'");
-    await shop.untilStatus(/^RUNNING (?!.*emptied.u).*may have removed rows of emptied.t /s);
-  },
-
-  async "the status names a new TIMESTAMP column if the server gives it an implicit default"(services) {
-    const shop = await Shop.create(services, "stamped", keyed("t", 1) + keyed("u", 1));
-    await shop.add();
-    const changes = await shop.follow("t");
-    await eventuallyEquals(changes, ["r(id)1"]);
-    await shop.sql.query("ALTER TABLE u ADD at timestamp; INSERT INTO t VALUES (2)");
-    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
-    const explicitDefaults = (value: string) => `SET GLOBAL explicit_defaults_for_timestamp = ${value},
-      SESSION explicit_defaults_for_timestamp = ${value}`;
-    try {
-      await shop.sql.query(`${explicitDefaults("OFF")}; ALTER TABLE t ADD at timestamp`);
-      const [[row]] = await shop.sql.query<RowDataPacket[]>("SELECT at FROM t");
-      assert.notEqual(row?.at, null);
-      await shop.untilStatus(/^RUNNING ALTER TABLE may have changed values or keys of stamped.t .*\nWhen that/);
-    } finally {
-      await shop.sql.query(explicitDefaults("ON"));
-    }
+    await shop.sql.query(`SET explicit_defaults_for_timestamp = OFF, div_precision_increment = 0;
+      ALTER TABLE t ADD at timestamp; ALTER TABLE g FORCE, ALGORITHM = COPY`);
+    const [[row]] = await shop.sql.query<RowDataPacket[]>("SELECT at IS NULL AS isNull, third FROM t, g");
+    assert.deepEqual(row, { isNull: 0, third: 0 });
+    await shop.untilStatus(/^RUNNING A DDL statement .* rows of stamped.g .*\n.* rows of stamped.t /);
   },
 
   async "the connector fails at a logged statement on a table whose name is a modifier"(services) {
@@ -268,9 +232,9 @@ const cases: Cases = {
     await eventuallyEquals(() => changes().length, 2);
     await shop.untilStatus(/^RUNNING$/);
     await shop.stop();
-    await shop.sql.query("ALTER TABLE t ADD (e decimal(5, 2), C int)");
+    await shop.sql.query("ALTER TABLE t ADD e decimal(5, 2), ADD C int");
     await shop.request("PUT", "resume");
-    await shop.untilStatus(/^RUNNING ALTER TABLE may have changed values or keys of readded.t/);
+    await shop.untilStatus(/^RUNNING A DDL statement .* rows of readded.t/);
   },
 
   async "the status names a table whose list partitions are reorganized, and a column with surrogates"(services) {
@@ -279,7 +243,7 @@ const cases: Cases = {
     await shop.add();
     await eventuallyEquals(await shop.follow("t"), ["r(id)1", "r(id)2"]);
     await shop.sql.query("ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION p VALUES IN (1))");
-    await shop.untilStatus(/^RUNNING ALTER TABLE may have removed rows of listed.t/);
+    await shop.untilStatus(/^RUNNING A DDL statement .* rows of listed.t/);
     // MySQL refuses surrogates.
     if (flavor === "mysql") return;
     await shop.sql.query("UPDATE t SET v = _utf8mb4 x'eda0bd'");
@@ -344,7 +308,7 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING$/);
     const replace = flavor === "mysql" ? "TRUNCATE t" : "CREATE OR REPLACE TABLE t (id int)";
     await shop.sql.query(`ALTER TABLE t ADD n int DEFAULT 7; ${replace}; DROP TABLE t`);
-    const all = /^RUNNING .*early.t was dropped.*early.t was truncated or replaced.*may have changed values/s;
+    const all = /^RUNNING .*early.t was dropped.*early.t was truncated or replaced.*A DDL statement/s;
     await shop.untilStatus(all);
     const offsets = async () => JSON.stringify(await shop.request("GET", "offsets")).includes("was dropped");
     await eventuallyEquals(offsets, true);

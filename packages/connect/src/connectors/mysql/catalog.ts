@@ -22,6 +22,7 @@ export function currentColumnRoles(listed: SpecialColumnRoles, stored: SpecialCo
 
 export interface CatalogTable extends TableName {
   readonly roles: SpecialColumnRoles;
+  readonly engine: string;
   /** The engine has consistent snapshots. */
   readonly isTransactional: boolean;
 }
@@ -35,7 +36,7 @@ export async function readCatalogTables(server: MysqlDatabase, only?: TableName)
   const where = only === undefined ? "TABLE_SCHEMA NOT IN ('information_schema', 'performance_schema')" : ofTable;
   const values = only === undefined ? [] : [only.database, only.table];
   const tables = await server.query(
-    `SELECT TABLE_SCHEMA, TABLE_NAME, TABLE_TYPE, TRANSACTIONS FROM information_schema.TABLES
+    `SELECT TABLE_SCHEMA, TABLE_NAME, TABLE_TYPE, ENGINE, TRANSACTIONS FROM information_schema.TABLES
       LEFT JOIN information_schema.ENGINES USING (ENGINE)
       WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED') AND ${where} ORDER BY 1, 2`,
     values,
@@ -58,7 +59,7 @@ export async function readCatalogTables(server: MysqlDatabase, only?: TableName)
     const roles: SpecialColumnRoles = hasHidden
       ? { ...declared, row_start: "hidden", row_end: "hidden end" }
       : declared;
-    return { ...name, roles, isTransactional: row.TRANSACTIONS === "YES" };
+    return { ...name, roles, engine: String(row.ENGINE ?? "unknown"), isTransactional: row.TRANSACTIONS === "YES" };
   });
 }
 
@@ -139,19 +140,17 @@ export async function readCascadeTargetTables(
   return cascading;
 }
 
-/** Each MERGE table with its parts. */
-export async function readMergeTables(server: MysqlDatabase): Promise<[TableName, readonly TableName[]][]> {
+/** A rebuild of the table computes such columns again, and the result can depend on the session, such as its time zone. */
+export async function hasStoredGeneratedColumn(
+  server: MysqlDatabase,
+  { database, table }: TableName,
+): Promise<boolean> {
   const found = await server.query(
-    "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES WHERE UPPER(ENGINE) = 'MRG_MYISAM' ORDER BY 1, 2",
+    `SELECT 1 FROM information_schema.COLUMNS
+      WHERE ${ofTable} AND EXTRA LIKE '%STORED GENERATED%' AND GENERATION_EXPRESSION NOT IN ('ROW START', 'ROW END')`,
+    [database, table],
   );
-  const tables: [TableName, readonly TableName[]][] = [];
-  for (const row of found) {
-    const table = { database: String(row.TABLE_SCHEMA), table: String(row.TABLE_NAME) };
-    // The server cannot open a table that lacks a part.
-    const creation = parseBinlogStatement(await server.definition(table).catch(() => ""), table.database);
-    tables.push([table, creation.type === "create" ? creation.merged : []]);
-  }
-  return tables;
+  return found.length > 0;
 }
 
 /** Returns undefined if the user may not see the binlog's filters. */

@@ -12,6 +12,7 @@ import {
   isSnapshotEnabled,
   type MysqlSettings,
   mysqlAddressOf,
+  trustedEngineFilter,
 } from "./settings.ts";
 
 /** The check has a time limit. The snapshot checks each table again. */
@@ -21,8 +22,9 @@ export async function validateMysqlSettings(
   server: MysqlDatabase,
   config: MysqlSettings,
 ): Promise<readonly SettingError[]> {
-  // It throws if an expression is invalid.
+  // They throw if an expression is invalid.
   ignoredStatementFilter(config);
+  trustedEngineFilter(config);
   const setting = config.url === undefined ? "database.hostname" : "url";
   const ofServer = (await serverErrors(server, config)).map((message) => ({ setting, message }));
   return [...ofServer, ...(await tableErrors(server, config))];

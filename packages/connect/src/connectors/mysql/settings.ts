@@ -86,6 +86,9 @@ export const mysqlSettingDefinitions = {
   "statement.ignore.list": tables(
     "Regular expressions for tables that are not read, as database.table, whose logged statements change no table that is read. The status does not name them.",
   ),
+  "engine.ignore.list": tables(
+    "Regular expressions for tables that are read, as database.table, whose engine may be another than InnoDB. The status does not warn that the binlog can lack their changes.",
+  ),
   "column.include.list": tables("Regular expressions for the columns to read, as database.table.column. All if empty."),
   "column.exclude.list": tables("Regular expressions for the columns to exclude."),
   "message.key.columns": {
@@ -259,4 +262,10 @@ export function capturedTableFilter(config: MysqlSettings): (name: TableName) =>
 export function ignoredStatementFilter(config: MysqlSettings): (name: TableName) => boolean {
   const isUnlisted = tableNameMatcher([], config["statement.ignore.list"]);
   return ({ database, table }) => database === "mysql" || !isUnlisted(`${database}.${table}`);
+}
+
+/** Only InnoDB is known to change rows in no other way than through statements that the binlog has. */
+export function trustedEngineFilter(config: MysqlSettings): (table: TableName & { engine: string }) => boolean {
+  const isUnlisted = tableNameMatcher([], config["engine.ignore.list"]);
+  return ({ database, table, engine }) => engine === "InnoDB" || !isUnlisted(`${database}.${table}`);
 }

@@ -38,14 +38,10 @@ type Content =
   /** `problem` continues "Rows of TABLE". */
   | { readonly type: "undecodable"; readonly table: TableName; readonly problem: string }
   | { readonly type: "statement"; readonly statement: BinlogStatement }
-  /**
-   * `isPartial`: the rows lack columns, because binlog_row_image was not FULL.
-   * `locked`: the tables that the statement may write, which include the parts of a MERGE table.
-   */
+  /** `isPartial`: the rows lack columns, because binlog_row_image was not FULL. */
   | {
       readonly type: "rows";
       readonly table: BinlogTable;
-      readonly locked: readonly BinlogTable[];
       readonly changes: readonly ChangedRow[];
       readonly isPartial: boolean;
     };
@@ -87,9 +83,6 @@ export class BinlogEventDecoder {
   readonly #flavor: MysqlServerFlavor;
   /** By the ids of the tables. */
   readonly #maps = new Map<number, BinlogTableMap>();
-  /** The tables of the current statement. Their maps precede its rows. */
-  #locked: BinlogTable[] = [];
-  #hasRows = false;
 
   constructor(characterSets: CharacterSets, flavor: MysqlServerFlavor) {
     this.#flavor = flavor;
@@ -99,14 +92,6 @@ export class BinlogEventDecoder {
   /** Must be called before the library decodes the next event. */
   decode(packet: Buffer, event: LibraryEvent): BinlogEvent {
     return { ...this.#contentOf(packet, event), end: event.nextPosition, timestampMs: event.timestamp };
-  }
-
-  /** Must be called for a repeated table map that is not decoded. */
-  addLockedTable(tableId: number): void {
-    if (this.#hasRows) this.#locked = [];
-    this.#hasRows = false;
-    const table = this.#maps.get(tableId)?.table;
-    if (table !== undefined && !this.#locked.includes(table)) this.#locked.push(table);
   }
 
   #contentOf(packet: Buffer, event: LibraryEvent): Content {
@@ -142,7 +127,6 @@ export class BinlogEventDecoder {
     const known = this.#maps.get(event.tableId);
     if (known?.body.equals(body) === true) known.prepare(event);
     else this.#maps.set(event.tableId, new BinlogTableMap(event, body, this.#characterSets, this.#flavor));
-    this.addLockedTable(event.tableId);
   }
 
   #rowsOf(code: number, event: RowsEvent): Content {
@@ -157,8 +141,7 @@ export class BinlogEventDecoder {
     });
     const { columns_present_bitmap: first, columns_present_bitmap2: second = first, numberOfColumns } = event;
     const isPartial = !hasAllBits(first, numberOfColumns) || !hasAllBits(second, numberOfColumns);
-    this.#hasRows = true;
-    return { type: "rows", table: map.table, locked: this.#locked, changes, isPartial };
+    return { type: "rows", table: map.table, changes, isPartial };
   }
 }
 

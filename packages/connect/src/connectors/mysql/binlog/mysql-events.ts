@@ -106,7 +106,6 @@ export class MysqlEventDecoder {
     const body = packet.subarray(bodyAt, packet.length - this.#checksumBytes);
     // Each statement repeats the map of its table, and decoding that costs more than decoding its rows.
     if (this.#tableOf(packet)?.body.equals(body) === true) {
-      this.#decoder.addLockedTable(packet.readUIntLE(bodyAt, tableIdBytes));
       packet[codeAt] = ignorable;
       return packet;
     }

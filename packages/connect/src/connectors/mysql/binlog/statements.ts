@@ -1,20 +1,18 @@
 /** What the statements in the binlog mean for the rows of tables. A statement that is not listed here is unknown. */
+import { hasOnlyHarmlessActions } from "./harmless-alterations.ts";
 
 export interface TableName {
   readonly database: string;
   readonly table: string;
 }
 
+/** ALTER TABLE, or another statement that can rebuild tables. */
 export interface TableAlteration {
   readonly type: "alter";
-  readonly table: TableName;
-  /** What it may do to existing rows. */
-  readonly effect: "harmless" | "changeValues" | "removeRows";
+  readonly tables: readonly TableName[];
+  /** It is known to keep all rows, and all values that are not generated. */
+  readonly keepsRows: boolean;
   readonly hasCascade: boolean;
-  /** With explicit_defaults_for_timestamp=OFF, existing rows get a value in such a column. */
-  readonly addsTimestamp: boolean;
-  /** The parts of a MERGE table. */
-  readonly merged: readonly TableName[];
   /** In upper case. */
   readonly columns: Readonly<Record<"ADD" | "DROP", readonly string[]>>;
 }
@@ -38,31 +36,25 @@ export type BinlogStatement =
       readonly isEmpty: boolean;
       readonly isReplacement: boolean;
       readonly hasCascade: boolean;
-      readonly merged: readonly TableName[];
     }
   | TableAlteration
   /** `mayBeTemporary`: the statement, or the procedure that has run it, has used a temporary table. */
   | { readonly type: "truncate"; readonly table: TableName; readonly mayBeTemporary?: boolean }
   | { readonly type: "dropDatabase"; readonly database: string }
   | LoggedWrite
-  /** ALTER TABLE that adds or removes rows. */
-  | { readonly type: "moveRows"; readonly tables: readonly TableName[] }
   /** `targets`: those of `tables` that are new names. */
   | { readonly type: "dropOrRename"; readonly tables: readonly TableName[]; readonly targets: readonly TableName[] };
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(" "));
 
 /** Statements that begin with one of these change no rows. */
-const harmlessVerbs = words("BEGIN RELEASE REVOKE FLUSH OPTIMIZE REPAIR INSTALL UNINSTALL");
+const harmlessVerbs = words("BEGIN RELEASE REVOKE FLUSH INSTALL UNINSTALL");
 /** Creating, altering or dropping one of these changes no rows. */
 const harmlessObjects = words(
-  "DATABASE SCHEMA INDEX UNIQUE FULLTEXT SPATIAL VECTOR VIEW ALGORITHM SQL DEFINER TRIGGER PROCEDURE FUNCTION AGGREGATE PACKAGE EVENT USER ROLE SERVER SEQUENCE TEMPORARY INSTANCE TABLESPACE UNDO LOGFILE LIBRARY JSON",
+  "DATABASE SCHEMA VIEW ALGORITHM SQL DEFINER TRIGGER PROCEDURE FUNCTION AGGREGATE PACKAGE EVENT USER ROLE SERVER SEQUENCE TEMPORARY INSTANCE TABLESPACE UNDO LOGFILE LIBRARY JSON",
 );
 const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED IGNORE INTO");
-/** A table loses its rows when it gets one of these engines. */
-const enginesWithoutRows = words("BLACKHOLE MERGE MRG_MYISAM FEDERATED SPIDER CONNECT");
-const partitionVerbs = words("DROP TRUNCATE EXCHANGE CONVERT");
-const alterVerbs = words("ADD ALTER DROP REORGANIZE");
+const indexWords = words("INDEX UNIQUE FULLTEXT SPATIAL VECTOR");
 /** What ALTER TABLE adds and drops besides columns. */
 const tableParts = words("INDEX KEY PRIMARY FOREIGN CONSTRAINT CHECK PARTITION");
 const harmless: BinlogStatement = { type: "harmless" };
@@ -106,6 +98,9 @@ function statementOf(tokens: Tokens): BinlogStatement {
     case "RENAME":
       if (tokens.skip("USER")) return harmless;
       return tokens.skipTable() ? renaming(tokens) : unknown;
+    case "OPTIMIZE":
+    case "REPAIR":
+      return tokens.skipTable() ? rebuilding(tokens.tablesUntil(";"), verb === "OPTIMIZE") : unknown;
     case "CREATE":
       return creation(tokens);
     case "ALTER":
@@ -118,10 +113,20 @@ function statementOf(tokens: Tokens): BinlogStatement {
   }
 }
 
-const otherObject = (tokens: Tokens): BinlogStatement => (harmlessObjects.has(tokens.word()) ? harmless : unknown);
+function otherObject(tokens: Tokens): BinlogStatement {
+  const word = tokens.word();
+  if (indexWords.has(word) && tokens.skipPast("ON")) return rebuilding([tokens.table()], true);
+  return harmlessObjects.has(word) ? harmless : unknown;
+}
+
+function rebuilding(tables: readonly TableName[], keepsRows: boolean): TableAlteration {
+  return { type: "alter", tables, keepsRows, hasCascade: false, columns: { ADD: [], DROP: [] } };
+}
 
 /** DROP or CREATE OR REPLACE of something other than a table. */
 function removal(tokens: Tokens): BinlogStatement {
+  // A sequence replaces a table with its name.
+  if (tokens.skip("SEQUENCE")) return { type: "dropOrRename", tables: [tokens.table()], targets: [] };
   if (!tokens.skip("DATABASE") && !tokens.skip("SCHEMA")) return otherObject(tokens);
   tokens.skip("IF", "EXISTS");
   return { type: "dropDatabase", database: tokens.text() };
@@ -134,24 +139,18 @@ function creation(tokens: Tokens): BinlogStatement {
   const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
   const table = tokens.table();
   let hasCascade = false;
-  const merged: TableName[] = [];
   // With binlog_format=ROW, the server logs the definition without the query, and then the rows.
   while (!tokens.hasEnded) {
     const word = tokens.word();
     hasCascade ||= isCascade(word, tokens);
-    merged.push(...mergedTables(word, tokens));
     if (word === "SELECT" || word === "TABLE" || (word === "VALUES" && (tokens.isNext("(") || tokens.isNext("ROW"))))
       return { type: "write", tables: [table], isTemporary };
   }
-  return isTemporary ? harmless : { type: "create", table, isEmpty, isReplacement, hasCascade, merged };
+  return isTemporary ? harmless : { type: "create", table, isEmpty, isReplacement, hasCascade };
 }
 
 const isCascade = (word: string, tokens: Tokens): boolean =>
   (word === "DELETE" || word === "UPDATE") && (tokens.isNext("CASCADE") || tokens.isNext("SET", "NULL"));
-
-function mergedTables(word: string, tokens: Tokens): TableName[] {
-  return word === "UNION" && (tokens.skip("=", "(") || tokens.skip("(")) ? tokens.tablesUntil(")") : [];
-}
 
 function renaming(tokens: Tokens): BinlogStatement {
   const sources: TableName[] = [];
@@ -167,55 +166,28 @@ function renaming(tokens: Tokens): BinlogStatement {
 function alteration(tokens: Tokens): BinlogStatement {
   tokens.skip("ONLINE");
   // IGNORE deletes the rows that violate a new unique key.
-  let movesRows = tokens.skip("IGNORE");
+  const isIgnoring = tokens.skip("IGNORE");
   if (!tokens.skipTable()) return otherObject(tokens);
-  const table = tokens.table();
-  const tables = [table];
-  let [isRenamed, changesValues, removesRows, hasCascade, addsTimestamp] = [false, false, false, false, false];
-  let verb = "";
-  const merged: TableName[] = [];
+  const tables = [tokens.table()];
+  const actions = tokens.remainingWords();
+  // mysqldump writes these around the rows of each table. They rebuild no table.
+  if (/^(?:DIS|EN)ABLE KEYS$/.test(actions.join(" "))) return harmless;
+  let [isRenamed, hasCascade] = [false, false];
   const columns = { ADD: [] as string[], DROP: [] as string[] };
   while (!tokens.hasEnded) {
     const word = tokens.word();
-    if (alterVerbs.has(word)) verb = word;
-    changesValues ||= word === "MODIFY" || word === "CHANGE" || word === "PRIMARY";
-    changesValues ||= word === "RENAME" && tokens.isNext("COLUMN");
-    changesValues ||= verb === "ADD" && fillsColumn(word, tokens);
-    addsTimestamp ||= verb === "ADD" && word === "TIMESTAMP" && !tokens.isNext("NULL");
-    changesValues ||= word === "CONVERT" && losesCharacters(tokens);
-    // REORGANIZE PARTITION drops the rows that are in none of the new lists.
-    removesRows ||= verb === "REORGANIZE" && word === "VALUES" && tokens.isNext("IN");
-    removesRows ||= word === "ENGINE" && enginesWithoutRows.has(tokens.nextOptionValue());
     hasCascade ||= isCascade(word, tokens);
-    merged.push(...mergedTables(word, tokens));
-    if (word === "ADD" || word === "DROP") columns[word].push(...tokens.nextColumns());
-    if (partitionVerbs.has(word) && tokens.skip("PARTITION")) movesRows = true;
-    else if (word === "IMPORT" || word === "DISCARD") movesRows ||= tokens.skip("TABLESPACE");
-    else if (word === "TABLE") {
-      movesRows = true;
-      tables.push(tokens.table());
-    } else if (word === "RENAME" && !["COLUMN", "INDEX", "KEY"].some((part) => tokens.skip(part))) {
+    if (word === "ADD" || word === "DROP") columns[word].push(...tokens.nextColumn());
+    // A partition can be exchanged with a table, or converted from or to one.
+    else if (word === "TABLE") tables.push(tokens.table());
+    else if (word === "RENAME" && !["COLUMN", "INDEX", "KEY"].some((part) => tokens.skip(part))) {
       if (!tokens.skip("TO")) tokens.skip("AS");
       isRenamed = true;
       tables.push(tokens.table());
     }
   }
-  if (movesRows) return { type: "moveRows", tables };
   if (isRenamed) return { type: "dropOrRename", tables, targets: tables.slice(1) };
-  const effect = removesRows ? "removeRows" : changesValues ? "changeValues" : "harmless";
-  return { type: "alter", table, effect, hasCascade, addsTimestamp, merged, columns };
-}
-
-/** Whether the word of a new column's definition gives existing rows a value. */
-function fillsColumn(word: string, tokens: Tokens): boolean {
-  if (word === "DEFAULT") return !tokens.isNext("NULL");
-  return word === "NOT" ? tokens.isNext("NULL") : word === "AS" || word === "AUTO_INCREMENT" || word === "SERIAL";
-}
-
-/** Without strict mode, CONVERT TO replaces the characters that the new set lacks. */
-function losesCharacters(tokens: Tokens): boolean {
-  const isConversion = tokens.skip("TO", "CHARACTER", "SET") || tokens.skip("TO", "CHARSET");
-  return isConversion && tokens.text().toLowerCase() !== "utf8mb4";
+  return { type: "alter", tables, keepsRows: !isIgnoring && hasOnlyHarmlessActions(actions), hasCascade, columns };
 }
 
 function writing(verb: string, tokens: Tokens): BinlogStatement {
@@ -247,7 +219,7 @@ interface Token {
 
 /** The server executes the content of comments that begin with an exclamation mark, so only their ends are skipped. */
 const ignored = String.raw`\s+|/\*M?!\d*|\*/|/\*.*?\*/|(?:#|--\s)[^\n]*`;
-const quoted = String.raw`\x60(?:[^\x60]|\x60\x60)*\x60|"(?:[^"\\]|\\.|"")*"|'(?:[^'\\]|\\.)*'`;
+const quoted = String.raw`\x60(?:[^\x60]|\x60\x60)*\x60|"(?:[^"\\]|\\.|"")*"|'(?:[^'\\]|\\.|'')*'`;
 const tokenPattern = new RegExp(String.raw`${ignored}|(${quoted})|([\w$\u0080-\uffff]+)|(.)`, "gs");
 
 function* tokensOf(sql: string): Generator<Token, void, undefined> {
@@ -319,22 +291,18 @@ class Tokens {
     return { database: first, table: this.text() };
   }
 
-  /** The value of a table option, in upper case. */
-  nextOptionValue(): string {
-    return this.#peek(this.isNext("=") ? 1 : 0)?.text.toUpperCase() ?? "";
+  /** Does not skip them. */
+  remainingWords(): string[] {
+    this.#peek(Number.POSITIVE_INFINITY);
+    return this.#ahead.map(({ word }) => word);
   }
 
-  /** The columns that ADD or DROP names, in upper case. ADD can have a list in parentheses. */
-  nextColumns(): string[] {
+  /** The column that ADD or DROP names, if any, in upper case. */
+  nextColumn(): string[] {
     this.skip("COLUMN");
     if (!this.skip("IF", "EXISTS")) this.skip("IF", "NOT", "EXISTS");
-    const firsts = [this.#peek(0)];
-    for (let at = 1, depth = this.isNext("(") ? 1 : 0; depth > 0 && this.#peek(at) !== undefined; at++) {
-      if (at === 1 || (depth === 1 && this.#peek(at - 1)?.word === ",")) firsts.push(this.#peek(at));
-      const word = this.#peek(at)?.word;
-      if (word === "(" || word === ")") depth += word === "(" ? 1 : -1;
-    }
-    return firsts.flatMap((each) => (each?.isName && !tableParts.has(each.word) ? each.text.toUpperCase() : []));
+    const next = this.#peek(0);
+    return next?.isName && !tableParts.has(next.word) ? [next.text.toUpperCase()] : [];
   }
 
   tablesUntil(end: string): TableName[] {

@@ -10,14 +10,13 @@ import {
 } from "../catalog.ts";
 import { resetOffsetsHint } from "../position.ts";
 import { buildMysqlTableMapping, type MysqlColumn, type MysqlTableMapping } from "../records/table-mapping.ts";
-import { isSnapshotEnabled } from "../settings.ts";
 import type { MysqlSourceRun } from "./source-run.ts";
 
 /** A unique index on a long column has such a column, which only the binlog shows. */
 const hashColumn = /^DB_ROW_HASH_\d+$/;
 
 export async function buildBinlogTableMapping(reading: MysqlSourceRun, table: BinlogTable): Promise<MysqlTableMapping> {
-  const { database, tables, context } = reading;
+  const { database, tables } = reading;
   const name = fullTableName(table);
   const { columns } = table;
   if (columns === undefined)
@@ -25,10 +24,11 @@ export async function buildBinlogTableMapping(reading: MysqlSourceRun, table: Bi
       `The binlog does not name the columns of ${name}. For future changes, run: SET GLOBAL binlog_row_metadata = 'FULL'; ${resetOffsetsHint}`,
     );
   const [listed] = await readCatalogTables(database, table);
-  if (listed === undefined && !tables.has(name) && isSnapshotEnabled(context.config)) {
-    if ((await database.access(table)) === "denied")
-      reading.status.addDifference(`The user may not read ${name}, so its topic has only changes. Grant SELECT on it.`);
-  }
+  // Neither its earlier rows nor its engine and foreign keys are known.
+  if (listed === undefined && (await database.access(table)) === "denied")
+    reading.status.addDifference(
+      `The user may not read ${name}, so its topic can lack rows and changes. Grant SELECT on it.`,
+    );
   const stored = tables.get(name) ?? {};
   const roles = rolesOf(
     columns,

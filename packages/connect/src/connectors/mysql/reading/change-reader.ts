@@ -19,7 +19,13 @@ import {
   type TableName,
 } from "../binlog/statements.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
-import { areCascadesInBinlog, fullTableName, readCatalogColumns, readCatalogTables } from "../catalog.ts";
+import {
+  areCascadesInBinlog,
+  fullTableName,
+  hasStoredGeneratedColumn,
+  readCatalogColumns,
+  readCatalogTables,
+} from "../catalog.ts";
 import { hasGtidsMissingFrom } from "../gtids.ts";
 import { type BinlogPosition, isAtOrAfterPosition, isSameBinlogPosition, resetOffsetsHint } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
@@ -53,8 +59,8 @@ export class BinlogChangeReader {
   /** Null for tables that are not read. */
   readonly #shapes = new WeakMap<BinlogTable, MysqlTableMapping | null>();
   readonly #created = new Set<string>();
-  /** Names in statements that have dropped or renamed tables, until `untilCatalogIsCurrent`. */
-  readonly #renamed = new Map<string, TableName>();
+  /** The tables that statements have created, altered, renamed or dropped, until `checkRedefinedTables`. */
+  readonly #redefined = new Map<string, TableName>();
   #postponed: { readonly requests: readonly SnapshotRequest[]; readonly dueMs: number } | undefined;
   /** An offset within a transaction that it does not name, until the first transaction is read. */
   #unverifiedStart: BinlogPosition | undefined;
@@ -78,6 +84,7 @@ export class BinlogChangeReader {
     for (let polledMs = Number.NEGATIVE_INFINITY; !this.haveTablesChanged; yield* this.#step()) {
       if (context.clock.monotonicMs() - polledMs < requestPollMs) continue;
       polledMs = context.clock.monotonicMs();
+      yield* this.checkRedefinedTables();
       requests = context.takeSnapshotRequests?.() ?? [];
       // A table's newer request replaces its postponed one.
       if (this.#postponed !== undefined && (requests.length > 0 || polledMs >= this.#postponed.dueMs)) {
@@ -96,11 +103,17 @@ export class BinlogChangeReader {
     this.#postponed = { requests: [...others, request], dueMs: this.#reading.context.clock.monotonicMs() + postponeMs };
   }
 
-  /** MySQL's binlog has a statement before its catalog has the result. A query of a table waits for that commit. */
-  async untilCatalogIsCurrent(): Promise<void> {
-    const { database } = this.#reading;
-    if (database.flavor === "mysql") for (const table of this.#renamed.values()) await database.access(table);
-    this.#renamed.clear();
+  /** Notes their engines, which a statement need not name. Afterwards the catalog has the results of the statements. */
+  async *checkRedefinedTables(): SourceBatches {
+    const reading = this.#reading;
+    if (this.#redefined.size === 0) return;
+    for (const table of this.#redefined.values()) {
+      // MySQL's binlog has a statement before its catalog has the result. A query waits for that commit, even if it fails.
+      if (reading.database.flavor === "mysql") await reading.database.access(table).catch(() => {});
+      for (const listed of await readCatalogTables(reading.database, table)) reading.noteEngine(listed);
+    }
+    this.#redefined.clear();
+    yield reading.batch();
   }
 
   /** Writes the transactions that have arrived, and does not wait for more. */
@@ -175,10 +188,10 @@ export class BinlogChangeReader {
           `Rows of ${fullTableName(event.table)} in ${transactionOf(each)} ${event.problem}. ${resetOffsetsHint}`,
         );
       if (event.type !== "rows") continue;
-      const { table, locked, changes, isPartial } = event;
+      const { table, changes, isPartial } = event;
       const skipped = each.number < firstEvent ? changes.length : Math.min(toSkip, changes.length);
       if (each.number >= firstEvent) toSkip -= skipped;
-      const shape = each.isUndone || skipped === changes.length ? null : yield* this.#shapeOf(table, locked);
+      const shape = each.isUndone || skipped === changes.length ? null : yield* this.#shapeOf(table);
       if (shape !== null && !this.#isInSnapshot(shape)) {
         if (isPartial) throw wrongFormat(`Rows of ${fullTableName(table)} lack columns`, "binlog_row_image=FULL", each);
         for (const [row, { before, after }] of changes.entries()) {
@@ -201,10 +214,9 @@ export class BinlogChangeReader {
     return shape.keySchema === undefined && this.#reading.position.unfinished.includes(fullTableName(shape));
   }
 
-  async *#shapeOf(table: BinlogTable, locked: readonly BinlogTable[]): SourceBatches<MysqlTableMapping | null> {
+  async *#shapeOf(table: BinlogTable): SourceBatches<MysqlTableMapping | null> {
     const known = this.#shapes.get(table);
     if (known !== undefined) return known;
-    await this.#reportHiddenMergeTable(table, locked);
     const shape = this.#reading.isRead(table) ? await buildBinlogTableMapping(this.#reading, table) : null;
     this.#shapes.set(table, shape);
     if (shape === null) return null;
@@ -213,25 +225,6 @@ export class BinlogChangeReader {
     if (!this.#isInSnapshot(shape)) this.#reading.noteKey(shape);
     yield* this.#reading.storeTables();
     return shape;
-  }
-
-  /** The catalog lacks a table that the user may not see. A trigger can lock the same tables as a MERGE table. */
-  async #reportHiddenMergeTable(table: BinlogTable, locked: readonly BinlogTable[]): Promise<void> {
-    const { database, isRead } = this.#reading;
-    for (const part of locked) {
-      if (part === table || !isRead(part) || part.columns?.length !== table.columns?.length) continue;
-      if ((await readCatalogTables(database, part))[0]?.isTransactional !== false) continue;
-      if ((await database.definition(table).catch(() => "")) === "")
-        this.#reading.reportMergeTable(table, [part], "may be");
-    }
-  }
-
-  /** TRUNCATE of a MERGE table empties its parts, which the binlog does not name. */
-  async #reportHiddenTruncation(name: TableName): Promise<void> {
-    const { database } = this.#reading;
-    if ((await database.access(name).catch(() => "denied")) !== "denied") return;
-    const parts = (await readCatalogTables(database)).filter(({ isTransactional }) => !isTransactional);
-    this.#reading.reportMergeTable(name, parts, "may be");
   }
 
   #originOf({ event, gtid, writer, file, pos }: TransactionEvent, row: number): ChangeOrigin {
@@ -256,9 +249,6 @@ export class BinlogChangeReader {
         `A statement in ${transactionOf(at)} has a name that is not UTF-8. If it has changed the rows of a table that is read, that change is missing, and its session needs SET NAMES utf8mb4. ${resetOffsetsHint}`,
       );
     }
-    if ("merged" in statement && statement.merged.length > 0)
-      for (const table of this.#stored([statement.table]))
-        reading.reportMergeTable(table, this.#stored(statement.merged));
     switch (statement.type) {
       case "harmless":
       case "commit":
@@ -269,6 +259,7 @@ export class BinlogChangeReader {
       case "create":
         for (const table of this.#readAmong([statement.table])) {
           if (statement.isReplacement && this.#hasRows(fullTableName(table))) await this.#truncate(table, at);
+          this.#redefined.set(fullTableName(table), table);
           this.#create(fullTableName(table), statement.isEmpty);
           if (statement.hasCascade) await this.#addCascade(table);
         }
@@ -281,19 +272,11 @@ export class BinlogChangeReader {
               `${fullTableName(table)} has a truncate record from a session with temporary tables. If one of them had that name, sinks have lost the table's rows: read it again with samsa connect snapshot.`,
             );
         }
-        return this.#reportHiddenTruncation(statement.table);
+        return;
       case "write":
         return this.#reportLoggedWrite(statement, at);
-      case "moveRows":
-        for (const name of this.#readAmong(statement.tables).map(fullTableName)) {
-          this.haveTablesChanged = true;
-          reading.status.addDifference(
-            `ALTER TABLE has added or removed rows of ${name} without row change events. ${resetOffsetsHint}`,
-          );
-        }
-        return;
       case "alter":
-        for (const table of this.#readAmong([statement.table])) await this.#alter(table, statement);
+        for (const table of this.#readAmong(statement.tables)) await this.#alter(table, statement);
         return yield* reading.storeTables();
       case "dropOrRename":
         return this.#dropOrRename(statement, at);
@@ -323,25 +306,22 @@ export class BinlogChangeReader {
     return this.#stored(tables).filter((table) => this.#reading.isRead(table));
   }
 
-  async #alter(table: TableName, { effect, hasCascade, addsTimestamp, columns }: TableAlteration): Promise<void> {
-    const { database, status, droppedColumns } = this.#reading;
+  async #alter(table: TableName, { keepsRows, hasCascade, columns }: TableAlteration): Promise<void> {
+    const { database, status, droppedColumns, tables } = this.#reading;
     const name = fullTableName(table);
     if (hasCascade) await this.#addCascade(table);
-    if (!this.#hasRows(name)) return;
+    if (!keepsRows) this.#redefined.set(name, table);
+    // Such as a partition that has become a table.
+    if (!tables.has(name)) this.haveTablesChanged = true;
     // A column that is added again is null, while copies keep its earlier values.
     const dropped = new Set([...(droppedColumns.get(name) ?? []), ...columns.DROP]);
     const readded = columns.ADD.filter((column) => dropped.delete(column));
     if (dropped.size > 0) droppedColumns.set(name, [...dropped]);
     else droppedColumns.delete(name);
-    if (effect === "removeRows")
-      status.addDifference(
-        `ALTER TABLE may have removed rows of ${name} without row change events. ${resetOffsetsHint}`,
-      );
-    const fillsTimestamp = addsTimestamp && (await database.variable("explicit_defaults_for_timestamp")) === "OFF";
-    if (effect === "changeValues" || fillsTimestamp || readded.length > 0)
-      status.addDifference(
-        `ALTER TABLE may have changed values or keys of ${name} without a change each. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice. ${resetOffsetsHint}`,
-      );
+    if (keepsRows && readded.length === 0 && !(await hasStoredGeneratedColumn(database, table))) return;
+    status.addDifference(
+      `A DDL statement may have added, changed or removed rows of ${name} without row events. Read the table again with samsa connect snapshot. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice.`,
+    );
   }
 
   async #addCascade(table: TableName): Promise<void> {
@@ -357,7 +337,7 @@ export class BinlogChangeReader {
     const replaced = new Set(this.#readAmong(targets).map(fullTableName));
     for (const [name, table] of new Map(this.#readAmong(tables).map((each) => [fullTableName(each), each]))) {
       this.haveTablesChanged = true;
-      this.#renamed.set(name, table);
+      this.#redefined.set(name, table);
       if (!replaced.has(name)) this.#reportDropped(name);
       else if (this.#hasRows(name)) await this.#replace(table, at);
     }

@@ -16,7 +16,6 @@ import {
   readCascadeTargetTables,
   readCatalogTables,
   readCharacterSets,
-  readMergeTables,
   unloggedDatabaseProblems,
 } from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
@@ -36,6 +35,7 @@ import { type MysqlSourceContext, MysqlSourceRun, type SourceBatches, topicPrefi
 /** A larger transaction is read twice. */
 const heldBytesMax = 32 * 1024 * 1024;
 const pollMs = 100;
+const namedTablesMax = 10;
 
 /** `version`: the connector's, for the records. */
 export async function* readSnapshotAndBinlog(
@@ -64,7 +64,9 @@ export async function* readSnapshotAndBinlog(
   for await (const batch of readRowsAndChanges(reading, start)) {
     // The first batch precedes the first list of tables.
     const hasTables = reading.tables.size > 0 || (reported === undefined && !reading.hasStoredTables);
-    const problems = hasTables ? cascadeProblems(reading).concat(reading.hiddenFiltersProblem ?? []) : [noTables];
+    const problems = hasTables
+      ? cascadeProblems(reading).concat(engineProblems(reading), reading.hiddenFiltersProblem ?? [])
+      : [noTables];
     if (problems.join() !== reported) reading.status.setProblems(problems);
     reported = problems.join();
     yield* reading.status.store();
@@ -172,7 +174,7 @@ async function* updateTables(
   transactions: CommittedTransactionReader,
 ): SourceBatches<boolean> {
   changes.haveTablesChanged = false;
-  await changes.untilCatalogIsCurrent();
+  yield* changes.checkRedefinedTables();
   const tables = await listTables(reading);
   yield* addTables(reading, tables);
   const current = new Set(tables.map(fullTableName));
@@ -216,7 +218,8 @@ async function* commit(reading: MysqlSourceRun): SourceBatches {
 async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly CatalogTable[]): Promise<void> {
   const { database, isRead, cascadingTables, status } = reading;
   for (const table of await readCascadeTargetTables(database, isRead)) cascadingTables.add(fullTableName(table));
-  for (const [table, parts] of await readMergeTables(database)) reading.reportMergeTable(table, parts);
+  reading.untrustedEngines.clear();
+  for (const table of tables) reading.noteEngine(table);
   const unlogged = await unloggedDatabaseProblems(database, tables);
   for (const message of unlogged ?? []) status.addDifference(`${message} ${resetOffsetsHint}`);
   if (unlogged === undefined)
@@ -226,7 +229,16 @@ async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly Cat
 function cascadeProblems({ database, cascadingTables }: MysqlSourceRun): readonly string[] {
   if (cascadingTables.size === 0) return [];
   return [
-    `${productNamesByFlavor[database.flavor]} does not log what ON DELETE and ON UPDATE of foreign keys change in ${[...cascadingTables].slice(0, 10).join(", ")}. Change such rows with statements or triggers.`,
+    `${productNamesByFlavor[database.flavor]} does not log what ON DELETE and ON UPDATE of foreign keys change in ${[...cascadingTables].slice(0, namedTablesMax).join(", ")}. Change such rows with statements or triggers.`,
+  ];
+}
+
+function engineProblems({ untrustedEngines }: MysqlSourceRun): readonly string[] {
+  if (untrustedEngines.size === 0) return [];
+  const named = [...untrustedEngines].slice(0, namedTablesMax).map(([name, engine]) => `${name} (${engine})`);
+  const others = untrustedEngines.size > named.length ? ` and ${untrustedEngines.size - named.length} more` : "";
+  return [
+    `The binlog can lack changes of ${named.join(", ")}${others}, because only InnoDB is known to log all of them. Run ALTER TABLE with ENGINE=InnoDB and then samsa connect snapshot, or accept the risk with engine.ignore.list.`,
   ];
 }
 

@@ -6,13 +6,13 @@ import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-n
 import { SourceProblemReporter } from "../../source-status.ts";
 import { createWarnOnce } from "../../warn-once.ts";
 import type { TableName } from "../binlog/statements.ts";
-import { fullTableName, type SpecialColumnRoles } from "../catalog.ts";
+import { type CatalogTable, fullTableName, type SpecialColumnRoles } from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
 import { binlogPositionToSourceOffset, type MysqlSourcePosition } from "../position.ts";
 import { MysqlRecordBuilder } from "../records/change-records.ts";
 import type { MysqlValueHandlingModes } from "../records/column-codec.ts";
 import type { MysqlTableMapping, TableMappingSettings } from "../records/table-mapping.ts";
-import { capturedTableFilter, type mysqlSettingDefinitions } from "../settings.ts";
+import { capturedTableFilter, type mysqlSettingDefinitions, trustedEngineFilter } from "../settings.ts";
 
 export type MysqlSourceContext = SourceContext<typeof mysqlSettingDefinitions>;
 export type SourceBatches<Result = void> = AsyncGenerator<SourceBatch, Result, undefined>;
@@ -33,6 +33,8 @@ export class MysqlSourceRun {
   readonly hasStoredTables: boolean;
   /** The tables whose rows a foreign key changes without change events. */
   readonly cascadingTables: Set<string> = new Set();
+  /** By the names of their tables. Their rows can change without row events. */
+  readonly untrustedEngines: Map<string, string> = new Map();
   /** Set if the user may not see which databases the binlog omits. */
   hiddenFiltersProblem: string | undefined;
   /** The columns that were dropped from each table, in upper case. */
@@ -40,6 +42,7 @@ export class MysqlSourceRun {
   readonly status: SourceProblemReporter;
   /** Logs each text once. */
   readonly warn: (text: string) => void;
+  readonly #hasTrustedEngine: (table: CatalogTable) => boolean;
   readonly #known: SnapshottedTables<SpecialColumnRoles>;
   /** The key columns of each table's last records. */
   readonly #keys: Map<string, readonly string[]>;
@@ -61,6 +64,7 @@ export class MysqlSourceRun {
       isFirst: context.offsetOf(owner) === undefined,
     });
     this.isRead = capturedTableFilter(config);
+    this.#hasTrustedEngine = trustedEngineFilter(config);
     this.shapeSettings = {
       flavor: database.flavor,
       prefix,
@@ -101,12 +105,9 @@ export class MysqlSourceRun {
     this.#keys.set(name, key);
   }
 
-  /** The binlog has a row only for the table that its statement names, which is the MERGE table or one of its parts. */
-  reportMergeTable(table: TableName, parts: readonly TableName[], verb: "is" | "may be" = "is"): void {
-    if (![table, ...parts].some(this.isRead)) return;
-    this.status.addDifference(
-      `${fullTableName(table)} ${verb} a MERGE table. Changes through it are missing in the topics of its parts, and the other way round. After such changes, read the table again with samsa connect snapshot.`,
-    );
+  noteEngine(table: CatalogTable): void {
+    if (this.#hasTrustedEngine(table)) this.untrustedEngines.delete(fullTableName(table));
+    else this.untrustedEngines.set(fullTableName(table), table.engine);
   }
 
   batch(): SourceBatch {

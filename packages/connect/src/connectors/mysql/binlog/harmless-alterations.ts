@@ -1,0 +1,42 @@
+/**
+ * The actions of ALTER TABLE that keep all rows and stored values, whatever the settings of the session. Any other
+ * action may change them. ENGINE is not listed, because the binlog does not say which engine the table had before.
+ *
+ * The patterns match an outline: words in upper case, `?` for a quoted name or text, and `#` for a part in parentheses.
+ */
+
+/** With explicit_defaults_for_timestamp=OFF, a TIMESTAMP without NULL gives existing rows a value. */
+const nullableType =
+  "(TINY|SMALL|MEDIUM|BIG)?INT|INTEGER|BOOL|BOOLEAN|BIT|DECIMAL|NUMERIC|FLOAT|DOUBLE( PRECISION)?|DATE|TIME|DATETIME|YEAR|TIMESTAMP( #)? NULL|(VAR)?(CHAR|BINARY)|(TINY|MEDIUM|LONG)?(TEXT|BLOB)|ENUM|SET|JSON|UUID|INET[46]|VECTOR";
+const columnAttribute = String.raw`#|(DEFAULT )?NULL|UNSIGNED|UNIQUE|INVISIBLE|FIRST|(AFTER|COMMENT|CHARSET|CHARACTER SET|COLLATE) \S+`;
+const tableOption = String.raw`(DEFAULT )?(ALGORITHM|LOCK|COMMENT|AUTO_INCREMENT|ROW_FORMAT|KEY_BLOCK_SIZE|STATS_\w+|CHARSET|CHARACTER SET|COLLATE)( =)? [^\s=]+`;
+
+const harmlessActions = [
+  String.raw`ADD( COLUMN)?( IF NOT EXISTS)? \S+ (${nullableType})( (${columnAttribute}))*`,
+  String.raw`ADD (INDEX|KEY|FULLTEXT|SPATIAL|VECTOR INDEX|(CONSTRAINT( \S+)? )?(UNIQUE|FOREIGN KEY|CHECK)) .+`,
+  String.raw`DROP( COLUMN| INDEX| KEY| FOREIGN KEY| CHECK| CONSTRAINT)?( IF EXISTS)? \S+`,
+  String.raw`ALTER( COLUMN)? \S+ (SET DEFAULT( [-+])? \S+( \. \d+| #)?|DROP DEFAULT|SET (IN)?VISIBLE)`,
+  String.raw`ALTER INDEX \S+ ((IN)?VISIBLE|(NOT )?IGNORED)`,
+  String.raw`RENAME (INDEX|KEY) \S+ TO \S+`,
+  String.raw`(ADD|COALESCE|ANALYZE|OPTIMIZE|REBUILD) PARTITION( IF NOT EXISTS| PARTITIONS)? \S+`,
+  // New ranges must cover the old ones. New lists need not, and the server drops the rows that are in none of them.
+  String.raw`REORGANIZE PARTITION \S+ INTO RANGES #`,
+  `FORCE|REMOVE PARTITIONING|${tableOption}( ${tableOption})*`,
+];
+const harmlessAction = new RegExp(`^(${harmlessActions.join("|")})$`);
+
+/** `words`: those behind the table's name, with an empty one for each quoted name or text. */
+export function hasOnlyHarmlessActions(words: readonly string[]): boolean {
+  // With NO_BACKSLASH_ESCAPES or a character set such as sjis, a text can end elsewhere than the tokens assume.
+  if (words.some((word) => /['"`\\]/.test(word))) return false;
+  let outline = words
+    .map((word) => word || "?")
+    .join(" ")
+    .replace(/^(NOWAIT|WAIT \d+) /, "")
+    .replace(/ INTO (?=\( PARTITION \S+ VALUES LESS )/, " INTO RANGES ");
+  for (let earlier = ""; earlier !== outline; ) [earlier, outline] = [outline, outline.replaceAll(/\([^()]*\)/g, "#")];
+  return outline
+    .replace(/ PARTITION \S+( , \S+)+/, " PARTITION ?")
+    .split(" , ")
+    .every((action) => harmlessAction.test(action));
+}
