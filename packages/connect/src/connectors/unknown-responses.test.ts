@@ -67,25 +67,15 @@ seeded(
       ["UPDATE other.a JOIN t SET x = 1", "write"],
       ["CREATE TABLE t AS SELECT 1", "write"],
       ["ANALYZE DELETE FROM t", "write"],
-      ["ALTER TABLE t DROP PARTITION p", "moveRows"],
-      ["ALTER TABLE t ADD c int COMMENT 'drop partition'", "harmless"],
-      ["ALTER TABLE t ADD c int DEFAULT 5", "changeValues"],
-      ["ALTER TABLE t MODIFY c int", "changeValues"],
-      ["ALTER TABLE t ALTER c SET DEFAULT 5, ADD d int DEFAULT NULL", "harmless"],
-      ["ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION q VALUES IN (1))", "removeRows"],
-      ["ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION q VALUES LESS THAN (1))", "harmless"],
-      ["ALTER TABLE t DROP c, ADD d int, DROP INDEX i, ADD INDEX i (d)", "harmless"],
-      ["ALTER TABLE t CONVERT TO CHARACTER SET latin1", "changeValues"],
-      ["ALTER TABLE t CONVERT TO CHARSET utf8mb4", "harmless"],
+      ["ALTER TABLE t DROP PARTITION p", "alter"],
       ["CREATE OR REPLACE SCHEMA shop", "dropDatabase"],
       ["CREATE OR REPLACE VIEW v AS SELECT 1", "harmless"],
-      ["ALTER TABLE t ENGINE BLACKHOLE", "removeRows"],
       ["SELECT f()", "unknown"],
       ["MERGE INTO t", "unknown"],
     ] as const);
     const prefix = pick(["", "/* CREATE USER */ ", "-- x\n", "/*!40000 ", "SET STATEMENT a=1 FOR "]);
     const statement = parseBinlogStatement(prefix + sql, "shop");
-    assert.equal(statement.type === "alter" ? statement.effect : statement.type, type, prefix + sql);
+    assert.equal(statement.type, type, prefix + sql);
     const code = pick([0, 1, 6, 20, 26, 33, 39, 40, 172, 255]);
     const packet = Buffer.alloc(bodyAt).fill(code, codeAt, codeAt + 1);
     assert.equal(new BinlogEventDecoder(new Map(), "mariadb").decode(packet, { size: 0 } as never).type, "unknown");

@@ -18,7 +18,7 @@ const harmlessActions = [
   String.raw`ALTER( COLUMN)? \S+ (SET DEFAULT( [-+])? \S+( \. \d+| #)?|DROP DEFAULT|SET (IN)?VISIBLE)`,
   String.raw`ALTER INDEX \S+ ((IN)?VISIBLE|(NOT )?IGNORED)`,
   String.raw`RENAME (INDEX|KEY) \S+ TO \S+`,
-  String.raw`(ADD|COALESCE|ANALYZE|OPTIMIZE|REBUILD) PARTITION( IF NOT EXISTS| PARTITIONS)? \S+`,
+  String.raw`(ADD|COALESCE|ANALYZE|OPTIMIZE) PARTITION( IF NOT EXISTS| PARTITIONS)? \S+`,
   // New ranges must cover the old ones. New lists need not, and the server drops the rows that are in none of them.
   String.raw`REORGANIZE PARTITION \S+ INTO RANGES #`,
   `FORCE|REMOVE PARTITIONING|${tableOption}( ${tableOption})*`,
@@ -35,6 +35,8 @@ export function hasOnlyHarmlessActions(words: readonly string[]): boolean {
     .replace(/^(NOWAIT|WAIT \d+) /, "")
     .replace(/ INTO (?=\( PARTITION \S+ VALUES LESS )/, " INTO RANGES ");
   for (let earlier = ""; earlier !== outline; ) [earlier, outline] = [outline, outline.replaceAll(/\([^()]*\)/g, "#")];
+  // MariaDB gives existing rows the default that the same statement sets for a new column.
+  if (/\bADD /.test(outline) && outline.includes(" SET DEFAULT ")) return false;
   return outline
     .replace(/ PARTITION \S+( , \S+)+/, " PARTITION ?")
     .split(" , ")

@@ -1,3 +1,4 @@
+/** A statement counts as keeping the rows of its tables only if its form is listed. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseBinlogStatement } from "./statements.ts";
@@ -32,6 +33,7 @@ test("any other action of ALTER TABLE counts as changing rows, also behind a har
     ...["ENGINE = InnoDB", "COMMENT 'a' ENGINE BLACKHOLE", "UNION = (a)", "SEQUENCE = 1", "DROP SYSTEM VERSIONING"],
     ...["DROP PARTITION p", "TRUNCATE PARTITION p, q", "REPAIR PARTITION p", "IMPORT TABLESPACE", "FUTURE ACTION"],
     "REORGANIZE PARTITION p INTO (PARTITION p VALUES IN (1))",
+    "ADD a int, ALTER a SET DEFAULT 5",
     // With NO_BACKSLASH_ESCAPES.
     String.raw`ADD INDEX (a) COMMENT 'C:\', MODIFY b tinyint COMMENT 'b'`,
   ])
