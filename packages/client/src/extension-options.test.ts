@@ -115,7 +115,7 @@ test("a custom SASL login fails if the mechanism ignores the broker's rejection 
   }
 });
 
-test("the client calls the options resolveBrokers for addresses, createSocket for connections and onRequest for each request", async () => {
+test("the client calls the application's resolveBrokers, createSocket and onRequest callbacks", async () => {
   const ports = new Set<number>();
   const apis = new Set<string>();
   await using client = clientWith({

@@ -53,7 +53,7 @@ async function changeAtRandom({ world }: DisklessDirectory, open: File[]): Promi
   if (open.length > 6) await open.shift()?.close();
 }
 
-test("a directory restored from the journal at a random moment equals the diskless node's directory, byte for byte", async () => {
+test("a diskless node's directory is restored byte for byte from the object store after random changes", async () => {
   for (let seed = 1; seed <= seeds; seed++) {
     const cluster = new TestBucket(seed);
     const run = async () => {

@@ -134,7 +134,7 @@ test("no index exceeds its maximum size, and no segment is rolled long before it
   );
 });
 
-test("a log read limited by bytesMax ends at a batch boundary, and exceeds it for the first batch only on request", async () => {
+test("a log read returns whole batches within bytesMax, and a larger first batch only with minOneBatch", async () => {
   const t = await TestLog.open();
   const sizes: number[] = [];
   for (const value of ["a", "b", "c"]) {

@@ -166,7 +166,7 @@ test("Raft rejects appends with another epoch, before the start and after the sh
   assert.throws(() => client.append(1, words("x")), NotLeaderError);
 });
 
-test("Raft rejects an append over 8 MiB or to a full queue without consuming offsets", async () => {
+test("Raft rejects an append that is over 8 MiB or finds the queue full, and leaves no offset gap", async () => {
   const { memory, client, listener } = await firstRun();
   assert.throws(() => client.append(1, [Buffer.alloc(batchBytesMax)]), RecordBatchTooLargeError);
   const big = Buffer.alloc(batchBytesMax - 1000);
@@ -475,7 +475,7 @@ test("a Raft snapshot on a full disk leaves no file, and a later snapshot succee
   assert.deepEqual(faults, []);
 });
 
-test("a metadata log cleanup that deleted segments but not their snapshots is completed by the next cleanup", async () => {
+test("Raft snapshots that a failed metadata log cleanup left behind are deleted by the next cleanup", async () => {
   const { memory, log, client } = await firstRun({ retention: { retentionBytes: 0, retentionMs: -1 } });
   for (const text of ["a", "b"]) {
     const last = client.append(1, words(text));
@@ -531,7 +531,7 @@ test("Apache Kafka's bootstrap.checkpoint is read, and a missing file gives no r
   assert.match(String(records?.[0]), /metadata\.version/);
 });
 
-test("the bootstrap records that Kafka 4.4 formats into snapshot 0-0 are read, but not loaded as state", async () => {
+test("bootstrap records are read from Kafka 4.4's initial snapshot, and Raft listeners do not receive them", async () => {
   const memory = new InMemoryTestWorld();
   const name = "00000000000000000000-0000000000.checkpoint";
   memory.files.set(`${directory}/${name}`, fixture(`formatted-4.4/${name}`));

@@ -371,7 +371,7 @@ function sleep(simulation: Simulation, delayMs: number): Promise<void> {
   return new Promise((resolve) => void simulation.world("server").clock.setTimer(delayMs, resolve));
 }
 
-test("a client that does not read its response counts as idle even while it sends, but a slow reader is not idle", async () => {
+test("the idle timeout closes a client that sends but never reads, and spares a client that reads slowly", async () => {
   const simulation = createSimulation({ seed: 1 });
   const whole = async () => {
     const standing = await slowReading(simulation);

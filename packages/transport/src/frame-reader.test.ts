@@ -140,7 +140,7 @@ test("FrameReader allocates little for a length prefix, and grows the buffer as 
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("with lower limits FrameReader still delivers whole frames, allocates less and rejects frames above the limit", () => {
+test("FrameReader applies a lowered size limit: it delivers frames within the limit and rejects larger ones", () => {
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
   const options = { pool, scratch: createSharedReadBuffer(), frameBytesMax: 1 << 20 };
   const frames: SharedBuffer[] = [];
@@ -161,7 +161,7 @@ test("with lower limits FrameReader still delivers whole frames, allocates less 
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("a FrameReader that discards input does not return the socket's read buffer to the pool until it is stopped", () => {
+test("a FrameReader that ignores further input keeps its read buffer out of the pool until it is stopped", () => {
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
   const options = { pool, scratch: createSharedReadBuffer(), frameBytesMax: 1 << 20 };
   const frames: SharedBuffer[] = [];

@@ -76,7 +76,7 @@ test("audit log lines have Apache Kafka's format and name the deciding rule", ()
   ]);
 });
 
-test("the audit log omits authorized-operations checks and denials that do not fail a request", () => {
+test("the audit log has no line for an ACL check that does not decide whether a request is allowed", () => {
   const { lines, check } = audited();
   check("shop", "WRITE", orders, "choice");
   check("shop", "WRITE", orders, "description");

@@ -6,7 +6,7 @@ import { sleep } from "@samsa/env";
 import { configResourceType } from "@samsa/protocol";
 import { brokerAndControllerRoles, TestCluster } from "../node/test-cluster.ts";
 
-test("the balancer pauses while brokers' retention defaults differ, and leaves excluded topics and manual throttles unchanged", () => {
+test("the balancer moves no excluded topic, and nothing while brokers' retention defaults differ", () => {
   const cluster = new TestCluster({ 1: brokerAndControllerRoles, 2: ["broker"] });
   const world = cluster.simulation.world("client");
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, world });

@@ -209,7 +209,7 @@ test("a node keeps running and can restart after an invalid broker config was se
     assert.strictEqual(errors().length, 2);
   }));
 
-test("an unusable log.roll.ms that is set through the controller listener does not make logs roll", () =>
+test("log.roll.ms=0, set through the controller listener, does not roll a segment on each append", () =>
   withTestNode(async (node) => {
     await node.createTopic("t");
     assert.strictEqual(await alter(await node.connect("controller"), thisBroker, "log.roll.ms", "0"), errorCode.NONE);

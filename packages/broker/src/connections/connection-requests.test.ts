@@ -119,7 +119,7 @@ test("Produce responses are flushed together at the end of the event loop turn, 
   assert.deepStrictEqual(events, ["send", "send", "send", "flush"]);
 });
 
-test("requests queued behind a waiting fetch do not pause producers, by count or by bytes", () => {
+test("requests queued behind a waiting fetch do not count toward the request limits that pause producers", () => {
   const budget = new RequestMemoryBudget({ requestsMax: 3, bytesMax: 10_000 });
   const [consumer, producer] = [connect({ budget }), connect({ budget })];
   parkFetch(consumer);
@@ -131,7 +131,7 @@ test("requests queued behind a waiting fetch do not pause producers, by count or
   assert.deepStrictEqual([budget.full, budget.bytesHeld], [false, 0]);
 });
 
-test("a connection with several queued fetches takes one slot of queued.max.requests, and frees it when the first fetch waits", () => {
+test("a connection's queued fetches count as one request toward queued.max.requests", () => {
   const budget = new RequestMemoryBudget({ requestsMax: 2, bytesMax: 10_000 });
   const [producer, first, second] = [connect({ budget }), connect({ budget }), connect({ budget })];
   producer.receive(apiKey.PRODUCE);
@@ -172,7 +172,7 @@ test("a client that does not read its responses blocks no other client, and is s
   assert.strictEqual(budget.bytesHeld, requestBytes);
 });
 
-test("above the memory limit for blocked requests, the connections with the most bytes are closed and producers continue", () => {
+test("if requests behind waiting fetches use too much memory, the connection with the most bytes is closed", () => {
   const budget = new RequestMemoryBudget({ requestsMax: 100, bytesMax: 10_000 });
   const { outstanding } = pool;
   const producer = connect({ budget });

@@ -73,7 +73,7 @@ test("with queued.max.requests=1, one queued request pauses producers and its co
   assert.deepStrictEqual([connection.resumedTimes, budget.full], [1, false]);
 });
 
-test("when blocked requests exceed their memory limit, the connections with the most bytes are closed, except the one that has just added bytes", () => {
+test("when blocked requests exceed their memory limit, the broker closes the connections that hold the most bytes", () => {
   const budget = new RequestMemoryBudget({ requestsMax: 1, bytesMax: 10_000 });
   const connections = [
     new Connection(budget),

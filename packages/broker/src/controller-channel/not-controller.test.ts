@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { isNotControllerResponse } from "./not-controller.ts";
 
-test("NOT_CONTROLLER is detected as a response's top-level error, as an item's error and as the metadata partition's error", () => {
+test("isNotControllerResponse recognizes the error at the top level, in an item and in a quorum partition", () => {
   const quorum = (code: number) => ({ errorCode: 0, topics: [{ partitions: [{ errorCode: code, leaderId: 0 }] }] });
   assert(isNotControllerResponse({ errorCode: errorCode.NOT_CONTROLLER }));
   assert(isNotControllerResponse({ topics: [{ errorCode: 0 }, { errorCode: errorCode.NOT_CONTROLLER }] }));

@@ -54,7 +54,7 @@ function imageOf(brokerEpoch: number): MetadataImage {
   return delta.apply(emptyMetadataImage.provenance);
 }
 
-test("a single node creates its internal topics with one replica, however its controller is configured", () => {
+test("a single node creates its internal topics with one replica, with or without quorum bootstrap servers", () => {
   const controller = { host: "127.0.0.1", port: 9093 };
   const factorWith = (quorumVoters: readonly QuorumVoter[], quorumBootstrapServers: readonly Endpoint[]) =>
     internalReplicationFactor("offsets.topic.replication.factor", {

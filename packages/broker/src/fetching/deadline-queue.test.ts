@@ -62,7 +62,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant("go on" as const), amount: fc.integer({ min: 0, max: 20 }) }),
 );
 
-test("each fetch deadline fires at its time, and a removed deadline does not fire", () => {
+test("a waiting fetch's deadline fires on time, unless it was removed", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
       const clock = new TestClock();
@@ -87,7 +87,7 @@ test("each fetch deadline fires at its time, and a removed deadline does not fir
   );
 });
 
-test("fetch deadlines that are added and removed before they expire share one timer", () => {
+test("the deadline queue uses one timer for many fetch deadlines that are removed before they expire", () => {
   const clock = new TestClock();
   const deadlines = new DeadlineQueue<number>(clock, () => assert.fail("nobody stays for so long"));
   for (let count = 0; count < 1000; count++) {
@@ -108,7 +108,7 @@ test("an earlier fetch deadline fires on time although a later deadline was adde
   assert.deepEqual(notified, ["early at 1010", "late at 1500"]);
 });
 
-test("a fetch deadline that is added again from its callback waits for its new time", () => {
+test("a deadline that a DeadlineQueue callback adds fires at its own time, not immediately", () => {
   const clock = new TestClock();
   const notified: string[] = [];
   const deadlines = new DeadlineQueue<string>(clock, (member) => {
@@ -136,7 +136,7 @@ function withThrowingCallback(clock: Clock): {
   return { deadlines, notified };
 }
 
-test("expiring all fetch deadlines fires them at once and leaves no timer, also if one callback throws", () => {
+test("DeadlineQueue.notifyAll fires all deadlines at once, and loses none if a callback throws", () => {
   const clock = new TestClock();
   const { deadlines, notified } = withThrowingCallback(clock);
   for (const [at, member] of ["a", "bad", "b"].entries()) deadlines.add(member, 1010 + at);

@@ -99,7 +99,7 @@ test("a waiting fetch wakes at once when a partition's leadership is lost or its
   assert.strictEqual(await isWoken((session) => session.waiters.notifyEach((waiter) => waiter.sessionOver())), true);
 });
 
-test("a fetch returns at once if waiting would exceed the partition limit of all waiting fetches, failed partitions included", () => {
+test("a fetch does not wait if the waiting fetches would then exceed their total partition limit", () => {
   const { clock } = createSimulation({ seed: 1 }).world("node");
   const fetches = new DelayedFetches(clock, 10);
   const park = (failedCount: number) =>

@@ -77,7 +77,7 @@ test("a partition's available bytes count toward a fetch's min.bytes only up to 
     assert.ok(simulation.nowMs >= before + 500);
   }));
 
-test("a batch that exceeds the remaining max.bytes counts toward min.bytes", () =>
+test("a fetch does not wait for min.bytes if the next available batch would exceed max.bytes", () =>
   withTopic(2, async (client) => {
     await produce(client, 0, 2);
     await produce(client, 1, 1);

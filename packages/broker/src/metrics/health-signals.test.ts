@@ -6,7 +6,7 @@ import { sleep } from "@samsa/env";
 import { brokerAndControllerRoles, TestCluster } from "../node/test-cluster.ts";
 import { simulatedHostName } from "../simulated/index.ts";
 
-test("a restarted node reports that it has caught up once its replicas are in sync, even if a replica falls behind later", async () => {
+test("a restarted node reports itself as caught up from the moment its replicas are first in sync", async () => {
   const cluster = new TestCluster({ 1: brokerAndControllerRoles, 2: ["broker"], 3: ["broker"] }, 1, {
     "replica.lag.time.max.ms": "3000",
   });

@@ -143,7 +143,7 @@ test("when a topic is deleted, its metrics disappear and the totals keep their v
     client.frames.close();
   }));
 
-test("a node is ready while it runs, and reports the reason when it is stopping", async () => {
+test("a running node reports itself as ready, and a stopped node reports that it is shutting down", async () => {
   let stopped: KafkaNode | undefined;
   await withTestNode(async ({ node }) => {
     assert.deepEqual(node.reasonsAgainstReadiness(), []);

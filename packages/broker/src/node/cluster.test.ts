@@ -75,7 +75,7 @@ test("with separate controllers, brokers survive the loss of the active controll
     },
   ));
 
-test("a combined node votes while its broker's logs are still loading", () =>
+test("a combined node takes part in the controller quorum while its partition logs are still loading", () =>
   withCluster(
     { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles },
     async (cluster) => {

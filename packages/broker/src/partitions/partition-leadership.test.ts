@@ -127,7 +127,7 @@ test("a caught-up replica stays in the ISR as long as it keeps sending increment
   assert.deepStrictEqual(behind(lagTimeMaxMs + 1), [1]);
 });
 
-test("the leader asks the controller to add a caught-up replica to the ISR, and the high watermark waits for that replica at once", () => {
+test("the high watermark waits for a caught-up replica as soon as the leader proposes it for the ISR", () => {
   const scenario = new Scenario({ isr: [1, 2] });
   scenario.fetch(2, 100);
   assert.strictEqual(scenario.highWatermark, 100);
@@ -154,7 +154,7 @@ test("a replica does not join the ISR before it reaches the start offset of the 
   assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(50, 100)), [1, 2]);
 });
 
-test("a fenced, stopping or restarted broker does not join the ISR, and its old fetches do not count", () => {
+test("a broker does not join the ISR while it is fenced or stopping, or with a fetch from before its restart", () => {
   const scenario = new Scenario({ isr: [1] });
   const more = () => idsOf(scenario.leadership.expandInSyncSet(0, 100));
   scenario.fetch(2, 100);
@@ -183,7 +183,7 @@ test("a replica with an offline or full log directory neither holds back the hig
   assert.strictEqual(scenario.leadership.expandInSyncSet(100, 100), undefined);
 });
 
-test("the error code of a rejected ISR change decides whether the leader drops it, retries it or waits for new metadata", () => {
+test("a leader retries an ISR change after NOT_CONTROLLER, but not after INELIGIBLE_REPLICA or a stale epoch", () => {
   const scenario = new Scenario({ isr: [1] });
   scenario.fetch(2, 100);
   const response = (change: IsrChange, error: number) =>
@@ -245,7 +245,7 @@ test("a replica that has stopped fetching does not join the ISR, whatever its of
   assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(100, 100)), [1, 2]);
 });
 
-test("during a reassignment, a replica joins the ISR only when the in-sync followers have caught up with that replica", () => {
+test("a reassignment's new replica does not join the ISR while it is ahead of an in-sync follower", () => {
   const scenario = new Scenario({ replicas: [2, 3, 1], isr: [1, 2], addingReplicas: [3], removingReplicas: [1] });
   scenario.logEndOffset = 200;
   scenario.fetch(2, 150);

@@ -54,7 +54,7 @@ for (const leader of [nodeId, 2, -1]) {
   });
 }
 
-test("a callback that waits for the high watermark runs once and asynchronously, also when the leadership ends", async () => {
+test("a write that waits for the high watermark is notified once: when committed, or when leadership is lost", async () => {
   const { store, settle, world } = await openTestLogStore(nodeId);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
   const partition = new HostedPartition({

@@ -69,7 +69,7 @@ function withTopic(before: MetadataImage, name: keyof typeof topicIds): { delta:
   return { delta, image: delta.apply(before.provenance) };
 }
 
-test("waiting for queued metadata images to be applied does not include images that arrive later", async () => {
+test("a wait for pending metadata updates ends when they are applied, even if newer updates have arrived", async () => {
   const { settle, store, partitions, replicaDirectories } = await setUp();
   const first = withTopic(emptyMetadataImage, "a");
   const second = withTopic(first.image, "b");
@@ -106,7 +106,7 @@ test("an error while a metadata image is applied stops the node, rejects waiting
   await settle(store.close());
 });
 
-test("an error in applying a metadata image without new partitions is thrown to the publisher and to waiting callers", async () => {
+test("an error while a broker applies a metadata update synchronously is thrown to the caller and to waiters", async () => {
   const error = new Error("not to be shown");
   const { settle, store, partitions, failures } = await setUp(() => {
     throw error;

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { WaiterList, type WaiterListEntry } from "./waiter-list.ts";
 
-test("a waiter list contains exactly the remaining waiters, in any order of removal", () => {
+test("a WaiterList notifies exactly the waiters that were not removed, after random additions and removals", () => {
   const steps = fc.array(fc.oneof(fc.constant("add" as const), fc.nat({ max: 20 })), { maxLength: 60, size: "max" });
   fc.assert(
     fc.property(steps, (all) => {
@@ -71,7 +71,7 @@ function heldBytes(declaration: string, comeAndGo: string): number {
   return Number(stdout);
 }
 
-test("removed waiters are freed by minor garbage collections, however old their WaiterList is", () => {
+test("a long-lived WaiterList does not keep removed waiters in memory after a minor garbage collection", () => {
   const ofWaiterList = heldBytes(
     "const waiters = new WaiterList()",
     "for (const entry of members.map((member) => waiters.add(member))) waiters.remove(entry);",

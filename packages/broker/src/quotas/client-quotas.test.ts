@@ -15,7 +15,7 @@ function waits(entries: readonly ClientQuotaEntry[], ...clients: readonly (typeo
 
 const key = "producer_byte_rate";
 
-test("the most specific quota applies, from user and client id down to the default client", () => {
+test("a client gets the most specific of the quotas that match its user and client id", () => {
   const entries: readonly ClientQuotaEntry[] = [
     [{ user: "mia", "client-id": "shop" }, key, 1000],
     [{ user: "mia", "client-id": null }, key, 1100],

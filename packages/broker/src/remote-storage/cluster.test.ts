@@ -330,7 +330,7 @@ test("a follower of a topic recovered from remote storage does not confuse new a
   });
 });
 
-test("each broker backs up _schemas before it uploads a segment, and a failing backup delays the upload for two minutes", async () => {
+test("a segment upload waits for a backup of _schemas, and for two minutes if that backup keeps failing", async () => {
   const t = new TieredCluster(
     { "remote.log.manager.task.interval.ms": "2000" },
     { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] },

@@ -9,7 +9,7 @@ import { IsrChangeQueue } from "./isr-change-queue.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
 
-test("an AlterPartition retry for one partition delays no other partition, and a former leader sends no ISR change", async () => {
+test("the retry of one partition's ISR change does not delay the ISR changes of other partitions", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock, logger } = simulation.world("broker");
   const changes = new IsrChangeQueue({ clock, logger, nodeId: 1, brokerEpoch: () => 1 });

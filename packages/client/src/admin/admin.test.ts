@@ -184,7 +184,7 @@ test("on a single broker, admin calls for reassignments, elections, features and
   ]);
 });
 
-test("the admin client rejects a config value that is not a string by its key, and accepts a fractional timestamp", async () => {
+test("the admin client names the key of a non-string config value, and accepts a fractional timestamp", async () => {
   const { topics, configs, records } = kafka.admin();
   const wrong = { "retention.ms": 60_000 as unknown as string };
   const refused = { code: "BAD_OPTION", message: /retention\.ms is 60000; expected a string/ };

@@ -22,7 +22,7 @@ test("in browsers, the AsyncLocalStorage substitute survives awaits and nested c
   assert.equal(callers.current, undefined);
 });
 
-test("in browsers, a function that has read the async context keeps that context, and other functions do not see it", async () => {
+test("in browsers, an async context set with markReader is visible only to that function and its callees", async () => {
   const callers = new CallContext<string>();
   const result = {
     get done(): boolean {
@@ -44,7 +44,7 @@ test("in browsers, a function that has read the async context keeps that context
   assert.equal(await send(), undefined);
 });
 
-test("without V8 stack traces, only synchronous calls have an async context, and nothing throws", async () => {
+test("the browser substitute for AsyncLocalStorage does not throw without Error.captureStackTrace", async () => {
   const callers = new CallContext<string>();
   const { captureStackTrace } = Error;
   try {

@@ -115,7 +115,7 @@ test("manually assigned partitions resume from their group's committed offsets",
 describe("a handler that exceeds handlerTimeoutMs", () => {
   const hanging = new Promise<never>(() => {});
 
-  test("in a consumer's `run`, a record whose handler times out is treated as a bad record", async () => {
+  test("a handler timeout in consumer.run skips the record or stops the consumer, as onBadRecord specifies", async () => {
     await createTopic("hanging-run", 3);
     const consumer = kafka.consumer({ ...quick, topics: "hanging-run", handlerTimeoutMs: 50, onBadRecord: "skip" });
     const handled: string[] = [];

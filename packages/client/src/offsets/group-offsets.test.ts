@@ -46,6 +46,6 @@ test("an offset commit during a rebalance is retried once the member knows the n
   assert.equal(await commit({ isAwaited: false }), 2);
 });
 
-test("an offset commit that the rebalance itself waits for fails at once instead of waiting for the new generation", async () => {
+test("an offset commit that blocks a rebalance fails with ILLEGAL_GENERATION instead of being retried", async () => {
   await assert.rejects(commit({ isAwaited: true }), { code: "ILLEGAL_GENERATION" });
 });

@@ -198,7 +198,7 @@ test("a share consumer fetches from the new leader after a leader change", () =>
     assert.deepEqual(received, ["0 fetch 0:", "0 fetch 1: accept 0-2", "1 fetch 0:"]);
   }));
 
-test("with a record limit, a share consumer fetches from one broker at a time", () =>
+test("a share consumer in record_limit mode fetches from one broker at a time", () =>
   play(
     async ({ consumer, heard: received }) => {
       const seen: string[] = [];

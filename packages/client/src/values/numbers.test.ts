@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bigint64, int64 } from "./numbers.ts";
 
-test("the value type int64 encodes and decodes like bigint64, up to 2^53", () => {
+test("the int64 serde uses the same bytes as the bigint64 serde, and rejects values beyond 2^53", () => {
   const edges = [0, 1, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 32 + 1, 1_234_567_890_123, Number.MAX_SAFE_INTEGER];
   for (const value of [...edges, ...edges.map((edge) => 0 - edge)]) {
     const bytes = int64.encode(value) as Buffer;

@@ -178,7 +178,7 @@ test("a restore into a new cluster brings back batches, groups, settings, users,
   assert.match(await restored.refusal("backup", location, "--keep", "1"), /has the backups of cluster/);
 });
 
-test("after a backup under load, each transaction is restored in all its partitions or in none, and open transactions are aborted", async () => {
+test("a backup taken under load restores each transaction completely or not at all", async () => {
   const location = newLocation();
   await using old = await startCluster({}, { left: 1, "right-offsets": 1, open: 1 });
   const finish = Promise.withResolvers<void>();
@@ -262,7 +262,7 @@ test("a later backup copies only new records, unless the topic was recreated or 
   for (const topic of topics) assert.deepEqual(await restored.read(topic), await old.read(topic), topic);
 });
 
-test("a backup warns of a truncated log, and a new cluster with the same cluster id may not overwrite the old cluster's backups", async () => {
+test("samsa backup warns of a truncated log, and refuses to overwrite backups from a wiped cluster", async () => {
   const [location, data] = [newLocation(), newLocation()];
   let firstBatchBytes: number;
   {
@@ -338,7 +338,7 @@ test("samsa restore refuses a damaged or unfinished backup before it writes anyt
   assert.deepEqual(await cluster.admin.topics.list(), []);
 });
 
-test("an interrupted restore keeps its topics closed to clients and can be repeated; offsets beyond 2^32 are kept", async () => {
+test("topics of an interrupted restore stay unavailable until the restore is repeated", async () => {
   const location = newLocation();
   await using cluster = await startCluster({}, { far: 1 });
   await cluster.json("backup", location);
@@ -400,7 +400,7 @@ test("samsa restore --topics also restores schemas, and is refused if the cluste
   assert.match((await cluster.read("_schemas")).records.at(-1) ?? "", /orders-value.*=\{/);
 });
 
-test("of two concurrent backups only one completes, and a running backup postpones the purging of repartition topics", async () => {
+test("a running backup blocks DeleteRecords on repartition topics, and a concurrent backup is refused", async () => {
   const location = newLocation();
   await using cluster = await startCluster({}, { "app-repartition": 1 });
   await cluster.send("app-repartition", "a");

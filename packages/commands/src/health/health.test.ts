@@ -329,7 +329,7 @@ fault(
   },
 );
 
-test("samsa health refuses an unknown code in --ignore, and --wait without --without", () =>
+test("samsa health rejects an unknown --ignore code, and requires the option --without for --wait", () =>
   SimulatedCommands.run({ nodes: 1 }, async (cluster) => {
     assert.match((await cluster.samsa("health", "--ignore", "node-dwon")).stderr, /did you mean node-down\?/);
     assert.equal((await cluster.samsa("health", "--wait")).stderr, "--wait requires --without.");

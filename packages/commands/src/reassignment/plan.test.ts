@@ -81,7 +81,7 @@ test("a balancing plan makes brokers differ by at most one replica and one leade
   );
 });
 
-test("a balancing reassignment plan spreads replicas over racks, keeps the brokers even, and copies no replica twice", () => {
+test("a balancing reassignment plan spreads replicas evenly over racks and brokers", () => {
   for (const racks of [2, 3])
     fc.assert(
       fc.property(clusters({ racks }), (cluster) => {
@@ -149,7 +149,7 @@ test("a plan that raises or lowers the replication factor keeps the existing rep
   );
 });
 
-test("raising the replication factor spreads the leaders of a small topic as well as those of a large topic", () => {
+test("a plan that raises the replication factor spreads a small topic's leaders over several brokers", () => {
   const brokers = [1, 2, 3].map((id) => ({ id, rack: null }));
   const topic = (name: string, count: number) =>
     Array.from({ length: count }, (_, partition) => ({ topic: name, partition, replicas: [1] }));

@@ -60,7 +60,7 @@ async function planOf(cluster: Cluster, options: TargetAssignmentOptions): Promi
   return changes.map(({ after }) => `${after.topic} ${after.replicas.toSorted()}`);
 }
 
-test("reassign --remove-broker with --replication-factor also moves internal topics, and raises no topic's replica count", async () => {
+test("samsa reassign --remove-broker with --replication-factor moves internal topics too, and adds no replicas", async () => {
   const topics = { __consumer_offsets: [[1, 2, 3]], orders: [[1, 2, 3]], single: [[1]] };
   const options = { removeBroker: [3], replicationFactor: 2 };
   assert.deepEqual(await planOf({ hosts: ["a", "b", "c"], topics }, options), ["__consumer_offsets 1,2", "orders 1,2"]);

@@ -127,7 +127,7 @@ test("without a terminal, samsa produce and consume use the node's schema regist
   assert.notEqual(await consume(true, "orders", "--no-registry"), decoded);
 });
 
-test("samsa consume and produce keep the branch of a union, and report invalid UTF-8 and unknown fields", async (context) => {
+test("samsa consume and produce preserve union types, and report invalid UTF-8 and fields not in the schema", async (context) => {
   await using node = await startNode({ topics: { unions: 1, copies: 1, damaged: 1 } });
   await using registry = await openTestRegistry(new FakeSchemasTopic());
   const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });

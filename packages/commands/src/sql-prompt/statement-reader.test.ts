@@ -8,7 +8,7 @@ const textsOf = (...lines: string[]): string[] => {
   return [...lines.flatMap((line) => reader.add(`${line}\n`)), ...reader.end()].map(({ text }) => text);
 };
 
-test("a semicolon ends a SQL statement only between tokens, not inside a token", () => {
+test("a semicolon in a string, a quoted name or a comment does not end a SQL statement", () => {
   assert.deepEqual(
     textsOf("SELECT 'a;b', 'it''s;', `c;d`, \";\" -- no; end", "/* nor; here", ";*/ FROM x; SHOW", "STREAMS"),
     ["SELECT 'a;b', 'it''s;', `c;d`, \";\" -- no; end\n/* nor; here\n;*/ FROM x;", "SHOW\nSTREAMS"],

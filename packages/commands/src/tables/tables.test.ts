@@ -24,7 +24,7 @@ test("tables rebuild without a terminal fails and names --yes", async (context) 
   assert.match(stderr, /Nothing was changed\. --yes/);
 });
 
-test("if several topics name the same table, samsa tables rebuild uses the topic that owns it, or else names the owner", async (context) => {
+test("samsa tables rebuild prefers the topic that owns an Iceberg table to other topics that name the table", async (context) => {
   assert.match((await rebuild(context, [refused, own], true)).stderr, /has 7 rows\. .* in the topic orders/);
   assert.match((await rebuild(context, [refused], true)).stderr, /^It belongs to orders\. .* in the topic notes/);
 });

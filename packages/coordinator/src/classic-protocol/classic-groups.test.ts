@@ -78,7 +78,7 @@ test("a classic group above group.max.size rebalances when a coordinator loads i
   assert.deepEqual(errors, [errorCode.NONE, errorCode.GROUP_MAX_SIZE_REACHED]);
 });
 
-test("too many unfinished joins of a classic group get GROUP_MAX_SIZE_REACHED until their sessions expire", async () => {
+test("JoinGroup gets GROUP_MAX_SIZE_REACHED while a classic group has too many pending members", async () => {
   const bed = await bedWith();
   const send = async () => (await join(bed, "g", { apiVersion: 9 })).errorCode;
   const first = send();

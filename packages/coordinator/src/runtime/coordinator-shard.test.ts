@@ -66,7 +66,7 @@ test("a coordinator rejects requests while it loads its partition, and then serv
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["a", "b"]);
 });
 
-test("a coordinator's response waits until the state that it reflects is committed, also for a read", async () => {
+test("a coordinator responds to reads and writes only after its earlier records are committed", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const responses: Response[] = [];
@@ -117,7 +117,7 @@ test("a new coordinator that requires a committed log serves only read-only requ
   assert.deepStrictEqual(await coordinator.run({ ...read, isReport: true }, undefined), ["a"]);
 });
 
-test("a rejected append fails a client's coordinator request, but is retried if the coordinator itself started it", async () => {
+test("when an append is rejected, a coordinator fails a client's request but retries its own writes", async () => {
   const coordinator = bed();
   await coordinator.pass();
   void coordinator.run(write, "a");
@@ -215,7 +215,7 @@ test("a coordinator applies transactional records at their commit marker, both l
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["kept"]);
 });
 
-test("committing a transaction marker does not release the coordinator's responses for later, uncommitted records", async () => {
+test("a coordinator's response waits for its own records, even if an earlier transaction marker is committed", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const responses: Response[] = [];
@@ -228,7 +228,7 @@ test("committing a transaction marker does not release the coordinator's respons
   assert.deepStrictEqual(responses, [["behind"]]);
 });
 
-test("a coordinator's response waits for the commit of the transaction marker that it reflects, but not for later records", async () => {
+test("a coordinator's read waits for the commit of an earlier transaction marker, but not of later records", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const responses: Response[] = [];

@@ -308,7 +308,7 @@ test("a file that is closed synchronously is closed exactly once", async () => {
   assert.throws(() => file.sizeNow(), /is closed/);
 });
 
-test("a file's page cache identity is stable across writes, and differs for a copy at the same path", async () => {
+test("a file's cacheIdentity stays the same after a write, and changes when a copy replaces the file", async () => {
   const path = freshPath();
   fs.writeFileSync(path, "a");
   const identity = await files.cacheIdentity(path);

@@ -164,7 +164,7 @@ test("a file range that is not in the page cache is read ahead on the thread poo
   assert(whole.zeroCopyBytes > content.length * 0.9);
 });
 
-test("a reopened file remembers up to which position it was sent with sendfile", (context) => {
+test("the highest position that was sent with sendfile is still known after the file is reopened", (context) => {
   const { path, range } = fileOf(context, "/var/tmp");
   for (const each of [range(100, 5000), range(0, 10)]) each.release();
   assert.equal(sentUpToOf(path), 5100);
@@ -177,7 +177,7 @@ function sentUpToOf(path: string): number {
   return position;
 }
 
-test("a file whose sendfile position cannot be read from its extended attribute is treated as completely sent", (context) => {
+test("a file counts as fully sent with sendfile if the attribute that records the sent position is unreadable", (context) => {
   const [sent, unsent] = [fileOf(context), fileOf(context)];
   sent.range(100, 5000).release();
   const program = `const { realFileSystem } = await import(${JSON.stringify(import.meta.resolve("./file-system.ts"))});
@@ -194,7 +194,7 @@ test("a file whose sendfile position cannot be read from its extended attribute 
   assert.equal(sentUpToOf(sent.path), content.length);
 });
 
-test("a file offers no zero-copy range if its file system lacks extended attributes or the sticky bit", (context) => {
+test("sendfile is not used on a file system without extended attributes or the sticky bit", (context) => {
   const { path, file } = fileOf(context);
   const refusing = context.mock.method(loadZeroCopySystemCalls() ?? assert.fail(), "setSentAttribute", () => false);
   assert.equal(file.range(0, 5000, assert.ifError), undefined);

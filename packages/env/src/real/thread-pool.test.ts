@@ -48,7 +48,7 @@ test("a thread pool limiter whose queue never empties does not retain started ta
   assert.strictEqual(begun?.deref(), undefined);
 });
 
-test("a thread pool limiter always lets at least one task run", () => {
+test("a ThreadPoolLimiter with a limit below one still runs one task", () => {
   let begun = 0;
   new ThreadPoolLimiter(0.25).enter(() => begun++);
   assert.strictEqual(begun, 1);

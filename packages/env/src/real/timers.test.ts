@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout, wallClockUnderFakeTimers } from "./timers.ts";
 
-test("under fake timers, the wall clock follows the fake Date but keeps advancing, and returns to the real time when the fake ends", async (t) => {
+test("the wall clock follows a test's fake Date while still advancing, and returns to real time afterwards", async (t) => {
   const nowMs = wallClockUnderFakeTimers();
   t.mock.timers.enable({ apis: ["Date", "setTimeout"], now: 0 });
   const firstMs = nowMs();

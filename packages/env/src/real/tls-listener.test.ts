@@ -269,7 +269,7 @@ test("a client that sends nothing or an incomplete TLS handshake is closed after
   assert.equal(listening.lines.length, 2);
 });
 
-test("no handshake timeout is logged for a socket that is closed at the same moment", async () => {
+test("a TLS listener logs no handshake timeout for a socket that closes just as the timeout expires", async () => {
   const handshakeMsMax = 50;
   using listening = await limited({ handshakeMsMax }, (socket) => setTimeout(() => socket.destroy(), handshakeMsMax));
   const silent = net.connect(listening.port, host).resume();

@@ -210,7 +210,7 @@ test("a simulated file lock is exclusive until it is released or its process end
   assert.equal(await settle(next.files.lock("/.lock")), undefined);
 });
 
-test("a simulated kill keeps completed writes, and any part of a pending write", async () => {
+test("after a simulated kill, a file has all completed writes and a random prefix of a pending write", async () => {
   const sizes = new Set<number>();
   for (let seed = 1; seed <= 30; seed++) {
     const { simulation, world } = oneHost(seed);
@@ -369,7 +369,7 @@ test("in a simulated crash, synced content survives, and each unsynced byte is e
   );
 });
 
-test("in a simulated crash, a directory keeps a prefix of its changes, at least up to its last sync", async () => {
+test("a simulated crash reverts a directory listing to some state at or after its last sync", async () => {
   const name = fc.constantFrom("a", "b", "c");
   const step = fc.record({
     kind: fc.constantFrom("replaceName", "remove", "create", "create", "syncDirectory"),

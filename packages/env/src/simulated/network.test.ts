@@ -215,7 +215,7 @@ test("a simulated connection that is paused in its data callback delivers nothin
   assert.equal(server.bytes.length, 1000);
 });
 
-test("a simulated connection that is destroyed in its data callback emits only closed, and unread data resets the peer", async () => {
+test("destroying a simulated connection with unread data stops delivery, and the peer gets ECONNRESET", async () => {
   const server = new Recorder();
   server.bufferBytes = 10;
   server.onReceived = (open) => {

@@ -191,7 +191,7 @@ test("simulated timers fire by due time and then in creation order, and cancelle
   assert.equal(clock.monotonicMs(), 20);
 });
 
-test("a simulation run reports whether the event limit, its condition, the time limit or idleness ended it", async () => {
+test("simulation.run returns why it ended: event limit, condition met, time limit or no more events", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("host");
   let ticks = 0;

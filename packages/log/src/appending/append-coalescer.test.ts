@@ -21,7 +21,7 @@ function fixture() {
   return { turns, written, writer, runTurns };
 }
 
-test("the append coalescer gives each partition its own appends, never synchronously", async () => {
+test("the append coalescer groups appends by partition, and writes them asynchronously", async () => {
   const { turns, written, writer, runTurns } = fixture();
   const a = turns.enter(writer("a"), ["1"]);
   const b = turns.enter(writer("b"), []);
@@ -33,7 +33,7 @@ test("the append coalescer gives each partition its own appends, never synchrono
   assert.deepStrictEqual(written, ["a: 1 2 4", "b: 3"]);
 });
 
-test("an append that arrives during a round of coalesced writes is written in that round unless its partition was already written", async () => {
+test("an append that arrives while the append coalescer is writing joins its partition's next write", async () => {
   const { turns, written, writer, runTurns } = fixture();
   let b = -1;
   let later = -1;
@@ -60,7 +60,7 @@ test("appends that are removed from the append coalescer are not written", async
   assert.deepStrictEqual(written, ["a: 2"]);
 });
 
-test("the append coalescer throws one partition's exception after the other partitions were written", async () => {
+test("the append coalescer writes the other partitions before it rethrows one partition's error", async () => {
   const { turns, written, writer, runTurns } = fixture();
   const throwing = writer("a", () => {
     throw new Error("callback failed");

@@ -127,7 +127,7 @@ test("a compacted topic rejects records without a key", () => {
   assert(result.errorMessage?.includes("2 record errors"));
 });
 
-test("append validation reports an invalid timestamp before a missing key, except within the same record", () => {
+test("a batch with an invalid timestamp in one record and no key in another gets INVALID_TIMESTAMP", () => {
   const errorOfRecords = (...records: { key: string | null; timestamp: number }[]) => {
     const bytes = buildRecordBatch({
       records: records.map(({ key, timestamp }) => ({

@@ -137,7 +137,7 @@ test("incremental batch validation gives the same result as validation in one ca
   fc.assert(property, { numRuns: 1000 });
 });
 
-test("large batches of every codec are accepted, validated in steps or on the thread pool", () => {
+test("append validation accepts large batches of every codec, and yields to the event loop meanwhile", () => {
   const values = Array.from({ length: 30_000 }, (_, index) => `{"number":${index},"text":"${(index * 7919) % 9973}"}`);
   for (const codec of [compression.NONE, ...codecs]) {
     for (const compressionType of types) {
@@ -208,7 +208,7 @@ test("a large batch's validation that is aborted between any two steps releases 
   }
 });
 
-test("a record with very many headers is validated in many steps", () => {
+test("validating a record with 100,000 headers yields to the event loop repeatedly", () => {
   const headers = Array.from({ length: 100_000 }, () => ({ key: "", value: null }));
   const records = [{ timestamp: nowMs, key: null, value: null, headers }];
   const { outcome, pauses } = runSteps(buildRecordBatch({ records, compression: compression.LZ4 }), context());

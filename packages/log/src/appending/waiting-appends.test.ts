@@ -242,7 +242,7 @@ test("a power failure during decompression loses only unacknowledged batches", a
   }
 });
 
-test("decompression memory is granted in request order, and a single request may exceed the budget if no other holds memory", () => {
+test("MemoryBudget grants requests in order, and grants an oversized request when no memory is in use", () => {
   const memory = new MemoryBudget(100);
   const granted: string[] = [];
   memory.take(250, () => granted.push("a"));

@@ -53,7 +53,7 @@ test("consecutive slow file calls mark the log directory as slow", () => {
   assert.strictEqual(calls, 7);
 });
 
-test("a file call of up to 1 MiB may run synchronously, and a larger call may not", () => {
+test("the log does file I/O of up to 1 MiB synchronously, and larger I/O asynchronously", () => {
   const { pace } = paced();
   assert(pace.isQuick(1024 * 1024));
   assert(!pace.isQuick(1024 * 1024 + 1));

@@ -23,7 +23,7 @@ test("OpenFileCache reopens evicted files and does not evict pinned files", () =
   assert.notStrictEqual(pinned.now(), open);
 });
 
-test("closing a cached file waits for its pins, and the file is never reopened", async () => {
+test("closing a cached file waits until the file is no longer in use, and later use throws ECLOSED", async () => {
   const { cache, files, settle } = newCache();
   const file = cache.file("", "a");
   const open = file.pin();

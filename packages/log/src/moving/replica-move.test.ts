@@ -230,7 +230,7 @@ test("a replica moves between log directories during reads and writes, and the o
   await t.settle(t.store.close());
 });
 
-test("reads, flushes and new leader epochs succeed at any point of a replica move's directory swap", async () => {
+test("reads, flushes and epoch changes succeed while a replica switches to its new log directory", async () => {
   const t = new MovingStore();
   await t.open({ limits: { tailCacheBytesMax: 0, openFilesMax: 2 } });
   await t.create();

@@ -109,7 +109,7 @@ test("zero-copy reads keep the right bytes while segments are rolled, truncated,
   assert(ranges > 100, `only ${ranges} ranges`);
 });
 
-test("small reads, and reads that end above the high watermark, are copied into buffers instead of using sendfile", async () => {
+test("a log read does not use sendfile if it is small or ends above the high watermark", async () => {
   const t = await opened(smallTestLogConfig);
   await appendBatches(t, [500, 500, 500, 500]);
   await t.append(buildTestBatch({ values: ["not replicated"] }));
@@ -165,7 +165,7 @@ const truncations: Record<string, (t: TestLog, damage: () => void) => Promise<vo
 };
 
 for (const [name, truncate] of Object.entries(truncations)) {
-  test(`batches that an earlier process has sent zero-copy are not changed by ${name}`, async () => {
+  test(`batches that were sent with sendfile before a restart are not overwritten after ${name}`, async () => {
     const t = await opened(smallTestLogConfig);
     await appendBatches(t, [500, 500, 500, 500]);
     const sent = bytesOf(await t.read({ offset: 0, rangeBytesMin: 1 }));
@@ -212,7 +212,7 @@ test("a read_uncommitted read that outlasts a truncation returns nothing above t
 });
 
 for (const isAborted of [false, true]) {
-  test(`read_committed reads during a truncation never take an ${isAborted ? "aborted" : "open"} transaction as committed`, async () => {
+  test(`read_committed reads during a truncation never treat an ${isAborted ? "aborted" : "open"} transaction as committed`, async () => {
     const t = await opened(smallTestLogConfig, { isSlow: true });
     await appendBatches(t, [10]);
     const producer = { producerId: 1, producerEpoch: 0, isTransactional: true };
@@ -241,8 +241,8 @@ for (const isAborted of [false, true]) {
 }
 
 for (const rangeBytesMin of [undefined, 1]) {
-  const path = rangeBytesMin === undefined ? "buffers" : "a range";
-  test(`a read_committed read of ${path} whose segment is deleted meanwhile hides no aborted transaction`, async () => {
+  const path = rangeBytesMin === undefined ? "into buffers" : "with sendfile";
+  test(`a read_committed read ${path} lists aborted transactions or fails while its segment is deleted`, async () => {
     const errors = new Set<number>();
     for (let events = 0; events < 12; events++) {
       const t = await opened(smallTestLogConfig, { isSlow: true });

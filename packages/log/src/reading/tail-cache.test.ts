@@ -53,7 +53,7 @@ test("the tail cache stores small batches in a shared slab and finds each by its
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("a tail cache read respects its offset and byte limits, except for the first batch", () => {
+test("a tail cache read stops at its end offset and byte limit, but may return one oversized batch", () => {
   const { tail, keep } = cached();
   for (let number = 0; number < 30; number++) keep(tail, number, 100);
   assert.deepStrictEqual(numbersIn(tail, { offset: 4, upTo: 10 }), [2, 3, 4]);
@@ -63,7 +63,7 @@ test("a tail cache read respects its offset and byte limits, except for the firs
   assert.deepStrictEqual(numbersIn(tail, { offset: 4, bytesMax: 10, minOneBatch: false }), []);
 });
 
-test("the tail cache keeps a large batch in its request's buffer, and copies a batch that shares a request with many other batches", () => {
+test("the tail cache copies a large batch only if its request buffer is much larger than the batch", () => {
   const { pool, cache, tail, keep } = cached();
   keep(tail, 0, 20_000);
   assert.strictEqual(cache.bytes, 20_050);

@@ -47,7 +47,7 @@ test("truncating a tiered log below its local start offset keeps the log start o
   assert.deepStrictEqual(t.log.leaderEpochs, [{ epoch: 0, startOffset: 10 }]);
 });
 
-test("after a truncation, local retention does not treat new records at previously uploaded offsets as uploaded", async () => {
+test("local retention keeps records that were rewritten after a truncation until they are uploaded again", async () => {
   const t = await TestLog.open({ config: tiered });
   t.log.updateConfig({ ...tiered, localRetentionBytes: 1 });
   const append = async (): Promise<void> => {

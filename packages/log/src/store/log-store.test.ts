@@ -702,7 +702,7 @@ async function recordsIn(t: TestStore, log: PartitionLog): Promise<number> {
   return count;
 }
 
-test("on a full disk, a required write of the recovery points fails, and a periodic checkpoint reports no error", async () => {
+test("on a full disk, writeRecoveryPoints fails, but the periodic checkpoint ignores the error", async () => {
   const t = new TestStore(["/one"]);
   const [directory] = (await t.open()).directories;
   assert(directory !== undefined);

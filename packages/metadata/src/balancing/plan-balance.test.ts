@@ -40,7 +40,7 @@ test("the balancer replaces a lost replica on another machine, not on a cordoned
   assert.deepEqual(shown(moves), ["0 6,1 lost-broker"]);
 });
 
-test("the balancer keeps leaders of Iceberg topics off brokers that write no tables, and avoids such brokers for replicas", () => {
+test("the balancer prefers brokers that write Iceberg tables for the leaders and replicas of Iceberg topics", () => {
   const brokers = [broker(1, { writesTables: true }), broker(2), broker(3)];
   const table = { isTable: true };
   const all = partitions([[1, 2], table], [[1, 2], table], [[1], table], [[1], table]);
@@ -51,7 +51,7 @@ test("the balancer keeps leaders of Iceberg topics off brokers that write no tab
   assert.deepEqual(healed([...brokers, broker(4, { writesTables: true })]), ["0 4,1 lost-broker"]);
 });
 
-test("the balancer reports whether a broker, disk space or a leader is missing to replace a lost replica", () => {
+test("the balancer reports why it cannot replace a lost replica: no broker, no disk space or no leader", () => {
   const brokers = [broker(1), broker(2, { isOnline: false }), broker(3, disk(20))];
   const all = partitions([[1, 2, 3]], [[1, 2], sized(11)], [[2], { hasLeader: false }], [[1, 2], { isTiered: true }]);
   const { moves, blocked } = planBalance({ brokers, partitions: all }, { lostBrokers: [2] });
@@ -111,7 +111,7 @@ test("offline brokers pause the balancer only if they are on several machines", 
   assert.deepEqual([pausing("host-2"), pausing("host-3")], [[], [2, 3]]);
 });
 
-test("the balancer ignores its stored moves if their JSON is invalid or names a setting that is not a throttle", () => {
+test("the balancer ignores a stored move plan that is malformed or would change a non-throttle setting", () => {
   const other = '{"moves":[],"throttles":[{"type":"topic","name":"t","key":"retention.ms","value":"-1"}]}';
   for (const text of [undefined, "null", "{", '{"moves":[null]}', '{"moves":[{"topic":1}],"throttles":[]}', other])
     assert.deepEqual(parseBalancerMoveBatch(text), { moves: [], throttles: [] });

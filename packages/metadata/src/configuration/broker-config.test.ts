@@ -40,7 +40,7 @@ test("a listener with an invalid port is rejected", () => {
   assert.match(error ?? "", /port 65536 of listener PLAINTEXT is not between/);
 });
 
-test("listeners are parsed with upper-case names, hosts without brackets, and controller listeners apart from broker listeners", () => {
+test("the listeners settings are parsed into broker and controller endpoints with upper-case names", () => {
   const { protocolOf, ...listeners } = readListeners(
     configOf({
       listeners: "plaintext://[::1]:9092,CONTROLLER://:9093",

@@ -108,7 +108,7 @@ test("a dynamic config change that enables an unsupported feature is rejected wi
   );
 });
 
-test("the controller validates names, levels and types of dynamic configs, but not their combination", () => {
+test("the controller rejects a dynamic change of a read-only config such as node.id, but accepts log.roll.ms=0", () => {
   assert.equal(firstDynamicConfigKeyError(new Map([["log.roll.ms", "0"]]), "per-broker"), undefined);
   assert.equal(
     firstDynamicConfigKeyError(new Map([["node.id", "2"]]), "per-broker"),

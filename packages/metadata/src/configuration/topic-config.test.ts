@@ -102,7 +102,7 @@ test("invalid topic configs are rejected with the messages of Kafka's controller
   );
 });
 
-test("remote.storage.enable cannot simply be removed from a tiered topic, since its remote data would stay", () => {
+test("removing the remote.storage.enable override from a tiered topic is rejected", () => {
   const existing = { "remote.storage.enable": "true" };
   for (const overrides of [{}, { "remote.log.delete.on.disable": "true" }])
     assert.match(errorOf(overrides, existing) ?? "", /^Tiered storage can only be switched off while/);

@@ -237,7 +237,7 @@ test("a broker that registers after an unclean shutdown is removed from its ISRs
   assert.match(records().join(), /^change v2 0: isr=.*,register v4/);
 });
 
-test("a crashed broker can register again once every other broker has sent a heartbeat or timed out", async () => {
+test("a crashed broker can register before its session expires once all other brokers have sent a heartbeat", async () => {
   const bed = createControllerTestBed();
   const { requests } = bed.controller;
   for (const id of [1, 2, 3]) await bed.addBroker(id);
@@ -414,7 +414,7 @@ test("the failure of all log directories of a broker is recorded once, whatever 
   assert.deepStrictEqual(records(), []);
 });
 
-test("AssignReplicasToDirs removes a replica from the ISR for an offline directory, but not for an unassigned directory", async () => {
+test("a replica leaves the ISR when AssignReplicasToDirs reports its directory as lost, but not as unassigned", async () => {
   const bed = createControllerTestBed();
   const directories = [testDirectoryIdOfBroker(1), testDirectoryIdOfBroker(3)];
   const brokerEpoch = await bed.addBroker(1, { directories });

@@ -41,7 +41,7 @@ test("an aborted metadata transaction leaves the image unchanged", () => {
   assert.deepStrictEqual(names(replay), ["c"]);
 });
 
-test("records before a metadata transaction in the same batch are published, but no snapshot is taken inside that batch", () => {
+test("metadata records that precede a transaction in the same batch are published as a separate image", () => {
   const updates = new MetadataLogReplayer().replayBatch(batch(0, [feature("a"), begin, feature("b"), end]));
   assert.deepStrictEqual(
     updates.map(({ image, batchAligned }) => [

@@ -83,7 +83,7 @@ test("AlterPartition returns NEW_LEADER_ELECTED if it completes a reassignment t
   assert.deepStrictEqual([leader, leaderEpoch, isr], [3, 1, [2, 3]]);
 });
 
-test("a reassignment that reorders replicas completes at once, and a removal waits until the remaining replicas are in sync", async () => {
+test("a reassignment reorders replicas at once, but removes a replica only when the others are in sync", async () => {
   const bed = await brokers(3);
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   await reassign(bed, [[3, 1, 2]]);

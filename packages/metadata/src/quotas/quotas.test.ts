@@ -64,7 +64,7 @@ test("AlterClientQuotas rejects an invalid entity", async () => {
   assert.deepEqual(described(bed), []);
 });
 
-test("the controller mutation quota admits requests until eleven seconds' worth of mutations is used up", async () => {
+test("controller_mutation_rate allows a burst of eleven seconds' quota, and throttles later requests", async () => {
   const bed = createControllerTestBed();
   await alter(bed, { user: null }, { controller_mutation_rate: 2 });
   const image = committedImage(bed);

@@ -12,7 +12,7 @@ const broker = fc.record({
 });
 const brokers = fc.uniqueArray(broker, { selector: ({ id }) => id, minLength: 1, maxLength: 12 });
 
-test("replica placement uses distinct brokers, live leaders, and fenced brokers only after a rack's live brokers", () => {
+test("replica placement never repeats a broker or picks a fenced leader, and prefers a rack's live brokers", () => {
   fc.assert(
     fc.property(brokers, fc.integer({ min: 1, max: 40 }), fc.nat(), fc.nat(), (cluster, partitions, pick, seed) => {
       const replicationFactor = 1 + (pick % cluster.length);

@@ -47,7 +47,7 @@ test("a topic recovered from remote storage gets its topic id, its leader epoch 
   assert.equal((await create("other", recoveredTopicSettings({ topicId, leaderEpoch: 7 })))?.errorCode, 36);
 });
 
-test("CreateTopics rejects a topic id chosen by a client, and a recovered topic with an invalid id or leader epoch", async () => {
+test("CreateTopics rejects a client's topic id, and an invalid id or leader epoch of a recovered topic", async () => {
   const { create } = await bedWithBroker();
   const refused = await create("orders", recoveredTopicSettings({ topicId, leaderEpoch: 7 }), true);
   assert.match(refused?.errorMessage ?? "", /Unknown topic config name: samsa\.(topic\.id|leader\.epoch)/);

@@ -166,7 +166,7 @@ test("bytes after an lz4 frame are ignored, as in Kafka", () => {
   assert(decompress(compression.LZ4, Buffer.concat([frame, Buffer.from("more")]), { bytesMax }).equals(text));
 });
 
-test("the size bound of an lz4 frame follows its actual content, not its declared maximum block size", () => {
+test("a small lz4 frame that declares a large block size is decompressed within a tight size limit", () => {
   const small = Buffer.alloc(5000, "ab");
   const frame = Buffer.from(lz4.compressFrameSync(small));
   const largeBlocks = withFlags(Buffer.concat([frame.subarray(0, 5), Buffer.from([0x70]), frame.subarray(6)]), 0x60);

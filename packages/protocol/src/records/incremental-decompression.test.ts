@@ -129,7 +129,7 @@ test("the browser codecs' thread pool tasks give the same results as their synch
   }
 });
 
-test("releasing a decompressed buffer frees it, unless it shares its memory", () => {
+test("releaseDecompressed frees a large buffer, and leaves a small buffer with shared memory intact", () => {
   const large = native.gunzip(gzipSync(Buffer.alloc(1 << 20, "x")), 1 << 20, 1 << 20);
   native.releaseDecompressed(large);
   assert.strictEqual(large.length, 0);
@@ -163,7 +163,7 @@ test("zstd output never exceeds the bound computed from its headers, with and wi
   assert.strictEqual(zstdContentBytesMax(Buffer.concat([skippable, zstdCompressSync(Buffer.alloc(0))])), 0);
 });
 
-test("the decompressed size of zstd data with 100,000 blocks or frames is reported as unbounded", () => {
+test("the size estimate for zstd data gives up and returns Infinity at 100,000 blocks or frames", () => {
   const header = Buffer.from("28b52ffd0000", "hex");
   const lastBlock = Buffer.from("010000", "hex");
   const blocks = (count: number): Buffer => Buffer.concat([header, Buffer.alloc(3 * count), lastBlock]);

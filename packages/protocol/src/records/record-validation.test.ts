@@ -149,7 +149,7 @@ test("validateRecords distinguishes malformed or unknown compression from output
   assert.strictEqual(walkAfter((b) => void recordBatch.setAttributes(b, 0, 6)).error, "compression");
 });
 
-test("validating a batch's records does not depend on the previously validated batch", () => {
+test("validateRecords gives the right result for a valid batch after it has rejected a corrupt batch", () => {
   walkAfter((b) => void recordBatch.setRecordCount(b, 0, 4));
   const walk = validateRecords(buildRecordBatch({ records: threeRecords }), 0, options);
   assert.deepStrictEqual(

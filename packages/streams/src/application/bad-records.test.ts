@@ -13,7 +13,7 @@ test("a disk error stops a streams application, regardless of onBadRecord", () =
   assert.throws(() => handleBadRecord(error, "skip", context), error);
 });
 
-test("a processor's failing timer stops a streams application with onBadRecord: stop, and is otherwise logged as a warning", () => {
+test("an error in a processor's timer stops the application with onBadRecord: stop, and is otherwise logged", () => {
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
   const context = { logger, send: () => assert.fail("there is no record to send") };

@@ -93,7 +93,7 @@ test("a streams task whose partitions keep returning errors is reopened, and the
   await instance.stop();
 });
 
-test("slow steps of a topology delay neither commits nor heartbeats, and no task starves", async () => {
+test("slow record processing in a streams instance delays neither commits nor heartbeats, and no task starves", async () => {
   const stepMs = 100;
   let nowMs = 0;
   let lastTurnMs = 0;

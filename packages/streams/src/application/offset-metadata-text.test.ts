@@ -5,7 +5,7 @@ import { decodeOffsetMetadata } from "../formats/index.ts";
 import { ObservedStreamTime } from "../operators/observed-stream-time.ts";
 import { encodeOffsetMetadataWithinLimit } from "./offset-metadata-text.ts";
 
-test("committed offset metadata drops per-step stream times if it gets too large, but keeps Kafka Streams' own entries", () => {
+test("offset commit metadata stays below 4 KiB by omitting the stream times of individual operators", () => {
   const processorTimesMs = new Map([["emitted", 5]]);
   new ObservedStreamTime({ processorTimesMs }, "counts").observe(7);
   const few = decodeOffsetMetadata(encodeOffsetMetadataWithinLimit({ partitionTimeMs: 9, processorTimesMs }));

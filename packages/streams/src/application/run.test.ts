@@ -369,7 +369,7 @@ test("a streams application starts although its empty group has a stored topolog
   await application.running();
 });
 
-test("a topology with new steps before an unnamed store either keeps the store's aggregates or fails to start", async () => {
+test("adding a step before an unnamed store fails the start until the store is given its previous name", async () => {
   await createTopics("moved", 1);
   const build = (store?: string): Builder => {
     const builder = new Builder();
@@ -392,7 +392,7 @@ test("a topology with new steps before an unnamed store either keeps the store's
   await expectCounts("moved", { a: 2 });
 });
 
-test("a topology change that gives a store's generated name to another aggregation fails the start unless the store is reset", async () => {
+test("a streams application refuses to start if a generated store name now belongs to another aggregation", async () => {
   await make({ "old-in": 1, "new-in": 1, "taken-out": 1 });
   const countAll = (...topics: string[]): Builder => {
     const builder = new Builder({ key: text, value: text });

@@ -88,7 +88,7 @@ test("an asynchronous timestamp extractor or source deserializer is rejected", (
   }
 });
 
-test("an asynchronous event sourcing decider causes an error instead of a rejected command", () => {
+test("an event sourcing decider with an async function throws an error that suggests mapAsync", () => {
   const good = { initial: first, decide: (command: string) => [command], evolve: concat };
   for (const part of ["initial", "decide", "evolve"]) {
     const builder = new Builder();

@@ -35,7 +35,7 @@ test("forEach and peek await their function, and keep the order of records", asy
   assert.deepEqual(events, ["peek aaaa", "peek b", "forEach aaaa", "forEach b", "peek cc", "forEach cc"]);
 });
 
-test("a stream-table join after an asynchronous peek uses the table's rows from the time when the record arrived", async () => {
+test("a stream-table join after an asynchronous peek ignores table updates that arrived after the record", async () => {
   const builder = new Builder(texts);
   const rows = builder.table<string, string>("rows");
   const peeked = builder.stream<string, string>("in").peek(work);
@@ -96,7 +96,7 @@ test("init, process and timers of a processor are awaited, and may forward and u
   );
 });
 
-test("an error in a processor's asynchronous init is not a StepError, so the error cannot be skipped", async () => {
+test("an error in a processor's asynchronous init is a startup failure, not a skippable bad record", async () => {
   const builder = new Builder(texts);
   builder.stream("in").process(() => ({ init: () => work("no!"), process() {} }));
   await assert.rejects(

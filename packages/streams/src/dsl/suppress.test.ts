@@ -77,7 +77,7 @@ for (const [how, build] of Object.entries({
   "emitted on close": (builder: Builder) =>
     toOut(builder.stream("in", texts).groupByKey().window(windows, { emit: "close" }).count()),
 }))
-  test(`each window is emitted once if results are ${how}, also after a restart`, () => {
+  test(`a window's final result is emitted once, also after a restart (${how})`, () => {
     const run = restarting(build);
     assert.deepEqual(run([1, 2, 14]), []);
     assert.deepEqual(run([9, 15, 16]), ["a0 3 at 9"]);
@@ -114,7 +114,7 @@ test("suppress emits a row a set time after its first update, or earlier if the 
   ]);
 });
 
-test("a streams application stops when the suppress buffer is full and may not emit early", () => {
+test("a full suppress buffer with whenFull: stop throws an error that suggests a higher limit", () => {
   const builder = new Builder();
   builder.table("in", texts).suppress({ forMs: 10, maxRecords: 1, whenFull: "stop", name: "calm" });
   const input = drive(builder).topic("in");

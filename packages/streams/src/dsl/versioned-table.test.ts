@@ -39,7 +39,7 @@ function emitted(driver: TestDriver, topic: string): string {
     .join(" ");
 }
 
-test("a join with a versioned table uses the row at the record's timestamp; late updates replace no newer rows", () => {
+test("joins with a versioned table use the row as of the record's timestamp, despite out-of-order updates", () => {
   const builder = new Builder();
   const rows = builder.table("t", { ...texts, store: "v", historyMs: 50 });
   const others = builder.table("q", texts);

@@ -31,7 +31,7 @@ const account: Decider<Command, Event, Account> = {
 
 const types = { id: text, command: json<Command>(), event: json<Event>(), state: json<Account>() };
 
-test("given() builds a decider's state from past events, and when() returns a command's events or throws its refusal", () => {
+test("the test helper given(events).when(command) returns a decider's new events or throws its error", () => {
   const deposited: Event = { was: "deposited", cents: 5 };
   const rich = given(account, [{ was: "opened" }, deposited]);
   assert.deepEqual(rich.state, { isOpen: true, cents: 5 });

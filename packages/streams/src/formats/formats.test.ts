@@ -204,7 +204,7 @@ test("changelog records of the suppress buffer have a header with format version
   assert.deepEqual(formats.suppressBufferHeader, { key: "v", value: Buffer.of(3) });
 });
 
-test("a prefix scan for a foreign key matches all subscriptions to that key, and no subscription to a longer key", () => {
+test("in a foreign-key join's subscription store, a key's prefix does not match longer foreign keys", () => {
   const prefix = formats.subscriptionKeyPrefix(Buffer.from("f"));
   const begins = (foreignKey: string): boolean =>
     formats

@@ -39,7 +39,7 @@ function graphOf(step: Step, ...topics: string[]) {
 }
 
 for (const [name, step] of Object.entries(steps)) {
-  test(`an internal ${name} whose generated name has a new number is detected`, () => {
+  test(`a topology change that renumbers the internal topics of a step is detected: ${name}`, () => {
     const before = graphOf(step, "clicks", "orders");
     assert.deepEqual(findRenumberedTopics(before, graphOf(step, "clicks", "orders")), []);
     assert.deepEqual(

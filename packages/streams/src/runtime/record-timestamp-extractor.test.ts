@@ -6,7 +6,7 @@ import { Builder, test as testDriver } from "../index.ts";
 
 const texts = { key: text, value: text };
 
-test("a fractional extracted or forwarded timestamp is rounded down, and an infinite one is a bad record", () => {
+test("a streams record's fractional timestamp is rounded down, and an infinite timestamp is an error", () => {
   const builder = new Builder(texts);
   builder
     .stream<string, string>("in", { timestamp: ({ value }) => Number(value) })

@@ -50,7 +50,7 @@ test("a streams task logs a record timestamp far in the future once", () => {
   assert.match(warnings[0] ?? "", /offset 2 of in-3 is 5000 ms ahead of the clock/);
 });
 
-test("a failed record blocks its streams task until the record is skipped, and leaves no side effects", () => {
+test("a streams task does not advance past a failed record until the record is skipped", () => {
   const { task, sent, add } = drive((builder) => {
     const checked = builder.stream("in", texts).peek((value) => {
       if (value === "bad") throw new Error("it is bad");

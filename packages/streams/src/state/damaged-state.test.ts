@@ -52,7 +52,7 @@ function compare(rows: StoreRows, model: ReadonlyMap<string, string>): void {
   for (const [key, value] of model) assert.equal(rows.get(Buffer.from(key))?.value.toString(), value);
 }
 
-test("after any file corruption, a state store either returns the written rows or is moved aside", async (t) => {
+test("a state store with a corrupted file opens either with all its rows or empty, never with wrong rows", async (t) => {
   const original = newDirectory(t);
   const written = new Map<string, string>();
   for (let position = 1; position <= 3; position++) {

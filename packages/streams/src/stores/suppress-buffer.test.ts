@@ -5,7 +5,7 @@ import { bytes, text } from "@samsa/client";
 import { InMemoryStoreRows } from "./memory/memory-rows.ts";
 import { defineSuppressBuffer } from "./suppress-buffer.ts";
 
-test("changes in the suppress buffer keep no reference to the fetch response of their record", () => {
+test("a key in the suppress buffer is unchanged when the fetch buffer that it came from is overwritten", () => {
   const definition = defineSuppressBuffer({ key: bytes, value: text });
   const held = definition.open({ name: "s", rows: new InMemoryStoreRows(definition.groupBytes), writeChange() {} });
   const response = Buffer.from("..key..");

@@ -21,7 +21,7 @@ import {
 const identity = { topic: "orders", topicId: "k6EFdqF1SeSUB4lpgtoMyw", partition: 0 };
 const segment = { id: "xrD4nxuVRc2F5uBXhC7pTg", startOffset: 0, endOffset: 9, maxTimestamp: 1, sizeInBytes: 1 };
 
-test("a remote segment deletion has no effect if it arrives after pending deletions were cancelled", async () => {
+test("a remote segment is kept if its deletion is cancelled before the deletion is recorded", async () => {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("node");
   const bucket = new SimulatedBucket();

@@ -80,7 +80,7 @@ test("remote segments whose leader epochs are not in the log's epoch history are
   assert.deepEqual(ids(remote, { 2: 17 }), ["new"], "what is below the start of the log does not count");
 });
 
-test("after an unclean election, a remote segment is valid up to the last record that the log still has", () => {
+test("after an unclean election, a remote segment is readable only up to the offset where the logs diverge", () => {
   const remote = new RemoteLog();
   copy(remote, { id: "a", from: 0, to: 99 });
   copy(remote, { id: "b", from: 100, to: 199, epochs: { 0: 100, 1: 180 } });

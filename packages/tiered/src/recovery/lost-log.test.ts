@@ -53,7 +53,7 @@ test("a partition whose local log is lost ignores remote segments that an unclea
   });
 });
 
-test("recovering a lost log from overlapping remote segments keeps the older segment's leader epochs only below the overlap", () => {
+test("when a log is recovered from overlapping remote segments, the newer segment's leader epochs win", () => {
   const remote = remoteLogOf([
     [0, 199, { 0: 0, 1: 160 }],
     [150, 179, { 3: 150 }],
@@ -64,7 +64,7 @@ test("recovering a lost log from overlapping remote segments keeps the older seg
   ]);
 });
 
-test("a lost log has no start offset to recover if no remote segment was completely copied", () => {
+test("recoveredLogStart returns undefined if no segment was completely copied to remote storage", () => {
   assert.equal(recoveredLogStart(new RemoteLog()), undefined);
   assert.equal(recoveredLogStart(remoteLogOf([[0, 9, { 0: 0 }]], remoteSegmentState.copying)), undefined);
 });

@@ -62,7 +62,7 @@ test("a transactional write waits while the producer's previous transaction ends
   assert.deepEqual(reported, ["first NONE", "second NONE"]);
 });
 
-test("transactional writes queue behind a pending verification, and are not verified again once the transaction is open", async () => {
+test("a transactional write waits for its producer's pending verification, and is not verified again", async () => {
   const { admission, write, reported, pass } = setUp([errorCode.NONE]);
   write("first", newClient);
   write("second", { ...newClient, isOpen: () => reported.length > 0 });

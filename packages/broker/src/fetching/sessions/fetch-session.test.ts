@@ -227,7 +227,7 @@ test("a fetch session that changes from read_committed to read_uncommitted gets 
   assert.deepStrictEqual(client.fetch(), new Map([[0, 4]]));
 });
 
-test("a fetch that waits on its session is notified once for each changed partition, until it stops waiting", () => {
+test("a waiting incremental fetch is notified once for each changed partition of its session", () => {
   const client = begun();
   const { session } = client.request({ offsets: new Map() });
   let notified = 0;

@@ -81,7 +81,7 @@ test("at the partition limit of the fetch session cache, no new session is creat
   assert.notStrictEqual(begin({ 0: 0, 1: 0, 2: 0 }), 0);
 });
 
-test("a partition listed twice in a Fetch request gets the last entry's values and the first entry's position", () => {
+test("a partition listed twice in a Fetch request is fetched once, at the offset of its last entry", () => {
   const twice = buildTestFetchRequest({ epoch: -1, partitions: { 3: 30, 1: 10 } });
   const again = buildTestFetchRequest({ epoch: -1, partitions: { 1: 11, 2: 20 } });
   const offsets = (topics: FetchRequest["topics"]) => {
@@ -158,7 +158,7 @@ test("a fetch session is closed when its last partition is forgotten, or by the 
   assert.strictEqual(all.size, 0);
 });
 
-test("a full fetch session cache evicts a session only for a follower or after two minutes; other fetches are sessionless", () => {
+test("a full fetch session cache evicts a session only for a follower, or if the session is two minutes old", () => {
   let nowMs = 0;
   const real = createSimulation({ seed: 1 }).world("node").clock;
   const clock: Clock = { ...real, monotonicMs: () => nowMs };

@@ -47,7 +47,7 @@ test("a node with another cluster id, or with the id of a running controller, is
     assert.strictEqual(await started(simulation, { nodeId: 2, quorumVoters }), undefined);
   }));
 
-test("a node that is not authorized to query the controllers does not report a cluster id mismatch", () =>
+test("the startup check of the cluster id passes if the node is not authorized to query the controllers", () =>
   withTestNode(
     async ({ simulation }) =>
       assert.strictEqual(await started(simulation, { nodeId: 2, quorumBootstrapServers: [controller] }), undefined),

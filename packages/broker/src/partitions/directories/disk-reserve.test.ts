@@ -34,7 +34,7 @@ const pause = (cluster: TestCluster, ms: number) => sleep(cluster.simulation.wor
 const spaceOf = (cluster: TestCluster, id: number) =>
   cluster.simulation.world(simulatedHostName(id)).files.space("/data");
 
-test("with full disks, offset commits and deletions succeed, and waiting producers store each record once when space is freed", () =>
+test("on full disks, offset commits and deletions succeed, and producers continue once space is freed", () =>
   withSmallDisks([1, 2, 3], async (cluster, kafka) => {
     const admin = kafka.admin();
     await admin.topics.create([{ name: "big", assignments: [[1, 2, 3]], configs }]);

@@ -149,7 +149,7 @@ test("a broker starts although the directory of an interrupted replica move is u
     { config },
   ));
 
-test("AlterReplicaLogDirs rejects invalid moves with Kafka's errors, and remembers the directory for a partition not yet created", () =>
+test("AlterReplicaLogDirs rejects invalid moves, and a partition created later uses the requested directory", () =>
   withTestNode(
     async (node) => {
       await node.createTopic("t");

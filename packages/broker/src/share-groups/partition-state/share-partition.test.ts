@@ -65,7 +65,7 @@ test("a share partition's records are acquired in whole batches, and accepting t
   assert.deepEqual([queue.start, queue.end, queue.finishedCount], [30, 30, 0]);
 });
 
-test("a share partition's records are acquired on batch boundaries, or in exactly the requested number", () => {
+test("a share partition hands out whole batches, or in exact mode only the requested number of records", () => {
   assert.deepEqual(take(partition(), { recordsMax: 35, batchSize: 15 }), ["0-19 ×1", "20-39 ×1"]);
   const exact = partition();
   assert.deepEqual(take(exact, { recordsMax: 7, isExact: true }), ["0-6 ×1"]);
@@ -192,7 +192,7 @@ test("a share partition archives the records of aborted transactions without del
   assert.equal(queue.start, 20);
 });
 
-test("a share group's archived records stay in flight until they are in the dead letter topic", () => {
+test("a share partition's start offset passes undeliverable records only once they are in the dead letter topic", () => {
   const queue = partition({ hasDeadLetters: true, deliveriesMax: 2 });
   assert.deepEqual(take(queue, { recordsMax: 1 }), ["0-9 ×1"]);
   const acknowledged = queue.acknowledge(

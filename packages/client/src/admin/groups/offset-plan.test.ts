@@ -62,7 +62,7 @@ test("an offset reset plan has the old and new offsets, clamped to the log, and 
   }
 });
 
-test("an offset reset plan uses the log end for a partition without a committed offset, and refuses to shift such a partition", async () => {
+test("an offset reset by shiftBy is refused for a partition without a committed offset", async () => {
   const { groups } = kafka.admin();
   const partitions = [
     { topic: "bills", partition: 1 },

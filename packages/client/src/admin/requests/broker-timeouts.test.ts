@@ -32,7 +32,7 @@ function setUp(brokerTimeoutMs: number) {
 const hangs = (until: Deadline) => until.within(new Promise(() => {}), "no word");
 const refuses = () => Promise.reject(new KafkaError("CONNECTION_FAILED", "nothing listens"));
 
-test("after a broker has timed out, further admin requests do not wait for it until it responds or ten seconds pass", async () => {
+test("admin requests to a broker that has timed out fail fast until it responds or ten seconds have passed", async () => {
   const { reach, wait } = setUp(2000);
   assert.deepEqual(await reach("a:1", hangs), ["no word in 2000 ms", 2000]);
   assert.deepEqual(await reach("a:1", hangs), ["no word in 2000 ms", 0]);

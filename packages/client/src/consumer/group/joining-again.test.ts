@@ -56,7 +56,7 @@ test("a consumer stays in its group when one heartbeat is rejected", async () =>
   assert.deepEqual([read, assignments], [["first", "second"], 1]);
 });
 
-test("a consumer that its group has rejected releases its partitions, and rejoins when the application iterates again", async () => {
+test("a fenced consumer loses its partitions, and rejoins its group when the application iterates it again", async () => {
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   let isRefused = false;
   alterResponses(kafka, {

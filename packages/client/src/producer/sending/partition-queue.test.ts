@@ -18,7 +18,7 @@ function take(queue: PartitionQueue): ProducerBatch {
   return batch;
 }
 
-test("the producer holds back batches that would push an unacknowledged batch out of the broker's deduplication window", () => {
+test("the producer sends at most four batches of a partition after its oldest unacknowledged batch", () => {
   const queue = queueOf(10);
   const first = take(queue);
   for (let index = 1; index < 5; index++) queue.arrived(take(queue));

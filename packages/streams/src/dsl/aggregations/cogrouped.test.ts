@@ -30,7 +30,7 @@ test("cogroup aggregates streams of different value types into one table, each w
   );
 });
 
-test("cogroup rejects the same stream twice, and repartition topics without distinct names", () => {
+test("cogroup rejects a stream that is added twice, and two repartition topics with the same name", () => {
   const stream = new Builder().stream("in", { key: text, value: text });
   const byKey = stream.groupByKey();
   const add = (all: string, value: string): string => all + value;

@@ -29,7 +29,7 @@ test("a windowed aggregate is emitted with its key and window, and late records 
   ]);
 });
 
-test("an extended session window is emitted again, without the headers of its input records", () => {
+test("merging two session windows emits tombstones for both and the merged aggregate, all without headers", () => {
   const builder = new Builder();
   const sessions = builder
     .stream("in", texts)
