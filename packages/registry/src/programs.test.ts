@@ -52,7 +52,7 @@ async function send(topic: string, ...ids: number[]): Promise<void> {
   await producer.close();
 }
 
-test("values produced with a registry type are decoded by iterators, batches and handlers", async () => {
+test("a consumer decodes values with the schema registry in for-await loops, in batches() and in run()", async () => {
   await send("orders", 1, 2, 3);
   const readers: readonly ((take: (id: number) => boolean) => Promise<void>)[] = [
     async (take) => {
@@ -182,7 +182,7 @@ test("streams and global tables fetch unknown schemas as records arrive", async 
   assert.deepEqual(ids, [101, 102, 103]);
 });
 
-test("a reader logs one warning if text is not UTF-8, or a Protobuf field has another type in its schema", async () => {
+test("the registry client warns once of invalid UTF-8, and once of a Protobuf field whose type differs from the reader's", async () => {
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
   const schemas = new Registry({ url: `http://127.0.0.1:${port}`, logger });

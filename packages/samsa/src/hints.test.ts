@@ -48,14 +48,14 @@ function refusedIn(message: string, commands: readonly string[]): string[] {
   return [...options, ...keys.filter((key) => !samsaKeyNames.includes(key) && !key.endsWith(".url"))];
 }
 
-test("the lint of error message hints detects a hint that names an unknown option or setting", () => {
+test("the check of error messages detects a hint that recommends an unknown option or setting", () => {
   assert.deepEqual(refusedIn("Add --endpoint or samsa.sql.name, not samsa gateway --metrics.", ["start"]), [
     "start --endpoint",
     "samsa.sql.name",
   ]);
 });
 
-test("the messages of servers and of their commands only recommend options and keys that are accepted", () => {
+test("the error messages of servers and commands recommend only options and settings that exist", () => {
   const refused = globSync("{servers,connect,commands}/src/**/*.ts", { cwd: packages }).flatMap((file) => {
     const commands = printers.find(([files]) => files.test(file))?.[1];
     if (commands === undefined || /\.test\.ts$|\/testing\//.test(file)) return [];

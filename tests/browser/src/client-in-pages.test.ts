@@ -36,7 +36,7 @@ for (const bundler of bundlers) {
   });
 }
 
-test("a web page and a Node program share a group's partitions, and the page can leave from within its loop", async () => {
+test("a web page and a Node program share a group's partitions, and the page can close its consumer while iterating", async () => {
   const topic = "shared-orders";
   await kafka.admin().topics.create([{ name: topic, partitions: 4 }]);
   const page = await openPage("vite");
@@ -127,7 +127,7 @@ test("transactions and share groups work in a web page, and a nested transaction
   await page.close();
 });
 
-test("in a browser without V8 stack traces, a client call that would deadlock times out quickly", async () => {
+test("in a browser without V8 stack traces, neither a nested transaction nor a close inside a consumer's loop deadlocks", async () => {
   const topic = "unknown-callers";
   await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
   await kafka.producer().send(topic, { value: "1" });

@@ -98,7 +98,7 @@ test("the console refuses to reset the offsets of a group with members, and says
 const placeOf = (offset: number) => [{ topic: "orders", partition: 1, offset }];
 const committedBy = async (group: string) => (await kafka.admin().groups.offsets(group))[0]?.offset;
 
-test("the console previews an offset reset again after the members have left, and undo restores their last commit", async () => {
+test("undoing an offset reset in the console restores the group's last commit, even one made after the first preview", async () => {
   await kafka.admin().topics.create([{ name: "paid", partitions: 1 }]);
   const consumer = kafka.consumer({ group: "mails", topics: "paid", from: "earliest" });
   await kafka.producer().send("paid", { value: "a" });

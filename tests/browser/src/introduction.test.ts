@@ -141,7 +141,7 @@ test("the introduction's replay chapter has one slider, and its log entries neit
   await page.close();
 });
 
-test("the introduction's copy chapter says that the value was copied, not the log entries", async () => {
+test("the introduction's copy chapter marks the log entries that the copied value already includes", async () => {
   const page = await introduction.openPage("#copy");
   await inputMethods.pointer(page, "Copy");
   await waitUntilIdle(page);

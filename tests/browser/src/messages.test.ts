@@ -44,7 +44,7 @@ test("the message search finds JSON as the list displays it, whatever the stored
   await page.close();
 });
 
-test("a search for a common word lists the newest matches first, from the chosen time, and shows how much is not yet searched", async () => {
+test("the console's message search lists the newest 500 matches, can be continued, and can start from a chosen time", async () => {
   const page = await openPage("/topics/orders");
   await searchFor(page, "Oslo");
   await page.getByText(/^500 found, newest first/).waitFor();

@@ -13,7 +13,7 @@ test("the console lists a topic that a client has created", async () => {
   await page.close();
 });
 
-test("the console loads the graph layout and the editor only with their pages, and these pages say how to start missing servers", async () => {
+test("the console loads its graph and editor scripts only on the pages that need them", async () => {
   const page = await openPage("/topics");
   await page.getByRole("heading", { name: "Topics" }).waitFor();
   const loaded = () =>

@@ -136,7 +136,7 @@ test("when the console resends a record, an unedited key or value keeps its byte
   await page.close();
 });
 
-test("the console edits a value as hex if JSON would change the value, and headers keep their line breaks", async () => {
+test("the console requires a hex edit if a JSON edit would alter a value, and keeps line breaks in headers", async () => {
   const union = [{ name: "data", type: ["string", "bytes"] }];
   const value = await new Registry({ url }).avro("blobs-value", { type: "record", name: "Blob", fields: union });
   const headers = [{ key: "two\nlines", value: "Error\r\n at a" }];

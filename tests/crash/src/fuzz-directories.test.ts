@@ -20,7 +20,7 @@ const given = process.env.SAMSA_SEED;
 const first = given === undefined ? 1 : Number(given);
 const count = given === undefined ? Number(process.env.SAMSA_FUZZ ?? 400) : 1;
 
-test("a corrupt data directory is either served or rejected with the name of the file", {
+test("a node with a corrupt data directory either starts or fails with the name of the corrupt file", {
   timeout: 1_800_000,
 }, async (t) => {
   const unexpected: unknown[] = [];

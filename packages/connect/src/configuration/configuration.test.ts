@@ -63,7 +63,7 @@ test("a new sink that would consume its own dead letter queue is rejected, as is
   assert.match(errors.map(({ message }) => message).join(), /RE2, which has no lookaround/);
 });
 
-test("Samsa's record format defaults are stored in a new connector's configuration, and do not change existing connectors", async () => {
+test("a new connector's configuration gets Samsa's defaults, such as snapshot.on.alter, and an existing one does not", async () => {
   const config = { "connector.class": "postgresql" };
   const created = withCreationDefaults(config, undefined);
   assert.equal(created["snapshot.on.alter"], "true");

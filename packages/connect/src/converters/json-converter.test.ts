@@ -29,7 +29,7 @@ for (const [replacesNull, expected] of [
 
 const text = async (data: Data): Promise<string> => String(await plainConverter.toBytes("t", data));
 
-test("without a converter, non-JSON text stays text and numbers keep their precision", async () => {
+test("the default converter keeps non-JSON text unchanged, and keeps all digits of JSON numbers", async () => {
   const lines = [
     "[INFO] started",
     "{main} 1",
@@ -47,7 +47,7 @@ test("schemaless JSON serializes Date, Map, Set, bytes and infinities, and rejec
   await assert.rejects(text({ value: { at: new Date(Number.NaN) } }), /Invalid Date/);
 });
 
-test("with a schema, the JSON converter serializes a Date as its logical type's number, and a mismatch error has its path", async () => {
+test("the JSON converter writes a Date as its schema's logical type, and names the path of a value that does not fit", async () => {
   const struct = (field: Schema): Schema => ({ type: "struct", fields: [{ type: "array", items: field, field: "a" }] });
   const written = (field: Schema, item: unknown) => text({ schema: struct(field), value: { a: [item] } });
   assert.equal(await written(timestampSchema, new Date(5)), '{"a":[5]}');

@@ -48,7 +48,7 @@ test("a new Connect worker gets its tasks after the other workers have revoked t
   );
 });
 
-test("of two workers that claim a task, the one with the later assignment keeps it", () => {
+test("if two Connect workers claim a task, the worker with the later assignment keeps the task", () => {
   const tasks = new Map([["orders", [0]]]);
   const workers = new Map([
     ["woken", { round: 3, tasks }],

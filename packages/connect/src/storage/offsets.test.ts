@@ -7,7 +7,7 @@ const partition = { topic: "orders", partition: 0 };
 const ownKey = JSON.stringify(["shop", partition]);
 const otherKey = JSON.stringify(["shop", { partition: 0, topic: "orders" }]);
 
-test("an offset remains if a key with another order of its names was reset, whichever is replayed first", () => {
+test("a source offset survives a tombstone whose JSON key has the same fields in another order", () => {
   const offsets = new SourceOffsetStore();
   offsets.replay(ownKey, '{"offset":7}');
   offsets.replay(otherKey, '{"offset":3}');
@@ -16,14 +16,14 @@ test("an offset remains if a key with another order of its names was reset, whic
   assert.equal(offsets.record("shop", partition, {}).key, ownKey);
 });
 
-test("a reset deletes all keys of a source partition", () => {
+test("resetting a source offset deletes its records in connect-offsets for every field order of the JSON key", () => {
   const offsets = new SourceOffsetStore();
   for (const key of [ownKey, otherKey]) offsets.replay(key, '{"offset":7}');
   for (const { key } of offsets.replacingRecords("shop", partition, undefined)) offsets.replay(key, undefined);
   assert.deepEqual(offsets.of("shop"), []);
 });
 
-test("a running source gets its latest offsets while the topic is replayed again", async () => {
+test("a running source keeps its latest offset while the worker rereads connect-offsets from the start", async () => {
   const offsets = new SourceOffsetStore();
   offsets.replay(ownKey, '{"offset":7}');
   const replayed = Promise.withResolvers<void>();

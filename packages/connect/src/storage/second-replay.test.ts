@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ConfigStore } from "./configurations.ts";
 
-test("replaying Connect's internal topics again repeats no deletion or restart, and serves the old state until the replay ends", async () => {
+test("a worker that rereads connect-configs from the start repeats no old deletion or restart of a connector", async () => {
   const events: string[] = [];
   const configurations: ConfigStore = new ConfigStore({
     changed: (name) => events.push(configurations.get(name)?.config.version ?? "deleted"),

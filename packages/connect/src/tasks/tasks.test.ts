@@ -29,7 +29,7 @@ async function outcomeOf({ worker, kafka }: TestWorker, name: string, count: num
   return trace();
 }
 
-test("a source's batch that exceeds the producer's memory is committed, and a sink gets the records in batches of limited size", async () => {
+test("a source batch larger than the producer's buffer is committed, and reaches a sink in smaller batches", async () => {
   const value = { value: Buffer.alloc(100_000, "x") };
   const sizes: number[] = [];
   const connectors = {
@@ -106,7 +106,7 @@ test("a source task fails with a hint if it yields a bare value or an offset tha
   }
 });
 
-test("a sink's onRevoked, and its deprecated alias left, are called when partitions are revoked", async () => {
+test("a sink's onRevoked callback, or its deprecated alias `left`, is called when partitions are revoked", async () => {
   const revoked = new Set<string>();
   const connectors = {
     single: once({ records: [{ value: { value: 1 } }], offset: {} }),
@@ -126,7 +126,7 @@ test("a sink's onRevoked, and its deprecated alias left, are called when partiti
   await worker.delete("single");
 });
 
-test("a sink gets a Set that a custom transform returns as a list", async () => {
+test("a Set that a custom transform returns reaches the sink as an array", async () => {
   const values: unknown[] = [];
   const connectors = {
     tagged: once({ records: [{ value: { value: { tags: new Set(["a"]) } } }], offset: {} }),

@@ -15,7 +15,7 @@ function event(op: string): ConnectRecord {
   };
 }
 
-test("a truncate record counts as dropped if transforms remove the record, or both its value and its truncate header", () => {
+test("Connect detects that transforms have dropped a truncate record or stripped its truncate marker", () => {
   const envelope = event("t");
   const empty = { ...envelope, value: { value: null } };
   const unwrapped = { ...empty, headers: [{ key: truncateHeaderName, value: true }] };
@@ -25,7 +25,7 @@ test("a truncate record counts as dropped if transforms remove the record, or bo
   assert.equal(transformsDroppedTruncate(empty, undefined), false);
 });
 
-test("the before image of an update or a delete counts as dropped if transforms remove the envelope of a record without a key", () => {
+test("Connect detects that transforms have dropped the before image of a keyless update or delete", () => {
   const row = { ...event("u"), value: { value: { id: 1 } } };
   assert.equal(transformsDroppedBeforeImage(event("u"), row), true);
   assert.equal(transformsDroppedBeforeImage(event("d"), { ...row, value: { value: null } }), true);

@@ -118,7 +118,7 @@ test("TimestampConverter reads a number as days if only the samsa.types header m
   assert.deepEqual(convert(record)?.value.value, { day: "2024-01-02" });
 });
 
-test("Cast to string keeps the placeholder of an unchanged list, so that sinks keep the stored list", () => {
+test("Cast to string keeps Debezium's placeholder for an unchanged array value recognizable", () => {
   const placeholder = "__debezium_unavailable_value";
   const cast = chainOf({ type: "Cast", spec: "tags:string,counts:string" });
   const unchanged = recordOf({ tags: [placeholder], counts: [...Buffer.from(placeholder)] });
@@ -153,7 +153,7 @@ test("the unwrap transform routes deletions and their tombstones like the rows, 
   }
 });
 
-test("in a sink, the unwrap transform keeps or reports a tombstone whose delete event was removed by compaction", () => {
+test("the unwrap transform in a sink keeps or reports a tombstone that has no preceding delete event", () => {
   const records = [deletion(1, { id: 1 }), tombstone(1), tombstone(2)];
   const keys = applied({ type: "unwrap" }, ...records).results.map((each) => each?.key.value);
   assert.deepEqual(keys, [{ id: 1 }, undefined, { id: 2 }]);
@@ -237,7 +237,7 @@ test("MaskField reports that it does not mask the fields within Debezium's envel
   assert.equal(applied(mask, recordOf(order)).problems, "");
 });
 
-test("the unwrap transform reports a deletion from PostgreSQL whose route.by.field may be a default or an empty value", () => {
+test("the unwrap transform warns that a PostgreSQL delete may go to the wrong topic if its route.by.field is unreliable", () => {
   const isReported = (shop: unknown, field?: Partial<Schema>, more = {}, connector = "postgresql") => {
     const before = { id: 1, shop, code: "in the identity's index", note: null };
     const fields = [{ type: "string", ...field, field: "shop" }] as const;
@@ -371,7 +371,7 @@ test("transforms use the properties of a schemaless object whose toJSON returns 
   });
 });
 
-test("transforms accept an object with a tag of its own, a Map, and a getter that their settings name", () => {
+test("transforms read fields from Maps, from getters and from objects with a Symbol.toStringTag", () => {
   class Row {
     readonly #code = 7;
     get code(): number {
@@ -386,12 +386,12 @@ test("transforms accept an object with a tag of its own, a Map, and a getter tha
   }
 });
 
-test("ValueToKey reads a property that a toJSON among the properties changes", () => {
+test("ValueToKey takes a field's original value, not the one that the record's own toJSON returns", () => {
   const record = recordOf({ id: 7, toJSON: () => ({ id: "u7" }) });
   assert.deepEqual(chainOf({ type: "ValueToKey", fields: "id" })(record)?.key.value, { id: 7 });
 });
 
-test("MaskField masks the copies that a toJSON makes of a property, and reports a field that its result lacks", () => {
+test("MaskField also masks a value that the record's toJSON copies to another field", () => {
   const mask = chainOf({ type: "MaskField", fields: "card" });
   const problems: string[] = [];
   const value = {
@@ -415,14 +415,14 @@ test("TimestampConverter reads a Date", () => {
   assert.equal(written(convert(recordOf({ at: new Date(5) }))), '{"at":5}');
 });
 
-test("route reports that it replaces a field of the key", () => {
+test("the route transform warns if key.field.name overwrites an existing field of the key", () => {
   const route = chainOf({ type: "route", "topic.regex": ".*", "topic.replacement": "all", "key.field.name": "id" });
   const problems: string[] = [];
   route({ ...recordOf({}), key: { value: { id: 7 } } }, (problem) => problems.push(problem));
   assert.match(problems.join(), /replaces a field/);
 });
 
-test("sinks get the result of a custom transform in plain forms, and the same key if it is unchanged", () => {
+test("a custom transform's result is converted to plain arrays and objects, and an unchanged key is not copied", () => {
   const given = recordOf({});
   const result = withPlainValues(given, { ...given, value: { value: { tags: new Set(["a"]) } } });
   assert.deepEqual(result.value.value, { tags: ["a"] });
@@ -430,7 +430,7 @@ test("sinks get the result of a custom transform in plain forms, and the same ke
   assert.throws(() => withPlainValues(given, { ...given, value: { value: [new Error("a")] } }), /type Error/);
 });
 
-test("a toJSON function among the properties does not undo the change of a transform", () => {
+test("a record's own toJSON function does not undo the changes of a transform", () => {
   const user = { id: 7, secret: "x", toJSON: () => ({ id: 7 }) };
   for (const [settings, expected] of [
     [{ type: "MaskField", fields: "id,secret" }, '{"id":0}'],
@@ -442,7 +442,7 @@ test("a toJSON function among the properties does not undo the change of a trans
   }
 });
 
-test("a masked or removed field stays hidden if a toJSON among the properties formats its old value", () => {
+test("a record's own toJSON function cannot reveal a field that a transform has masked or removed", () => {
   const user = { card: 4111, toJSON: () => ({ card: "4111" }) };
   for (const [settings, expected] of [
     [{ type: "MaskField", fields: "card" }, '{"card":""}'],
@@ -453,7 +453,7 @@ test("a masked or removed field stays hidden if a toJSON among the properties fo
   }
 });
 
-test("Flatten also flattens the result of a toJSON function among the properties", () => {
+test("Flatten flattens the object that a record's own toJSON function returns", () => {
   const value = {
     ...order,
     toJSON(): unknown {
@@ -464,7 +464,7 @@ test("Flatten also flattens the result of a toJSON function among the properties
   assert.equal(String(record && plainConverter.toBytes("", record.value)), '{"place.city":"Turin"}');
 });
 
-test("a year with two digits is in the hundred years that begin on this day 80 years ago", () => {
+test("a date pattern resolves a two-digit year to between 80 years ago and 20 years ahead", () => {
   const timeOf = (text: string) => parseTime(text, parseDatePattern("yyMMdd"), Date.UTC(2026, 5, 15));
   assert.equal(timeOf("460614"), Date.UTC(2046, 5, 14));
   assert.equal(timeOf("460616"), Date.UTC(1946, 5, 16));

@@ -24,7 +24,7 @@ async function removeMembers(kafka: Kafka, groupId: string): Promise<void> {
   );
 }
 
-test("a sink does not write records that it has read before its worker lost its membership", async () => {
+test("a sink discards the records that it fetched before its worker was removed from the group", async () => {
   const written: unknown[] = [];
   const collector = sink({ config: {}, write: (records) => void written.push(...records.map(({ offset }) => offset)) });
   await using opened = await openTestWorker(node.bootstrapServers, { connectors: { collector } });
@@ -53,7 +53,7 @@ test("a sink does not write records that it has read before its worker lost its 
   await worker.delete("waited");
 });
 
-test("a row sink's status reports a write that has ended after another worker has written later records", async () => {
+test("a database sink's status warns if a stalled write completes after another worker has written later records", async () => {
   const [writing, back] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const rows = sink({
     config: rowSinkSettings,

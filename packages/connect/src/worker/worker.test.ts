@@ -44,7 +44,7 @@ test("a source writes each record exactly once across worker restarts", async ()
   await second.worker.delete("numbers");
 });
 
-test("a source's status names the settings that change the bytes of its record keys, also for a new connector", async () => {
+test("a source warns if its settings change the key format of a topic that an earlier connector has written", async () => {
   const schema = { type: "struct", fields: [{ type: "int32", field: "id" }] } as const;
   const event = { op: "r", source: {}, before: null, after: { id: 1 } };
   const table = source({
@@ -302,7 +302,7 @@ test("a problem that a transform reports is in the status of a source and of a s
   for (const name of ["colliding", "ignoring"]) await worker.delete(name);
 });
 
-test("a reset of a source's offsets includes those that an open transaction still hides", async () => {
+test("resetting a source's offsets also deletes offsets that are stored behind an open transaction", async () => {
   await using opened = await openTestWorker(node.bootstrapServers, { connectors: { counter } });
   const { worker, kafka } = opened;
   await worker.configure("hidden", { "connector.class": "counter", topic: "hidden" }, { initialState: "STOPPED" });
@@ -332,7 +332,7 @@ test("a reset of a source's offsets includes those that an open transaction stil
   await worker.delete("hidden");
 });
 
-test("a new connector does not run the tasks that compaction has left of a deleted one with its name", async () => {
+test("a new connector does not run the leftover task configs of a deleted connector with the same name", async () => {
   const kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
   const compact = { "cleanup.policy": "compact" };
   await kafka.admin().topics.create([{ name: "connect-configs", partitions: 1, configs: compact }]);
@@ -355,7 +355,7 @@ test("a new connector does not run the tasks that compaction has left of a delet
   await worker.delete("reused");
 });
 
-test("a source's offset stays in its partition of connect-offsets, and new partitions require a restart of the worker", async () => {
+test("a worker asks for a restart after partitions are added to connect-offsets, and its sources keep their offsets", async () => {
   const own = await startNode();
   const config = { "connector.class": "counter", topic: "grown" };
   const countOf = async ({ worker }: TestWorker) =>

@@ -30,7 +30,7 @@ test("invalid actions in the introduction's URL are ignored", () => {
   ]);
 });
 
-test("the introduction replays an action from its URL at once if the simulation is idle", async () => {
+test("the introduction replays a user action from its URL without waiting for the action's time if the simulation is idle", async () => {
   const asked = { call: "begin", chapter: "log", seed: 1, untilMs: 0 } as const;
   const session = new SimulationSession();
   const { nowMs } = await session.answer({ ...asked, actions: [] });

@@ -33,7 +33,7 @@ function open(isReadOnly: boolean) {
 
 const nextTurn = () => new Promise(setImmediate);
 
-test("the console's live feed sends its last state if the server ends it, and nothing more if the page closes it", async () => {
+test("a live subscription of the console gets a final update if the server ends it, but not if the page unsubscribes", async () => {
   const { sent, say, socket } = open(false);
   for (const id of [1, 2]) say({ id, feed: "count", input: {} });
   await nextTurn();

@@ -78,7 +78,7 @@ test("the console decompresses a script that is stored compressed, and serves it
   assert.equal(await response.text(), "start();");
 });
 
-test("every view loads the console's assets, under any path prefix of a proxy", async () => {
+test("the console's pages refer to their scripts by relative URLs, so they work under a proxy's path prefix", async () => {
   await using console = await serve();
   const textAt = async (path: string) => (await fetch(`http://127.0.0.1:${console.port}${path}`)).text();
   const scriptAt = async (path: string) => /src="(.*)"/.exec(await textAt(path))?.[1];

@@ -68,7 +68,7 @@ for (const [type, first, misfit] of [
   ["boolean", true, "TRUE"],
   [millis, 1, 1_700_000_000_000],
 ] as const)
-  test(`the untyped JSON value ${misfit} does not fit a nested column, as it would not fit a flat one`, async () => {
+  test(`the schemaless JSON value ${misfit} goes to kafka_unfit if its type differs, in flat and in nested columns`, async () => {
     const shapes = [
       [type, (v: unknown) => v, {}],
       [{ type: "array", items: type }, (v: unknown) => [v], { type: "array", items: {} }],
@@ -108,7 +108,7 @@ test("a list of numbers without a time unit does not fit a column of timestamp l
   assert.deepEqual(await rowsAfterChange([{ type: "array", items: millis }, [1]], [list("long"), [5]]), [unfit([5])]);
 });
 
-test("a map whose key is a time with nanoseconds has its original in kafka_unfit", async () => {
+test("a map whose timestamp key loses its nanoseconds is also stored unchanged in the column kafka_unfit", async () => {
   const table = new MemoryTable({ listedColumns: "v map<timestamptz, int>" });
   const time = "1970-01-01T00:00:00.0000015Z";
   const maps = [{ [time]: 1 }, [[time, 1]]];
@@ -119,7 +119,7 @@ test("a map whose key is a time with nanoseconds has its original in kafka_unfit
   );
 });
 
-test("a record's negative timestamp is in kafka_unfit, unless it is -1 for none", async () => {
+test("a negative record timestamp other than -1 is stored in the column kafka_unfit", async () => {
   const table = new MemoryTable();
   await table.send({ value: "{}", timestamp: -1 }, { value: "{}", timestamp: -5000 });
   assert.deepEqual(await table.rows("kafka_timestamp"), [{}, { kafka_unfit: '{"kafka_timestamp":-5000}' }]);

@@ -214,7 +214,7 @@ test("an invalid catalog setting is reported by name, with the catalog's error m
   await assert.rejects(versions.load(), { name: "ObjectStoreError", problem: "unavailable" });
 });
 
-test("orphan removal leaves the files of another table in the same location, as after a rename in the catalog", async () => {
+test("orphan file removal keeps the files of another Iceberg table in the same location", async () => {
   const lake = new Lake();
   const versions = lake.versions();
   const fill = async () => {

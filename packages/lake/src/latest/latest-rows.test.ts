@@ -99,7 +99,7 @@ function expectedOf(records: readonly Sent[]): Record<string, unknown> {
   return Object.fromEntries(expected);
 }
 
-test("a latest-row table has each key's latest row despite failures, two concurrent writers and file merges", async () => {
+test("an Iceberg table in latest-row mode has one current row per key despite failures, two concurrent writers and file merges", async () => {
   const seen = { conflicts: 0, faults: 0, merged: 0 };
   for (let seed = 1; seed <= 2; seed++) {
     const store = new MemoryObjectStore();
@@ -165,7 +165,7 @@ test("rows that are replaced during a file merge do not reappear", async () => {
   assert.deepEqual(await stateOf(store), expectedOf(more));
 });
 
-test("a latest-row table's key index recovers from a failed file read after that file is merged away", async () => {
+test("an Iceberg table's key index recovers after it failed to read a data file that a merge then replaced", async () => {
   const store = new MemoryObjectStore();
   await openTable(store);
   const writer = openWriter(store, 1);

@@ -76,7 +76,7 @@ test("file merges and type widening keep a struct's values after another engine 
   assert.equal(merged, 4);
 });
 
-test("a key has one row after an engine rolls the table back and commits on top of the earlier snapshot", async () => {
+test("a latest-row Iceberg table keeps one row per key after another engine rolls the table back", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
   const earlier = currentSnapshot(await table.metadata()) ?? assert.fail();
@@ -91,7 +91,7 @@ test("a key has one row after an engine rolls the table back and commits on top 
   assert.deepEqual(await table.rows(), [{ n: 3 }]);
 });
 
-test("the key index reads each data file only once over consecutive commits", async () => {
+test("an Iceberg table's key index reads each data file only once over consecutive commits", async () => {
   const table = new MemoryTable({ isLatest: true });
   const read: string[] = [];
   table.store.fault = (operation, key) => void (operation === "get" && key.includes("/data/") && read.push(key));
@@ -111,7 +111,7 @@ test("a latest-row table refuses to drop kafka_key, and stops if the column is d
 
 for (const name of ["kafka_partition", "kafka_timestamp"])
   for (const partition of [0, 1])
-    test(`a latest-row table of ${partition + 1} partitions without ${name} applies records in the order of offsets`, async () => {
+    test(`a latest-row table with ${partition + 1} partitions applies records in offset order after the column ${name} is dropped`, async () => {
       const table = new MemoryTable({ isLatest: true });
       await table.send(record("a", 1, partition));
       await commitThroughCatalog(table, await dropColumnUpdates(table, name));
@@ -141,7 +141,7 @@ test("file merges and type widening skip an imported Parquet file without field 
   assert.equal(merged, 4);
 });
 
-test("a record replaces the row of its key in an imported file without field ids", async () => {
+test("a record replaces its key's row even if that row is in an imported Parquet file without field ids", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
   await importRow(table, "b");
@@ -267,7 +267,7 @@ test("in a latest-row table, a record replaces all rows of its key after another
   assert.equal(deleted?.size, 3);
 });
 
-test("the key index reads an imported file with a renamed key column and times in milliseconds", async () => {
+test("an Iceberg table's key index reads an imported Parquet file with a renamed key column and millisecond timestamps", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
   const mapping = printJson([{ "field-id": 4, names: ["kafka_key", "id"] }]);

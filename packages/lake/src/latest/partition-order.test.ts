@@ -31,7 +31,7 @@ for (const [one, other] of [
   [0, 1],
   [1, 0],
 ] as const) {
-  test(`a row whose key changes from partition ${one} to ${other} keeps the unchanged large value of its old key`, async () => {
+  test(`a row keeps its unchanged TOAST value when a key change moves it from partition ${one} to ${other}`, async () => {
     const table = new MemoryTable({ isLatest: true });
     await table.send(row(one, 1, 1, "first"));
     await table.send(row(one, 2, 1, "second"), ...keyChange(2, [one, 1], [other, 2]), row(one, 2, 1, "another row"));
@@ -44,7 +44,7 @@ for (const [one, other] of [
     assert.deepEqual(await textsOf(table), { 1: "second", 2: "another row" });
   });
 
-  test(`after a key change, an unchanged large value is unknown if an earlier commit has deleted the old key's row in partition ${one}`, async () => {
+  test(`after a key change, an unchanged TOAST value is unknown if the old row in partition ${one} was deleted in an earlier commit`, async () => {
     const table = new MemoryTable({ isLatest: true });
     const change = keyChange(2, [one, 1], [other, 2]);
     await table.send(row(one, 1, 1, "first"), ...change.slice(0, 2), row(one, 2, 1, "another row"));
@@ -53,7 +53,7 @@ for (const [one, other] of [
   });
 
   for (const recordsMax of [2, 100])
-    test(`a key that moves from partition ${one} to ${other} keeps its latest large value, with ${recordsMax} records per commit`, async () => {
+    test(`a key that moves from partition ${one} to ${other} keeps its latest TOAST value, with ${recordsMax} records per commit`, async () => {
       const table = new MemoryTable({ isLatest: true, recordsMax });
       await table.send(row(one, 1, 1, "first"));
       await table.send(...[2, 3, 4, 5, 6].map((time) => row(one, time, 1, `at ${time}`)), row(other, 7, 1));

@@ -26,7 +26,7 @@ for (const [name, removal] of [
   ["a deletion", { key: "1", value: '{"op":"d","source":{},"before":{},"after":null}' }],
   ["a truncate record", { value: null, headers: { "__samsa.truncate": "true" } }],
 ] as const)
-  test(`a new row does not get the large value of the row that ${name} has removed in the same commit`, async () => {
+  test(`a re-inserted row does not inherit the TOAST value of the row that ${name} has removed`, async () => {
     const table = new MemoryTable({ isLatest: true });
     const rowWith = (large: string) => ({ key: "1", value: JSON.stringify({ large }) });
     const [stored, unchanged] = [rowWith("removed"), rowWith(defaultUnavailablePlaceholder)];

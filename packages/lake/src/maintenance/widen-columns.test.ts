@@ -9,7 +9,7 @@ const typed = (type: string, json: string) => ({
   headers: { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value: `struct<c ${type}>` }) },
 });
 
-test("a field named like a reserved kafka_ column does not change that column", async () => {
+test("a record field named like a reserved kafka_ column does not change that Iceberg column", async () => {
   const table = new MemoryTable();
   await table.send('{"price":1}');
   await table.send('{"price":0.5,"kafka_offset":0.5}');

@@ -48,7 +48,7 @@ function worldOf(seed: number) {
   return createSimulation({ seed }).world("writer");
 }
 
-test("each record becomes exactly one row despite failed requests and lost responses", async () => {
+test("each record becomes exactly one Iceberg row despite failed requests and lost responses", async () => {
   const seen = { conflicts: 0, faults: 0 };
   for (let seed = 1; seed <= 5; seed++) {
     const store = new MemoryObjectStore();
@@ -82,7 +82,7 @@ test("each record becomes exactly one row despite failed requests and lost respo
   assert(seen.conflicts > 5 && seen.faults > 50, JSON.stringify(seen));
 });
 
-test("a stale, missing or wrong version hint does not hide the latest commit", async () => {
+test("an Iceberg table's latest commit is found even if its version hint file is stale, missing or wrong", async () => {
   const store = new MemoryObjectStore();
   const { random } = worldOf(1);
   await newTable(store);

@@ -78,7 +78,7 @@ test("a JSON string goes to kafka_unfit after another engine has changed its col
   assert.deepEqual((await table.rows())[1], { kafka_unfit: '{"n":"abcd"}' });
 });
 
-test("new and widened columns keep the other members of the schema, and an identifier field keeps its id", async () => {
+test("adding or widening Iceberg columns preserves the schema's identifier fields and unknown attributes", async () => {
   const table = await tableWithRow();
   const members = { "identifier-field-ids": [idOfN], owner: "mia" };
   await commitThroughCatalog(table, await changeN(table, { required: true }, members));
@@ -118,7 +118,7 @@ test("a column type change that is not an Iceberg promotion is rejected; in an e
   assert.equal(await table.merge(), 5);
 });
 
-test("format version 1, encryption and a partitioned spec 0 block commits; other partition specs and sort orders only warn", async () => {
+test("unsupported Iceberg features such as format version 1 and encryption block commits, and sort orders only cause a warning", async () => {
   const metadata = await (await tableWithRow()).metadata();
   const fields = [{ "source-id": idOfN }];
   assert.match(unsupportedFeatureProblem({ ...metadata, "format-version": 1 }) ?? "", /version 1/);
@@ -151,7 +151,7 @@ test("a column is not widened while the table has another branch, and the wider 
   assert.deepEqual(await table.rows(), [{ n: 1 }, { kafka_unfit: '{"n":0.5}' }]);
 });
 
-test("a branch from before a column was widened is rejected; in an external catalog the branch is reported", async () => {
+test("an Iceberg branch that predates a column's widening is rejected, or reported if the catalog is external", async () => {
   const table = await tableWithRow();
   const updates = await branch(table);
   await table.send('{"n":0.5}');
@@ -160,7 +160,7 @@ test("a branch from before a column was widened is rejected; in an external cata
   assert.match(await warnings(table), /n is NULL in the branch audit/);
 });
 
-test("a data file with the schema from before a column was widened is rejected; in an external catalog the file is not merged", async () => {
+test("a data file that predates a column's widening is rejected, or fails the merge if the catalog is external", async () => {
   const table = await tableWithRow();
   const entries = (await entriesOf(table)).map(({ data_file }) => addedManifestEntry(data_file));
   await table.send('{"n":0.5}');
@@ -230,7 +230,7 @@ test("Samsa's Iceberg commits preserve the metadata fields that other engines wr
   assert.equal((await table.metadata()).refs.main?.["min-snapshots-to-keep"], 500);
 });
 
-test("snapshot expiry honors retention settings, keeps staged snapshots, and removes a detached snapshot that added a live file", async () => {
+test("Iceberg snapshot expiry honors the table's retention settings and keeps staged snapshots", async () => {
   const table = await tableWithRow();
   const [metadata, first] = [await table.metadata(), await snapshotOf(table)];
   const nowMs = first["timestamp-ms"] + 7_200_000;
@@ -297,7 +297,7 @@ test("a table still warns of a rollback after an engine has merged files and exp
   assert.match(await warnings(table), /rolled the table back/);
 });
 
-test("the catalog refuses a branch or a tag without its snapshot", async () => {
+test("the Iceberg catalog refuses a branch or a tag whose snapshot does not exist", async () => {
   const table = await tableWithRow();
   const [audit, { "snapshot-id": id }] = [await branch(table), await snapshotOf(table)];
   const expiry = { action: "remove-snapshots", "snapshot-ids": [id] } as const;

@@ -13,7 +13,7 @@ function row(partition: number, timestamp: number, key: string | Buffer, text: s
 const keysOf = async (table: MemoryTable) => (await table.rows("kafka_key")).map(({ kafka_key }) => kafka_key);
 const warningsOf = async (table: MemoryTable) => tableWarningsOf(await table.metadata()).join();
 
-test("a late record is skipped if its key was deleted later in another partition, and is written otherwise", async () => {
+test("a latest-row table skips a record if another partition has a newer tombstone for its key", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(row(0, 1, "a"), row(0, 1, "b"));
   await table.send(...["a", "b", "never a row"].map((key) => row(1, 5, key, null)));
@@ -22,14 +22,14 @@ test("a late record is skipped if its key was deleted later in another partition
   assert.equal(await warningsOf(table), "");
 });
 
-test("a record with an earlier timestamp is a row if it follows the deletion in the same partition", async () => {
+test("a latest-row table applies a record that follows its key's tombstone in one partition, even with an older timestamp", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(row(0, 5, "a", null), row(1, 5, "b", null));
   await table.send(row(0, 2, "a"), row(1, 2, "b"));
   assert.deepEqual(await keysOf(table), ["a", "b"]);
 });
 
-test("the deletion of a binary key does not apply to a late record with the text of its base64", async () => {
+test("a tombstone for a binary key does not hide an older record whose text key is that key's base64", async () => {
   const table = new MemoryTable({ isLatest: true });
   const binary = Buffer.from("user", "base64");
   await table.send(row(0, 1, "user"), row(0, 1, "user", null), row(1, 5, binary, null));
@@ -44,7 +44,7 @@ function keyIn(partition: number, name: (typeof partitionerNames)[number], start
 }
 
 for (const name of ["murmur2_random", "consistent_random"] as const)
-  test(`a record that is too late for a search is reported only if the partitioner ${name} does not explain its partition`, async () => {
+  test(`a record older than the searched tombstones causes a warning only if the partitioner ${name} would place it elsewhere`, async () => {
     const table = new MemoryTable({ isLatest: true, recordsMax: 2 });
     const starts = Array.from({ length: 40 }, (_, index) =>
       index % 2 === 0 ? `k${index}-` : Buffer.from([255, index]),
@@ -56,7 +56,7 @@ for (const name of ["murmur2_random", "consistent_random"] as const)
     assert.match(await warningsOf(table), /deleted keys.*samsa tables rebuild/);
   });
 
-test("a record that is too late for a search is reported if a deletion was not in its partitioner's partition", async () => {
+test("a record older than the searched tombstones causes a warning if a tombstone was in an unexpected partition", async () => {
   const table = new MemoryTable({ isLatest: true, recordsMax: 2 });
   const key = keyIn(0, "murmur2_random", "a");
   await table.send(row(1, 3, "b"), row(1, 4, "b"), row(1, 5, key, null));
@@ -64,7 +64,7 @@ test("a record that is too late for a search is reported if a deletion was not i
   assert.match(await warningsOf(table), /deleted keys/);
 });
 
-test("a late record is not reported if an incomplete search finds its deletion", async () => {
+test("a latest-row table skips a late record without a warning if it finds the key's newer tombstone", async () => {
   const table = new MemoryTable({ isLatest: true, recordsMax: 2 });
   await table.send(row(0, 1, "a"));
   await table.send(row(1, 3, "a", null), row(1, 4, "b"), row(1, 5, "b"));
@@ -72,7 +72,7 @@ test("a late record is not reported if an incomplete search finds its deletion",
   assert.deepEqual([await keysOf(table), await warningsOf(table)], [["b"], ""]);
 });
 
-test("a late record is reported if a newer row of its key may have kept an earlier large value", async () => {
+test("a latest-row table warns of outdated TOAST values if an update arrives after a newer one that left them unchanged", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(row(0, 1, "a", "first"));
   await table.send(row(1, 5, "a", defaultUnavailablePlaceholder));
@@ -82,7 +82,7 @@ test("a late record is reported if a newer row of its key may have kept an earli
   assert.match(await warningsOf(table), /outdated large values/);
 });
 
-test("a late record is reported if its row has got a new key and may have kept an earlier large value", async () => {
+test("a latest-row table warns of outdated TOAST values if an update arrives after its row's key has changed", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(row(0, 1, "a", "first"));
   await table.send(
@@ -94,7 +94,7 @@ test("a late record is reported if its row has got a new key and may have kept a
   assert.match(await warningsOf(table), /outdated large values/);
 });
 
-test("of a key's records with negative timestamps in two partitions, the one that is read last counts", async () => {
+test("a latest-row table keeps the record that it reads last if a key has negative timestamps in two partitions", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(row(0, -100, "a", "first"));
   await table.send(row(1, -50, "a", "second"));

@@ -23,7 +23,7 @@ function withSchemas(table: MemoryTable): MemoryTable {
   return table;
 }
 
-test("a table of the first release maps records to the same rows, also after a merge and a rebuild", async () => {
+test("an Iceberg table created by the first release keeps its columns and row format, also after a merge and a rebuild", async () => {
   const table = withSchemas(new MemoryTable());
   for (const [key, bytes] of Object.entries(released.objects))
     table.store.objects.set(key, Buffer.from(bytes, "base64"));

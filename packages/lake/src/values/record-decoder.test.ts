@@ -40,7 +40,7 @@ test("a latest-row table unwraps Debezium's envelope, applies deletions and fill
   ]);
 });
 
-test("an append table stores before and after as structs, and a mismatched value affects only its field", async () => {
+test("an append-only Iceberg table stores Debezium's before and after as structs, and nulls only the fields that do not fit", async () => {
   const table = new MemoryTable();
   await table.send(change("u", { id: 1, price: "NaN", placed, notes: [unchanged] }), change("d", { id: 1 }));
   await table.send({ key: '{"id":1}', value: null, headers: typesHeader({ key: "struct<id int64>" }) });
@@ -54,7 +54,7 @@ test("an append table stores before and after as structs, and a mismatched value
   ]);
 });
 
-test("an envelope gets its types from Avro and the header, from Connect's JSON schema, or from source.columns", async () => {
+test("Iceberg column types of a Debezium envelope come from the samsa.types header, Connect's JSON schema or source.columns", async () => {
   const record = (name: string, fields: object) => ({
     ...{ type: "record", name },
     fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
@@ -170,7 +170,7 @@ test('a row with a column op = "d" is not treated as a delete when unchanged lar
   assert.deepEqual(await table.rows(), [{ id: 1, op: "d", big: "new" }]);
 });
 
-test("a record with op t whose source names no table is an ordinary row, not a truncate record", async () => {
+test("a JSON record with op = t is stored as a row, not applied as a truncate, if its source field names no table", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send({ key: "1", value: '{"n":1}' }, { key: "2", value: '{"op":"t","source":{"app":"x"}}' });
   assert.deepEqual(await table.rows(), [{ n: 1 }, { op: "t", source: '{"app":"x"}' }]);

@@ -114,7 +114,7 @@ const textSchemas = {
 
 for (const format of ["AVRO", "PROTOBUF"] as const)
   for (const mapping of [1, 2] as const)
-    test(`a string of ${format} with invalid UTF-8 is in kafka_unfit with the value's bytes, in mapping ${mapping}`, async () => {
+    test(`a ${format} string with invalid UTF-8 goes to kafka_unfit with the record's bytes (mapping version ${mapping})`, async () => {
       const table = new MemoryTable({ mapping });
       const encode = table.encoder(format, textSchemas[format]);
       const invalid = [encode({ n: 1, s: "cafX", tags: ["a"] }), encode({ n: 2, s: "a", tags: ["cafX"] })];
@@ -152,7 +152,7 @@ test("a recursive type is stored as JSON text from the first recursion on", asyn
   assert.deepEqual(await table.rows(), [{ n: 1, next: '{"n":2,"next":{"n":3,"next":null}}' }]);
 });
 
-test("a listed struct over a recursive type has the time units of the schema", async () => {
+test("a struct declared with --columns reads timestamps of a recursive schema in the schema's time unit", async () => {
   const table = new MemoryTable({ listedColumns: "next struct<at timestamptz>" });
   const at = { type: "long", logicalType: "timestamp-millis" };
   const avro = table.encoder("AVRO", avroRecord("Node", { at, next: ["null", "Node"] }));
@@ -166,7 +166,7 @@ test("a listed struct over a recursive type has the time units of the schema", a
   assert.deepEqual(await table.rows(), [row, row]);
 });
 
-test("a listed column has the schema's time unit in a value that is a map, a union or a choice of objects", async () => {
+test("a timestamp declared with --columns uses the schema's time unit if the record is a map, a union or an anyOf", async () => {
   const table = new MemoryTable({ listedColumns: "at timestamptz" });
   const at = { type: "long", logicalType: "timestamp-millis" };
   const properties = { at: { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" } };
@@ -179,7 +179,7 @@ test("a listed column has the schema's time unit in a value that is a map, a uni
   assert.deepEqual(await table.rows(), Array(3).fill({ at: 2000 }));
 });
 
-test("a listed column has the time unit of a pattern, and a number with several units is a misfit", async () => {
+test("a timestamp declared with --columns takes its unit from patternProperties, and goes to kafka_unfit if the unit is ambiguous", async () => {
   const table = new MemoryTable({ listedColumns: "at timestamptz" });
   const at = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
   const schemas = [
@@ -193,7 +193,7 @@ test("a listed column has the time unit of a pattern, and a number with several 
   assert.match(JSON.stringify(rows[2]), /kafka_unfit/);
 });
 
-test("a string in a listed struct has no quotes if its JSON Schema has no single type for it", async () => {
+test("a string in a struct declared with --columns is stored without JSON quotes, even if its JSON Schema type is ambiguous", async () => {
   const table = new MemoryTable({ listedColumns: "p struct<at timestamptz, s string>" });
   const at = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
   const values = [
@@ -206,14 +206,14 @@ test("a string in a listed struct has no quotes if its JSON Schema has no single
   assert.deepEqual(await table.rows(), Array(4).fill({ p: [2000, "x"] }));
 });
 
-test("a string in a listed branch of a JSON Schema's union has no quotes", async () => {
+test("a list of strings declared with --columns is stored without JSON quotes if its JSON Schema type is a union", async () => {
   const table = new MemoryTable({ listedColumns: "p list<string>, q struct<ARRAY list<string>, integer long>" });
   const either = { type: ["array", "integer"] };
   await table.send({ value: table.encoder("JSON", { properties: { p: either, q: either } })({ p: ["x"], q: ["x"] }) });
   assert.deepEqual(await table.rows(), [{ p: ["x"], q: [["x"], null] }]);
 });
 
-test("a listed time has the unit of a schema behind $recursiveRef or $dynamicRef", async () => {
+test("a timestamp declared with --columns takes its unit from a schema behind $recursiveRef or $dynamicRef", async () => {
   const table = new MemoryTable({ listedColumns: "p struct<at timestamptz>" });
   const at = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
   const draft = (name: string) => ({ $schema: `https://json-schema.org/draft/${name}/schema` });
@@ -226,7 +226,7 @@ test("a listed time has the unit of a schema behind $recursiveRef or $dynamicRef
   assert.deepEqual(await table.rows(), Array(2).fill({ p: [2000] }));
 });
 
-test("a value that may lack the unit or scale of its neighbours in a JSON Schema is a misfit", async () => {
+test("a value goes to kafka_unfit if its JSON Schema gives a time unit or scale to only some elements of its list or object", async () => {
   const at = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
   const price = { type: "string", title: "org.apache.kafka.connect.data.Decimal" };
   const cases: readonly (readonly [string, object, unknown])[] = [

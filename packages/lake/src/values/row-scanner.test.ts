@@ -42,7 +42,7 @@ const record: fc.Arbitrary<SentRecord> = fc.record({
   headers: fc.constantFrom({}, {}, { trace: "1" }, { "samsa.types": '{"topic":"orders","value":"struct<day date>"}' }),
 });
 
-test("the row scanner's fast path gives the same rows and columns as the record decoder", async () => {
+test("the Iceberg writer's fast path for JSON gives the same rows and columns as its general decoder", async () => {
   const seen = { scanned: 0, all: 0 };
   const options = fc.constantFrom(
     {},

@@ -35,7 +35,7 @@ function keysOf(topic: FakeSchemasTopic): string[] {
   return topic.records.map(({ key }) => key);
 }
 
-test("restored schemas keep their ids and settings, and no old schema id is reused, also after a conflict", async () => {
+test("schemas restored from a backup keep their ids and compatibility levels, and new schemas get unused ids", async () => {
   const saved = new FakeSchemasTopic();
   await using lost = await openTestRegistry(saved);
   for (const subject of ["orders", "retired", "removed"]) await register(lost, subject, order(subject));
@@ -81,7 +81,7 @@ test("a _schemas topic written by Karapace is loaded, and its schemas keep their
   assert.partialDeepStrictEqual(await register(registry, "another-value", order("a")), { id: 8 });
 });
 
-test("an incompatibility error names reader and writer, and has a hint only if the new schema is the reader", async () => {
+test("an incompatibility error says which schema is the reader, and suggests a fix only for the new schema", async () => {
   await using registry = await openTestRegistry(new FakeSchemasTopic());
   const schema = (...names: readonly string[]): SchemaRequest => {
     const fields = names.map((name) => ({ name, type: "string" }));
@@ -114,7 +114,7 @@ test("a schema id is not reused, even after the schema is deleted and the regist
   assert.partialDeepStrictEqual(await register(registry, "b", order("b")), { id: 3, version: 1 });
 });
 
-test("deleting a schema also deletes records whose JSON key is formatted differently", async () => {
+test("deleting a schema writes a tombstone for every JSON spelling of its key in _schemas", async () => {
   const topic = new FakeSchemasTopic();
   const value = JSON.stringify({ subject: "a", version: 1, id: 1, schema: '"string"' });
   const keys = [

@@ -207,7 +207,7 @@ test("converting deeply nested or exponentially expanding schemas to types stays
   assert.match(printType(schemaToAnnotatedType(chain)), /^(struct<a ){50}json as inline>+$/);
 });
 
-test("generated schemas have unique names, and full names, map entries and wrappers as in ksqlDB", () => {
+test("schemas generated from types have unique record names, and ksqlDB's layout of maps and wrappers", () => {
   const struct = (name: string, type: Type): Type => ({ kind: "struct", fields: [{ name, type }] });
   const fields = [
     { name: "a", type: struct("b", struct("x", { kind: "int32" })) },

@@ -43,7 +43,7 @@ test("an Avro long keeps its sign and digits around each power of two", () => {
   assert.deepEqual(write(avro("long"), { a: -5_000_000_000_000_001 }), hex("818084fea6dee111"));
 });
 
-test("each Avro default that the registry accepts is written, and read from records without the field", () => {
+test("the Avro codec fills a missing field with its default, for each kind of default that the registry accepts", () => {
   const empty = sourceOf("AVRO", record("R"));
   const defaults: readonly (readonly [unknown, string, string?])[] = [
     [["string", "null"], "null"],
@@ -62,7 +62,7 @@ test("each Avro default that the registry accepts is written, and read from reco
   }
 });
 
-test("the Avro codec writes and reads names that older registries accepted, and names of Object.prototype's members", () => {
+test("the Avro codec round-trips invalid legacy names, and names such as __proto__ and toString", () => {
   const symbols = { type: "enum", name: "constructor", namespace: "", symbols: ["toString", "a-b"] };
   const inner = record(
     "shop-db.public.In",
@@ -157,7 +157,7 @@ test("the schema codecs reject a value that they cannot encode exactly, and name
   for (const [source, value, message] of refused) assert.throws(() => write(source, value), message);
 });
 
-test("JSON input may use the standard JSON encodings of Avro and Protobuf, or the output of consume", () => {
+test("the Avro and Protobuf encoders accept their standard JSON encodings and the output of samsa consume", () => {
   const inner = record("x.In", { name: "b", type: "bytes" });
   const forms: readonly (readonly [SchemaSource, string, string])[] = [
     [avro(["null", "string"]), '{"string":"Oslo"}', '"Oslo"'],
@@ -259,7 +259,7 @@ test("JSON input is refused if a number would lose its fraction in an integer, o
   assert.throws(() => write(proto('int32 a_b = 1 [json_name = "z"];'), { z: 1, a_b: 2 }), /aB is given twice/);
 });
 
-test("a Protobuf enum keeps a number that the schema does not know, also in proto2 and as text", () => {
+test("the Protobuf codec round-trips an enum number that the schema does not define, also in proto2", () => {
   const body = "enum E { A = 0; } optional E a = 1; repeated E b = 2; map<string, E> c = 3;";
   for (const source of [proto(body), sourceOf("PROTOBUF", `syntax = "proto2"; message M { ${body} }`)]) {
     const bytes = write(source, { a: 5, b: ["-5", "A"], c: { k: 5 } });

@@ -189,7 +189,7 @@ test("the configuration from samsa security init starts a secured cluster with r
   assert.deepEqual(await once(cluster.process, "exit"), [0, null]);
 });
 
-test("start --join adds a voter, new topics get two replicas, and the suggested reassign gives existing topics two replicas", async (context) => {
+test("after start --join adds a second node, new topics get two replicas, and so do old ones after the suggested reassignment", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-join-"));
   const port = await firstOfFreePorts(4);
   const [first, second] = [`127.0.0.1:${port}`, `127.0.0.1:${port + 2}`];
@@ -233,7 +233,7 @@ test("start --join adds a voter, new topics get two replicas, and the suggested 
   assert.deepEqual(await once(elsewhere.process, "exit"), [1, null], "it listens where it did before");
 });
 
-test("start --join warns of default.replication.factor=1, accepts several log dirs and inherits the tables location", async (context) => {
+test("a node that joins with start --join inherits the Iceberg tables location, and warns of default.replication.factor=1", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-join-"));
   const port = await firstOfFreePorts(3);
   const single = start(

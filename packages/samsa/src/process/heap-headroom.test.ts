@@ -8,7 +8,7 @@ import { HeapGrowthCalculator, heapHeadroomBytes } from "./heap-headroom.ts";
 
 const mb = 1024 * 1024;
 
-test("HeapGrowthCalculator lets a small heap grow by about the headroom, whatever its live size", () => {
+test("HeapGrowthCalculator lets a small heap grow by about the same number of bytes, whatever its live size", () => {
   for (const liveBytes of [8 * mb, 14 * mb, 20 * mb, heapHeadroomBytes]) {
     const percent = new HeapGrowthCalculator().update(liveBytes) ?? 0;
     const growth = (liveBytes * percent) / 100;
@@ -17,7 +17,7 @@ test("HeapGrowthCalculator lets a small heap grow by about the headroom, whateve
   }
 });
 
-test("HeapGrowthCalculator returns to V8's default growth once the heap is too large to be mostly garbage", () => {
+test("HeapGrowthCalculator restores V8's default heap growth at once when the heap becomes very large", () => {
   const growth = new HeapGrowthCalculator();
   assert.notEqual(growth.update(14 * mb), undefined);
   assert.equal(growth.update(60 * mb), undefined, "it may be garbage yet");

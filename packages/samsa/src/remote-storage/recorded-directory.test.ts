@@ -13,7 +13,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { readTieredFixtureFiles, writeTieredFixtureFiles } from "@samsa/tiered/testing";
 import { startNode } from "../start/start-node.ts";
 
-test("all committed records of a tiered Apache Kafka log directory are read, most from remote storage alone", async () => {
+test("Samsa reads all committed records of tiered topics from Apache Kafka's log directory and remote storage", async () => {
   const folder = await mkdtemp(join(tmpdir(), "samsa-recorded-"));
   const { files } = createRealWorld({ logger: silentLogger });
   await writeTieredFixtureFiles(files, "data/", join(folder, "data"));

@@ -25,7 +25,7 @@ const { SAMSA_SEED: one, SAMSA_SEEDS: many = 1 } = process.env;
 const seeds = one === undefined ? Array.from({ length: Number(many) }, () => randomInt(2 ** 31)) : [Number(one)];
 
 for (const seed of seeds)
-  test(`secrets placed in settings appear in no response or log, and paths with .. stay in their folder (SAMSA_SEED=${seed})`, (context) =>
+  test(`secrets in settings appear in no response or log, and paths with .. cannot escape their folder (SAMSA_SEED=${seed})`, (context) =>
     plant(context, seed));
 
 async function plant(context: TestContext, seed: number): Promise<void> {

@@ -53,7 +53,7 @@ test("the audit log's level can be set separately from the node's log level", ()
   );
 });
 
-test("samsa.tables.place is an alias of samsa.tables.location, and the later configuration source wins under either name", async (context) => {
+test("samsa.tables.place is an alias of samsa.tables.location in files, environment variables and overrides", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-keys-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const old = settings({ "samsa.tables.place": "/file" });

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { fetchInheritedTableSettings } from "./join-defaults.ts";
 
-test("a joining node does not inherit the tables directory, and warns, if it lacks the cluster's samsa.tables.registry", async () => {
+test("a joining node without the cluster's samsa.tables.registry setting warns, and inherits no Iceberg tables location", async () => {
   const configs = [
     { name: "samsa.tables.registry", value: null },
     { name: "samsa.tables.location", value: tmpdir() },

@@ -153,7 +153,7 @@ test("startNode prints warnings to stderr unless a logger is given", async (cont
   assert.equal(written.length, 1);
 });
 
-test("startNode's error says if another node uses the directory or the port, and names the directory first", async (context) => {
+test("startNode fails with the cause if another node uses its directory or its port", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-held-"));
   context.after(() => rmSync(directory, { recursive: true }));
   await using node = await startNode({ directory });
@@ -170,7 +170,7 @@ test("startNode's error says if another node uses the directory or the port, and
   });
 });
 
-test("under fake timers, a fake Date sets the timestamps of an embedded node's records, and groups and transactions work", async (t) => {
+test("an embedded node works under fake timers, and its records get their timestamps from the fake Date", async (t) => {
   const now = Date.UTC(2100, 0, 1);
   t.mock.timers.enable({ apis: ["Date", "setTimeout", "setImmediate"], now });
   await using node = await startNode({ topics: { orders: 1 } });

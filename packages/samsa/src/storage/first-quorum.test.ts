@@ -48,7 +48,7 @@ test("a controller whose bootstrap servers include other nodes may not start a n
     });
 });
 
-test("explicit storage format options override the check of the bootstrap servers", async () => {
+test("a controller with other bootstrap servers is formatted only with an explicit option such as --standalone", async () => {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("host");
   const prepare = (directory: string, options: string) =>

@@ -99,7 +99,7 @@ test("with --initial-controllers, each listed node gets its directory id from th
     assert.throws(() => parseInitialVoters(wrong, "CONTROLLER"), { name: "StartError" }, wrong);
 });
 
-test("with controller.quorum.voters, storage format leaves the metadata log to the first start", async () => {
+test("storage format creates no metadata log if controller.quorum.voters is set", async () => {
   const settings = { "log.dirs": "/d", "controller.quorum.voters": "1@127.0.0.1:9093" };
   const lines = await inSimulation(async (world, print) => {
     await formatStorage(world, requestFor(settings, { voters: undefined }), print);

@@ -42,18 +42,18 @@ test("the exports of ES and CommonJS packages become connectors and transforms",
   assert.deepEqual(transforms[0]?.names, ["run"]);
 });
 
-test("a CommonJS package requires the worker's samsa/connect if none is installed beside it", async () => {
+test("a CommonJS connector package can require samsa/connect without its own installation of Samsa", async () => {
   assert.deepEqual((await load(["required"])).transforms[0]?.names, ["required"]);
 });
 
-test("a connector package is refused if it is missing, empty or writable by connectors, or has a duplicate name", async () => {
+test("a connector package is refused if it is missing, exports no connector, is writable by connectors or repeats a name", async () => {
   await assert.rejects(load(["missing"]), /neither a folder nor an installed package.*npm install missing$/);
   await assert.rejects(load(["empty"]), /The package empty does not export source/);
   await assert.rejects(load([bills], [project]), /where every connector can write/);
   await assert.rejects(load(["own", bills]), /Two connectors are called bills/);
 });
 
-test("when a custom transform changes a key, the original key's columns are dropped, so sinks write the new key", async () => {
+test("when a custom transform changes a record's key, sinks get the new key and not the old key's columns", async () => {
   const apply = (await load([bills])).transforms[0]?.create({}, "value", () => 0);
   const key = { value: "a@example.org", columns: { value: { EMAIL: "a@example.org" } } };
   const record = { topic: "t", partition: 0, offset: 0, timestampMs: 0, key, value: { value: null } };

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { createRealWorld, objectContentFromBytes, silentLogger } from "@samsa/env";
 import { createObjectStoreOpener } from "./object-stores.ts";
 
-test("a connector's object store gets the worker's AWS session token only with the worker's access key, and cannot leave its bucket or folder", async () => {
+test("a connector's object store rejects paths outside its bucket, and never combines its own keys with the worker's AWS session token", async () => {
   const received: IncomingHttpHeaders[] = [];
   await using server = createServer(({ headers }, response) => {
     received.push(headers);

@@ -26,7 +26,7 @@ const prices = source({
 });
 const javaClass = "com.example.PricesConnector";
 
-test("a connector has the same configuration whether created by console, SQL, REST or command line, and a Java class name keeps its defaults", async (context) => {
+test("a connector gets the same configuration whether it is created by console, SQL, REST or command line", async (context) => {
   const folder = mkdtempSync(join(tmpdir(), "samsa-same-"));
   context.after(() => rmSync(folder, { recursive: true }));
   await using node = await startNode();

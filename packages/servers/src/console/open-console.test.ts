@@ -46,7 +46,7 @@ test("an embedded node serves the console if the console is enabled", async (con
       ["orders"],
     );
   });
-  await context.test("the console gets local data, such as segments, from its node", async () => {
+  await context.test("the console gets the segments of each partition from its own node", async () => {
     const { partitions } = (await follow(address, "topicLog", { topic: "orders" })) as { partitions: unknown[] };
     const segments = [{ baseOffset: 0, sizeInBytes: 0, largestTimestamp: -1 }];
     assert.equal(partitions.length, 2);

@@ -36,7 +36,7 @@ test("a client listener is preferred to the inter-broker listener for user login
   assert.equal(forUsers({ NODES: "SASL_SSL", CLIENTS: "SSL" })?.name, "NODES");
 });
 
-test("without authentication, the inter-broker listener is used for all users", () => {
+test("on a node without authentication, HTTP users reach Kafka through the inter-broker listener", () => {
   const open = { name: "NODES", requiresLogin: false, isEncrypted: false, withCertificate: undefined };
   assert.deepEqual(forUsers({ NODES: "PLAINTEXT" }), open);
   assert.equal(forUsers({ NODES: "SSL" })?.requiresLogin, false);

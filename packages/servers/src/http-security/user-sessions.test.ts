@@ -32,7 +32,7 @@ test("a logged-in user's connection is reused, and a different password requires
   await assert.rejects(sessions.enter({ ...anna, password: "guess" }), { code: "WRONG_LOGIN" });
 });
 
-test("a session ends at most a minute after its credentials become invalid", async () => {
+test("an HTTP session ends at most a minute after its credentials become invalid", async () => {
   const { sessions, cluster, pass } = setUp();
   const { user } = await sessions.enter(anna);
   cluster.isThere = false;

@@ -31,7 +31,7 @@ const shown = (...args: Parameters<typeof plan>): string =>
     .join(", ")
     .replaceAll(" 127.0.0.1:", " ");
 
-test("only the console runs by default, and a flag, a port or samsa.servers adds a server", () => {
+test("the console is a node's only default HTTP server, and a flag, a port or samsa.servers enables others", () => {
   const all = "registry 8081!, connect 8083!, sql 8088!, tables 8181!, web 9081!, console 9080!";
   assert.equal(shown({}), "console 9080");
   assert.equal(shown({}, "all"), all);
@@ -44,7 +44,7 @@ test("only the console runs by default, and a flag, a port or samsa.servers adds
   assert.equal(shown({ "samsa.registry.port": "-1" }, "registry"), "console 9080");
 });
 
-test("the tables server can run without a catalog port, and is required for the node's start only if both its flag and its port are given", () => {
+test("a failure of the Iceberg tables server fails the node's start only if both its flag and its port are given", () => {
   const tables = { "samsa.tables.location": "lake", "samsa.console.port": "-1" };
   assert.equal(shown({ ...tables, "samsa.tables.port": "-1" }, "tables"), "tables -1");
   assert.equal(shown(tables, "tables"), "tables 8181");
@@ -82,7 +82,7 @@ test("a server's command-line option sets its configuration key and enables the 
   assert.throws(() => start.parse(["--files", "a,b"], { from: "user" }), /without a comma/);
 });
 
-test("a server that would send passwords unencrypted stays on loopback, unless the server was requested explicitly", () => {
+test("an HTTP server that would receive passwords unencrypted binds to loopback, unless it is enabled explicitly", () => {
   const container = {
     listeners: "SASL_PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
     "inter.broker.listener.name": "SASL_PLAINTEXT",

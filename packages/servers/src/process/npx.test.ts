@@ -13,7 +13,7 @@ const program = `
   console.log("here");
 `;
 
-test("the exit of npx's parent shell is detected", { timeout: 60_000 }, async () => {
+test("a process run by npx detects that its parent shell has exited", { timeout: 60_000 }, async () => {
   const shell = spawn("/bin/sh", ["-c", '"$0" --input-type=module -e "$1"; exit', process.execPath, program], {
     env: { ...process.env, npm_lifecycle_event: "npx" },
     stdio: ["ignore", "pipe", "inherit"],

@@ -61,7 +61,7 @@ function supervise() {
   return { settle, supervisor, started, startedMs, told: reported, run };
 }
 
-test("only a crashed node is restarted, after 1, 2 and 4 s, and readiness is reported once", async () => {
+test("the supervisor restarts a crashing node after 1, 2 and 4 s, and leaves the other node running", async () => {
   const { settle, supervisor, started, startedMs, told: reported, run } = supervise();
   for (const node of started) node.serve();
   await settle();

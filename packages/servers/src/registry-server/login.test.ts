@@ -26,7 +26,7 @@ test("the primary registry accepts a request that another node's registry forwar
   assert.equal(session.permissions, allowAllAuthorizer);
 });
 
-test("the primary registry rejects a peer token made with another secret or for another URL, and no token is sent over plain HTTP", async () => {
+test("the primary registry rejects forwarded requests with a wrong peer token, and peers send no token over plain HTTP", async () => {
   const primary = registryAt(primaryUrl, "shared");
   await assert.rejects(primary(await forwardedLogin("other", primaryUrl)), /Log in/);
   await assert.rejects(primary(await forwardedLogin("shared", "https://node-3:8081")), /Log in/);

@@ -45,7 +45,7 @@ const linesOf = (path: string): string[] =>
     .trim()
     .split("\n");
 
-test("requests recorded from another schema registry get the same status and fields, and store the same keys", async (context) => {
+test("the schema registry gives the same responses and stores the same record keys as in a recording of Karapace", async (context) => {
   const topic = new FakeSchemasTopic();
   await using registry = await openTestRegistry(topic);
   const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });

@@ -106,7 +106,7 @@ test("the SQL server reports a rejected connector configuration with the Connect
   assert.deepEqual(opened.worker.names, []);
 });
 
-test("SQL connector statements need cluster permissions, and use the user's login at the Connect worker unless the worker's URL has a login", async () => {
+test("SQL connector statements need cluster permissions, and call Connect as the user unless ksql.connect.url has a login", async () => {
   const seen: (string | undefined)[] = [];
   const worker = createServer(({ headers }, response) => {
     seen.push(headers.authorization);

@@ -77,7 +77,7 @@ test("a stopping SQL server notifies its clients and does not wait for idle conn
   assert.equal(server.engine.running.size, 0);
 });
 
-test("the SQL server detects HTTP/1 or HTTP/2 also if the first bytes arrive one by one or never", async () => {
+test("the SQL server accepts an HTTP/1 request that arrives byte by byte, and closes a connection that sends nothing", async () => {
   await using server = await startTestSqlServer({ firstBytesMs: 20 });
   const { hostname, port } = new URL(server.address);
   const slow = connect({ host: hostname, port: Number(port), noDelay: true });

@@ -36,7 +36,7 @@ test("the SQL server returns query results as one JSON array or as delimited lin
   );
 });
 
-test("the rows of a SQL query over a table include the key, and deleted rows are sent in formats that have tombstones", async () => {
+test("a query over a SQL table returns the key columns, and returns tombstones on /query but not on /query-stream", async () => {
   await using server = await startTestSqlServer();
   const { engine } = server;
   await engine.execute("CREATE TABLE t (id INT PRIMARY KEY, v INT) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='JSON');");
@@ -83,7 +83,7 @@ test('the "limit reached" message is sent only if the LIMIT was reached', async 
   assert.match(await ended("SELECT * FROM orders WHERE city <> 'no limit';"), /"Query Completed"/);
 });
 
-test("the SQL server responds to PRINT only with text lines", async () => {
+test("the SQL server returns the output of PRINT as text lines, and refuses a request for JSON", async () => {
   await using started = await startWithOrders();
   const { server, orders } = started;
   await orders.insert({ id: 1, city: "Oslo" });

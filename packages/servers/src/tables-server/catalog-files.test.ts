@@ -42,7 +42,7 @@ test("the object store uses the catalog's latest vended credentials, or else the
   ]);
 });
 
-test("a remote catalog cannot select a local directory", () => {
+test("the tables server rejects a table location outside S3 that a remote Iceberg catalog returns", () => {
   const open = (location: string) => () => openCatalogTableWarehouse(location, () => ({}), { world, isLocal: false });
   assert.throws(open("file:///etc"), /keeps the table in file:\/\/\/etc, which is not supported\. Expected s3:/);
   assert.throws(open("gs://lake/orders"), /Expected s3:/);

@@ -11,7 +11,7 @@ const world = createRealWorld({ logger: silentLogger });
 /** The Avro integer 7 with schema 1. */
 const reference = readSchemaPrefix(Buffer.from([0, 0, 0, 0, 1, 14]), undefined);
 
-test("a record with a schema is decoded with the cluster's registry, with the node's login", async (context) => {
+test("the Iceberg table writer decodes records with the cluster's schema registry, using the node's login", async (context) => {
   await using node = await startNode({ registry: true, users: { anna: "secret" } });
   await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
   const registered = await world.http.request({

@@ -69,7 +69,7 @@ async function compact(topic: string, offset: number): Promise<void> {
   }
 }
 
-test("a table that resumes after compaction has removed an unread tombstone warns until the table is rebuilt", async () => {
+test("an Iceberg table warns until it is rebuilt if compaction removed a tombstone before the table read it", async () => {
   await admin.topics.create([{ name: "paused", partitions: 1 }]);
   await producer.send("paused", { key: "a", value: "{}" });
   assert.deepEqual((await writeTable("paused")).warnings, []);
@@ -110,7 +110,7 @@ for (const [deleteRetentionMs, warns] of [
   [0, true],
   [3_600_000, false],
 ] as const)
-  test(`a table whose first read of a compacted topic is interrupted ${warns ? "warns after" : "does not warn within"} delete.retention.ms`, async () => {
+  test(`an Iceberg table ${warns ? "warns" : "does not warn"} of lost tombstones if its first read is interrupted for ${warns ? "more" : "less"} than delete.retention.ms`, async () => {
     const topic = `interrupted-${deleteRetentionMs}`;
     // Each partition's share of a commit is 32 MB divided by the number of partitions.
     await admin.topics.create([{ name: topic, partitions: 40 }]);
@@ -126,7 +126,7 @@ for (const [deleteRetentionMs, warns] of [
     assert.equal(compactionWarning.test((await writeTable(topic)).warnings.join()), warns);
   });
 
-test("a resumed Iceberg table counts records as missed if they were deleted from a partition that was added while it was stopped", async () => {
+test("an Iceberg table counts the records that it missed in a partition that was added while its writer was stopped", async () => {
   await admin.topics.create([{ name: "grown", partitions: 1 }]);
   await writeTable("grown");
   await admin.topics.addPartitions([{ name: "grown", partitions: 2 }]);
@@ -138,7 +138,7 @@ test("a resumed Iceberg table counts records as missed if they were deleted from
   assert.match(warnings.join(), /missed up to 2 records.* deleted keys/);
 });
 
-test("a restarted table does not bring back a deleted key whose older record was behind an open transaction", async () => {
+test("a deleted key stays deleted in an Iceberg table when an older transaction with that key commits after a restart", async () => {
   await admin.topics.create([{ name: "moved", partitions: 1 }]);
   await producer.send("moved", { partition: 0, key: "a", value: "{}" });
   await writeTable("moved");
@@ -161,7 +161,7 @@ const tombstoneRemovals = {
 
 for (const [cause, removeTombstone] of Object.entries(tombstoneRemovals)) {
   for (const isOlder of [true, false])
-    test(`a table that is ${isOlder ? "older" : "newer"} than a partition warns of a late record if ${cause} has removed the tombstone`, async () => {
+    test(`an Iceberg table created ${isOlder ? "before" : "after"} a partition was added warns that a deleted key may be back if ${cause} removed its tombstone`, async () => {
       const topic = `late-${cause}-${isOlder}`;
       await admin.topics.create([{ name: topic, partitions: 2 }]);
       if (isOlder) await writeTable(topic);
@@ -178,7 +178,7 @@ for (const [cause, removeTombstone] of Object.entries(tombstoneRemovals)) {
     });
 
   for (const isAborted of [false, true])
-    test(`a table warns of a late record if ${cause} has removed a tombstone that an older ${isAborted ? "aborted" : "committed"} record follows`, async () => {
+    test(`an Iceberg table warns that a deleted key may be back if ${cause} removed its tombstone but kept an older ${isAborted ? "aborted" : "committed"} record`, async () => {
       const [topic, timestamp] = [`followed-${cause}-${isAborted}`, Date.now() - 60_000];
       await admin.topics.create([{ name: topic, partitions: 2 }]);
       await producer.send(topic, { partition: 0, key: "a", value: null });
@@ -195,7 +195,7 @@ for (const [cause, removeTombstone] of Object.entries(tombstoneRemovals)) {
       assert.match((await writeTable(topic)).warnings.join(), lateWarning);
     });
 
-  test(`a table does not warn of an old timestamp after ${cause} if the default partitioner has placed all keys`, async () => {
+  test(`an Iceberg table accepts an old record without a warning after ${cause} if all keys follow the default partitioner`, async () => {
     const topic = `old-${cause}`;
     await admin.topics.create([{ name: topic, partitions: 2 }]);
     assert.equal((await producer.send(topic, { key: "a", value: null })).partition, 0);
@@ -224,7 +224,7 @@ for (const [time, aheadMs] of [
   ["past", -1000],
   ["future", 600_000],
 ] as const)
-  test(`a late record does not bring back a key that an earlier release has deleted with a timestamp in the ${time}`, async () => {
+  test(`a key that an earlier release deleted from an Iceberg table stays deleted when an older record arrives (timestamps in the ${time})`, async () => {
     const [topic, timestamp] = [`upgraded-${time}`, Date.now() + aheadMs];
     await admin.topics.create([{ name: topic, partitions: 2 }]);
     await kafka.producer({ transactionalId: topic }).transaction(async (transaction) => {
@@ -236,7 +236,7 @@ for (const [time, aheadMs] of [
     assert(!(await hasKey(topic, "a")));
   });
 
-test("a table with new partitions does not warn of a late record if no removed record can be a later deletion", async () => {
+test("an Iceberg table accepts an old record without a warning if no removed record can have been its key's tombstone", async () => {
   await admin.topics.create([{ name: "quiet", partitions: 1 }]);
   await writeTable("quiet");
   await admin.topics.addPartitions([{ name: "quiet", partitions: 3 }]);

@@ -154,7 +154,7 @@ test("other query engines can modify an Iceberg table, but cannot change the top
     assert.match((await request("DELETE", orders)).body.error.message, /Create a table from a topic/);
   }));
 
-test("a table that belongs to another topic is not written until the table is replaced", () =>
+test("a topic cannot write to or rebuild an Iceberg table that belongs to another topic", () =>
   withTables(async ({ kafka, tables, add, ask: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
@@ -250,7 +250,7 @@ test("the Iceberg catalog rejects cross-origin requests", () =>
     assert.equal((await request("POST", orders, {}, { origin: "https://evil.example" })).status, 403);
   }));
 
-test("users see the tables whose topics they may read, with a password or a token", () =>
+test("the Iceberg catalog lists only the tables whose topics the user may read, after a login by password or token", () =>
   withTables(async ({ kafka, add, ask: request }) => {
     await kafka.admin().topics.create([{ name: "salaries", partitions: 1 }]);
     const acl = {
@@ -356,7 +356,7 @@ test("a table of the latest rows keeps the previous value of a column that Debez
     ]);
   }));
 
-test("a table of an earlier release keeps its columns in a rebuild, and gets new columns in an upgrade", () =>
+test("an Iceberg table of an earlier release keeps its column types in a rebuild, unless the rebuild has upgrade=true", () =>
   withTables(async ({ kafka, tables, add, ask: request }) => {
     await add("orders");
     const headers = { "samsa.types": '{"topic":"orders","value":"struct<at timestamptz(9) as text>"}' };
@@ -374,7 +374,7 @@ test("a table of an earlier release keeps its columns in a rebuild, and gets new
     assert.deepEqual(await after("?upgrade=true"), ["timestamptz", false, [cut]]);
   }));
 
-test("a node writes a table whose first partition is led by a node without the tables server", (context) =>
+test("a node writes an Iceberg table even if the topic's leader is a node that runs no tables server", (context) =>
   withTables(async ({ kafka, store, rows }) => {
     await kafka.producer().send("orders", { value: '{"n":1}' });
     const world = createRealWorld({ logger: silentLogger });
@@ -434,7 +434,7 @@ test("a user cannot read or replace another topic's table by configuring that ta
     assert.equal(await rebuild("admin"), 200);
   }, withAuthorizer));
 
-test("rebuilding an Iceberg table that belongs to no topic is refused for a user without permissions on the table's name", () =>
+test("a user cannot rebuild an Iceberg table that no topic owns without permissions on the table's name", () =>
   withTables(async ({ kafka, tables, add, ask: request, rows }) => {
     const acl = { resourceType: "TOPIC", resourceName: "orders", operation: "ALL", principal: "User:mia" } as const;
     await kafka.admin().acls.create([acl]);

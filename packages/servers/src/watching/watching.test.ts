@@ -32,7 +32,7 @@ test("the console port serves health and metrics without starting the console pr
   assert.equal((await send(`${address}/healthz`, { host: "foreign.example" })).status, 403);
 });
 
-test("a request for /metrics is redirected to the node if it arrives on a connection that the console process serves", async () => {
+test("a request for /metrics on a connection that has already loaded a console page gets a redirect", async () => {
   await using node = await startNode({ consolePort: 0 });
   const { hostname, port } = new URL(node.consoleAddress ?? "");
   const connection = connect(Number(port), hostname);

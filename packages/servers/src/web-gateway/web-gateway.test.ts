@@ -239,7 +239,7 @@ test("the web gateway sends an HTTP response to requests that are not WebSocket 
   assert.match(String((await once(socket, "data"))[0]), /^HTTP\/1\.1 400/);
 });
 
-test("a browser client behind an undeclared proxy is rejected if the cluster has no authentication", async (context) => {
+test("the web gateway of a cluster without authentication rejects clients behind a proxy that is not configured", async (context) => {
   const { url } = await openGateway(context, (await playedBroker(context)).findBrokers);
   for (const name of ["forwarded", "x-forwarded-for", "x-real-ip"])
     assert.equal(await refusalOf(`${url}/kafka`, { [name]: "192.0.2.1" }), 403, name);

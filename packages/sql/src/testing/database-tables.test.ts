@@ -104,7 +104,7 @@ test("a CDC value that does not fit its column is NULL and reported, and the res
   );
 });
 
-test("the result topic of SUM over a CDC table has a DECIMAL with 38 digits, a KAFKA key and its own samsa.types header", async (context) => {
+test("SUM over a CDC table writes a DECIMAL with 38 digits, and a table over the result topic infers that type", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "1.00"));
   await executeStatements(
@@ -133,7 +133,7 @@ test("the result topic of SUM over a CDC table has a DECIMAL with 38 digits, a K
   );
 });
 
-test("queries stored by earlier releases or with samsa.types.header=false write no types header, and HEADERS omits that header", async (context) => {
+test("a query writes no samsa.types header if the header is disabled or an earlier release created the query", async (context) => {
   const service = open(context);
   await executeStatements(
     service,
@@ -179,7 +179,7 @@ test("a truncate record deletes the rows of a SQL table", async (context) => {
     assert.deepEqual(await queryRowsAsJson(service, `SELECT id FROM ${table};`), ["[3]"]);
 });
 
-test("a SQL table keeps and reports rows of other partitions that have the same timestamp as a truncate record", async (context) => {
+test("a truncate record keeps and reports the SQL table rows of other partitions that have its timestamp", async (context) => {
   const service = open(context);
   for (const id of [1, 2, 3]) change(service, "c", id, order(id, "9.00"));
   write(service, null, { source: {}, op: "t" });
@@ -241,7 +241,7 @@ test("a join with a CDC table repartitions the table, because the connector seri
   assert.match(buildQueryTopology(query, target, () => {}).builder.describe(), /TOTABLE-\d+-repartition/);
 });
 
-test("the samsa.types header sets units and encodings of columns, and keys with high precision stay distinct", async (context) => {
+test("SQL decodes columns with the units and encodings in the samsa.types header, and keeps microsecond keys distinct", async (context) => {
   const service = open(context);
   const at = "at timestamp(6) as debezium";
   const header = {
@@ -271,7 +271,7 @@ test("the samsa.types header sets units and encodings of columns, and keys with 
   ]);
 });
 
-test("column types are inferred from Debezium's JSON with schema and payload, and from source.columns", async (context) => {
+test("SQL infers column types from the schema in Debezium's JSON, or else from its source.columns field", async (context) => {
   const service = open(context);
   const struct = (field: string | undefined, ...fields: object[]) => ({ type: "struct", field, fields });
   const id = { type: "int32", field: "id" };
@@ -327,7 +327,7 @@ test("a Debezium envelope in Avro is unwrapped by default, but not with VALUE_FO
   assert.deepEqual(await queryRowsAsJson(service, "SELECT op, after->price FROM kept;"), ['["u",9.00]', '["u",12.30]']);
 });
 
-test("schemaless JSON is inferred with JSON's types only, and inference from an empty topic is rejected", async (context) => {
+test("SQL infers only basic JSON types for a schemaless topic, and refuses to infer columns from an empty topic", async (context) => {
   const service = open(context);
   await assert.rejects(
     executeStatements(service, createTable),

@@ -31,7 +31,7 @@ const entries = (key: unknown): object => ({
   items: { ...record({ key, value: "int" }, "E"), "connect.internal.type": "MapEntry" },
 });
 
-test("INSERT is refused if a branch of a union or the key of a map has no field for a column", async (context) => {
+test("INSERT is refused if a STRUCT has a field that the Avro union branch or map key lacks", async (context) => {
   for (const [type, column, value, name] of [
     [[card, cash], "STRUCT<card STRUCT<amount INT, x INT>>", "STRUCT(card := STRUCT(amount := 1, x := 2))", "P.CARD.X"],
     [[card, "string"], "STRUCT<amount INT, x INT>", "STRUCT(amount := 1, x := 2)", "P.X"],
@@ -66,7 +66,7 @@ test("INSERT writes a column to only one field, and is refused if two columns ma
   assert.deepEqual(service.records("t")[0]?.value, serialize({ ab: 1 }));
 });
 
-test("a NULL that becomes a default in a branch of a union or in the key of a map is reported", async (context) => {
+test("SQL reports a NULL that is replaced by an Avro default inside a union branch or a map key", async (context) => {
   const none = "STRUCT(n := CAST(NULL AS INT))";
   for (const [field, columns, value, path] of [
     [{ type: [withDefault, "string"] }, "", `STRUCT(d := ${none})`, "P->D->N"],
@@ -79,18 +79,18 @@ test("a NULL that becomes a default in a branch of a union or in the key of a ma
   }
 });
 
-test("a NULL key in a record's map is reported", async (context) => {
+test("a SQL query reports a record with a null key in a MAP column", async (context) => {
   const copy = await openStream(context, record({ m: entries(["null", "string"]) }));
   assert.equal((await copy({ m: [{ key: "null", value: 1 }] })).reports, "");
   assert.match((await copy({ m: [{ key: null, value: 1 }] })).reports, /key of the MAP is NULL/);
 });
 
-test("a STRUCT over a union is reported if no branch has a field for its column", async (context) => {
+test("a SQL query reports a STRUCT field that no branch of the Avro union has", async (context) => {
   const copy = await openStream(context, record({ p: [card, "string"] }), "(p STRUCT<total INT>)");
   assert.match((await copy({ p: { amount: 1 } })).reports, /no field for TOTAL.*no column reads amount/);
 });
 
-test("a STRUCT over a recursive type reads and writes its fields with their names and units", async (context) => {
+test("a STRUCT column reads and writes a recursive schema with that schema's field names and time units", async (context) => {
   const at = { type: "long", logicalType: "timestamp-micros" };
   const schema = record({ at, next: ["null", "R"], other: ["null", "string", "R"] });
   const columns = "(`AT` TIMESTAMP, next STRUCT<`AT` TIMESTAMP>, other STRUCT<r STRUCT<`AT` TIMESTAMP>>)";
@@ -106,29 +106,29 @@ test("a STRUCT over a recursive type reads and writes its fields with their name
   assert.equal((await copyMessage({ more: [{ aB: 2 }] })).row, '[[{"A_B":2}]]');
 });
 
-test("a STRUCT over a field with JSON text matches names in any case", async (context) => {
+test("a STRUCT column matches names case-insensitively when it reads a field that contains JSON text", async (context) => {
   const schema = record({ p: { type: "string", "connect.name": "io.debezium.data.Json" } });
   const copy = await openStream(context, schema, "(p ARRAY<STRUCT<a INT, `b` INT, `B` INT>>)");
   assert.equal((await copy({ p: '[{"a":1,"b":2}]' })).row, '[[{"A":1,"b":2,"B":null}]]');
 });
 
-test("CREATE is refused for a MAP over a recursive record", async (context) => {
+test("CREATE STREAM is refused if it declares a recursive Avro record as a MAP column", async (context) => {
   const schema = { ...withDefault, fields: [...withDefault.fields, { name: "p", type: ["null", "D"], default: null }] };
   await assert.rejects(openStream(context, schema, "(p MAP<STRING, INT>)"), /cannot be converted/);
 });
 
-test("an invalid UUID in a union is not read as the base64 of another branch", async (context) => {
+test("SQL does not read an invalid UUID in a union as base64 for the union's bytes branch", async (context) => {
   const copy = await openStream(context, record({ p: [{ type: "string", logicalType: "uuid" }, "bytes"] }));
   assert.equal((await copy({ p: "abcd" })).row, '[{"STRING":"abcd","BYTES":null}]');
 });
 
-test("a TIMESTAMP over a union of JSON Schema has the unit of its branch", async (context) => {
+test("a TIMESTAMP column takes its time unit from the matching branch of a JSON Schema's oneOf", async (context) => {
   const p = { oneOf: [{ type: "string" }, { type: "integer", title: "io.debezium.time.MicroTimestamp" }] };
   const copy = await openStream(context, { type: "object", properties: { p } }, "(p TIMESTAMP)", "JSON");
   assert.equal((await copy({ p: 2000 })).row, '["1970-01-01T00:00:00.002"]');
 });
 
-test("a STRUCT with the keys of a google.protobuf.Struct is reported", async (context) => {
+test("a SQL query reports a STRUCT column that names the keys of a google.protobuf.Struct without its fields wrapper", async (context) => {
   const schema =
     'syntax = "proto3"; import "google/protobuf/struct.proto"; message M { google.protobuf.Struct p = 1; }';
   const value = { p: { fields: { a: { numberValue: 1 } } } };
@@ -146,7 +146,7 @@ test("a STRUCT with the keys of a google.protobuf.Struct is reported", async (co
 const object = (properties: object, more = {}): object => ({ type: "object", properties, ...more });
 const micros = { type: "integer", title: "io.debezium.time.MicroTimestamp" };
 
-test("a TIMESTAMP has the unit of its JSON Schema in recursions, alternatives and maps", async (context) => {
+test("a TIMESTAMP column takes its time unit from a JSON Schema through $ref, oneOf and additionalProperties", async (context) => {
   const oneOf = [object({ t: micros }, { required: ["t"] }), object({ b: {} }, { required: ["b"] })];
   for (const [p, column] of [
     [{ $ref: "#" }, "STRUCT<t TIMESTAMP>"],
@@ -162,7 +162,7 @@ test("a TIMESTAMP has the unit of its JSON Schema in recursions, alternatives an
   }
 });
 
-test("a STRUCT over a union of JSON Schema reads all properties of the object, also one named like a branch", async (context) => {
+test("a STRUCT column reads all properties of an object in a JSON Schema's oneOf, even a property named object", async (context) => {
   const text = { type: "string" };
   for (const branch of [object({ object: text, a: text }), object({ object: text })]) {
     const schema = object({ p: { oneOf: [text, branch] } });
@@ -178,7 +178,7 @@ test("a DOUBLE is written to a union's double, also if a float precedes it", asy
   assert.equal((await copy("0.1")).row, "[0.1]");
 });
 
-test("columns over a choice of objects read and write the names and units of their properties", async (context) => {
+test("SQL columns read and write the properties of a JSON Schema whose root is an anyOf or a oneOf", async (context) => {
   const schema = { anyOf: [object({ t: micros }), object({ n: { type: "integer" } })] };
   const copy = await openStream(context, schema, "(t TIMESTAMP)", "JSON");
   assert.equal((await copy({ t: 2000 })).row, '["1970-01-01T00:00:00.002"]');
@@ -190,7 +190,7 @@ test("columns over a choice of objects read and write the names and units of the
 const millis = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
 const byPattern = { type: "object", patternProperties: { "^t$": micros, "^m$": millis } };
 
-test("a TIMESTAMP has the unit of patterns, additional properties, tuples and conditions", async (context) => {
+test("a TIMESTAMP column takes its time unit from a JSON Schema's patternProperties, tuples, allOf and if/then", async (context) => {
   const [struct, map, value] = ["STRUCT<t TIMESTAMP>", "MAP<STRING, TIMESTAMP>", { t: 2000 }];
   for (const [p, column, plain] of [
     [byPattern, struct, value],
@@ -210,7 +210,7 @@ test("a TIMESTAMP has the unit of patterns, additional properties, tuples and co
   }
 });
 
-test("a number in a TIMESTAMP is reported if its JSON Schema has several units for it", async (context) => {
+test("a SQL query skips and reports a row if the JSON Schema allows several time units for a TIMESTAMP column", async (context) => {
   for (const [p, column, plain] of [
     [{ anyOf: [micros, millis] }, "TIMESTAMP", 2000],
     [{ anyOf: [object({ t: micros }), object({ t: { type: "integer" } })] }, "STRUCT<t TIMESTAMP>", { t: 2000 }],
@@ -234,7 +234,7 @@ test("INSERT writes a TIMESTAMP in the unit of any part of allOf", async (contex
   assert.equal((await copy("'1970-01-01T00:00:02'")).row, '["1970-01-01T00:00:02.000"]');
 });
 
-test("a DECIMAL over patterns and alternatives is decoded from base64, or reported if its scale is unknown", async (context) => {
+test("a DECIMAL column takes its scale from a JSON Schema's patternProperties or anyOf, and an ambiguous scale is reported", async (context) => {
   const decimal = (scale: string): object => ({
     type: "string",
     title: "org.apache.kafka.connect.data.Decimal",
@@ -251,7 +251,7 @@ test("a DECIMAL over patterns and alternatives is decoded from base64, or report
   }
 });
 
-test("the members of a union's branch and of Connect's map entries are read like those of an object", async (context) => {
+test("SQL converts nested values inside JSON Schema unions and Connect's map entries to their column types", async (context) => {
   const either = { type: ["object", "string"], properties: { s: {} } };
   const mapOf = (value: object) => ({
     type: "array",
@@ -280,7 +280,7 @@ test("the members of a union's branch and of Connect's map entries are read like
   }
 });
 
-test("a recursive branch of an Avro union is JSON text in its field", async (context) => {
+test("SQL reads a recursive branch of an Avro union as JSON text", async (context) => {
   const copy = await openStream(context, record({ p: ["string", "R"] }));
   assert.equal((await copy({ p: { p: "x" } })).row, '[{"STRING":null,"R":"{\\"p\\":\\"x\\"}"}]');
 });

@@ -76,7 +76,7 @@ const keySchemas = {
 } as const;
 
 for (const [format, [column, schemaType, schema]] of Object.entries(keySchemas))
-  test(`a table reports a field of its ${format} keys that the PRIMARY KEY lacks`, async (context) => {
+  test(`a SQL table warns if its ${format} record keys have a field that the PRIMARY KEY lacks`, async (context) => {
     const service = open(context);
     await executeStatements(
       service,

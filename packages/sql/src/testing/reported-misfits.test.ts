@@ -183,7 +183,7 @@ test("a query skips and reports a row whose TIMESTAMP column is invalid", async 
 });
 
 for (const format of ["KAFKA", "DELIMITED"])
-  test(`a query that writes ${format} reports a stream row that becomes a tombstone, and a lone surrogate`, async (context) => {
+  test(`a query that writes ${format} warns of a NULL row that becomes a tombstone, and of a lone surrogate in a string`, async (context) => {
     const query = `CREATE STREAM copy WITH (VALUE_FORMAT = '${format}') AS SELECT * FROM t;`;
     const service = await open(context, "STREAM t (s VARCHAR)", "", query);
     assert.match(reasonsAfter(service, {}), /record without a value/);

@@ -65,7 +65,7 @@ test("schema fields without a column are ignored, and numbers and times are conv
   await assert.rejects(read(service, "(id INT)", "JSON_SR"), /of the type AVRO, not JSON_SR/);
 });
 
-test("Protobuf map entries, wrappers and uint64 are inferred, and columns of earlier releases still read them", async (context) => {
+test("SQL infers columns for Protobuf maps, wrappers and uint64, and still reads them with an earlier release's column types", async (context) => {
   const service = open(context);
   const schema = proto(`import "google/protobuf/wrappers.proto"; import "google/protobuf/struct.proto";
     message M { repeated E1Entry stock = 1; google.protobuf.StringValue city = 2; uint64 n = 3; google.protobuf.Struct extra = 4;
@@ -121,7 +121,7 @@ test("an INSERT that omits a column writes the default of the column's Avro fiel
   assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM s;"), ["[1,7]"]);
 });
 
-test("adding a column leaves the producer's subject unchanged, but evolves a subject that SQL registered", async (context) => {
+test("ALTER STREAM … ADD COLUMN registers a new schema version only if SQL itself registered the subject", async (context) => {
   const service = open(context);
   await produce(service, "AVRO", avroRecordSchema({ id: "int" }), { id: 1 });
   await read(service, "", "AVRO");
@@ -182,7 +182,7 @@ test("key schemas are inferred, and keys are equal regardless of their schema id
   assert.deepEqual(await queryRowsAsJson(service, "SELECT a, b, v FROM p;"), ['[1,"x",5]']);
 });
 
-test("VALUE_SCHEMA_ID and VALUE_SCHEMA_FULL_NAME select a schema and a message, whose names keep their case", async (context) => {
+test("VALUE_SCHEMA_ID and VALUE_SCHEMA_FULL_NAME select a stream's Protobuf schema and message type", async (context) => {
   const service = open(context);
   await registerTestSerializer(
     service,

@@ -49,7 +49,7 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"] as const) {
     assert.match(await write({ x: 1, z: 3 }), /^`GEO` has no field for Y, which is NULL.*no column reads z/);
   });
 
-  test(`a table reports a nested field of its ${format} keys that the PRIMARY KEY lacks`, async (context) => {
+  test(`a SQL table warns if its ${format} record keys have a nested field that the PRIMARY KEY lacks`, async (context) => {
     const service = await open(context, `TABLE t (${keyColumn} PRIMARY KEY, n INT)`, keyFormats);
     const write = async (geo: object) => reasonsAfter(service, await nested(service, "t-key", geo), json({}));
     assert.equal(await write({ x: 1 }), "");
@@ -77,7 +77,7 @@ test("a JSON_SR query warns of a property renamed in the schema, but not of a pr
   assert.match(await write({ n: integer, y: integer }, { n: 1, y: 2 }), /^The row has no field for X.*reads y/);
 });
 
-test("a table reports a property of its JSON_SR keys that their schema does not list", async (context) => {
+test("a SQL table warns if its JSON_SR record keys have a property that their schema does not list", async (context) => {
   const formats = "KEY_FORMAT = 'JSON_SR', VALUE_FORMAT = 'JSON'";
   const service = await open(context, "TABLE t (ROWKEY STRUCT<id INT> PRIMARY KEY, n INT)", formats);
   const serialize = await registerTestSerializer(service, "t-key", "JSON", jsonObject({ id: integer }));
@@ -92,13 +92,13 @@ const jsonKeys: [type: string, kept: unknown, changed: unknown, reason: RegExp][
 ];
 
 for (const [type, kept, changed, reason] of jsonKeys)
-  test(`a table reports JSON keys that become equal as ${type}`, async (context) => {
+  test(`a SQL table warns if different JSON keys can become equal in a ${type} key column`, async (context) => {
     const service = await open(context, `TABLE t (k ${type} PRIMARY KEY, n INT)`, "FORMAT = 'JSON'");
     assert.equal(reasonsAfter(service, json(kept), json({})), "");
     assert.match(reasonsAfter(service, json(changed), json({})), reason);
   });
 
-test("a table reports DELIMITED keys that differ only in fractions of a millisecond", async (context) => {
+test("a SQL table warns of DELIMITED keys that differ only in fractions of a millisecond", async (context) => {
   const service = await open(context, "TABLE t (k TIMESTAMP PRIMARY KEY, n INT)", "FORMAT = 'DELIMITED'");
   assert.match(reasonsAfter(service, Buffer.from("2026-01-01T10:00:00.123456Z"), json(1)), /is truncated/);
 });
@@ -106,7 +106,7 @@ test("a table reports DELIMITED keys that differ only in fractions of a millisec
 const change = (after: object): Buffer => json({ before: null, after, op: "c", source: {} });
 const envelope = "FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM'";
 
-test("a table over a CDC topic without types reports a new key column and a renamed column", async (context) => {
+test("a SQL table over a schemaless CDC topic warns of a new key column and of a renamed column", async (context) => {
   const service = await open(context, "TABLE t (id INT PRIMARY KEY, city VARCHAR)", envelope);
   assert.equal(reasonsAfter(service, json({ id: 1 }), change({ id: 1 })), "");
   assert.equal(reasonsAfter(service, json({ id: 1 }), change({ id: 1, city: null, zip: "1" })), "");
@@ -120,7 +120,7 @@ test("a stream over a CDC topic reports a renamed key column", async (context) =
   assert.match(reasonsAfter(service, json({ no: 1 }), change({ no: 1, city: "a" })), /key has no field for ID/);
 });
 
-test("a table reports Avro keys that differ only in fractions of a millisecond", async (context) => {
+test("a SQL table warns of Avro keys that differ only in fractions of a millisecond", async (context) => {
   const formats = "KEY_FORMAT = 'AVRO', VALUE_FORMAT = 'JSON'";
   const service = await open(context, "TABLE t (k TIMESTAMP PRIMARY KEY, n INT)", formats);
   const serialize = await registerTestSerializer(service, "t-key", "AVRO", {
@@ -134,7 +134,7 @@ test("a table reports Avro keys that differ only in fractions of a millisecond",
   );
 });
 
-test("a table reports fields and digits of its PROTOBUF_NOSR keys that the PRIMARY KEY lacks", async (context) => {
+test("a SQL table warns if its PROTOBUF_NOSR record keys have more fields or precision than the PRIMARY KEY", async (context) => {
   const columns = "g STRUCT<x INT> PRIMARY KEY, at TIMESTAMP PRIMARY KEY, n INT";
   const service = await open(context, `TABLE t (${columns})`, "KEY_FORMAT = 'PROTOBUF_NOSR', VALUE_FORMAT = 'JSON'");
   const write = (hex: string): string => reasonsAfter(service, Buffer.from(hex, "hex"), json({}));
@@ -144,7 +144,7 @@ test("a table reports fields and digits of its PROTOBUF_NOSR keys that the PRIMA
   assert.match(write("0a020801120408011001"), /^AT stores only milliseconds/);
 });
 
-test("a PROTOBUF_NOSR query reports a field of another type than its column, and a number beyond INT", async (context) => {
+test("a PROTOBUF_NOSR query reports a field whose type differs from its column's, and a number too large for INT", async (context) => {
   const service = await open(context, "STREAM t (n INT, s STRUCT<d DOUBLE>)", "VALUE_FORMAT = 'PROTOBUF_NOSR'");
   const write = (hex: string): string => reasonsAfter(service, null, Buffer.from(hex, "hex"));
   assert.equal(write("08ffffffffffffffffff011801"), "");

@@ -45,7 +45,7 @@ const samples = (type: Type, values: readonly Value[]): Value[] => [
   ...fc.sample(arbitraryValue(type), { seed: 1, numRuns: 40 }),
 ];
 
-test("extreme and random values survive JSON in every encoding", () => {
+test("extreme and random values of each type round-trip through JSON in every encoding", () => {
   for (const { type, values } of boundaryValueSets) {
     for (const encoded of withEncodings(type)) {
       for (const value of samples(type, values)) {
@@ -116,7 +116,7 @@ test("the value decoder accepts alternative lossless representations of a value"
   assert.equal(read("12300", "decimal(3,-2)", "int32"), 12_300);
 });
 
-test("decoding to the string type keeps the record's text, or else formats the value", () => {
+test("decoding a value as a string keeps its original text, and formats binary decimals and dates readably", () => {
   assert.equal(read('"NaN"', "decimal(10,2) as text", "string"), "NaN");
   assert.equal(read('"BM4="', "decimal(10,2) as bytes", "string"), "12.30");
   assert.equal(
@@ -172,7 +172,7 @@ test("an encoder throws for null in a required field", () => {
   );
 });
 
-test("an invalid UUID in a union is a misfit, although it is base64 for another branch", () => {
+test("the value decoder rejects an invalid UUID in a union instead of reading it as base64 for the bytes branch", () => {
   const branches = (["uuid", "bytes"] as const).map((kind) => ({ name: kind, type: { kind } }));
   assert.ok(createDecoder({ kind: "union", branches })("abcd") instanceof UnconvertibleValue);
 });

@@ -50,7 +50,7 @@ async function committedValues(topic: string, count: number): Promise<string[]> 
 }
 
 for (const name of ["Java", "librdkafka"] as const) {
-  test(`${name} commits and aborts while its coordinator is killed (${brokerUnderTest})`, async () => {
+  test(`a transactional producer of ${name} commits and aborts while its coordinator is killed (${brokerUnderTest})`, async () => {
     const topic = `by-${name}`;
     await kafka.admin().topics.create([{ name: topic, partitions: partitions.length, replicationFactor: 3 }]);
     const client = new TransactionalProducerProcess(name, cluster.bootstrap);

@@ -180,7 +180,7 @@ test("samsa health prints a command that renews an expiring certificate, and tel
   await operator.finds();
 });
 
-test("samsa health and its option --without work with an Apache Kafka controller, also while that controller is down", async (t) => {
+test("samsa health works in a cluster with an Apache Kafka controller, also while that controller is down", async (t) => {
   const founder = await setUpNode({ formatBy: "apache-kafka" });
   const [port] = await freePorts(1);
   const listeners = `PLAINTEXT://127.0.0.1:${port}`;
@@ -218,7 +218,7 @@ test("samsa health and its option --without work with an Apache Kafka controller
   await operator.finds("no-quorum", "node-down");
 });
 
-test("while a node waits for its quorum, the console's port serves /healthz and nothing else is ready", async (t) => {
+test("while a node waits for its quorum, /healthz returns 200, and /readyz and the console return 503", async (t) => {
   const [port, controllerPort, absentPort, consolePort] = await freePorts(4);
   const setup = await setUpNode({
     properties: {

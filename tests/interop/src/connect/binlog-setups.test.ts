@@ -625,7 +625,7 @@ const mariadbCases: Cases = {
   },
 };
 
-test(`the ${flavor} source captures changes or reports the problem with unusual server setups and DDL`, {
+test(`with unusual server setups and DDL, the ${flavor} source either captures each change or reports why it cannot`, {
   timeout: 900_000,
 }, async (context) => {
   const [server, fixture] = await Promise.all([BinlogServer.start(), openConnectFixture(context)]);

@@ -463,7 +463,7 @@ cases.set(
   },
 );
 
-test("the PostgreSQL source captures changes or reports the problem with unusual keys, DDL and snapshots", {
+test("with unusual keys, DDL and snapshots, the PostgreSQL source either captures each change or reports why it cannot", {
   concurrency: true,
   timeout: 300_000,
 }, async (context) => {

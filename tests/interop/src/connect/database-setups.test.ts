@@ -155,7 +155,7 @@ async function copy({ server, others, worker }: Services, name: string, setup: S
   }
 }
 
-test("each sink's copy equals its source database, with random setups and DDL", {
+test("sinks keep an exact copy of a PostgreSQL database under random connector setups and DDL", {
   timeout: setupCount * 300_000,
 }, async (context) => {
   context.diagnostic(`SAMSA_SEED=${seed}`);

@@ -144,7 +144,7 @@ test(`the source ${flavor} and Debezium resume from each other's offsets`, { tim
 });
 
 const onMysql = { timeout: 900_000, skip: flavor !== "mysql" };
-test("a handover with Debezium within a compressed transaction writes each row once", onMysql, async (context) => {
+test("a MySQL handover with Debezium in a compressed transaction repeats no row", onMysql, async (context) => {
   const sql = await server.connect();
   context.after(() => sql.destroy());
   const insertion = (...ids: number[]): string =>

@@ -310,7 +310,7 @@ async function checkTable(
 
 test("sinks preserve the values and types of records", { timeout: 600_000 }, async (context) => {
   const services = await start(context);
-  await context.test("sinks refuse half of a surrogate pair where they would write U+FFFD", () =>
+  await context.test("sinks refuse a string with a lone surrogate instead of writing U+FFFD", () =>
     checkSurrogates(services),
   );
   for (const name of ["plain", "json", "avro", "protobuf", "json-schema"]) {

@@ -100,7 +100,7 @@ describe("Samsa and Apache Kafka alternate on one log directory", { concurrency:
           const model: Model = { records: new Map(), turn: 0 };
           for (const [index, [kind, how]] of turns.entries()) {
             await context.test(
-              `turn ${index + 1}: ${kind} can use the log directory that both brokers share (ended by: ${how})`,
+              `run ${index + 1}: ${kind} uses the directory shared by Samsa and Apache Kafka (ended by: ${how})`,
               async () => {
                 const broker = await startBroker(kind, setup);
                 try {

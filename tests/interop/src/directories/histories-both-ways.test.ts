@@ -312,7 +312,7 @@ describe("Samsa and Apache Kafka alternate on a directory whose topics have been
         const order = formatBy === "samsa" ? turns : turns.slice(1).concat(turns.slice(1, 2));
         for (const [index, [kind, how]] of order.entries()) {
           await context.test(
-            `turn ${index + 1}: ${kind} reads the same records and offsets from topics changed over time (ended by: ${how})`,
+            `run ${index + 1}: ${kind} reads the records and offsets that earlier runs have left (ended by: ${how})`,
             async () => {
               assert.equal(model.turn, index, "an earlier turn failed");
               await takeTurn(setup, model, kind, how);

@@ -30,7 +30,7 @@ async function contentOf(bootstrap: string): Promise<unknown> {
   return { records, offsets: (await kafka.admin().groups.offsets("billing")).map(({ offset }) => offset) };
 }
 
-test("Apache Kafka returns the same records and offsets from a directory that was uploaded for diskless mode and restored", async () => {
+test("Apache Kafka serves the same records and offsets from a directory restored from a diskless node's object store", async () => {
   await using hosts = await DisklessHosts.create();
   const settings = { "log.dirs": join(hosts.folder, "ordinary"), "offsets.topic.num.partitions": "2" };
   const ordinary = await hosts.start({ settings }, []);

@@ -217,7 +217,7 @@ test("groups and transactions survive when Samsa and Apache Kafka alternate on o
   const values: string[] = [];
   for (const [turn, [kind, how]] of turns.entries()) {
     await context.test(
-      `turn ${turn}: ${kind} continues the groups and transactions stored in the shared directory (ended by: ${how})`,
+      `run ${turn}: ${kind} continues the groups and transactions stored in the shared directory (ended by: ${how})`,
       async () => {
         broker = await startBroker(kind, directory);
         const connection = await openRawConnection(directory.bootstrap);

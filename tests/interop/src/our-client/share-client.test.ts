@@ -84,7 +84,7 @@ test("each record goes to one share consumer, and is accepted when that consumer
   assert.equal(await lagOf(queue), 0);
 });
 
-test("after break or a throw, a share consumer's record is redelivered with its delivery count", async () => {
+test("a share consumer's record is redelivered with a higher delivery count if the consumer's loop breaks or throws", async () => {
   const queue = await queueOf(2);
   const consumer = kafka.shareConsumer(queue);
   const seen: string[] = [];
@@ -168,7 +168,7 @@ test("without lock renewal, a late acknowledgement is reported to onRefused", as
   assert.deepEqual(refused, [{ topic: queue.topics, partition: 0, offset: 0 }]);
 });
 
-test("a closed share consumer releases its records at once, and record_limit leaves unrequested records to other consumers", async () => {
+test("a share consumer releases its records when it closes, and with record_limit acquires only as many as it requests", async () => {
   const queue = await queueOf(10);
   const first = kafka.shareConsumer(queue);
   for await (const _ of first) {

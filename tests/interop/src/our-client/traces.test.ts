@@ -119,7 +119,7 @@ test("the body of a consumer's loop runs in the record's trace span, and the cod
   assert.deepEqual(pathsTo("after"), ["around > after"]);
 });
 
-test("a failed send and a failed handler have error spans and metrics, and flush still throws the failure", async () => {
+test("a failed send and a failed handler are recorded as errors in OpenTelemetry spans and metrics", async () => {
   const limited = kafka.producer();
   await kafka.admin().configs.alter([{ type: "topic", name: "failing", set: { "max.message.bytes": "500" } }]);
   void limited.send("failing", { value: "x".repeat(1000) });

@@ -89,7 +89,7 @@ describe("a web page authenticates through the WebSocket gateway", () => {
     await works({ mechanism: "SCRAM-SHA-256", username, password, tokenAuth: true });
   });
 
-  test("a web page without valid credentials is not authenticated with the gateway's own login", async () => {
+  test("the web gateway does not lend its own login to a web page without valid credentials", async () => {
     await using page = new Kafka({ brokers: url, timeoutMs: 5000 });
     await assert.rejects(page.admin().topics.list(), /does it require authentication/);
     const sasl = { mechanism: "PLAIN", username: user.username, password: "wrong" } as const;
@@ -114,7 +114,7 @@ test("a web page re-authenticates during a transaction without losing records", 
   }
 });
 
-test("the gateway accepts a request in WebSocket messages of any size, also with a forwarded address", async () => {
+test("the web gateway accepts a request that is split into one-byte WebSocket messages", async () => {
   const socket = new OtherWebSocket(url);
   await once(socket, "open");
   const message = { clientSoftwareName: "page", clientSoftwareVersion: "1", forwardedFor: "1 proof 10.0.0.7" };

@@ -288,7 +288,7 @@ test("the package works when it is installed from the tarball of npm run pack", 
     );
     await run(process.execPath, [compiler, "-p", project]);
   });
-  await context.test("the types of client and streams compile with Node's types", async () => {
+  await context.test("a streams program type-checks against the installed package and @types/node", async () => {
     writeFileSync(join(project, "streams.mts"), typedStreams);
     const options = { ...compilerOptions, typeRoots: [join(root, "node_modules/@types")] };
     const file = join(project, "tsconfig.streams.json");

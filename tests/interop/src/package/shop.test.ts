@@ -65,7 +65,7 @@ async function linesOf(program: string, ...args: string[]): Promise<string[]> {
   return (await run(program, args)).stdout.toString().split("\n").filter(Boolean);
 }
 
-test("in the shop example, the totals of PostgreSQL's orders are the same in Redis, DuckDB and the page", async (context) => {
+test("the shop example shows the same order totals in PostgreSQL, Redis, DuckDB and its web page", async (context) => {
   const shop = await startShop("kept", { SHOP_CHANGES: "10" });
   context.after(() => shop.end("SIGINT"));
   const printed = (pattern: RegExp) => pattern.exec(shop.output())?.[1] ?? assert.fail(shop.output());

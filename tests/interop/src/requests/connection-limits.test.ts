@@ -128,7 +128,7 @@ test(
 );
 
 test(
-  "at max.connections, the inter-broker listener still connects, and a client connection is closed",
+  "at max.connections, a new inter-broker connection is accepted, and the idlest client connection is closed",
   testOptions,
   async () => {
     const taken = await connected(clients, connectionsMax);

@@ -1070,7 +1070,7 @@ for (const listener of ["broker", "controller"] as const) {
   });
 }
 
-test("the comparison with Apache Kafka has a request for each API that both serve on the broker listener", async () => {
+test("the protocol comparison with Apache Kafka covers every API of the broker listener", async () => {
   const rows = new Set([
     ...cases.map((row) => row.request.apiKey),
     apiVersionsRequest.apiKey,

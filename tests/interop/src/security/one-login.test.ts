@@ -79,7 +79,7 @@ test("the client configuration from samsa security init works for every command,
   assert.equal(await plain.end("SIGTERM"), 0);
 });
 
-test("every broker started with --brokers reports the first broker's servers, and samsa tables succeeds without tables", async (context) => {
+test("in a cluster started with --brokers, commands find the registry and the other servers through any broker", async (context) => {
   const first = port + 10;
   const { samsa: anywhere, start } = project(context);
   const ports = ["samsa.registry.port=0", "samsa.console.port=0"].flatMap((each) => ["--override", each]);

@@ -93,7 +93,7 @@ test(`each record is exactly one table row after ${kills} kills`, { timeout: 1_2
   assert.deepEqual(await readers.ask({ engine: "pyiceberg", catalog, table: "orders", sql: distinct }), [[sent]]);
 });
 
-test("the Iceberg catalog binds its port once the table writer of a killed broker has released the port", async () => {
+test("the Iceberg catalog starts listening as soon as another process releases its port", async () => {
   await using place = await TableFixture.open();
   const holder = createServer()
     .listen(Number(new URL(place.catalog).port), "127.0.0.1")

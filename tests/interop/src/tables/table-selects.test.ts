@@ -6,7 +6,7 @@ import { openReaders } from "./table-readers.ts";
 
 const records = 1000;
 
-test(`a SELECT after each of ${records} records includes that record`, { timeout: 1_200_000 }, async () => {
+test(`an Iceberg query sees each of ${records} new records at once`, { timeout: 1_200_000 }, async () => {
   await using place = await TableFixture.open();
   await using readers = openReaders();
   await place.topics("create", "orders", "--table", "--partitions", "3");

@@ -66,7 +66,7 @@ function isReserved(type: Type, cell: unknown): boolean {
 }
 
 for (const format of testedRecordFormats)
-  test(`extreme values of each type in ${format} are equal in DuckDB and pyiceberg, also after a merge`, async () => {
+  test(`DuckDB and pyiceberg read extreme ${format} values of each type unchanged, also after a file merge`, async () => {
     const topic = `extremes-${format.toLowerCase()}`;
     await place.topics("create", topic, "--table", "--partitions", "1");
     let subjects = 0;

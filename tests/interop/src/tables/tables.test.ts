@@ -78,7 +78,7 @@ const events = [
   null,
 ];
 
-test("an Iceberg table's columns have the names and types of the fields, and kafka_unfit holds values that do not fit", async () => {
+test("an Iceberg table has a typed column for each JSON field, and values of other types go to the column kafka_unfit", async () => {
   await place.topics("create", "web.events-1");
   const producer = kafka.producer();
   const [first, ...others] = events;

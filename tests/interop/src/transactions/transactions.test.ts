@@ -133,7 +133,7 @@ after(async () => {
   for (const setup of setups) removeSetup(setup);
 });
 
-test("committed, aborted and open transactions in Apache Kafka's directory are served and ended as by Kafka", async () => {
+test("Samsa handles the committed, aborted and open transactions in an Apache Kafka directory as Kafka does", async () => {
   const kafka = await setUpNode({ formatBy: "apache-kafka", properties: unverifiedTransactions });
   setups.push(kafka);
   const filling = await startBroker("apache-kafka", kafka);

@@ -15,7 +15,7 @@ for (const kind of ["alone", "classic", "consumer"] as const) {
 
   describe(`a consumer that starts at latest (${kind})`, () => {
     for (const form of ["name", "pattern"]) {
-      test(`a consumer at latest reads a topic that is created later from its start, and an existing topic from its end (${form})`, () =>
+      test(`a consumer that starts at the latest offset still reads a topic created later from its start (${form})`, () =>
         scene.play(async () => {
           const name = `late-${kind}-${form}`;
           await scene.createTopic(`${name}-old`, 5);
@@ -31,7 +31,7 @@ for (const kind of ["alone", "classic", "consumer"] as const) {
         }));
     }
 
-    test("a consumer at latest reads an added partition from its first record, also after subscribe", () =>
+    test("a consumer that starts at the latest offset reads a newly added partition from its start, also after subscribe()", () =>
       scene.play(async () => {
         const [topic, other] = [`grown-${kind}`, `other-${kind}`];
         await scene.createTopic(topic, 5);
@@ -49,7 +49,7 @@ for (const kind of ["alone", "classic", "consumer"] as const) {
         await Promise.all([kafka.close(), writer.close(), over]);
       }));
 
-    test("a consumer at latest reads the records that are written in onAssigned", () =>
+    test("a consumer that starts at the latest offset reads the records produced during its onAssigned callback", () =>
       scene.play(async () => {
         const topic = `assigned-${kind}`;
         await scene.createTopic(topic, 2);
@@ -98,7 +98,7 @@ for (const protocol of ["classic", "consumer"] as const) {
   }
 }
 
-test("resuming all assigned partitions also resumes a partition that another member owned in the meantime", () =>
+test("resuming all assigned partitions also clears the pause of a partition that was revoked and is later reassigned", () =>
   scene.play(async () => {
     const topic = "resumed";
     await scene.createTopic(topic, 0, { partitions: 2 });

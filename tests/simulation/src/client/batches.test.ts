@@ -19,7 +19,7 @@ async function writeWithBadRecord(topic: string): Promise<void> {
   await scene.kafka.producer().send(topic, records);
 }
 
-test("committing the first record of a batch from several fetch responses commits no other record", () =>
+test("committing the first record of a batch commits no later record, even if the batch spans several fetches", () =>
   scene.play(async () => {
     const topic = "spanning";
     await scene.createTopic(topic, 1);
@@ -70,7 +70,7 @@ test("batches() does not throw for an undecodable record that a seek has skipped
     assert.deepEqual(read, [0, 1, 3]);
   }));
 
-test("a forwarded record keeps its repeated headers, except those that were changed", () =>
+test("a consumed record that is produced again keeps its duplicate headers, unless the application changed them", () =>
   scene.play(async () => {
     const topic = "forwarded";
     await scene.createTopic(topic, 0);

@@ -107,7 +107,7 @@ describe("a manual commit below the processed position is not raised", () => {
     },
   };
   for (const [kind, commit] of Object.entries(commits)) {
-    test(`a manual commit ${kind} stays at its offset although the consumer has read further`, () =>
+    test(`a manual commit ${kind} is not advanced although the consumer has read further`, () =>
       scene.play(async () => {
         const consumer = scene.kafka.consumer({ ...options, group: kind });
         const { records, over } = await collect(consumer);
@@ -134,7 +134,7 @@ test("`commit()` commits all processed records, and a late commit of an older re
     await over;
   }));
 
-test("offsets committed in `onAssigned` are not read again", () =>
+test("a consumer starts at the offsets that it commits in its onAssigned callback", () =>
   scene.play(async () => {
     const group = "assigned";
     const first = scene.kafka.consumer({ ...options, group });

@@ -20,7 +20,7 @@ function replayedTopic(kafka: Kafka, name: string, onFailure: "clear" | "stop" =
   return { topic, values };
 }
 
-test("a new ReplayedTopic has three replicas although the default replication factor is 1, also while a broker is down", async () => {
+test("the client creates a topic for replayed state with three replicas, even if the default is 1 and brokers are down", async () => {
   const simulation = createSimulation({ seed: 1 });
   const nodes = { 1: ["broker", "controller"], 2: ["broker"], 3: ["broker"], 4: ["broker"] } as const;
   const cluster = new SimulatedCluster(simulation, { nodes, settings: { "default.replication.factor": "1" } });
@@ -39,7 +39,7 @@ test("a new ReplayedTopic has three replicas although the default replication fa
   await simulation.settle(play(), { eventsMax: 1_000_000 });
 });
 
-test("ReplayedTopic replays all partitions, and after the topic is recreated replays again or stops, as configured", async () => {
+test("a ReplayedTopic reader either starts over or stops, as configured, when its topic is recreated", async () => {
   const scene = new OneNode();
   await scene.start();
   await scene.play(async () => {

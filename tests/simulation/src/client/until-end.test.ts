@@ -15,7 +15,7 @@ async function readToEnd(options: ConsumerOptions<Buffer, string>): Promise<stri
   return read.toSorted().join("");
 }
 
-test("a consumer that reads to the end gets all partitions, and the next run of its group gets only new records", () =>
+test("a consumer with until: end reads all partitions and stops, and its group's next run gets only new records", () =>
   scene.play(async () => {
     await scene.createTopic("orders", 0, { partitions: 3 });
     assert.equal(await readToEnd({ topics: "orders" }), "");
@@ -28,7 +28,7 @@ test("a consumer that reads to the end gets all partitions, and the next run of 
     assert.equal(await readToEnd({ partitions: [{ topic: "orders", partition: 0, offset: 99 }] }), "0123", "a reset");
   }));
 
-test("a consumer that reads to the end finishes when the last records are markers or aborted", () =>
+test("a consumer with until: end stops even if the log ends with transaction markers or aborted records", () =>
   scene.play(async () => {
     await scene.createTopic("payments", 0);
     await using producer = scene.kafka.producer({ transactionalId: "payments" });

@@ -27,7 +27,7 @@ function withCluster(body: (lake: LakeCluster) => Promise<void>): Promise<void> 
   return simulation.settle(run(), { eventsMax: 3_000_000 });
 }
 
-test("a node with 80 Iceberg tables commits a new record to each of them without a reader's request", () =>
+test("a node with 80 Iceberg tables commits a new record to each table in the background", () =>
   withCluster(async (lake) => {
     const names = Array.from({ length: 80 }, (_, index) => `t${index}`);
     const topics = names.map((name) => ({ name, assignments: [[1]], configs: { "samsa.table.name": name } }));

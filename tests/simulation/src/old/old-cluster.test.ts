@@ -70,7 +70,7 @@ async function setEpoch(transactionalId: string, epoch: number): Promise<void> {
 }
 
 for (const [topic, offset] of Object.entries(topics)) {
-  test(`records are written, read, committed, found and deleted at offsets ${topic}`, () =>
+  test(`records are produced, consumed and committed at offsets ${topic}`, () =>
     scene.play(async () => {
       await scene.write(topic, 0, 10);
       const group = `of-${topic}`;

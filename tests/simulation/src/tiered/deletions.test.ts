@@ -6,7 +6,7 @@ import { DeletionsScenario } from "./deletions-scenario.ts";
 
 for (const seed of chosenSeeds([1, 2])) {
   const replicas = seed % 2 === 1 ? 1 : 3;
-  test(`a tiered log with ${replicas} replicas is readable from its start after crashes and new settings (seed ${seed})`, () => {
+  test(`a tiered log with ${replicas} replicas stays readable after crashes and config changes (seed ${seed})`, () => {
     const simulation = createSimulation({ seed, ...(isOneSeed ? { logger: () => singleSeedLogger } : {}) });
     return simulation.settle(new DeletionsScenario(simulation, replicas).run(), { eventsMax: 1_000_000 });
   });

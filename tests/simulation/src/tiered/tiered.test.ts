@@ -64,7 +64,7 @@ function isWhole({ bucket }: TieredCluster): boolean {
 }
 
 for (let seed = 1; seed <= seeds; seed++) {
-  test(`no acknowledged record is lost when operations on single objects fail (seed ${seed})`, () => {
+  test(`tiered storage loses no acknowledged record when requests for individual objects fail (seed ${seed})`, () => {
     const simulation = createSimulation({ seed });
     return simulation.settle(play(simulation), { eventsMax });
   });

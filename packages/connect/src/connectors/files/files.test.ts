@@ -257,7 +257,7 @@ test("a delimiter in a cell of a single-column CSV file does not turn that row i
   assert.deepEqual([values, refused.length], [[{ name: "Ada" }, { name: "Bob" }], 1]);
 });
 
-test("the file source reports rows above the header, unless they are clearly a title", async () => {
+test("the CSV file source reports rows that it skips above the header, unless they are clearly a title", async () => {
   for (const content of ["price\n1,5\n2,5\n", "id,\n1,a\n2,b\n"]) {
     save("unclear.csv", content);
     assert.match((await read({ file: "unclear.csv" })).problems.join(), /unclear.csv .* as a title/);
@@ -266,7 +266,7 @@ test("the file source reports rows above the header, unless they are clearly a t
   assert.deepEqual((await read({ file: "titled.csv" })).problems, []);
 });
 
-test("a restarted CSV file sink finds the header of a single column whose cells contain delimiters", async () => {
+test("a restarted CSV file sink appends correctly to a single-column file whose cells contain delimiters", async () => {
   for (const name of ["a;b", "c;d"]) await (await openSink({ file: "names.csv" })).write([recordOf({ name })]);
   assert.deepEqual((await read({ file: "names.csv" })).values, [{ name: "a;b" }, { name: "c;d" }]);
 });
@@ -286,7 +286,7 @@ test("the CSV file sink refuses a chosen column that the file lacks, and a file 
   await assert.rejects(async () => wide.write([recordOf({ id: 1 })]), /utf-16le/);
 });
 
-test("a CSV file keeps its header when later rows suggest another one", async () => {
+test("a restarted file source keeps using a CSV file's header, even if appended rows look like another layout", async () => {
   save("growing.csv", "name\nAda\na;b\nBob\n");
   const { offset } = await read({ file: "growing.csv" });
   appendFileSync(join(folder, "growing.csv"), "c;d\n");

@@ -33,7 +33,7 @@ async function commit(group: string, topic: string, offset: number): Promise<voi
 }
 
 describe("the mirror connector", { concurrency: true }, () => {
-  test("the mirror copies topics whose names resemble internal ones, and reports a listed topic that it excludes", async () => {
+  test("the mirror copies topics such as payments-internal, and reports a requested topic that it does not copy", async () => {
     const topics = ["payments-internal", "audit.internal", "devices.heartbeats", "heartbeats", "orders.replica"];
     for (const topic of topics) await write(topic, topic);
     await clusters.mirror("names", { topics: topics.join() });
@@ -193,7 +193,7 @@ const topic = { resourceType: "TOPIC", patternType: "LITERAL", resourceName: "le
 const allowed = { ...topic, principal: "User:ANONYMOUS", host: "*", permissionType: "ALLOW" } as const;
 
 for (const side of ["source", "target"]) {
-  test(`the status names a topic whose settings are not copied while they cannot be read in the ${side}`, async () => {
+  test(`the mirror's status reports a topic whose configs it may not describe in the ${side} cluster`, async () => {
     await using own = await openMirrorTestClusters(() => startNode({ properties }));
     const { topics } = own.source.admin();
     const { acls } = (side === "source" ? own.source : own.target.kafka).admin();
@@ -206,7 +206,7 @@ for (const side of ["source", "target"]) {
   });
 }
 
-test("the status drops the settings problem of a topic that is no longer copied", async () => {
+test("the mirror's status stops reporting a topic's unreadable configs once the topic is deleted", async () => {
   await using own = await openMirrorTestClusters(() => startNode({ properties }));
   const { topics, acls } = own.source.admin();
   await topics.create([{ name: "ledger", partitions: 1 }]);

@@ -129,7 +129,7 @@ test("a consumer group resumes in the target cluster at its translated offsets",
   await producer.close();
 });
 
-test("topics mirrored under the same name are not mirrored back until the first mirror has stopped", async () => {
+test("a reverse mirror that keeps topic names does not start until the forward mirror has stopped", async () => {
   await using back = await openTestWorker(old.bootstrapServers);
   await back.worker.configure("back", {
     "source.cluster.bootstrap.servers": target.bootstrapServers,

@@ -94,7 +94,7 @@ test("a MySQL source offset round-trips the row count of a transaction, prepared
   assert.equal(addGtidToSet("0-1-5,10-2-7", "0-3-1"), "0-3-1,10-2-7");
 });
 
-test("a MariaDB column has the right type and encoding in each mode, and TIME is not treated as a time of day", () => {
+test("MariaDB columns map to the expected types in each handling mode, and TIME is not a time of day", () => {
   const expectations = [
     ["decimal(10,2)", "decimal(10,2) as text", "decimal(10,2) as text"],
     ["bigint unsigned", "int64", "decimal(20,0) as text"],
@@ -135,7 +135,7 @@ test("a Galera cluster with another UUID is detected as a different server; anot
   assert.match(differences.join(), /b2 has replaced a1/);
 });
 
-test("tagged GTIDs are added to a MySQL GTID set, and the set stays unknown if the position or a transaction has no GTID", () => {
+test("a MySQL GTID set accepts tagged GTIDs, and becomes unknown after a transaction without a GTID", () => {
   const uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
   assert.equal(addGtidToSet(addGtidToSet(emptyGtidSet, `${uuid}:1`), `${uuid}:ops:1`), `${uuid}:1:ops:1`);
   assert.deepEqual([addGtidToSet("", `${uuid}:7`), addGtidToSet(`${uuid}:1-6`, "")], ["", ""]);

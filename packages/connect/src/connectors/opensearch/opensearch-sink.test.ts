@@ -93,7 +93,7 @@ async function writeFirst(log: readonly SinkRecord[], stored: StoredDocument, wh
   await sink?.write(log.slice(0, 1));
 }
 
-test("a record replaces a document that another program has written or deleted", async () => {
+test("the OpenSearch sink overwrites a document that another program has written or deleted", async () => {
   for (const writer of ["program", undefined]) {
     const stored = new StoredDocument(2, writer);
     await writeFirst([recordAt(0, "c", 1), recordAt(1, "c", 2)], stored);
@@ -101,7 +101,7 @@ test("a record replaces a document that another program has written or deleted",
   }
 });
 
-test("a frozen worker keeps what the partition's next owner has written meanwhile, whatever its version is", async () => {
+test("an OpenSearch sink that resumes after a freeze does not overwrite what the partition's new owner has written", async () => {
   for (const first of [recordAt(0, "c", 1), recordAt(0, "d", 1), recordAt(0, "t")]) {
     for (const version of [2, 3, 4]) {
       const stored = new StoredDocument(2, "program");
@@ -112,14 +112,14 @@ test("a frozen worker keeps what the partition's next owner has written meanwhil
   }
 });
 
-test("a frozen worker keeps a deleted document that the partition's next owner has written again", async () => {
+test("an OpenSearch sink that resumes after a freeze does not overwrite a document that the partition's new owner has recreated", async () => {
   const stored = new StoredDocument(2, undefined);
   const writing = writeFirst([recordAt(0, "c", 1), recordAt(1, "c", 2)], stored, () => stored.write(3, "next owner"));
   await assert.rejects(writing, /is stopped/);
   assert.equal(stored.writer, "next owner");
 });
 
-test("a repeated record does not restore a document that a truncate record has deleted", async () => {
+test("the OpenSearch sink does not restore a truncated document when its record is redelivered", async () => {
   const stored = new StoredDocument(2, undefined);
   await writeFirst([recordAt(0, "c", 1), recordAt(1, "t")], stored);
   assert.equal(stored.writer, undefined);

@@ -29,13 +29,13 @@ async function reported(
   return problems.join();
 }
 
-test("the PostgreSQL sink warns if an unwrapped row's record key has other columns than the primary key", async () => {
+test("the PostgreSQL sink warns if the fields of a record's key differ from the table's primary key", async () => {
   assert.match(await reported(["id"], { v: 2 }), /lacks the column id of the primary key/);
   assert.match(await reported(["id"], { id: 1, v: 2 }), /lacks the column v of the records' key/);
   assert.match(await reported([], { id: 1 }), /has no primary key/);
 });
 
-test("the PostgreSQL sink does not warn if the record key is the primary key, or is not a struct of the row's fields", async () => {
+test("the PostgreSQL sink gives no key warning if a record's key matches the primary key or has no column of the row", async () => {
   assert.equal(await reported(["id", "v"], { v: 2, id: 1 }), "");
   for (const key of [null, "Oslo", { tenant: 7 }]) assert.equal(await reported(["id"], key), "");
   assert.equal(await reported([], { id: 1 }, { v: 2 }), "");

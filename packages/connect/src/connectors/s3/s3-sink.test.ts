@@ -138,7 +138,7 @@ test("the S3 sink writes no duplicate if a bad record follows the last record of
   );
 });
 
-test("the S3 sink writes an object that is due for rotation after an outage even without further records, and the status shows the outage", async () => {
+test("after an outage, the S3 sink writes its pending object without waiting for further records", async () => {
   const store = new MemoryStore();
   let isAway = true;
   store.disturb = () => {

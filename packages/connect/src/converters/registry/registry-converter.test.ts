@@ -189,7 +189,7 @@ for (const [name, settings] of [
   ["json-schema"],
   ["json-schema", { "decimal.format": "NUMERIC" }],
 ] as const)
-  test(`${name}${settings ? " with numbers" : ""}: values round-trip, or the path of the changed value is reported`, async () => {
+  test(`the ${name} converter${settings ? " with numbers" : ""} round-trips values exactly, or names the field that it cannot write`, async () => {
     const converter = converterNamed(name, settings);
     const topic = `exact-${name}-${settings === undefined}`;
     const schema = struct({
@@ -381,7 +381,7 @@ test("the registry converter serializes an object in a schemaless value by its t
   }
 });
 
-test("converters write the properties of a schemaless object whose inherited toJSON returns an object", async () => {
+test("converters ignore a toJSON method that a schemaless object inherits, if the method returns an object", async () => {
   class User {
     readonly id = 7;
     toJSON(): unknown {
@@ -440,7 +440,7 @@ for (const [index, [title, object]] of (
     }
   });
 
-test("converters refuse a schemaless value that has no plain form", async () => {
+test("converters refuse schemaless values that are not data, such as errors, promises and symbols", async () => {
   class Secret {
     readonly #id = 7;
     read(): number {
@@ -462,7 +462,7 @@ test("converters refuse a schemaless value that has no plain form", async () => 
       await assert.rejects(async () => converter.toBytes("refused", { value: { object } }), /cannot be written/);
 });
 
-test("converters write Sets and arrays of floats as lists, and private fields by toJSON", async () => {
+test("converters write Sets and Float32Arrays as lists, and use toJSON for objects with private fields", async () => {
   class Order {
     readonly id = 7;
     readonly #total = 5;
@@ -483,7 +483,7 @@ test("converters write an ArrayBuffer in a schemaless value as bytes", async () 
   assert.deepEqual((await avro.fromBytes("", await avro.toBytes("bodies", { value }))).value, { body: Buffer.of(255) });
 });
 
-test("the registry converter refuses a Map whose keys have no distinct texts", async () => {
+test("the registry converter refuses a Map whose keys are objects, or collide when converted to strings", async () => {
   const schema: Schema = { type: "map", keys: { type: "string" }, values: { type: "int32" } };
   for (const keys of [[{ id: 1 }], [1, "1"]])
     for (const data of [{}, { schema }]) {
@@ -504,7 +504,7 @@ test("an Avro schema that is extended for schemaless values keeps its logical ty
   assert.deepEqual(JSON.parse(newestSchemaOf("logical")).fields.slice(0, -1), fields);
 });
 
-test("schemaless values are written under a name that the format replaces, and under its replacement", async () => {
+test("the Avro and Protobuf converters write the fields a-b and a_b as a_b, and refuse a value that has both", async () => {
   for (const name of ["avro", "protobuf"]) {
     const converter = converterNamed(name);
     const written = async (...rows: object[]) =>
@@ -515,7 +515,7 @@ test("schemaless values are written under a name that the format replaces, and u
   }
 });
 
-test("a schemaless object whose toJSON returns a text is written with its properties if the schema has a struct", async () => {
+test("the Avro converter writes an object's properties, not its toJSON string, if the registered field is a record", async () => {
   class Price {
     readonly cents = 5;
     toJSON(): string {
@@ -528,12 +528,12 @@ test("a schemaless object whose toJSON returns a text is written with its proper
   assert.deepEqual((await converter.fromBytes("", bytes)).value, { price: { cents: 5 } });
 });
 
-test("the JSON Schema converter refuses a text in a schemaless list of bytes, which readers would take for base64", async () => {
+test("the JSON Schema converter refuses a schemaless list that mixes strings and bytes", async () => {
   const value = { parts: ["AAAA", Buffer.of(1)] };
   await assert.rejects(async () => converterNamed("json-schema").toBytes("parts-mixed", { value }), /is not bytes/);
 });
 
-test("new Protobuf fields do not get reserved numbers", async () => {
+test("the Protobuf converter skips reserved field numbers when it adds a field to a schema", async () => {
   const text = 'syntax="proto3"; message M { int32 a = 1; reserved 4 to 5, 2, 3, 100 to max; reserved "old"; }';
   registry.add("reserved-value", text, { schemaType: "PROTOBUF" });
   await converterNamed("protobuf").toBytes("reserved", { value: { a: 1, b: 2 } });

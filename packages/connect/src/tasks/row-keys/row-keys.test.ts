@@ -177,7 +177,7 @@ test("a source warns of duplicate rows if the id or the text of the key schema c
   }
 });
 
-test("a source without a stored key format warns of duplicate rows if its keys differ in format from the last keys in the topic", async () => {
+test("a source warns of duplicate rows if its key format differs from that of the last records in its topic", async () => {
   assert.equal(await connectors().source({}), "");
   assert.match(await connectors().source({ "key.converter": "json" }), /may have rows twice/);
 });

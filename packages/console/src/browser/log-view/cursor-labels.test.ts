@@ -40,7 +40,7 @@ test("in the log view, a consumer's label that overlaps the previous one is merg
   for (const [at, label] of labels.entries()) assert.ok(at === 0 || (labels[at - 1]?.left ?? 0) < label.left);
 });
 
-test("when the log view is narrow, consumers' labels keep their names and drop their notes", () => {
+test("a narrow log view labels consumers with their names only, without their lag", () => {
   const noted = (name: string, place: number) => ({
     place,
     cursor: { ...cursorAt(name, place).cursor, note: "1,000,000 behind" },

@@ -30,7 +30,7 @@ test("arrow keys move the log view's selection along a log and stop at its ends"
   assert.deepEqual(press("x"), []);
 });
 
-test("moving the log view's selection to the next log keeps the distance from the end, and skips empty logs", () => {
+test("moving the log view's selection to the next partition keeps its distance from the log end, and skips empty partitions", () => {
   assert.deepEqual(press("ArrowDown", "ArrowLeft", "ArrowDown"), ["b", 1007]);
   assert.deepEqual(press("ArrowDown", "Home", "ArrowDown"), ["b", 1000]);
   assert.deepEqual(press("ArrowDown", "ArrowDown", "ArrowDown", "ArrowUp"), ["a", 99]);

@@ -12,7 +12,7 @@ import {
 
 const whole: OffsetScale = { span: 100, width: 500, align: "end" };
 
-test("in the log view, right-aligned logs draw the same lag at the same x position", () => {
+test("the log view draws equal lags at the same x position if the logs are right-aligned", () => {
   const far = { start: 1_000_000, end: 1_000_010 };
   const long = { start: 0, end: 100 };
   assert.equal(offsetToX(far.end, whole, far), 500);

@@ -47,7 +47,7 @@ test("consumers chapter: a record committed before processing is lost in a crash
   assert.deepEqual(last.done, ["never"]);
 });
 
-test("consumers chapter: nine quick clicks on the consumer are queued, and process nine records while more are produced", async () => {
+test("consumers chapter: nine quick clicks on the consumer process and commit nine records", async () => {
   const { run } = await play();
   for (let each = 0; each < 9; each++) await run.act("work", "");
   const frames = await run.advance(run.nowMs + 100_000, { framesMax: Number.POSITIVE_INFINITY });
@@ -55,7 +55,7 @@ test("consumers chapter: nine quick clicks on the consumer are queued, and proce
   assert.equal(frames.at(-1)?.state.made.length, 12);
 });
 
-test("consumers chapter: the first consumer gets new records if it finishes before the second consumer reads", async () => {
+test("consumers chapter: the first consumer still has lag after the second consumer has read the whole log", async () => {
   const { last } = await play(...Array.from({ length: 6 }, () => ["work"] as const), ["book"]);
   assert.deepEqual(last.outcomes, { book: "all" });
 });

@@ -7,7 +7,7 @@ import { copyChapter } from "./copy.ts";
 const play = (...actions: readonly ChapterTestAction[]) => playChapter(copyChapter, actions);
 const copied: readonly ChapterTestAction[] = [["copy"], ["append", "+3"], ["append", "×2"]];
 
-test("copy chapter: the figure shows the copied state and the next offset to apply", async () => {
+test("copy chapter: a copy of the state includes the next offset to apply", async () => {
   const { frames, last } = await play(...copied);
   assert.deepEqual(last.state.copy, { value: 24, next: 6 });
   assert.deepEqual(last.state.new, { value: 24, next: 6 });
@@ -17,7 +17,7 @@ test("copy chapter: the figure shows the copied state and the next offset to app
   assert.deepEqual([...new Set(carried.map(({ from, to }) => `${from} ${to}`))], ["old node-1", "node-1 new"]);
 });
 
-test("copy chapter: after the replay, copy and original stay in sync", async () => {
+test("copy chapter: a copied state stays in sync with the original after it has replayed the log", async () => {
   const { last } = await play(...copied, ["replay", "0"], ["append", "−1"]);
   assert.deepEqual(last.state.new, { value: 53, next: 9 });
   assert.deepEqual(last.state.new, last.state.old);
@@ -38,7 +38,7 @@ test("copy chapter: resuming one offset too early applies a record twice", async
   assert.deepEqual(last.done, ["copy", "append", "early"]);
 });
 
-test("copy chapter: an action that is not possible shows the reason, and a new copy starts from scratch", async () => {
+test("copy chapter: a replay with nothing to replay shows an explanation, and copying again resets the copy", async () => {
   const { last } = await play(["replay", "0"]);
   assert.match(last.explanation?.text ?? "", /Copy the old system’s V first/);
   const { last: empty } = await play(["copy"], ["replay", "0"]);

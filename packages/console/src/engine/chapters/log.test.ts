@@ -52,7 +52,7 @@ test("log chapter: the same commands in another order give a different final sta
   assert.deepEqual(words(last, "copy-1"), ["once", "upon", "a", "×3", "+2"]);
 });
 
-test("log chapter: the exercise that swaps commands first appends the commands that a truncation has removed", async () => {
+test("log chapter: the exercise that reorders commands still works after the log was truncated", async () => {
   const { last } = await play(
     ["append", "time"],
     ["append", "+2"],

@@ -37,7 +37,7 @@ test("partitions chapter: adding a partition moves a key and breaks its order", 
   assert.deepEqual(last.done, ["grow"]);
 });
 
-test("partitions chapter: a write during a read is applied after that read", async () => {
+test("partitions chapter: a record that is produced during a read is applied after that read", async () => {
   const { run } = await play();
   await run.act("read", "");
   await run.act("switch", "hall");
@@ -45,7 +45,7 @@ test("partitions chapter: a write during a read is applied after that read", asy
   assert.deepEqual(last?.done, ["order", "same"]);
 });
 
-test("partitions chapter: if the user adds a partition too early, the second exercise starts with two partitions again", async () => {
+test("partitions chapter: the ordering exercise starts with two partitions, even if the user has added a third", async () => {
   const { last } = await play(["grow"], ["switch", "hall"], ["switch", "hall"], ["read"], ["read", "two"]);
   assert.deepEqual(words(last), ["bed on, bed off, desk on", "hall on, kitchen on"]);
   assert.deepEqual(last.outcomes, { order: "right" });

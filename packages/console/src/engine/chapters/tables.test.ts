@@ -56,7 +56,7 @@ test("tables chapter: a deleted key leaves the table but stays in the stream", a
   assert.deepEqual(last.done, ["leave"]);
 });
 
-test("tables chapter: lost tables are rebuilt, including the events in the meantime", async () => {
+test("tables chapter: lost tables are rebuilt from the log, including events that were written after the loss", async () => {
   const { frames, last } = await play(["lose"], ["move", "Ben library"], ["start"]);
   const lost = frames.findLast(({ state }) => !state.isThere);
   assert.deepEqual(lost?.state, { isThere: false, where: [], people: [] });

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { balancerBatchKey } from "@samsa/metadata/balancing";
 import { balancerMoves } from "./balancer-moves.ts";
 
-test("the console shows the balancer's replica moves, except those that have ended, were replaced or belong to hidden topics", () => {
+test("the console lists only those replica moves of the balancer that are in progress and visible to the user", () => {
   const topics = ["moving", "ended", "replaced", "hidden"];
   const moves = topics.map((topic) => ({ topic, partition: 0, before: [1], after: [2], reason: "disk-space" }));
   const clusterConfigs = new Map([[balancerBatchKey, JSON.stringify({ moves, throttles: [] })]]);

@@ -28,7 +28,7 @@ test("in the data flow graph, a node's lineage has everything upstream and downs
   );
 });
 
-test("in the data flow graph, a large lineage displaces no failed node", () => {
+test("a data flow graph that exceeds its node limit still shows every failed node", () => {
   const { nodes, edges } = graphOf(`${Array.from("abcdefghijklmnopqrst", (id) => `${id}W`).join(" ")} uX vY wZ`);
   const failed = ["W", "X", "Y", "Z"];
   const problem = { severity: "failure", label: "Failed", reason: "" } as const;

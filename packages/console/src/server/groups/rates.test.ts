@@ -5,7 +5,7 @@ import { forecastLag, GroupOffsetTrends } from "./rates.ts";
 
 const orders = { topic: "orders", partition: 0 };
 
-test("a group's consumption rate is known after a while, and unknown again after its offset is reset", () => {
+test("a group's consumption rate is unknown during the first seconds of sampling, and after an offset reset", () => {
   const rates = new GroupOffsetTrends();
   rates.add(0, [{ ...orders, offset: 100, endOffset: 500 }]);
   rates.add(5000, [{ ...orders, offset: 200, endOffset: 550 }]);

@@ -41,7 +41,7 @@ async function recordsOf(topic: string, partitions: number) {
   }));
 }
 
-test("search matches are copied to another topic, partitioned by key, with headers and in order", async () => {
+test("the console copies search matches to another topic, partitioned by key, with headers and in order", async () => {
   const input = { topic: "dead", from: start(2), filter: "city = Oslo", to: "orders" };
   const last = (await collectFeedStates(copyRecords, running.context, input)).at(-1);
   assert.deepEqual(last, { written: 1000, searched: 3000, total: 3000, isDone: true });
@@ -68,7 +68,7 @@ test("search matches are copied to another topic, partitioned by key, with heade
   }
 });
 
-test("copying the newest records can keep their partitions and timestamps", async () => {
+test("the console can copy a topic's newest records with their partitions and timestamps", async () => {
   const options = { newest: 10, keepsPartition: true, keepsTime: true };
   await collectFeedStates(copyRecords, running.context, { topic: "dead", from: start(2), to: "again", ...options });
   const copies = await recordsOf("again", 2);

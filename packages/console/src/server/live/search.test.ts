@@ -127,7 +127,7 @@ test("records with a schema are searched in their decoded form", async () => {
   assert.deepEqual(await find({ text: "absent" }), []);
 });
 
-test("if the schema registry fails, the console's search warns and continues for 8-byte keys, but fails for values with a schema id", async () => {
+test("without a working schema registry, a search fails for values with a schema id, but only warns for 8-byte keys", async () => {
   const producer = running.context.kafka.producer();
   const key = Buffer.alloc(8);
   key.writeBigInt64BE(1_790_000_000_000n);

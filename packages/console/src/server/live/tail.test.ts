@@ -51,7 +51,7 @@ test("a live tail that is far behind gets the newest 500 records and the number 
   assert(states.every(({ records }) => records.length <= 500));
 });
 
-test("two live tail updates that a slow page has not received are merged, keeping the newest records", () => {
+test("pending live tail updates for a slow browser are merged into one that has the newest 500 records", () => {
   const record = (offset: number) => ({ partition: 0, offset }) as never;
   const state = (from: number) => ({
     records: Array.from({ length: 300 }, (_, index) => record(from + index)),

@@ -78,7 +78,7 @@ test("a topic page's live data covers a thousand groups with few requests", asyn
   assert.equal(states.at(-1)?.groups.groups.length, 50);
 });
 
-test("while no broker responds, the topic page keeps its data and gets the reason", async () => {
+test("while no broker responds, the topic page keeps its last data and reports the outage", async () => {
   await using other = await startConsoleTestNode({ topics: { kept: 1 } });
   let stopping: Promise<void> | undefined;
   const states = await collectFeedStates(topicLog, other.context, { topic: "kept" }, ({ trouble }) => {

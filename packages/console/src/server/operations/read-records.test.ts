@@ -151,7 +151,7 @@ test("the console finds a position in a topic by time and by offset, within the 
   assert.deepEqual(await find({ offset: 500 }), [{ partition: 0, offset: 17 }]);
 });
 
-test("values with a schema are also returned as JSON, and a hanging registry delays a page only briefly", async () => {
+test("the console decodes values with a schema to JSON, and returns raw bytes if the schema registry hangs", async () => {
   const producer = running.context.kafka.producer();
   await producer.send("schemas", { key: "a", value: Buffer.from("00000000010e", "hex") });
   const input = { topic: "schemas", from: [{ partition: 0, offset: 0 }], direction: "newer" as const, limit: 1 };

@@ -7,7 +7,7 @@ import { FakePartition, FakeReader } from "../testing/fake-log.ts";
 import { arbitraryLogEvent } from "../testing/log-steps.ts";
 import { countRecordsBetween } from "./count-consumable-records.ts";
 
-test("the console's exact lag counts only readable records, and says when the count is an upper bound", async () => {
+test("the console counts a group's lag in consumable records, and says when the count is only an upper bound", async () => {
   const offset = fc.nat(80);
   const log = fc.array(arbitraryLogEvent, { maxLength: 15, size: "max" });
   await fc.assert(
@@ -36,7 +36,7 @@ test("the console's exact lag counts only readable records, and says when the co
   );
 });
 
-test("beyond its read limit, the console's exact lag estimates the unread records from offsets", async () => {
+test("the console's lag count falls back to offset differences once it has read its byte limit", async () => {
   const batch = { producerId: 0, compression: compression.NONE, leavesHeader: false };
   const compacted = { ...batch, records: [0, 1, 2, 3].map((timestamp) => ({ timestamp, isCompacted: timestamp > 0 })) };
   const partition = new FakePartition(0, [compacted, compacted, compacted]);

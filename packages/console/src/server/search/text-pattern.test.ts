@@ -37,7 +37,7 @@ test("a text search ignores white space around JSON punctuation", () => {
   assert(!isFound('"ab"', '"a b"'));
 });
 
-test("a text search finds any text in raw and in JSON-encoded form, and does not match a part of the text", () => {
+test("a text search finds a random string both in plain text and JSON-escaped", () => {
   const unit = fc.constantFrom(...'aBkéÉßŉİıK\\"/\n\t\0\u2028😀{}$.*[日');
   const text = fc.string({ unit, minLength: 1, maxLength: 12 });
   fc.assert(

@@ -96,7 +96,7 @@ test("the console's export responds with a descriptive error for an invalid URL 
   assert.equal(missing.statusCode, 422);
 });
 
-test("an export contains all or the newest matches of a search, oldest first", async () => {
+test("a record export contains all search matches, or only the newest N, in order from the oldest", async () => {
   const producer = running.context.kafka.producer();
   for (let index = 0; index < 50; index++)
     producer.send("matches", {
@@ -154,7 +154,7 @@ test("an export of records with schemas keeps their bytes, and needs the registr
   };
 
   await context.test(
-    "an export keeps the raw bytes of decoded records, because a 64-bit integer can begin like a schema id",
+    "an export includes the raw bytes of each key and value that it decodes with a schema",
     async () => {
       const { key, keyBase64, valueBase64 } = (await exportWithRegistry(0, { limit: 1 })).json();
       assert.equal(key, '{"total":9}');

@@ -103,7 +103,7 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
   ]);
 
   await context.test(
-    "the console names the missing topic permission when a record or a subject is refused",
+    "the console names the missing topic permission when it denies a produce or a schema request",
     async () => {
       const hintOf = async (path: string, input: object) =>
         (await anna.ask(path, input)).error.cure?.slice(5).join(" ");

@@ -91,7 +91,7 @@ test("inline, $ref and allOf constraints of a JSON Schema are combined for the c
   assert.deepEqual(rulesOf(plain, spread), []);
 });
 
-test("draft-04 JSON Schemas are compared with their boolean exclusiveMaximum", () => {
+test("the compatibility check understands the boolean exclusiveMaximum of JSON Schema draft-04", () => {
   const old = { $schema: "http://json-schema.org/draft-04/schema#", type: "integer", maximum: 10 };
   assert.deepEqual(rulesOf({ ...old, exclusiveMaximum: true }, old), [
     ["EXCLUSIVE_MAXIMUM_ADDED", "#/exclusiveMaximum"],

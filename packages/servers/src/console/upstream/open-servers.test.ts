@@ -27,7 +27,7 @@ async function outputOf(server: SqlServer, statements: string, isReadOnly = fals
   return lines;
 }
 
-test("the console's clients of SQL and the registry apply the user's permissions", async (context) => {
+test("the console's requests to the SQL server and the schema registry have only the user's permissions", async (context) => {
   await using open = new AsyncDisposableStack();
   const node = open.use(
     await startNode({
@@ -94,7 +94,7 @@ test("the console's clients of SQL and the registry apply the user's permissions
     },
   );
 
-  await context.test("errors of SQL rows show record contents only to users who may read the records", async () => {
+  await context.test("a query's row errors show record contents only to users who may read those records", async () => {
     let [query] = await admin.queries();
     while (query?.rowErrors.length === 0) [query] = await admin.queries();
     assert.match(JSON.stringify(query), /a salary/);
@@ -105,7 +105,7 @@ test("the console's clients of SQL and the registry apply the user's permissions
   });
 
   await context.test(
-    "the console refuses SQL that uses files, and changes in read-only mode, before any statement runs",
+    "the console runs no statement of a SQL script that uses files, or that writes in read-only mode",
     async () => {
       for (const change of [
         "DROP STREAM pay",

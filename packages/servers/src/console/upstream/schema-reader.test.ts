@@ -56,7 +56,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   );
 
   await context.test(
-    "if the latest Protobuf schema lacks an edited value's message type, only the old schema's first type falls back to the new first type",
+    "an edited value whose Protobuf message type is not in the latest schema is refused, unless it was the first type",
     async () => {
       addProtobuf("others-value", "message Other { string id = 1; }");
       assert.equal(await writeEdited("others-value", '{"id":"b"}', events, "000a0161"), "000a0162");
@@ -67,7 +67,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
     },
   );
 
-  await context.test("an edited value is refused if it has Protobuf fields that its schema lacks", async () => {
+  await context.test("the console refuses to edit a Protobuf value with fields that its schema lacks", async () => {
     await assert.rejects(writeEdited("events-value", '{"id":"b"}', events, "000a01611005"), /would be lost/);
     const id = addProtobuf("maps-value", "message M { string id = 1; map<string, string> m = 2; }");
     await assert.rejects(writeEdited("maps-value", '{"id":"b"}', id, "0012050a01611805"), /would be lost/);
@@ -86,7 +86,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   });
 
   await context.test(
-    "an edited value is refused if the edit as JSON would turn the bytes branch of an Avro union into a string",
+    "the console refuses a JSON edit that would turn the bytes branch of an Avro union into a string",
     async () => {
       const fields = [{ name: "a", type: ["string", "bytes"] }];
       const id = registry.add("unions-value", JSON.stringify({ type: "record", name: "R", fields }));
@@ -109,7 +109,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   );
 
   await context.test(
-    "the console refuses an edit of a Protobuf Struct that would move unedited entries to another path",
+    "the console refuses a JSON edit of a Protobuf Struct that would change the nesting of unedited entries",
     async () => {
       const messages = 'import "google/protobuf/struct.proto"; message S { google.protobuf.Struct s = 1; }';
       const id = addProtobuf("structs-value", messages);
@@ -136,7 +136,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
     registry.add(subject, JSON.stringify({ type: "record", name: "R", fields: [{ name: "a", type }] }));
 
   await context.test(
-    "a resent value that was not edited keeps its bytes, unless the target subject exists and lacks the value's schema",
+    "an unedited value is resent with the same bytes, and is re-encoded only if the target subject has other schemas",
     async () => {
       const id = addAvro("ids-key", "int");
       addAvro("ids-key", "long");
@@ -170,7 +170,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
   );
 
   await context.test(
-    "an edited value is refused if an unedited field has changed between bytes and string",
+    "an edited value is refused if the latest schema changes one of its fields between bytes and string",
     async () => {
       const bytes = addAvro("promoted-value", { type: "array", items: "bytes" });
       const string = addAvro("promoted-value", { type: "array", items: "string" });

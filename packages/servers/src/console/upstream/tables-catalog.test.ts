@@ -21,7 +21,7 @@ const headers = { host: "127.0.0.1", origin: "http://127.0.0.1", "content-type":
 /** The longest name that Kafka allows. */
 const unwritten = "x".repeat(249);
 
-test("users see the tables whose topics they may read, with any write error", async (context) => {
+test("the console lists an Iceberg table, with its write error, only for users who may read its topic", async (context) => {
   await using node = await startNode({
     users,
     topics: { orders: 1, other: 1, salaries: 1, [unwritten]: 1 },
@@ -90,7 +90,7 @@ test("users see the tables whose topics they may read, with any write error", as
     assert.deepEqual(columns[0], { name: "n", type: "long" });
   });
   await context.test(
-    "the console refuses to show a table without read permission on its topic, even if all users share the catalog's login",
+    "the console hides an Iceberg table from a user who may not read its topic, even with a shared catalog login",
     async () => {
       const shared = await loggedIn("mia", url.replace("//", "//admin:admin@"));
       assert.equal((await shared("orders")).result.table.rows, 1);

@@ -115,7 +115,7 @@ test("ACLs control what SQL users see and do, and a query stops only when its au
   assert.deepEqual([...(await queriesOf(server)).keys()], ["by-anna"]);
 });
 
-test("a SQL user needs permission on a subject of a schema to use its id in a statement or a record", async () => {
+test("a SQL user can use a schema id only with read permission on a subject that has the schema", async () => {
   const cleo = authenticate("cleo");
   const schema = { type: "record", name: "Salary", fields: [{ name: "bonus", type: "int" }] };
   const value = await new Registry({ url }).avro("salaries-value", schema);

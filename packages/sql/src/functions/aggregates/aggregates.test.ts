@@ -139,7 +139,7 @@ test("LATEST_BY_OFFSET returns the last value after session windows are merged",
   assert.equal(result(add(column(3), merge(earlier, later))), 3);
 });
 
-test("aggregates limit the values that they keep per group, and sums are limited by their type", () => {
+test("COLLECT_LIST and TOPK keep at most 1000 values per group, and SUM throws if it overflows its DECIMAL type", () => {
   const many = column(...Array.from({ length: 1200 }, (_, index) => index));
   assert.equal((resultOf("COLLECT_LIST(v)", "v INT", many) as Row).length, 1000);
   assert.throws(() => resultOf("SUM(v)", "v DECIMAL(3, 1)", column(999n, 1n)), /100\.0 does not fit DECIMAL\(3, 1\)/);

@@ -139,7 +139,7 @@ test("a statement fails immediately if the statement topic was deleted", async (
   await server.log.close();
 });
 
-test("a closed statement log leaves no request waiting", async () => {
+test("closing the SQL statement log rejects waiting and new requests", async () => {
   const server = new Server(new ModelTopic(immediately));
   await server.log.open();
   const waiting = assert.rejects(server.log.caughtUp(5), /shutting down/);

@@ -271,7 +271,7 @@ test("on a SQL server without a user-defined function, the queries that depend o
   assert.deepEqual([...failed].sort(), ["ADDED", "DOWNSTREAM", "REMOVED"]);
 });
 
-test("if a SQL server could not execute a DROP STREAM, the dropped stream's query fails there instead of writing duplicates", async () => {
+test("a SQL server that could not execute a DROP STREAM fails the stream's query instead of writing duplicates", async () => {
   const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "dropped" };
   const functions = [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")];
   {

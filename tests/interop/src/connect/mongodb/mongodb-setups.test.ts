@@ -124,7 +124,7 @@ test("under Debezium's class name, the MongoDB source writes Debezium's keys and
   await remove("dbz");
 });
 
-test("a MongoDB replacement that changes the type of _id deletes the old key", async () => {
+test("the MongoDB source emits a delete and an insert when a document's _id changes its type", async () => {
   const retyped = collection("retyped", "items");
   await retyped.insertOne({ _id: 1 });
   await copy("retyped", ["items"]);
@@ -141,7 +141,7 @@ test("a MongoDB replacement that changes the type of _id deletes the old key", a
   await remove("retyped", "retyped-copy");
 });
 
-test("a tombstone in the MongoDB sink does not delete a document whose key has the same values in other columns", async () => {
+test("the MongoDB sink treats keys with the same values under different field names as different keys", async () => {
   await using producer = kafka.producer();
   await producer.send("pairs", { key: '{"from":1,"to":2}', value: "{}" });
   await producer.send("pairs", { key: '{"to":1,"from":2}', value: null });
@@ -179,7 +179,7 @@ test("a MongoDB change event above 16 MiB arrives whole, and a record above its 
   await remove("large", "large-copy");
 });
 
-test("with truncate records, the MongoDB sink follows dropped and renamed collections, also while the connector is stopped", async () => {
+test("the MongoDB sink mirrors dropped and renamed collections if the source emits truncate records", async () => {
   const database = mongo.client.db("ddl");
   const allEqual = async () => {
     for (const name of ["a", "b", "c"]) await copyEquals("ddl", "ddl-copy", name);
@@ -206,7 +206,7 @@ test("with truncate records, the MongoDB sink follows dropped and renamed collec
   await remove("ddl", "ddl-copy");
 });
 
-test("the MongoDB source's status names a dropped collection and a view, and a newly listed collection gets a snapshot", async () => {
+test("the MongoDB source reports a dropped collection and an unread view, and snapshots a newly included collection", async () => {
   for (const name of ["a", "b"]) await collection("lists", name).insertOne({ _id: 1 });
   await mongo.client.db("lists").createCollection("view", { viewOn: "a", pipeline: [] });
   await copy("lists", ["a", "b"], { "collection.include.list": "lists.a,lists.view" });
@@ -306,7 +306,7 @@ test("a MongoDB connector without the required privileges is refused with the st
   await remove("own");
 });
 
-test("after MongoDB is restored from a backup, the source fails if a captured change is missing, and warns if it cannot verify its snapshot", async () => {
+test("the MongoDB source fails if restoring the database from a backup has undone a change that it captured", async () => {
   const insert = (name: string, _id: number) => collection(name, "notes").insertOne({ _id });
   const start = async (name: string): Promise<void> => {
     await insert(name, 1);

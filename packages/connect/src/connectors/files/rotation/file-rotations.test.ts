@@ -171,7 +171,7 @@ test("a running file source finishes a deleted file and reads lines appended to 
   assert.deepEqual(folder.values, ["one", "two", "three", "four", "five"]);
 });
 
-test("the file source rereads a replaced file that only ends with the same bytes, but resumes at its offset in a longer copy", async () => {
+test("the file source rereads a replaced file with different content, but resumes in one that only has more lines", async () => {
   const last = "x".repeat(70);
   for (const isStopped of [false, true]) {
     for (const isInPlace of [false, true]) {
@@ -221,7 +221,7 @@ test("the file source reports a file that was rotated and compressed while it wa
   assert.match(folder.problem, /Lines after byte 4 .* app\.log\.1\.gz/);
 });
 
-test("the file source reports later rotated files as unread if its own file was rotated and compressed during a stop", async () => {
+test("the file source reports unread files if the log was rotated twice and compressed while the source was stopped", async () => {
   await using folder = new Folder("app.log");
   folder.write("app.log", "one\n");
   await folder.poll();
@@ -276,7 +276,7 @@ test("stopping the file source before it finishes a replaced file is reported as
   assert.match(folder.problem, /stopped while it read the rest/);
 });
 
-test("the file source reports a copytruncate rotation if the copy is shorter than what was read, or if nothing was read", async () => {
+test("the file source reports possible data loss after a copytruncate rotation whose copy it cannot match", async () => {
   for (const [first, expected] of [
     ["one\ntwo\n", /no copy has all 8 bytes/],
     ["", /lines of app\.log\.1 are missing/],
@@ -305,7 +305,7 @@ test("after a restart, the file source follows two rotations to names such as ap
   assert.deepEqual([folder.values, folder.problem], [["one", "two", "three", "four"], ""]);
 });
 
-test("the file source reports a file whose new name assigns it to another task", async () => {
+test("the file source reports duplicate lines if a renamed file moves to another task", async () => {
   await using folder = new Folder("*.txt", { tasks: 2 });
   const [first = {}] = splitIntoTasks(2);
   const other = ["b.txt", "c.txt", "d.txt", "e.txt"].find(

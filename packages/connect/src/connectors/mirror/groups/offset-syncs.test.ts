@@ -52,7 +52,7 @@ test("an offset far behind the mirror's position is translated exactly", () => {
   assert.equal(withRuns(new OffsetSyncStore(), 20_000).translate({ topic: "t", partition: 0 }, 70_155), 7015 * 11 + 5);
 });
 
-test("the mirror translates old group offsets exactly and skips no record, also beyond its limit of stored ranges", () => {
+test("the mirror's offset translation skips no record and repeats few, even beyond its limit of stored offset syncs", () => {
   const syncs = withRuns(new OffsetSyncStore(1000), 20_000);
   for (let offset = 0; offset < 200_000; offset += 777) {
     const repeated = offset + Math.floor(offset / 10) - (syncs.translate({ topic: "t", partition: 0 }, offset) ?? -1e9);

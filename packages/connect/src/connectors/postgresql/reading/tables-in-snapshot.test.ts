@@ -25,7 +25,7 @@ function restarted({ isRequested = false } = {}): TablesInSnapshot {
   return loading;
 }
 
-test("a restarted PostgreSQL snapshot emits the changes of a table with a key, and skips the rows that these changes have outdated", () => {
+test("a restarted PostgreSQL snapshot skips the rows for which a newer change has already been emitted", () => {
   const loading = restarted();
   assert.deepEqual(
     loading.admit({ shape: keyed, change, transactionId: 99 }, records, () => truncate),
@@ -39,7 +39,7 @@ test("a restarted PostgreSQL snapshot emits the changes of a table with a key, a
   assert.deepEqual([loading.isOutdated(keyed, ["7"]), loading.isOutdated(keyed, ["8"])], [true, false]);
 });
 
-test("during a PostgreSQL snapshot, changes of a keyless table are emitted after its snapshot rows, unless the snapshot contains them", () => {
+test("the PostgreSQL source holds back new changes of a keyless table until the table's snapshot is complete", () => {
   const loading = restarted();
   for (const transactionId of [99, 100])
     assert.deepEqual(
@@ -63,7 +63,7 @@ test("a PostgreSQL snapshot writes one truncate record before the first row or c
   assert.deepEqual([read.takeTruncate(keyed), admit(read, 100)], [true, records]);
 });
 
-test("the PostgreSQL source writes earlier changes of a keyless table before a requested snapshot that includes them", () => {
+test("the PostgreSQL source emits a keyless table's older changes before a snapshot that the user has requested", () => {
   const loading = restarted({ isRequested: true });
   assert.deepEqual(
     loading.admit({ shape: keyless, change, transactionId: 99 }, records, () => truncate),

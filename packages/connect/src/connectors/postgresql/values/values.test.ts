@@ -111,7 +111,7 @@ test("the PostgreSQL source omits columns of unsupported types", () => {
   assert.equal(codecOfType(type("polygon[]"), -1, debezium), undefined);
 });
 
-test("a varbit keeps its leading zeros as a string, and their loss is reported in bytes mode", () => {
+test("the PostgreSQL source keeps a varbit's leading zeros in string mode, and reports their loss in bytes mode", () => {
   assert.deepEqual(read("varbit[]", '{0011,""}', { ...debezium, "varbit.handling.mode": "string" }), ["0011", ""]);
   const isLost = (name: string, text: string, modifier = -1): boolean =>
     codecOfType(type(name), modifier, debezium)?.lossOf?.(text) !== undefined;
@@ -125,7 +125,7 @@ test("a varbit keeps its leading zeros as a string, and their loss is reported i
   );
 });
 
-test("in every handling mode, the declared type of a PostgreSQL column decodes its JSON to the same value", () => {
+test("a PostgreSQL value survives JSON encoding and decoding in every time and binary handling mode", () => {
   const times = ["adaptive_time_microseconds", "connect", "microseconds", "nanoseconds"] as const;
   const allModes: readonly ValueHandlingModes[] = [
     debezium,

@@ -25,7 +25,7 @@ test("the console's consume and produce presets create the same ACLs as samsa ac
   );
 });
 
-test("the console's ACL form creates a single ACL that can deny, and can apply to the cluster or to a prefix", () => {
+test("the console's ACL form creates a DENY ACL for a topic prefix, and an ACL for the cluster", () => {
   const other = { ...alice, task: "other" } as const;
   const denied = { ...other, permissionType: "DENY", operation: "DELETE", isPrefix: true } as const;
   assert.deepEqual(inWords(denied), ["alice may not delete every topic that begins with orders"]);

@@ -7,7 +7,7 @@ import type { ConnectorSetting } from "./setting-field.tsx";
 const known = [{ name: "url", type: "PASSWORD" }] as unknown as readonly ConnectorSetting[];
 const form = { name: " shop ", plugin: "redis", values: { topics: "orders" }, others: "" };
 
-test("the connector form sends its fields and additional settings, and the equivalent command omits passwords", () => {
+test("the connector form sends all settings, and the equivalent CLI command that it shows omits passwords", () => {
   const values = { ...form.values, url: "redis://:secret@db" };
   const { input, command, problem } = buildConnectorRequest({ ...form, values, others: "transforms = a\n\n" }, known);
   const settings = { topics: "orders", transforms: "a" };
@@ -16,7 +16,7 @@ test("the connector form sends its fields and additional settings, and the equiv
   assert.equal(problem, undefined);
 });
 
-test("the connector form shows a reference to a secret, and rejects a line without a setting name", () => {
+test("the connector form does not mask a config provider reference, and rejects a line that is not a setting", () => {
   // biome-ignore lint/suspicious/noTemplateCurlyInString: that is how secrets are written
   const url = "${env:URL}";
   const { command, problem } = buildConnectorRequest({ ...form, values: { url }, others: "oops" }, known);

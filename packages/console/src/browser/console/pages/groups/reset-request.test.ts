@@ -7,7 +7,7 @@ const nowMs = Date.parse("2026-12-31T12:00:00Z");
 const of = (way: OffsetResetMode, value = "", places = "") =>
   parseOffsetResetRequest("billing", { way, value, places }, nowMs);
 
-test("the offset reset form builds the target and the equivalent command for each kind of reset", () => {
+test("the offset reset form builds the request and the equivalent CLI command for each kind of reset", () => {
   const expected: [OffsetResetMode, string, unknown, string][] = [
     ["earliest", "", { to: "earliest" }, "--to-earliest"],
     ["latest", "", { to: "latest" }, "--to-latest"],

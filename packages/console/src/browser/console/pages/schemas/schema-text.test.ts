@@ -21,7 +21,7 @@ test("the schema diff shows a new last field as one added line", () => {
   assert.deepEqual(changed, [{ change: "added", text: '    { "name": "b", "type": "int" }' }]);
 });
 
-test("a schema error is located by JSON syntax, JSON pointer, quoted name or line number", () => {
+test("the schema editor finds the line and column that a schema registry's error message refers to", () => {
   const avro = '{ // a "b"\n"fields": [{"name": "a", "type": ["x"]},\n {"name": "b", "type": "x"}]}';
   const proto = 'syntax = "proto3";\nmessage A {\n  Foo a = ;\n}';
   for (const [type, schema, message, expected] of [

@@ -15,7 +15,7 @@ const names: SqlCompletionNames = {
   keywords: ["CASE", "FROM", "ORDER"],
 };
 
-test("SQL completion offers the columns of the statement's sources, sources after FROM, and nothing in strings", () => {
+test("SQL completion offers the statement's columns, streams and tables after FROM, and nothing inside strings", () => {
   const at = (text: string) =>
     sqlCompletions(names, text.replace("|", ""), text.indexOf("|"), false).options.map((option) => option.text);
   assert.deepEqual(at("SELECT c| FROM orders; SELECT 1 FROM `other one`"), ["CITY", "CASE", "CEIL("]);

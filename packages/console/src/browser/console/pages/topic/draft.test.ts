@@ -50,7 +50,7 @@ test("the produce form shows a CLI command only if that command writes the same 
   for (const other of others) assert.equal(buildProduceCommand(other, "orders"), undefined);
 });
 
-test("the produce form loads a value with a schema as JSON, unless it is truncated or its schema id is in a header", () => {
+test("the produce form edits a schema-encoded value as JSON, unless it is truncated or has its schema id in a header", () => {
   const shown = (text: string) => ({
     base64: "AAAAAAEO",
     size: 6,
@@ -73,7 +73,7 @@ test("in the produce form, a key with a schema keeps its bytes after its format 
   }
 });
 
-test("the produce form's hex view shows the stored bytes of a key or value, also after an edit and if the bytes look like text", () => {
+test("switching the produce form to hex shows the original bytes of a key or value, even after a text edit", () => {
   const avro = Buffer.from("\0\0\0\0\x01\x28a text in this field");
   for (const part of [bytesToDraftPart(Buffer.from("cafe")), { ...bytesToDraftPart(avro, '"a"'), text: '"b"' }])
     assert.equal(

@@ -9,19 +9,19 @@ const at = (time: number, ...offsets: number[]) => ({
 });
 const history = [at(1000, 0, 50), at(2000, 100, 50), at(3000, 100, 70)];
 
-test("the topic's time axis samples from the oldest record to now, with fewer samples for many partitions", () => {
+test("the topic page's timeline samples times from the oldest record to now, and fewer times for many partitions", () => {
   const few = sampleTimestamps(1000, 61_000, 1);
   assert.deepEqual([few[0], few[1], few.at(-1), few.length], [1000, 2000, 61_000, 61]);
   assert.equal(sampleTimestamps(0, 1000, 400).length, 7);
   assert.ok(sampleTimestamps(5, 5, 3).every((time) => time >= 5 && time <= 6));
 });
 
-test("the topic's time axis counts new records across all partitions", () => {
+test("the topic page's timeline counts the records of all partitions in each interval", () => {
   assert.deepEqual(recordsPerInterval(history), [100, 20]);
   assert.deepEqual(recordsPerInterval([]), []);
 });
 
-test("the topic's time axis interpolates offsets between two sampled times, and clamps offsets outside the samples", () => {
+test("the topic page's timeline estimates the offsets at a time by interpolating between sampled times", () => {
   assert.deepEqual(
     [...interpolateOffsets(history, 1500)],
     [
@@ -40,7 +40,7 @@ test("the topic's time axis interpolates offsets between two sampled times, and 
   assert.equal(interpolateOffsets([], 5).size, 0);
 });
 
-test("jumping to a distant row of the record list uses one timestamp for all partitions", () => {
+test("jumping to a distant row of the record list moves all partitions to the same point in time", () => {
   const bounds = new Map([
     [0, { start: 0, end: 120 }],
     [1, { start: 50, end: 70 }],

@@ -65,7 +65,7 @@ function rowOf(view: RecordListModel, offset: number): number {
   return first + at;
 }
 
-test("the record list scrolls from the end to the start, with each record in the row of its offset", async () => {
+test("scrolling the record list from the end to the start shows each record in the row for its offset", async () => {
   const log = new Log(1000, 6000);
   const view = await viewOf(log);
   assert.deepEqual([view.rows().total, view.rows().target.row, rowOf(view, 5999)], [5000, 5000, 4999]);
@@ -80,7 +80,7 @@ test("the record list loads distant records by their row number", async () => {
   assert.equal(rowOf(view, 1200), 1200);
 });
 
-test("a topic with more records than the list has rows still shows its first and last record", async () => {
+test("the record list reaches the first record of a topic that exceeds the list's row limit", async () => {
   const log = new Log(0, 10_000_000);
   const view = await viewOf(log);
   assert.equal(view.rows().total, recordListRowsMax);
@@ -104,7 +104,7 @@ test("the record list counts new records until the user chooses to show them, an
   assert.deepEqual([view.rows().waiting, rowOf(view, 89_999)], [0, 89_999]);
 });
 
-test("the record list follows a busy log even if each response is already outdated", async () => {
+test("the record list keeps up with a topic that grows during each request", async () => {
   const log = new Log(0, 100);
   const view = await viewOf(log);
   const { read } = log;
