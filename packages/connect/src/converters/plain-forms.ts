@@ -19,7 +19,7 @@ export const isDate = (value: unknown): value is { toJSON(): string } =>
 export const isClassInstance = (value: unknown): value is PlainObject =>
   isPlainObject(value) && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null;
 
-const hasToJson = (value: object): value is { toJSON(): unknown } =>
+export const hasToJson = (value: object): value is { toJSON(): unknown } =>
   typeof (value as PlainObject).toJSON === "function";
 
 /**
@@ -51,11 +51,18 @@ export function toPlainForm(value: unknown, fields?: readonly (string | SchemaFi
 /** Whether the properties of an instance hold all that the `toJSON` of its class reads. Topics have these properties. */
 function hasPublicState(value: { toJSON(): unknown }): boolean {
   if (Object.hasOwn(value, "toJSON") || Error.isError(value) || Object.keys(value).length === 0) return false;
+  return readFromProperties(value, (copy) => [copy.toJSON()]) !== undefined;
+}
+
+/** Calls `read` with a copy of an instance that lacks its private fields. Returns undefined if it needs them. */
+export function readFromProperties<Instance extends object>(
+  value: Instance,
+  read: (copy: Instance) => unknown,
+): unknown {
   try {
-    Object.setPrototypeOf({ ...value }, Object.getPrototypeOf(value)).toJSON();
-    return true;
+    return read(Object.setPrototypeOf({ ...value }, Object.getPrototypeOf(value)));
   } catch {
-    return false;
+    return undefined;
   }
 }
 
@@ -69,10 +76,17 @@ function contentOf(value: object, getters: readonly (readonly [string, unknown])
   if (properties.length > 0 && tag !== "Set" && !Error.isError(value)) return Object.fromEntries(properties);
   // An iterator can be read only once.
   if (Symbol.iterator in value && !("next" in value)) return [...(value as Iterable<unknown>)];
-  // A class with methods but no properties keeps its state elsewhere.
-  const isEmpty = !isClassInstance(value) || Reflect.ownKeys(Object.getPrototypeOf(value)).join() === "constructor";
-  if (tag === "Object" && isEmpty && !("next" in value)) return {};
+  if (tag === "Object" && !hasHiddenState(value) && !("next" in value)) return {};
   throw noPlainForm(value.constructor?.name || tag);
+}
+
+/** Whether an instance has symbols, getters, inherited values or private fields. Only source text shows the last. */
+function hasHiddenState(value: object): boolean {
+  if (!isClassInstance(value)) return false;
+  if (Object.getOwnPropertySymbols(value).length > 0) return true;
+  const prototype = Object.getPrototypeOf(value);
+  const members = Object.values(Object.getOwnPropertyDescriptors(prototype)).map((member) => member.value);
+  return members.some((each) => typeof each !== "function" || String(each).includes(".#")) || hasHiddenState(prototype);
 }
 
 const noPlainForm = (kind: string): Error =>

@@ -59,9 +59,18 @@ function decodedDecimalOf(data: Data): string | undefined {
 function operandOf({ schema, value }: Data): Operand | undefined {
   if (schema?.name === logicalTypeNames.decimal) return { decimal: String(value) };
   if (isRawJsonNumber(value)) return Number(value.rawJSON);
-  if (typeof value !== "number") return typeof value === "object" ? undefined : (value as Operand);
+  if (typeof value !== "number") return typeof value === "object" ? numberOfObject(value) : (value as Operand);
   if (schema?.type === "float") return Math.fround(value);
   return schema?.type !== "double" && Number.isSafeInteger(value) ? BigInt(value) : value;
+}
+
+/** The number that a Date or a library's decimal or long stands for. Undefined for other values. */
+export function numberOfObject(value: unknown): bigint | number | undefined {
+  if (typeof value !== "object" || value === null || Symbol.iterator in value || !("valueOf" in value))
+    return undefined;
+  const number = Number(value);
+  if (Number.isNaN(number)) return undefined;
+  return /^-?\d+$/.test(String(value)) ? BigInt(String(value)) : number;
 }
 
 /** Text must fit. Integers and decimals wrap around. Floats first stop at the limits of int32 or int64. */

@@ -7,9 +7,11 @@ import { truncateHeaderName } from "../connector/truncate-header.ts";
 import {
   fieldDataAtPath,
   getStructFieldData,
+  hasOwnField,
   type NamedFieldData,
   replaceNullSetting,
   requireStructValue,
+  sameNamesProblem,
   TransformedSchemaCache,
   withFields,
 } from "./structs.ts";
@@ -21,7 +23,7 @@ import {
   type Transform,
 } from "./transform.ts";
 
-/** Fields of the event itself; all others are those of its source. */
+/** Fields of the event itself; all others are those of its transaction or its source. */
 const ofEvent: ReadonlySet<string> = new Set([
   "op",
   "ts_ms",
@@ -33,6 +35,8 @@ const ofEvent: ReadonlySet<string> = new Set([
   "transaction",
 ]);
 
+const ofTransaction: ReadonlySet<string> = new Set(["id", "total_order", "data_collection_order"]);
+
 interface Added {
   readonly path: readonly string[];
   readonly name: string;
@@ -42,7 +46,9 @@ function addedOf(text: string, prefix: string): Added {
   const [written = "", renamed] = text.split(":");
   const path = written.trim().split(".");
   const name = prefix + (renamed?.trim() ?? path.join("_"));
-  return { path: path.length === 1 && !ofEvent.has(path[0] ?? "") ? ["source", ...path] : path, name };
+  const [first = ""] = path;
+  if (path.length > 1 || ofEvent.has(first)) return { path, name };
+  return { path: [ofTransaction.has(first) ? "transaction" : "source", first], name };
 }
 
 export function isChangeEvent({ value }: Data): boolean {
@@ -102,14 +108,22 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
     const schemas = new TransformedSchemaCache();
     const topicOf = (row: Data): string | undefined =>
       route === "" ? undefined : String(fieldDataAtPath(row, [route])?.value ?? "") || undefined;
-    const unwrapped = (record: ConnectRecord, given: Data, isDeleted: boolean): ConnectRecord => {
+    const unwrapped = (
+      record: ConnectRecord,
+      given: Data,
+      isDeleted: boolean,
+      report?: ReportProblem,
+    ): ConnectRecord => {
       const row = config["replace.null.with.default"]
         ? { ...given, value: requireStructValue(given, "unwrap", true) }
         : given;
       const event = record.value;
       const added = fields.map(({ path, name }): NamedFieldData => {
-        const found = fieldDataAtPath(event, path);
-        return { name, schema: optional(found), logical: found?.logical, value: found?.value ?? null };
+        if (hasOwnField(row.value, name))
+          report?.(sameNamesProblem("unwrap", `Set another name than ${name} in add.fields.`));
+        // The type is kept for later events, so it must not depend on a parent that is null in this one.
+        const found = fieldDataAtPath(event, path) ?? path.reduce(getStructFieldData, event);
+        return { name, schema: optional(found), logical: found.logical, value: found.value };
       });
       if (isRewriting)
         added.push({ name: "__deleted", schema: { type: "string", optional: true }, value: String(isDeleted) });
@@ -139,7 +153,7 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
       if (mode === "drop") return undefined;
       const routed = routedDeletion(record, topic, report);
       if (mode === "tombstone") return { ...routed, value: { value: null } };
-      if (before.value !== null) return unwrapped(routed, before, true);
+      if (before.value !== null) return unwrapped(routed, before, true, report);
       if (!keepsTombstones) report?.(missingOldRow);
       return undefined;
     };
@@ -159,7 +173,7 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
         return undefined;
       }
       const after = fieldDataAtPath(record.value, ["after"]);
-      if (after?.value !== null && after !== undefined) return unwrapped(record, after, false);
+      if (after?.value !== null && after !== undefined) return unwrapped(record, after, false, report);
       return fieldDataAtPath(record.value, ["op"])?.value === "d" ? ofDeletion(record, report) : undefined;
     };
   },
@@ -207,8 +221,8 @@ class LastDeletions {
 
 const partitionNameOf = ({ topic, partition }: ConnectRecord): string => `${partition} ${topic}`;
 
-function optional(data: Data | undefined): Data["schema"] {
-  return data?.schema && { ...data.schema, optional: true };
+function optional({ schema }: Data): Data["schema"] {
+  return schema && { ...schema, optional: true };
 }
 
 interface DeletionSettings {

@@ -8,9 +8,11 @@ import {
   getStructFieldData,
   type NamedFieldData,
   replaceNullSetting,
+  reportUnhiddenGetters,
   requireChangeableValue,
   requireReadableValue,
   requireStructValue,
+  sameNamesProblem,
   schemaOfField,
   structFieldsOf,
   structWithFields,
@@ -121,7 +123,7 @@ const insertField = defineTransformPlugin({
     if (fields.length === 0)
       throw new Error("InsertField has no field to insert. Set one, such as static.field or timestamp.field.");
     const schemas = new TransformedSchemaCache();
-    return (record) => {
+    return (record, report) => {
       const data = record[side];
       if (data.value === null) return record;
       const values = requireStructValue(data, "InsertField", config["replace.null.with.default"]);
@@ -129,16 +131,15 @@ const insertField = defineTransformPlugin({
         const value = read(record);
         if (value === null && !schema.optional)
           throw new Error(`InsertField has no value for the required field ${name} in this record.`);
+        // Kafka replaces a field only in a value without a schema.
+        if (data.schema?.type === "struct" && Object.hasOwn(values, name))
+          report?.(sameNamesProblem("InsertField", `Choose another name than ${name}, or remove that field first.`));
         return { name, schema, value };
       });
       return { ...record, [side]: withFields({ ...data, value: values }, added, schemas) };
     };
   },
 });
-
-/** Only values without a schema get so far. */
-const sameNames = (transform: string, remedy: string): string =>
-  `The transform ${transform} gives two fields the same name, so one of their values is lost. ${remedy}`;
 
 const replaceField = defineTransformPlugin({
   names: ["ReplaceField", `${kafkaTransformsPackage}ReplaceField`],
@@ -160,9 +161,10 @@ const replaceField = defineTransformPlugin({
       const data = record[side];
       if (data.value === null) return record;
       const value = requireChangeableValue(data, named, "ReplaceField", replacesNull, report);
+      if (include.length === 0) reportUnhiddenGetters(data, exclude, "ReplaceField", report);
       const changed = withRenamedFields({ ...data, value }, rename, schemas);
       if (names.size > 0 && Object.keys(changed.value as object).length < Object.keys(value).filter(isKept).length)
-        report?.(sameNames("ReplaceField", "Remove the other field with exclude."));
+        report?.(sameNamesProblem("ReplaceField", "Remove the other field with exclude."));
       return { ...record, [side]: changed };
     };
   },
@@ -252,7 +254,7 @@ const flatten = defineTransformPlugin({
       const value: Record<string, unknown> = {};
       const add = (name: string, each: unknown): void => {
         if (data.schema === undefined && Object.hasOwn(value, name))
-          report?.(sameNames("Flatten", "Set another delimiter."));
+          report?.(sameNamesProblem("Flatten", "Set another delimiter."));
         setOwnField(value, name, each);
       };
       flat(data, "", add, 0);

@@ -3,6 +3,7 @@ import { isRawJsonNumber, type Type } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { valueTypeOfConnectData } from "../connector/types.ts";
+import { hasToJson, isDate, toPlainForm } from "../converters/plain-forms.ts";
 import { castValue } from "./cast-values.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
 import {
@@ -10,6 +11,7 @@ import {
   hasOwnField,
   type NamedFieldData,
   replaceNullSetting,
+  reportUnhiddenGetters,
   requireChangeableValue,
   TransformedSchemaCache,
   withFields,
@@ -48,6 +50,7 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
       const given = data.schema === undefined && hasOwnField(data.value, "toJSON") ? mask(data, fields) : data;
       const value = requireChangeableValue(given, fields, "MaskField", replacesNull, report);
       if (isChangeEvent(data) && !fields.some((name) => Object.hasOwn(value, name))) report?.(unmasked);
+      reportUnhiddenGetters(data, fields, "MaskField", report);
       const names = given === data ? fields : fields.filter((name) => Object.hasOwn(value, name));
       return { ...record, [side]: mask({ ...given, value }, names) };
     };
@@ -68,7 +71,8 @@ function isText(type: Type): boolean {
   return ["uuid", "json", "bytes"].includes(type.kind) || encoding === "text" || encoding === "bytes";
 }
 
-function maskOf({ schema, value }: Data, replacement: string | undefined): unknown {
+function maskOf({ schema, value: given }: Data, replacement: string | undefined): unknown {
+  const value = typeof given === "object" && given !== null && hasToJson(given) ? toPlainForm(given) : given;
   if (value === null) return null;
   if (schema?.name === logicalTypeNames.decimal) return replacement ?? "0";
   if (typeof value === "string") return replacement ?? "";
@@ -78,6 +82,8 @@ function maskOf({ schema, value }: Data, replacement: string | undefined): unkno
     return schema === undefined ? number : castValue(schema.type, { value: number });
   }
   if (typeof value === "boolean") return false;
+  // biome-ignore lint/style/noRestrictedGlobals: a constant, not the clock
+  if (isDate(value)) return new Date(0);
   if (ArrayBuffer.isView(value)) return Buffer.alloc(0);
   return Array.isArray(value) ? [] : {};
 }

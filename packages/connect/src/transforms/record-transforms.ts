@@ -6,6 +6,7 @@ import { compileRegex, regexSyntaxError } from "./patterns.ts";
 import {
   getStructFieldData,
   replaceNullSetting,
+  reportUnhiddenGetters,
   requireChangeableValue,
   requireReadableValue,
   requireStructValue,
@@ -103,6 +104,7 @@ const headerFrom = defineTransformPlugin({
       }));
       const all = { ...record, headers: [...record.headers, ...added] };
       if (!isMoved) return all;
+      reportUnhiddenGetters(data, fields, "HeaderFrom", report);
       const value = requireChangeableValue(data, fields, "HeaderFrom", replacesNull, report);
       return { ...all, [side]: withRenamedFields({ ...data, value }, unlessMoved, schemas) };
     };

@@ -8,7 +8,7 @@ import { isPlainObject, type PlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
 import { valueTypeOfConnectData } from "../connector/types.ts";
-import { isClassInstance, toPlainForm } from "../converters/plain-forms.ts";
+import { isClassInstance, readFromProperties, toPlainForm } from "../converters/plain-forms.ts";
 import type { ReportProblem } from "./transform.ts";
 
 export interface NamedFieldData extends Data {
@@ -84,6 +84,25 @@ export function requireChangeableValue(
         );
   return value;
 }
+
+/** For transforms that hide `names`. The rows of an ORM have getters for a property that holds all columns. */
+export function reportUnhiddenGetters(
+  { schema, value }: Data,
+  names: readonly string[],
+  what: string,
+  report: ReportProblem | undefined,
+): void {
+  if (schema !== undefined || !isClassInstance(value)) return;
+  for (const name of names) {
+    if (Object.hasOwn(value, name) || readFromProperties(value, (copy) => copy[name]) === undefined) continue;
+    report?.(
+      `The transform ${what} cannot hide ${name}, because it is a getter and the properties that it reads are still written. Convert the instance to a plain object first, such as with its toJSON.`,
+    );
+  }
+}
+
+export const sameNamesProblem = (transform: string, remedy: string): string =>
+  `The transform ${transform} gives two fields the same name, so one of their values is lost. ${remedy}`;
 
 export const hasOwnField = (value: unknown, name: string): boolean =>
   isPlainObject(value) && Object.hasOwn(value, name);

@@ -1,10 +1,18 @@
 /** Kafka's `TimestampConverter`. */
-import { normalizeInteger, parseIsoTime, parseIsoTimestamp, printJson, type Type } from "@samsa/values";
+import {
+  isRawJsonNumber,
+  normalizeInteger,
+  parseDecimal,
+  parseIsoTime,
+  parseIsoTimestamp,
+  printJson,
+  type Type,
+} from "@samsa/values";
 import type { Data, Schema } from "../connector/index.ts";
 import { dateSchema, timeSchema, timestampSchema } from "../connector/logical-names.ts";
 import { valueTypeOfConnectData } from "../connector/types.ts";
 import { isDate, toPlainForm } from "../converters/plain-forms.ts";
-import { isBlankText } from "./cast-values.ts";
+import { isBlankText, numberOfObject } from "./cast-values.ts";
 import { type DatePattern, parseDatePattern } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
 import { dayMs, modulo } from "./date-patterns/hybrid-calendar.ts";
@@ -50,23 +58,37 @@ function int64Of(value: bigint): number | bigint {
 
 /** Throws if the value is not a time. A declared type has precedence over `unix.precision`. */
 function timeMsOf(data: Data, forms: TimeForms): number {
-  const value = toPlainForm(data.value);
-  if (isDate(value) && !Number.isNaN(Number(value))) return Number(value);
+  const form = toPlainForm(data.value);
+  if (isDate(form) && !Number.isNaN(Number(form))) return Number(form);
+  // The toJSON of a library's time returns ISO text, whatever the format is.
+  const isoMs = form !== data.value && typeof form === "string" ? parseIsoTimestamp(form, 3) : undefined;
+  if (typeof isoMs === "number") return isoMs;
+  const value = numberOfObject(data.value) ?? form;
   const type = valueTypeOfConnectData(data);
   if (typeof value === "string") return timeMsOfText(value, type, forms);
   const notTime = (): Error => new Error(`${printJson(value).slice(0, 100)} is not a time.`);
-  if (typeof value !== "bigint" && !(typeof value === "number" && Number.isFinite(value))) throw notTime();
+  const number = isRawJsonNumber(value) ? Number(value.rawJSON) : value;
+  if (typeof number !== "bigint" && !(typeof number === "number" && Number.isFinite(number))) throw notTime();
   const isDeclared = type !== undefined && "digits" in type;
   const unit = isDeclared ? 10n ** BigInt(9 - type.digits) : forms.unit;
   // Kafka rounds towards 1970, which can move an earlier time into the next day.
-  const offset = isDeclared && value < 0 ? nanosecondsPerMs - 1n : 0n;
+  const offset = isDeclared && number < 0 ? nanosecondsPerMs - 1n : 0n;
   let timeMs: number;
-  if (type?.kind === "date") timeMs = Number(value) * dayMs;
+  if (type?.kind === "date") timeMs = Number(number) * dayMs;
   else if (typeof value === "bigint" || Number.isInteger(value))
-    timeMs = Number((BigInt(value) * unit - offset) / nanosecondsPerMs);
-  else timeMs = Math.floor((value * Number(unit)) / Number(nanosecondsPerMs));
+    timeMs = Number((BigInt(number) * unit - offset) / nanosecondsPerMs);
+  else timeMs = timeMsOfFraction(printJson(value), unit);
   if (!Number.isSafeInteger(timeMs)) throw notTime();
   return timeMs;
+}
+
+/** Computes with the digits, since 1.001 * 1000 is below 1001 as a float. */
+function timeMsOfFraction(text: string, unit: bigint): number {
+  const decimal = parseDecimal(text);
+  if (decimal === undefined) return Number.NaN;
+  const dividend = decimal.digits * unit * 10n ** BigInt(Math.max(-decimal.scale, 0));
+  const divisor = nanosecondsPerMs * 10n ** BigInt(Math.max(decimal.scale, 0));
+  return Number((dividend < 0n ? dividend - divisor + 1n : dividend) / divisor);
 }
 
 /** A declared time is ISO text, which another pattern can misread: `yyyyMMdd` takes `2024-01-02` for 1 December 2023. */

@@ -1,7 +1,7 @@
 /** Kafka's transforms, by the settings that name them, with and without schemas. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseType } from "@samsa/values";
+import { parseLosslessJson, parseType } from "@samsa/values";
 import { createTransformChain } from "../configuration/transform-chain.ts";
 import type { Schema, SinkRecord } from "../connector/index.ts";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
@@ -468,4 +468,100 @@ test("a date pattern resolves a two-digit year to between 80 years ago and 20 ye
   const timeOf = (text: string) => parseTime(text, parseDatePattern("yyMMdd"), Date.UTC(2026, 5, 15));
   assert.equal(timeOf("460614"), Date.UTC(2046, 5, 14));
   assert.equal(timeOf("460616"), Date.UTC(1946, 5, 16));
+});
+
+test("an instance with methods but without state is written as an empty object", () => {
+  class Interval {
+    readonly days?: number;
+    isEmpty(): boolean {
+      return this.days === undefined;
+    }
+  }
+  assert.equal(written(recordOf({ wait: Object.create(Interval.prototype) })), '{"wait":{}}');
+});
+
+test("transforms report that they cannot hide a getter whose value stays in a property", () => {
+  class Row {
+    readonly dataValues = { card: "4111" };
+    readonly #pin = 7;
+    get card(): string {
+      return this.dataValues.card;
+    }
+    get pin(): number {
+      return this.#pin;
+    }
+  }
+  for (const [name, expected] of [
+    ["card", /cannot hide card/],
+    ["pin", /^$/],
+  ] as const)
+    for (const settings of [
+      { type: "MaskField", fields: name },
+      { type: "ReplaceField", exclude: name },
+      { type: "HeaderFrom", fields: name, headers: name, operation: "move" },
+    ])
+      assert.match(applied(settings, recordOf(new Row())).problems, expected);
+  assert.equal(applied({ type: "ReplaceField", include: "card" }, recordOf(new Row())).problems, "");
+});
+
+class Decimal {
+  readonly digits: string;
+  constructor(digits: string) {
+    this.digits = digits;
+  }
+  toString(): string {
+    return this.digits;
+  }
+}
+const libraryTime = { valueOf: () => 5, toJSON: () => "1970-01-01T00:00:00.005Z" };
+
+test("Cast reads a Date and an object that stands for a number", () => {
+  const cast = chainOf({ type: "Cast", spec: "price:float64,id:int64,at:int64,day:int64" });
+  const value = { price: new Decimal("12.30"), id: new Decimal("9007199254740993"), at: new Date(5), day: libraryTime };
+  assert.equal(written(cast(recordOf(value))), '{"price":12.3,"id":9007199254740993,"at":5,"day":5}');
+  for (const price of [{}, [], [1], Buffer.from("1")]) assert.throws(() => cast(recordOf({ price })), /only be cast/);
+});
+
+test("TimestampConverter reads seconds with nine decimals, and objects that stand for a time or a number", () => {
+  const settings = { type: "TimestampConverter", field: "at", "target.type": "Timestamp", "unix.precision": "seconds" };
+  const converted = (value: unknown) => written(chainOf(settings)(recordOf(value)));
+  for (const [seconds, timeMs] of [
+    ["1700000000.123456789", 1_700_000_000_123],
+    ["1700000000.999999999", 1_700_000_000_999],
+    ["1700000000.001000000", 1_700_000_000_001],
+    ["1.001", 1001],
+  ])
+    assert.equal(converted(parseLosslessJson(`{"at":${seconds}}`)), `{"at":${timeMs}}`);
+  assert.equal(converted({ at: libraryTime }), '{"at":5}');
+  assert.equal(converted({ at: new Decimal("2") }), '{"at":2000}');
+});
+
+test("MaskField keeps the type of a Date and of an object that is written as text", () => {
+  const record = recordOf({ at: new Date(5), price: { toJSON: () => "12.30" } });
+  const masked = chainOf({ type: "MaskField", fields: "at,price" })(record);
+  assert.equal(written(masked), '{"at":"1970-01-01T00:00:00.000Z","price":""}');
+});
+
+test("unwrap gives an added field its declared type if the first event lacks its parent", () => {
+  const row: Schema = { type: "struct", optional: true, fields: [{ type: "int32", field: "count" }] };
+  const fields = ["before", "after"].map((field) => ({ ...row, field }));
+  const value = { op: "c", source: {}, before: null, after: { count: 1 } };
+  const unwrapped = (data: ConnectRecord["value"]) =>
+    chainOf({ type: "unwrap", "add.fields": "before.count:old" })({ ...recordOf(null), value: data })?.value;
+  assert.equal(unwrapped({ schema: { type: "struct", fields }, value })?.schema?.fields?.[1]?.type, "int32");
+  const logical = parseType("struct<before struct<count int32>,after struct<count int32>>");
+  assert.deepEqual(unwrapped({ logical, value })?.logical, parseType("struct<count int32,__old int32>"));
+});
+
+test("unwrap takes id and total_order from the transaction, as Debezium does", () => {
+  const event = { op: "c", source: {}, after: {}, transaction: { id: "9", total_order: 4 } };
+  const unwrap = chainOf({ type: "unwrap", "add.fields": "id,total_order" });
+  assert.equal(written(unwrap(recordOf(event))), '{"__id":"9","__total_order":4}');
+});
+
+test("unwrap and InsertField report an added field that replaces a column", () => {
+  const event = recordOf({ op: "c", source: { name: "shop" }, after: { name: "Ada" } });
+  assert.match(applied({ type: "unwrap", "add.fields": "name", "add.fields.prefix": "" }, event).problems, /same name/);
+  assert.equal(applied({ type: "unwrap", "add.fields": "name" }, event).problems, "");
+  assert.match(applied({ type: "InsertField", "topic.field": "place" }, recordOf(order, true)).problems, /same name/);
 });
