@@ -145,7 +145,10 @@ test(`every change of ${flavor} arrives once and in order despite ${kills} kills
     const late = setTimeout(() => void consumer.close(), patienceMs);
     for await (const { value, offset } of consumer) {
       history.add(value, offset);
-      if (history.changesOf(lastRow) === 1) break;
+      if (history.changesOf(lastRow) === 2) break;
+      // The insert can precede the rows of an interrupted snapshot. A change after its arrival follows them.
+      if (history.changesOf(lastRow) === 1)
+        await connection.query(`UPDATE ${table} SET changes = 2 WHERE id = ${lastRow}`);
     }
     clearTimeout(late);
     await consumer.close();
