@@ -142,16 +142,16 @@ test("every source file starts with a comment on its purpose", () => {
 test("the folders of a package import only from folders in lower layers", (context) => {
   for (const packageFolder of packageFolders)
     assert.deepEqual(findImportCycles(join(root, "packages", packageFolder, "src")), [], packageFolder);
-  const place = mkdtempSync(join(tmpdir(), "samsa-circle-"));
-  context.after(() => rmSync(place, { recursive: true }));
+  const path = mkdtempSync(join(tmpdir(), "samsa-circle-"));
+  context.after(() => rmSync(path, { recursive: true }));
   for (const [folder, other] of [
     ["up", "down"],
     ["down", "up"],
   ] as const) {
-    mkdirSync(join(place, folder));
-    writeFileSync(join(place, folder, "one.ts"), `import { one } from "../${other}/one.ts";\n`);
+    mkdirSync(join(path, folder));
+    writeFileSync(join(path, folder, "one.ts"), `import { one } from "../${other}/one.ts";\n`);
   }
-  assert.deepEqual(findImportCycles(place), [["down", "up"]], "a circle is found");
+  assert.deepEqual(findImportCycles(path), [["down", "up"]], "a circle is found");
 });
 
 test("private members use #names; only constructors use the private keyword", () => {
@@ -293,17 +293,17 @@ test("references from sources to pages and headings of the docs are valid", () =
 
 test("the README of a package lists each file and folder of its src, and only these", () => {
   const wrong: string[] = [];
-  for (const place of globSync(["packages/*", "tests/*", "bench"], { cwd: root })) {
-    const cwd = join(root, place);
+  for (const folder of globSync(["packages/*", "tests/*", "bench"], { cwd: root })) {
+    const cwd = join(root, folder);
     const text = readFileSync(join(cwd, "README.md"), "utf8").replaceAll(/```[\s\S]*?```/g, "");
     const named = new Set([...text.matchAll(/([\w.-]+\.(?:ts|mjs))\b/g)].map(([, name]) => name ?? ""));
     for (const entry of readdirSync(join(cwd, "src"), { withFileTypes: true })) {
       if (entry.name === "index.ts" || entry.name.endsWith(".test.ts")) continue;
       const isNamed = entry.isDirectory() ? text.includes(`${entry.name}/`) : named.has(entry.name);
-      if (!isNamed) wrong.push(`${place}/README.md does not name src/${entry.name}`);
+      if (!isNamed) wrong.push(`${folder}/README.md does not name src/${entry.name}`);
     }
     const there = globSync("{src,generator,tools}/**/*.{ts,mjs}", { cwd }).map((path) => path.split("/").at(-1));
-    for (const name of named) if (!there.includes(name)) wrong.push(`${place}/README.md names ${name}`);
+    for (const name of named) if (!there.includes(name)) wrong.push(`${folder}/README.md names ${name}`);
   }
   assert.deepEqual(wrong, []);
 });
@@ -380,8 +380,8 @@ test("the source text that each injected bug replaces exists exactly once", () =
     const folders = new Map(
       [...text.matchAll(/^const (\w+) = "([^"]+)";$/gm)].map(([, name, folder]) => [name, folder]),
     );
-    for (const [, , place = "", , quoted = ""] of text.matchAll(/file: (["`])(.+?)\1,\s+from: (["'])(.+?)\3,\s+to:/g)) {
-      const file = place.replace(/\$\{(\w+)\}/, (_, name: string) => folders.get(name) ?? "");
+    for (const [, , path = "", , quoted = ""] of text.matchAll(/file: (["`])(.+?)\1,\s+from: (["'])(.+?)\3,\s+to:/g)) {
+      const file = path.replace(/\$\{(\w+)\}/, (_, name: string) => folders.get(name) ?? "");
       const from = quoted.replaceAll("\\n", "\n");
       if (readFileSync(join(root, file), "utf8").split(from).length !== 2) wrong.push(`${path}: ${from}`);
       count++;

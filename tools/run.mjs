@@ -2,8 +2,8 @@
 // Plain JavaScript on purpose: any Node from 18 on must be able to run it.
 //   node tools/run.mjs FILE.ts [ARGS…]      run the file
 //   node tools/run.mjs --bin NAME [ARGS…]   run a binary of node_modules; NAME node: the pinned Node itself
-// Invariant: what is installed is what package-lock.json says; the stamp file holds the hash of the lock that was installed;
-// one process at a time installs.
+// Invariant: what is installed is what package-lock.json specifies; the stamp file holds the hash of the lock that was
+// installed; one process at a time installs.
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -85,11 +85,11 @@ function removeForeignNode() {
 
 /** Two concurrent installations would remove each other's files. */
 function waitForTurn() {
-  let isTold = false;
+  let isLogged = false;
   while (!takesTurn()) {
-    if (!isTold)
+    if (!isLogged)
       console.error(`samsa: waiting for another process that installs packages (its id is in ${turnFile}) …`);
-    isTold = true;
+    isLogged = true;
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
   }
 }

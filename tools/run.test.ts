@@ -92,7 +92,7 @@ class Start {
     return this.#process.exitCode === null;
   }
 
-  async says(words: string): Promise<void> {
+  async printed(words: string): Promise<void> {
     while (this.runs && !this.errors.includes(words)) await new Promise((resolve) => setImmediate(resolve));
     if (!this.runs) await this.#ended;
     assert(this.errors.includes(words), this.errors);
@@ -119,7 +119,7 @@ test("of two concurrent npm commands in a fresh clone, one installs the dependen
   const first = clone.start();
   await clone.has("installs", first);
   const second = clone.start();
-  await second.says("waiting for another process");
+  await second.printed("waiting for another process");
   clone.write("go", "");
   await first.greets();
   await second.greets();
@@ -145,7 +145,7 @@ for (const signal of ["SIGTERM", "SIGKILL"] as const)
     await clone.has("installs", first);
     first.kill(signal);
     const second = clone.start();
-    await second.says("waiting for another process");
+    await second.printed("waiting for another process");
     clone.write("go", "");
     await second.greets();
     assert.equal(clone.read("installs"), "one one ");
@@ -155,7 +155,7 @@ test("a failed installation of dependencies is reported, and the next command re
   const clone = new Clone(context);
   mkdirSync(join(clone.directory, "at-it"));
   const failing = clone.start();
-  await failing.says("npm ci failed (exit 1)");
+  await failing.printed("npm ci failed (exit 1)");
   await assert.rejects(failing.greets());
   rmSync(join(clone.directory, "at-it"), { recursive: true });
   clone.write("go", "");

@@ -1,10 +1,10 @@
 /**
  * The least that a Node process can do with such requests: frames of one known size are received, checked, written and
- * answered by four bytes; or a range of a file is sent for each. No protocol, no log. What Samsa costs above it is the
- * distance to the limit (docs/benchmarks.md).
+ * acknowledged with four bytes; or a range of a file is sent for each. No protocol, no log. What Samsa costs above it
+ * is the distance to the limit (docs/benchmarks.md).
  *
  *   bare-loop.ts receive FRAME_BYTES FILE    frames with their length in front; one byte more or less and it ends
- *   bare-loop.ts send ANSWER_BYTES FILE      an answer of so many bytes of the file for every 4 bytes
+ *   bare-loop.ts send RESPONSE_BYTES FILE    a response of so many bytes of the file for every 4 bytes
  * Prints its port.
  */
 import assert from "node:assert";
@@ -20,8 +20,8 @@ const file = openSync(path, verb === "receive" ? "w" : "r");
 let position = 0;
 
 /**
- * Frames are consecutive in a ring buffer. Everything received in one turn of the event loop is written and answered at
- * once, as in Samsa.
+ * Frames are consecutive in a ring buffer. Everything received in one turn of the event loop is written and
+ * acknowledged at once, as in Samsa.
  */
 function receive(): Receiver {
   const frameBytes = lengthBytes + payloadBytes;
@@ -42,7 +42,7 @@ function receive(): Receiver {
       writevSync(file, payloads, position);
       position += frames * payloadBytes;
       written += frames * frameBytes;
-      socket.write(answerOf(frames));
+      socket.write(responsesOf(frames));
     }
     if (written === ring.length) filled = written = 0;
   };
@@ -61,21 +61,21 @@ function receive(): Receiver {
   };
 }
 
-const oneAnswer = Buffer.from([0, 0, 0, 4, 0, 0, 0, 0]);
-const answers = new Map<number, Buffer>();
-function answerOf(frames: number): Buffer {
-  const known = answers.get(frames);
+const oneResponse = Buffer.from([0, 0, 0, 4, 0, 0, 0, 0]);
+const responses = new Map<number, Buffer>();
+function responsesOf(frames: number): Buffer {
+  const known = responses.get(frames);
   if (known !== undefined) return known;
-  const made = Buffer.concat(Array.from({ length: frames }, () => oneAnswer));
-  answers.set(frames, made);
+  const made = Buffer.concat(Array.from({ length: frames }, () => oneResponse));
+  responses.set(frames, made);
   return made;
 }
 
 /** Sends one response after the other, so that its memory is free once it is written. */
 function send(): Receiver {
   const request = Buffer.alloc(lengthBytes);
-  const answer = Buffer.allocUnsafeSlow(lengthBytes + payloadBytes);
-  answer.writeInt32BE(payloadBytes);
+  const response = Buffer.allocUnsafeSlow(lengthBytes + payloadBytes);
+  response.writeInt32BE(payloadBytes);
   let filled = 0;
   return {
     buffer: () => request.subarray(filled),
@@ -83,10 +83,10 @@ function send(): Receiver {
       filled += count;
       if (filled < lengthBytes) return;
       filled = 0;
-      const read = readSync(file, answer, lengthBytes, payloadBytes, position);
+      const read = readSync(file, response, lengthBytes, payloadBytes, position);
       assert.equal(read, payloadBytes);
       position += payloadBytes;
-      socket.write(answer);
+      socket.write(response);
     },
   };
 }

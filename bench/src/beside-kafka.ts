@@ -24,8 +24,8 @@ export async function compareWithKafka(
     for (const kind of round % 2 === 1 ? kinds : kinds.toReversed()) {
       const measured = await measure(kind);
       figures.set(kind, measured);
-      const told = Array.from(measured, ([key, value]) => `${key} ${value.toFixed(2)}`);
-      console.log(`round ${round}: ${kind}: ${told.join(", ")}; load of the machine ${loadavg()[0]?.toFixed(1)}`);
+      const summary = Array.from(measured, ([key, value]) => `${key} ${value.toFixed(2)}`);
+      console.log(`round ${round}: ${kind}: ${summary.join(", ")}; load of the machine ${loadavg()[0]?.toFixed(1)}`);
     }
     rounds.push(figures);
   }

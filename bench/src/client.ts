@@ -70,18 +70,18 @@ function report(measured: ReadonlyMap<string, readonly number[]>): void {
     console.log(`| ${client} | ${of(client, "produce").toFixed(2)} | ${of(client, "consume").toFixed(2)} |`);
   }
   for (const verb of verbs)
-    judge(verb, of("samsa", verb) / of("@platformatic/kafka", verb), "@platformatic/kafka", neededShare);
+    verify(verb, of("samsa", verb) / of("@platformatic/kafka", verb), "@platformatic/kafka", neededShare);
   const both = (client: ClientName): number => of(client, "produce") + of(client, "consume");
-  judge(
+  verify(
     "@samsa/kafkajs, send and eachMessage",
     both("@samsa/kafkajs") / both("kafkajs"),
     "kafkajs",
     adapterShares.records,
   );
-  judge("@samsa/kafkajs, idle", of("@samsa/kafkajs", "idle") / of("kafkajs", "idle"), "kafkajs", adapterShares.idle);
+  verify("@samsa/kafkajs, idle", of("@samsa/kafkajs", "idle") / of("kafkajs", "idle"), "kafkajs", adapterShares.idle);
 }
 
-function judge(what: string, share: number, other: ClientName, needed: number): void {
+function verify(what: string, share: number, other: ClientName, needed: number): void {
   const isReached = share <= needed;
   if (!isReached) process.exitCode = 1;
   console.log(

@@ -28,9 +28,9 @@ const keyType = { group: 0, transaction: 1 } as const;
 const sessionTimeoutMs = 45_000;
 const depth = 32;
 const retryMs = 20;
-const answeredMsMax = 60_000;
+const retryMsMax = 60_000;
 
-async function ask<Q, R>(
+async function send<Q, R>(
   connection: RawConnection,
   [request, response, version]: readonly [MessageCodec<Q>, MessageCodec<R>, number],
   message: Encodable<Q>,
@@ -39,12 +39,12 @@ async function ask<Q, R>(
 }
 
 /** Coordinators are created and loaded when they are first used. */
-async function untilAccepted<R>(work: () => Promise<R>, errorOf: (answer: R) => number | undefined): Promise<R> {
-  const deadlineMs = performance.now() + answeredMsMax;
+async function untilAccepted<R>(work: () => Promise<R>, errorOf: (response: R) => number | undefined): Promise<R> {
+  const deadlineMs = performance.now() + retryMsMax;
   for (;;) {
-    const answer = await work();
-    const error = errorOf(answer);
-    if (error === errorCode.NONE) return answer;
+    const response = await work();
+    const error = errorOf(response);
+    if (error === errorCode.NONE) return response;
     assert(performance.now() < deadlineMs, `still refused with error ${error}`);
     await new Promise((resolve) => setTimeout(resolve, retryMs));
   }
@@ -53,7 +53,7 @@ async function untilAccepted<R>(work: () => Promise<R>, errorOf: (answer: R) => 
 async function findCoordinator(connection: RawConnection, type: number, key: string): Promise<void> {
   const message = { keyType: type, coordinatorKeys: [key] };
   await untilAccepted(
-    () => ask(connection, [findCoordinatorRequest, findCoordinatorResponse, 4], message),
+    () => send(connection, [findCoordinatorRequest, findCoordinatorResponse, 4], message),
     ({ coordinators }) => coordinators[0]?.errorCode,
   );
 }
@@ -79,7 +79,7 @@ export async function commitLoad(bootstrap: string, groups: number): Promise<(co
   await findCoordinator(connection, keyType.group, "commits-0");
   for (const message of messages) {
     await untilAccepted(
-      () => ask(connection, [offsetCommitRequest, offsetCommitResponse, version], message),
+      () => send(connection, [offsetCommitRequest, offsetCommitResponse, version], message),
       ({ topics }) => topics[0]?.partitions[0]?.errorCode,
     );
   }
@@ -108,7 +108,7 @@ async function joinClassic(connection: RawConnection, groupId: string) {
   // Version 3 accepts a member without an id at once.
   const joined = await untilAccepted(
     () =>
-      ask(connection, [joinGroupRequest, joinGroupResponse, 3], {
+      send(connection, [joinGroupRequest, joinGroupResponse, 3], {
         groupId,
         protocolType: "consumer",
         protocols,
@@ -118,7 +118,7 @@ async function joinClassic(connection: RawConnection, groupId: string) {
   );
   const { memberId, generationId } = joined;
   const assignments = [{ memberId, assignment: Buffer.alloc(0) }];
-  const synced = await ask(connection, [syncGroupRequest, syncGroupResponse, 3], {
+  const synced = await send(connection, [syncGroupRequest, syncGroupResponse, 3], {
     groupId,
     generationId,
     memberId,
@@ -147,13 +147,13 @@ export async function consumerHeartbeatLoad(
       topicPartitions: [],
     };
     const joined = await untilAccepted(
-      () => ask(connection, codecs, joining),
+      () => send(connection, codecs, joining),
       ({ errorCode: error }) => error,
     );
     const { memberId, memberEpoch } = joined;
     assert(memberId !== null);
     const topicPartitions = joined.assignment?.topicPartitions ?? [];
-    await ask(connection, codecs, { groupId, memberId, memberEpoch, topicPartitions });
+    await send(connection, codecs, { groupId, memberId, memberEpoch, topicPartitions });
     frames.push(frameOf(consumerGroupHeartbeatRequest, 0, { groupId, memberId, memberEpoch }));
   }
   connection.close();
@@ -192,7 +192,7 @@ class TransactionalProducer {
     await findCoordinator(connection, keyType.transaction, transactionalId);
     const message = { transactionalId, transactionTimeoutMs: sessionTimeoutMs, producerId: -1, producerEpoch: -1 };
     const { producerId, producerEpoch } = await untilAccepted(
-      () => ask(connection, [initProducerIdRequest, initProducerIdResponse, 5], message),
+      () => send(connection, [initProducerIdRequest, initProducerIdResponse, 5], message),
       ({ errorCode: error }) => error,
     );
     return new TransactionalProducer(connection, transactionalId, Number(producerId), producerEpoch);
@@ -210,16 +210,16 @@ class TransactionalProducer {
     const produced = {
       transactionalId: this.#transactionalId,
       acks: -1,
-      timeoutMs: answeredMsMax,
+      timeoutMs: retryMsMax,
       topicData: [{ name: groupTopic, partitionData: [{ index: 0, records }] }],
     };
     await untilAccepted(
-      () => ask(this.#connection, [produceRequest, produceResponse, 12], produced),
+      () => send(this.#connection, [produceRequest, produceResponse, 12], produced),
       ({ responses }) => responses[0]?.partitionResponses[0]?.errorCode,
     );
     const ended = await untilAccepted(
       () =>
-        ask(this.#connection, [endTxnRequest, endTxnResponse, 5], {
+        send(this.#connection, [endTxnRequest, endTxnResponse, 5], {
           transactionalId: this.#transactionalId,
           committed: true,
           ...producer,

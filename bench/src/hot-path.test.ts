@@ -64,13 +64,13 @@ async function costOfProduce(frame: Buffer, requests: { readonly warmUp: number;
 }
 
 function assertWithin(what: string, cost: Cost, bounds: Cost): void {
-  const told = JSON.stringify(cost);
+  const summary = JSON.stringify(cost);
   assert(
     cost.allocatedBytes > 0 && cost.allocatedBytes <= bounds.allocatedBytes,
-    `${what}: bytes per request: ${told}`,
+    `${what}: bytes per request: ${summary}`,
   );
-  assert(cost.externalGrowthBytes <= bounds.externalGrowthBytes, `${what}: memory outside the heap: ${told}`);
-  assert(cost.retainedBytes <= bounds.retainedBytes, `${what}: what stays of a request: ${told}`);
+  assert(cost.externalGrowthBytes <= bounds.externalGrowthBytes, `${what}: memory outside the heap: ${summary}`);
+  assert(cost.retainedBytes <= bounds.retainedBytes, `${what}: what stays of a request: ${summary}`);
 }
 
 const mebibyte = 1024 * 1024;

@@ -33,9 +33,9 @@ interface Writer {
 export async function runLakeBench(name: keyof typeof sizes): Promise<void> {
   const size = sizes[name];
   install(["iceberg-sink"]);
-  await using place = await TableFixture.open();
-  const samsa = await measure(place, await startSamsa(place), size);
-  const sink = await measure(place, await startSink(place), size);
+  await using fixture = await TableFixture.open();
+  const samsa = await measure(fixture, await startSamsa(fixture), size);
+  const sink = await measure(fixture, await startSink(fixture), size);
   const share = samsa.written / sink.written;
   if (share > neededShare) process.exitCode = 1;
   const both = `Samsa ${samsa.written.toFixed(1)}, the sink ${sink.written.toFixed(1)} CPU-µs a record`;
@@ -46,13 +46,13 @@ export async function runLakeBench(name: keyof typeof sizes): Promise<void> {
 }
 
 /** Returns the CPU-µs for a record until it is in the table, and until the writer is idle. */
-async function measure(place: TableFixture, writer: Writer, { rounds, records }: (typeof sizes)[keyof typeof sizes]) {
+async function measure(fixture: TableFixture, writer: Writer, { rounds, records }: (typeof sizes)[keyof typeof sizes]) {
   const [written, merged]: [number[], number[]] = [[], []];
   try {
     for (let round = 0; round <= rounds; round++) {
       const before = cpuSecondsOf(writer.pid);
       const used = () => ((cpuSecondsOf(writer.pid) - before) * 1e6) / records;
-      await send(place, writer.topic, round * records, records);
+      await send(fixture, writer.topic, round * records, records);
       while ((await writer.rows()) < (round + 1) * records) await sleep(100);
       const each = used();
       if (writer.merges) await untilIdle(writer.pid);
@@ -94,16 +94,16 @@ async function send({ kafka }: TableFixture, topic: string, first: number, count
   await producer.close();
 }
 
-async function startSamsa(place: TableFixture): Promise<Writer> {
+async function startSamsa(fixture: TableFixture): Promise<Writer> {
   const topic = "orders";
-  await place.topics("create", topic, "--table");
+  await fixture.topics("create", topic, "--table");
   return {
-    ...{ name: "Samsa", topic, pid: await place.writer(), merges: true },
+    ...{ name: "Samsa", topic, pid: await fixture.writer(), merges: true },
     async rows() {
-      await place.commit(topic);
-      return rowsIn(join(place.location, topic));
+      await fixture.commit(topic);
+      return rowsIn(join(fixture.location, topic));
     },
-    close: () => place.topics("alter", topic, "--no-table"),
+    close: () => fixture.topics("alter", topic, "--no-table"),
   };
 }
 

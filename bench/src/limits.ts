@@ -45,11 +45,11 @@ async function received(subject: Subject, frame: Buffer, count: number, depth: n
 /**
  * Returns the CPU seconds per GB of consecutive responses. Everything is requested twice, and the second time counts.
  */
-async function sent(subject: Subject, answers: number, requestAt: (index: number) => Buffer): Promise<number> {
+async function sent(subject: Subject, responses: number, requestAt: (index: number) => Buffer): Promise<number> {
   const reader = await FrameSender.open(subject.address);
-  await reader.sendAll(answers, 1, requestAt);
+  await reader.sendAll(responses, 1, requestAt);
   const [before, bytesBefore] = [subject.cpuSeconds(), reader.socket.bytesRead];
-  await reader.sendAll(answers, 1, requestAt);
+  await reader.sendAll(responses, 1, requestAt);
   const cpu = subject.cpuSeconds() - before;
   const bytes = reader.socket.bytesRead - bytesBefore;
   reader.socket.destroy();
@@ -81,9 +81,9 @@ export async function measureLimitsOfSamsa(scale: LimitsScale): Promise<Measurem
     const frame = batchesFrame("large", large);
     const count = Math.ceil(scale.receivedBytes / frame.length);
     figures.set("limitReceive", (await received(subject, frame, count, largeDepth)) / ((count * frame.length) / 1e9));
-    const perAnswer = Math.floor(fetchBytes / frame.length);
-    const fetchAt = (index: number) => fetchFrame("large", index * perAnswer * large.records);
-    figures.set("limitSend", await sent(subject, Math.floor(count / perAnswer), fetchAt));
+    const perResponse = Math.floor(fetchBytes / frame.length);
+    const fetchAt = (index: number) => fetchFrame("large", index * perResponse * large.records);
+    figures.set("limitSend", await sent(subject, Math.floor(count / perResponse), fetchAt));
     for (const [name, depth] of [
       ["one", 1],
       ["small", smallDepth],
@@ -111,8 +111,8 @@ export async function measureLimitsOfBareLoop(scale: LimitsScale): Promise<Measu
     });
     await withBareLoop(["send", fetchBytes, file], async (subject) => {
       // The file is read sequentially, so each half is read once.
-      const answers = Math.floor((count * frame.length) / fetchBytes / 2);
-      figures.set("limitSend", await sent(subject, answers, () => Buffer.alloc(4)));
+      const responses = Math.floor((count * frame.length) / fetchBytes / 2);
+      figures.set("limitSend", await sent(subject, responses, () => Buffer.alloc(4)));
     });
     const request = batchesFrame("small", small);
     for (const [name, depth] of [

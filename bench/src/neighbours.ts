@@ -46,9 +46,9 @@ function chain(): Int32Array {
 }
 
 function follow(memory: Int32Array): void {
-  let place = 0;
-  do place = memory[place] as number;
-  while (place !== 0);
+  let index = 0;
+  do index = memory[index] as number;
+  while (index !== 0);
 }
 
 /**

@@ -70,7 +70,7 @@ export async function produceUntilAcknowledged(
 /** Sends prepared frames and counts the responses without decoding them. */
 export class FrameSender {
   readonly socket: Socket;
-  answered: () => void = () => {};
+  onResponse: () => void = () => {};
   #lengthLeft = 0;
   #head = Buffer.alloc(0);
 
@@ -88,13 +88,13 @@ export class FrameSender {
     });
   }
 
-  /** Sends `count` frames, with `depth` in flight; resolves when all are answered. */
+  /** Sends `count` frames, with `depth` in flight; resolves when all have a response. */
   sendAll(count: number, depth: number, frameAt: (index: number) => Buffer): Promise<void> {
     return new Promise((resolve) => {
       let sent = 0;
       let done = 0;
       const send = () => void this.socket.write(frameAt(sent++));
-      this.answered = () => {
+      this.onResponse = () => {
         if (++done === count) resolve();
         else if (sent < count) send();
       };
@@ -116,7 +116,7 @@ export class FrameSender {
       const taken = Math.min(this.#lengthLeft, chunk.length - at);
       this.#lengthLeft -= taken;
       at += taken;
-      if (this.#lengthLeft === 0) this.answered();
+      if (this.#lengthLeft === 0) this.onResponse();
     }
   }
 }
@@ -179,9 +179,9 @@ export async function fillPartitions(bootstrap: string, topics: readonly string[
       assert(performance.now() < deadlineMs, `${topic}: partition ${left[0]} has no leader after ${leaderMsMax} ms`);
       const topicData = [{ name: topic, partitionData: left.map((index) => ({ index, records })) }];
       const body = await connection.request(produceRequest, produceVersion, { acks: -1, timeoutMs: 60_000, topicData });
-      const answers = decodeMessage(produceResponse, produceVersion, body).responses[0]?.partitionResponses ?? [];
-      for (const { errorCode: error } of answers) assert(error === 0 || notYet.has(error), `${topic}: error ${error}`);
-      left = answers.filter(({ errorCode: error }) => error !== 0).map(({ index }) => index);
+      const results = decodeMessage(produceResponse, produceVersion, body).responses[0]?.partitionResponses ?? [];
+      for (const { errorCode: error } of results) assert(error === 0 || notYet.has(error), `${topic}: error ${error}`);
+      left = results.filter(({ errorCode: error }) => error !== 0).map(({ index }) => index);
     }
   }
   connection.close();
@@ -192,8 +192,8 @@ export async function countRecords(bootstrap: string, topics: readonly SpreadTop
   const connection = await openRawConnection(bootstrap);
   let count = 0;
   for (const { name, partitions } of topics) {
-    const asked = Array.from({ length: partitions }, (_, partitionIndex) => ({ partitionIndex, timestamp: latest }));
-    const request = { replicaId: -1, topics: [{ name, partitions: asked }] };
+    const items = Array.from({ length: partitions }, (_, partitionIndex) => ({ partitionIndex, timestamp: latest }));
+    const request = { replicaId: -1, topics: [{ name, partitions: items }] };
     const body = await connection.request(listOffsetsRequest, listOffsetsVersion, request);
     for (const { errorCode: error, offset } of decodeMessage(listOffsetsResponse, listOffsetsVersion, body).topics[0]
       ?.partitions ?? []) {

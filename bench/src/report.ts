@@ -46,11 +46,11 @@ function measured(values: readonly number[]): number[] {
 export function compareWithLimits(
   rounds: Rounds,
   words: Readonly<Record<string, string>>,
-  judged: Readonly<Record<string, BenchmarkRow>> = rows,
+  compared: Readonly<Record<string, BenchmarkRow>> = rows,
   rival: Baseline = apacheKafka,
 ): BenchmarkResult[] {
   const results: BenchmarkResult[] = [];
-  for (const [name, row] of Object.entries(judged)) {
+  for (const [name, row] of Object.entries(compared)) {
     const of = (kind: string) => rounds.map((round) => round.get(kind)?.get(name) ?? Number.NaN);
     const own = of("samsa");
     if (own.every(Number.isNaN)) continue;

@@ -52,19 +52,19 @@ export function writeResults(results: Results, order: readonly string[]): void {
   writeFileSync(resultsFile, `${JSON.stringify(results, undefined, 1)}\n`);
   const groups = order.flatMap((name) => {
     const group = results[name];
-    return group === undefined ? [] : [{ name, group, judged: compareGroupWithLimits(group) }];
+    return group === undefined ? [] : [{ name, group, compared: compareGroupWithLimits(group) }];
   });
-  const all: BenchmarkResult[] = groups.flatMap(({ group, judged }) =>
-    baselineOf(group) === apacheKafka ? judged : [],
+  const all: BenchmarkResult[] = groups.flatMap(({ group, compared }) =>
+    baselineOf(group) === apacheKafka ? compared : [],
   );
   writeFileSync(join(directory, "side-by-side.svg"), drawSvgReport(all, groups[0]?.group.caption ?? ""));
-  const sections = groups.flatMap(({ name, group, judged }) => [
+  const sections = groups.flatMap(({ name, group, compared }) => [
     "",
     `## ${name}`,
     "",
     group.caption,
     "",
-    formatMarkdownReport(judged, baselineOf(group)),
+    formatMarkdownReport(compared, baselineOf(group)),
   ]);
   const head = [
     "# Side by side with Apache Kafka 4.3.1",

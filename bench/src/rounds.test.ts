@@ -4,37 +4,37 @@ import { test } from "node:test";
 import { runRounds } from "./rounds.ts";
 
 /** Letters stand for rounds in their order, lower case for noisy ones. */
-async function rounds(wanted: number, letters: string) {
-  const told: [round: number, quiet: number][] = [];
+async function rounds(count: number, letters: string) {
+  const reported: [round: number, quiet: number][] = [];
   const { taken, isVoid, counting } = await runRounds({
-    wanted,
+    count,
     take: async (round, quiet) => {
-      told.push([round, quiet]);
+      reported.push([round, quiet]);
       return letters[round - 1] ?? "?";
     },
     isNoisy: (letter) => letter === letter.toLowerCase(),
   });
-  return { taken, isVoid, counting: counting.join(""), told };
+  return { taken, isVoid, counting: counting.join(""), reported };
 }
 
 test("the benchmark runs the requested number of rounds if no round is disturbed", async () => {
-  const told = [
+  const reported = [
     [1, 0],
     [2, 1],
     [3, 2],
   ];
-  assert.deepEqual(await rounds(3, "ABCD"), { taken: 3, isVoid: false, counting: "ABC", told });
+  assert.deepEqual(await rounds(3, "ABCD"), { taken: 3, isVoid: false, counting: "ABC", reported });
 });
 
 test("a disturbed benchmark round is repeated and does not count", async () => {
-  const told = [
+  const reported = [
     [1, 0],
     [2, 1],
     [3, 1],
     [4, 1],
     [5, 2],
   ];
-  assert.deepEqual(await rounds(3, "AbcDE"), { taken: 5, isVoid: false, counting: "ADE", told });
+  assert.deepEqual(await rounds(3, "AbcDE"), { taken: 5, isVoid: false, counting: "ADE", reported });
 });
 
 test("the benchmark stops after twice the requested rounds and uses the undisturbed ones", async () => {

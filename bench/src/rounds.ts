@@ -15,16 +15,16 @@ export interface Rounds<T> {
 }
 
 export interface RoundOptions<T> {
-  readonly wanted: number;
+  readonly count: number;
   /** `round` counts from 1; `quiet` is the number of quiet rounds before it. */
   readonly take: (round: number, quiet: number) => Promise<T>;
   readonly isNoisy: (round: T) => boolean;
 }
 
-export async function runRounds<T>({ wanted, take, isNoisy }: RoundOptions<T>): Promise<Rounds<T>> {
+export async function runRounds<T>({ count, take, isNoisy }: RoundOptions<T>): Promise<Rounds<T>> {
   const all: T[] = [];
   const quiet: T[] = [];
-  while (quiet.length < wanted && all.length < takesPerRound * wanted) {
+  while (quiet.length < count && all.length < takesPerRound * count) {
     const round = await take(all.length + 1, quiet.length);
     all.push(round);
     if (!isNoisy(round)) quiet.push(round);

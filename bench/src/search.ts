@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- search`: how many records a second the console searches. A node serves its page, and this process
- * asks as the page does, over its WebSocket.
+ * sends requests as the page does, over its WebSocket.
  */
 import { Kafka } from "@samsa/client";
 import { startNode } from "samsa";

@@ -58,11 +58,11 @@ export class SessionConsumer {
     const topic = this.#topic;
     const request = buildFetchRequest(topic, moved, { sessionId, sessionEpoch: this.#sessionEpoch++, maxWaitMs });
     const body = await this.#connection.request(fetchRequest, fetchVersion, request);
-    const answer = decodeMessage(fetchResponse, fetchVersion, body);
-    assert.equal(answer.errorCode, errorCode.NONE);
-    this.sessionId = answer.sessionId;
+    const response = decodeMessage(fetchResponse, fetchVersion, body);
+    assert.equal(response.errorCode, errorCode.NONE);
+    this.sessionId = response.sessionId;
     const next: [number, number][] = [];
-    for (const { partitionIndex, errorCode: error, records } of answer.responses[0]?.partitions ?? []) {
+    for (const { partitionIndex, errorCode: error, records } of response.responses[0]?.partitions ?? []) {
       assert.equal(error, errorCode.NONE);
       const after = endOffsetOf(records ?? Buffer.alloc(0));
       if (after === undefined) continue;
@@ -92,10 +92,10 @@ export async function producePaced(
   const sender = await FrameSender.open(bootstrap);
   const startedMs = performance.now();
   let sent = 0;
-  let answered = 0;
+  let responses = 0;
   await new Promise<void>((resolve) => {
-    sender.answered = () => {
-      if (++answered === total) resolve();
+    sender.onResponse = () => {
+      if (++responses === total) resolve();
     };
     const timer = setInterval(() => {
       const due = Math.min(total, Math.floor(((performance.now() - startedMs) * pace.perSecond) / 1000));

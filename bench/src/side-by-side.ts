@@ -162,7 +162,7 @@ async function measureGroup(
   const scale = size === "quick" ? quick : full;
   const startedMs = performance.now();
   const { taken, isVoid, counting } = await runRounds({
-    wanted: rounds,
+    count: rounds,
     isNoisy,
     take: async (round, quiet) => {
       const figures: Record<string, Record<string, number>> = {};

@@ -71,12 +71,14 @@ export async function generate(): Promise<Map<string, string>> {
   const files = new Map<string, string>();
   for (const [entry, { functions, classes }] of await readAllDeclarations()) {
     const packageFolder = `packages/${packageFolders[entry]}/src`;
-    const shapes = inOrder(functions).filter(([name, shape]) => !functionsWithManualChecks.has(name) && says(shape));
+    const shapes = inOrder(functions).filter(
+      ([name, shape]) => !functionsWithManualChecks.has(name) && hasChecks(shape),
+    );
     const methods = inOrder(classes)
       .filter(([name]) => !perRecordClasses.has(name))
       .map(([name, all]) => {
         const checked = Object.entries(all).filter(
-          ([method, shape]) => !functionsWithManualChecks.has(`${name}.${method}`) && says(shape),
+          ([method, shape]) => !functionsWithManualChecks.has(`${name}.${method}`) && hasChecks(shape),
         );
         return [name, Object.fromEntries(checked)] as const;
       })
@@ -102,7 +104,7 @@ function inOrder<Value>(all: Readonly<Record<string, Value>>): [name: string, va
   return Object.entries(all).toSorted(([one], [other]) => (one < other ? -1 : 1));
 }
 
-function says({ parameters }: FunctionShape): boolean {
+function hasChecks({ parameters }: FunctionShape): boolean {
   return parameters.some(({ shape }) => shape !== "any");
 }
 

@@ -66,13 +66,13 @@ export class Declarations {
       if (declaration.type === "TSDeclareFunction" && isExported)
         functions[name] = this.#functionShape(name, declaration, functions[name]);
       if (declaration.type !== "ClassDeclaration" || declaration.superClass?.name === "Error") continue;
-      const place = this.#placeOf(name);
+      const caller = this.#callerOf(name);
       const methods: Record<string, FunctionShape> = {};
       for (const { kind, key, computed, value } of declaration.body.body) {
         if (kind === "constructor" && isExported)
           functions[`new ${name}`] = this.#functionShape(`new ${name}`, value, undefined);
         if (kind === "method" && !computed)
-          methods[key.name] = this.#functionShape(`${place}.${key.name}`, value, methods[key.name]);
+          methods[key.name] = this.#functionShape(`${caller}.${key.name}`, value, methods[key.name]);
       }
       classes[name] = methods;
     }
@@ -80,7 +80,7 @@ export class Declarations {
   }
 
   /** The name that users write: `admin.topics`, `kafka`. */
-  #placeOf(name: string): string {
+  #callerOf(name: string): string {
     for (const { key, typeAnnotation } of this.#declared.get("Admin")?.body.body ?? [])
       if (typeAnnotation?.typeAnnotation.typeName?.name === name) return `admin.${key.name}`;
     return `${name.charAt(0).toLowerCase()}${name.slice(1)}`;

@@ -1,5 +1,5 @@
 /**
- * Each public function fails at once with the name of the mistake if an argument has the wrong type or is missing. The
+ * Each public function fails at once with a specific error if an argument has the wrong type or is missing. The
  * functions come from the package's declarations, so a new one without a check fails here.
  */
 import assert from "node:assert/strict";
@@ -16,7 +16,7 @@ import {
   sourceOf,
 } from "./generate.ts";
 
-interface Mistake {
+interface WrongCall {
   readonly value: unknown;
   /** The name of the wrong parameter or field. */
   readonly named: string;
@@ -56,7 +56,7 @@ function admits(shape: Shape, value: unknown): boolean {
 }
 
 /** Returns values that the shape does not accept. */
-function* mistakesIn(shape: Shape, named: string): Generator<Mistake> {
+function* wrongValuesIn(shape: Shape, named: string): Generator<WrongCall> {
   const wrong = candidates.find((value) => !admits(shape, value));
   if (shape === "any") return;
   assert(wrong !== undefined, `${named} takes anything`);
@@ -68,14 +68,14 @@ function* mistakesIn(shape: Shape, named: string): Generator<Mistake> {
   for (const each of shape.oneOf) if (typeof each === "object") yield* inside(each, named, isFree);
 }
 
-function* inside(shape: Exclude<Shape, string>, named: string, isFree = false): Generator<Mistake> {
+function* inside(shape: Exclude<Shape, string>, named: string, isFree = false): Generator<WrongCall> {
   if ("list" in shape)
-    for (const { value, named: inner } of mistakesIn(shape.list, named)) yield { value: [value], named: inner };
+    for (const { value, named: inner } of wrongValuesIn(shape.list, named)) yield { value: [value], named: inner };
   if (!("fields" in shape)) return;
   const whole = right(shape) as Record<string, unknown>;
   for (const [field, each] of Object.entries(shape.fields)) {
     const name = field.replace("?", "");
-    for (const { value, named: inner } of mistakesIn(each, name))
+    for (const { value, named: inner } of wrongValuesIn(each, name))
       yield { value: { ...whole, [name]: value }, named: inner };
     const { [name]: _, ...rest } = whole;
     if (name === field && !isFree && !isNullable(each)) yield { value: { ...rest, other: 1 }, named: name };
@@ -101,7 +101,7 @@ function* wrongCalls({ parameters }: FunctionShape): Generator<{ readonly given:
   for (const [index, { name, shape, isOptional }] of parameters.entries()) {
     const before = parameters.slice(0, index).map((each) => right(each.shape));
     if (!isOptional && !isNullable(shape)) yield { given: before, named: name };
-    for (const { value, named } of mistakesIn(shape, name)) yield { given: [...before, value], named };
+    for (const { value, named } of wrongValuesIn(shape, name)) yield { given: [...before, value], named };
   }
 }
 

@@ -37,7 +37,7 @@ interface KafkaJsRecord {
   readonly headers: Readonly<Record<string, Buffer>>;
 }
 
-interface MetadataAnswer {
+interface MetadataResult {
   readonly clientSideThrottleTime: number;
   readonly brokers: readonly { nodeId: number; host: string; port: number; rack: string | null }[];
   readonly clusterId: string | null;
@@ -57,7 +57,7 @@ interface MetadataAnswer {
   }[];
 }
 
-interface FetchAnswer {
+interface FetchResult {
   readonly clientSideThrottleTime: number;
   readonly errorCode: number;
   readonly sessionId: number;
@@ -80,10 +80,10 @@ const require = createRequire(import.meta.url);
 const Decoder: new (bytes: Buffer) => KafkaJsDecoder = require("kafkajs/src/protocol/decoder");
 const Encoder: new () => KafkaJsEncoder = require("kafkajs/src/protocol/encoder");
 const metadataResponse: {
-  decode(body: Buffer): Promise<MetadataAnswer>;
+  decode(body: Buffer): Promise<MetadataResult>;
 } = require("kafkajs/src/protocol/requests/metadata/v6/response");
 const fetchResponse: {
-  decode(body: Buffer): Promise<FetchAnswer>;
+  decode(body: Buffer): Promise<FetchResult>;
 } = require("kafkajs/src/protocol/requests/fetch/v11/response");
 const decodeMessages: (
   decoder: KafkaJsDecoder,
@@ -180,9 +180,9 @@ async function decodeProduce(frame: Buffer, sink: DecodedValueSink): Promise<voi
   }
 }
 
-function answerFrame(body: KafkaJsEncoder): Buffer[] {
-  const answer = new Encoder().writeInt32(correlationId).writeEncoder(body);
-  return [new Encoder().writeInt32(answer.size()).writeEncoder(answer).buffer];
+function responseFrame(body: KafkaJsEncoder): Buffer[] {
+  const response = new Encoder().writeInt32(correlationId).writeEncoder(body);
+  return [new Encoder().writeInt32(response.size()).writeEncoder(response).buffer];
 }
 
 function encodeMetadata(): Buffer[] {
@@ -200,7 +200,7 @@ function encodeMetadata(): Buffer[] {
   );
   const topic = new Encoder().writeInt16(0).writeString(samples.topic).writeBoolean(false).writeArray(partitions);
   const body = new Encoder().writeInt32(0).writeArray(brokers).writeString(samples.clusterId).writeInt32(1);
-  return answerFrame(body.writeArray([topic]));
+  return responseFrame(body.writeArray([topic]));
 }
 
 const int64s = {
@@ -223,7 +223,7 @@ function encodeFetch(): Buffer[] {
       .writeBytes(batch),
   );
   const topic = new Encoder().writeString(samples.topic).writeArray(partitions);
-  return answerFrame(new Encoder().writeInt32(0).writeInt16(0).writeInt32(99).writeArray([topic]));
+  return responseFrame(new Encoder().writeInt32(0).writeInt16(0).writeInt32(99).writeArray([topic]));
 }
 
 const messages = samples.batches.map((batch) =>

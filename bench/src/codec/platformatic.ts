@@ -10,7 +10,7 @@ import { type CodecUnderTest, clientId, correlationId, versions } from "./subjec
 
 type Batches = ReturnType<typeof readRecordsBatches>;
 
-interface MetadataAnswer {
+interface MetadataResult {
   readonly throttleTimeMs: number;
   readonly brokers: readonly { nodeId: number; host: string; port: number; rack: string | null }[];
   readonly clusterId: string | null;
@@ -30,7 +30,7 @@ interface MetadataAnswer {
   }[];
 }
 
-interface FetchAnswer {
+interface FetchResult {
   readonly throttleTimeMs: number;
   readonly errorCode: number;
   readonly sessionId: number;
@@ -49,8 +49,8 @@ interface FetchAnswer {
   }[];
 }
 
-interface Api<Answer> {
-  parseResponse(correlationId: number, apiKey: number, apiVersion: number, reader: Reader): Answer;
+interface Api<Result> {
+  parseResponse(correlationId: number, apiKey: number, apiVersion: number, reader: Reader): Result;
 }
 
 /** Loads a file of the package that is not exported. */
@@ -58,8 +58,8 @@ async function load<Module>(path: string): Promise<Module> {
   return await import(new URL(path, import.meta.resolve("@platformatic/kafka")).href);
 }
 
-const metadataApi = await load<Api<MetadataAnswer>>("./apis/metadata/metadata-v6.js");
-const fetchApi = await load<Api<FetchAnswer>>("./apis/consumer/fetch-v11.js");
+const metadataApi = await load<Api<MetadataResult>>("./apis/metadata/metadata-v6.js");
+const fetchApi = await load<Api<FetchResult>>("./apis/consumer/fetch-v11.js");
 const produceApi = await load<{ createRequest(acks: number, timeout: number, messages: object[]): Writer }>(
   "./apis/producer/produce-v7.js",
 );
@@ -79,14 +79,14 @@ function recordsInto(batches: Batches, sink: DecodedValueSink): void {
   }
 }
 
-function answerReader(frame: Buffer): Reader {
+function responseReader(frame: Buffer): Reader {
   const reader = Reader.from(frame);
   reader.readInt32();
   return reader;
 }
 
 function decodeMetadata(frame: Buffer, sink: DecodedValueSink): void {
-  const message = metadataApi.parseResponse(correlationId, 3, versions.metadataResponse, answerReader(frame));
+  const message = metadataApi.parseResponse(correlationId, 3, versions.metadataResponse, responseReader(frame));
   sink.number(message.throttleTimeMs);
   for (const { nodeId, host, port, rack } of message.brokers) {
     sink.number(nodeId);
@@ -112,7 +112,7 @@ function decodeMetadata(frame: Buffer, sink: DecodedValueSink): void {
 }
 
 function decodeFetch(frame: Buffer, sink: DecodedValueSink): void {
-  const message = fetchApi.parseResponse(correlationId, 1, versions.fetchResponse, answerReader(frame));
+  const message = fetchApi.parseResponse(correlationId, 1, versions.fetchResponse, responseReader(frame));
   sink.number(message.throttleTimeMs);
   sink.number(message.errorCode);
   sink.number(message.sessionId);

@@ -14,7 +14,7 @@ const consumer = kafka.consumer({ group: "readers", topics: "orders" });
 after(() => kafka.close());
 
 const rule = { resourceType: "TOPIC", resourceName: "orders", principal: "User:ann" };
-const calls: Readonly<Record<string, readonly [call: () => Promise<unknown>, says: RegExp]>> = {
+const calls: Readonly<Record<string, readonly [call: () => Promise<unknown>, expected: RegExp]>> = {
   "a name in place of a list": [() => topics.create("orders" as never), /topics is "orders"; expected a list$/],
   "a number in a list of names": [() => topics.delete(["orders", 5 as never]), /names\[1\] is 5; expected a string$/],
   "a misspelt field": [

@@ -43,26 +43,26 @@ export interface FunctionShape {
 interface Kind {
   readonly admits: (value: unknown) => boolean;
   /** The end of the sentence "it has to be …". */
-  readonly says: string;
+  readonly expected: string;
 }
 
 const ofType = (type: string) => (value: unknown) => typeof value === type;
 
 const kinds = {
-  any: { admits: () => true, says: "anything" },
-  nothing: { admits: (value: unknown) => value === undefined || value === null, says: "null" },
-  text: { admits: ofType("string"), says: "a string" },
-  number: { admits: ofType("number"), says: "a number" },
-  bigint: { admits: ofType("bigint"), says: "a bigint" },
-  flag: { admits: ofType("boolean"), says: "true or false" },
-  function: { admits: ofType("function"), says: "a function" },
-  object: { admits: isObject, says: "an object" },
+  any: { admits: () => true, expected: "anything" },
+  nothing: { admits: (value: unknown) => value === undefined || value === null, expected: "null" },
+  text: { admits: ofType("string"), expected: "a string" },
+  number: { admits: ofType("number"), expected: "a number" },
+  bigint: { admits: ofType("bigint"), expected: "a bigint" },
+  flag: { admits: ofType("boolean"), expected: "true or false" },
+  function: { admits: ofType("function"), expected: "a function" },
+  object: { admits: isObject, expected: "an object" },
   valueType: {
     admits: (value: unknown) =>
       (isObject(value) || typeof value === "function") && ("encode" in value || "decode" in value),
-    says: "a type such as `text`",
+    expected: "a type such as `text`",
   },
-  bytes: { admits: ArrayBuffer.isView, says: "a Buffer" },
+  bytes: { admits: ArrayBuffer.isView, expected: "a Buffer" },
   signal: abortSignalRule,
 } as const satisfies Readonly<Record<string, Kind>>;
 
@@ -230,12 +230,12 @@ function firstError<Item>(items: Iterable<Item>, find: (item: Item) => string | 
 
 function sentence(shape: Shape, value: unknown, name: string): string {
   const shown = secretNames.test(name) ? `a ${typeof value}` : formatOptionValue(value);
-  return `${name} is ${kinds.nothing.admits(value) ? "missing" : shown}; expected ${saysOf(shape)}`;
+  return `${name} is ${kinds.nothing.admits(value) ? "missing" : shown}; expected ${describeShape(shape)}`;
 }
 
-function saysOf(shape: Shape): string {
-  if (typeof shape === "string") return kinds[shape].says;
-  if ("oneOf" in shape) return [...new Set(shape.oneOf.map(saysOf))].join(" or ");
+function describeShape(shape: Shape): string {
+  if (typeof shape === "string") return kinds[shape].expected;
+  if ("oneOf" in shape) return [...new Set(shape.oneOf.map(describeShape))].join(" or ");
   if ("made" in shape) return `a ${shape.made}`;
   if ("words" in shape)
     return shape.words.length === 1

@@ -9,7 +9,7 @@ import { Kafka } from "./kafka.ts";
 const brokers = "127.0.0.1:9092";
 
 describe("an invalid option is rejected with its name", () => {
-  for (const [options, says] of [
+  for (const [options, expected] of [
     [undefined, /new Kafka expects an object with options, not undefined/],
     [{}, /brokers is missing; expected a broker address such as "localhost:9092"/],
     [{ brokers: undefined }, /brokers is missing/],
@@ -25,7 +25,7 @@ describe("an invalid option is rejected with its name", () => {
     [{ brokers, sasl: { mechanism: "PLAIN", username: "a", password: 1234 } }, /password is a number; expected/],
   ] as const) {
     test(`the client options ${JSON.stringify(options)} are rejected with BAD_OPTION`, () => {
-      assert.throws(() => new Kafka(options as never), { code: "BAD_OPTION", message: says });
+      assert.throws(() => new Kafka(options as never), { code: "BAD_OPTION", message: expected });
     });
   }
 });

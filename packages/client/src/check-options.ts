@@ -18,7 +18,7 @@ import { KafkaError } from "./kafka-error.ts";
 export interface OptionValidationRule {
   readonly admits: (value: unknown) => boolean;
   /** The end of the sentence "it has to be …". */
-  readonly says: string;
+  readonly expected: string;
   /** True when no error may show the value. */
   readonly isSecret?: boolean;
   /** True when the option has no default. */
@@ -32,55 +32,55 @@ export const int32Max: number = 2 ** 31 - 1;
 
 /** Allows fractions and Infinity too. */
 export function minimumRule(min: number): OptionValidationRule {
-  return { admits: (value) => typeof value === "number" && value >= min, says: `a number of at least ${min}` };
+  return { admits: (value) => typeof value === "number" && value >= min, expected: `a number of at least ${min}` };
 }
 
 export function wholeNumberRule(min: number, max: number = int32Max): OptionValidationRule {
   return {
     admits: (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
-    says: `a whole number from ${min} to ${max}`,
+    expected: `a whole number from ${min} to ${max}`,
   };
 }
 
 export function oneOfRule(...values: readonly (string | number | boolean)[]): OptionValidationRule {
   const names = values.map((value) => JSON.stringify(value));
-  return { admits: (value) => values.some((each) => each === value), says: `one of ${names.join(", ")}` };
+  return { admits: (value) => values.some((each) => each === value), expected: `one of ${names.join(", ")}` };
 }
 
-/** `says` ends the sentence "it has to be …". */
-export function anyOfRule(says: string, ...rules: readonly OptionValidationRule[]): OptionValidationRule {
-  return { admits: (value) => rules.some(({ admits }) => admits(value)), says };
+/** `expected` ends the sentence "it has to be …". */
+export function anyOfRule(expected: string, ...rules: readonly OptionValidationRule[]): OptionValidationRule {
+  return { admits: (value) => rules.some(({ admits }) => admits(value)), expected };
 }
 
-export function listRule({ admits, says }: OptionValidationRule): OptionValidationRule {
+export function listRule({ admits, expected }: OptionValidationRule): OptionValidationRule {
   return {
     admits: (value) => Array.isArray(value) && value.every((item) => admits(item)),
-    says: `a list whose items are ${says}`,
+    expected: `a list whose items are ${expected}`,
   };
 }
 
-export const stringRule: OptionValidationRule = { admits: (value) => typeof value === "string", says: "a string" };
+export const stringRule: OptionValidationRule = { admits: (value) => typeof value === "string", expected: "a string" };
 export const secretStringRule: OptionValidationRule = { ...stringRule, isSecret: true };
 export const booleanRule: OptionValidationRule = {
   admits: (value) => typeof value === "boolean",
-  says: "true or false",
+  expected: "true or false",
 };
 export const functionRule: OptionValidationRule = {
   admits: (value) => typeof value === "function",
-  says: "a function",
+  expected: "a function",
 };
-export const objectRule: OptionValidationRule = { admits: isObject, says: "an object" };
+export const objectRule: OptionValidationRule = { admits: isObject, expected: "an object" };
 /** Signals of another realm are valid too, so this checks the fields and not the class. */
 export const abortSignalRule: OptionValidationRule = {
   admits: (value) => isObject(value) && "aborted" in value && "addEventListener" in value,
-  says: "an AbortSignal",
+  expected: "an AbortSignal",
 };
 
 export function requiredRule(rule: OptionValidationRule): OptionValidationRule {
   return { ...rule, isRequired: true };
 }
 
-/** `caller` says where the options were passed, such as `new Kafka`. */
+/** `caller` names where the options were passed, such as `new Kafka`. */
 export function checkOptions<Options extends object>(
   caller: string,
   options: Options,
@@ -103,7 +103,7 @@ export function checkOption(caller: string, name: string, value: unknown, rule: 
   const isAbsent = value === undefined || value === null;
   if (isAbsent ? rule.isRequired !== true : rule.admits(value)) return;
   const shown = isAbsent ? "missing" : rule.isSecret === true ? `a ${typeof value}` : formatOptionValue(value);
-  throw new KafkaError("BAD_OPTION", `${caller}: ${name} is ${shown}; expected ${rule.says}`);
+  throw new KafkaError("BAD_OPTION", `${caller}: ${name} is ${shown}; expected ${rule.expected}`);
 }
 
 export function isObject(value: unknown): value is object {

@@ -1,6 +1,6 @@
 /**
- * The only error class of the client. `code` says what went wrong, and `retriable` says whether the same call may
- * succeed later.
+ * The only error class of the client. `code` indicates what went wrong, and `retriable` indicates whether the same call
+ * may succeed later.
  */
 import { type ErrorName, errorByCode, errors } from "@samsa/protocol";
 
@@ -27,7 +27,7 @@ export interface KafkaErrorOptions {
 
 const brand = "samsa.KafkaError";
 
-/** Every error of the client. `code` says what went wrong. `KafkaError.is(error)` recognizes it. */
+/** Every error of the client. `code` indicates what went wrong. `KafkaError.is(error)` recognizes it. */
 export class KafkaError extends Error {
   override readonly name: string = "KafkaError";
   readonly code: KafkaErrorCode;

@@ -43,7 +43,7 @@ interface Part {
   close(options?: CallOptions): Promise<void>;
 }
 
-/** Counts since the client was created, unless a field says otherwise. */
+/** Counts since the client was created, unless a field indicates otherwise. */
 export interface ClientStatistics {
   /** Connections that are open now. */
   readonly connections: number;

@@ -13,7 +13,7 @@ import { buildIntroduction } from "./build-introduction.mjs";
 const root = fileURLToPath(new URL("../src/browser", import.meta.url));
 
 /**
- * Returns the files of other people's libraries that went into the page.
+ * Returns the files of third-party libraries that went into the page.
  * @param {string} outDir
  */
 export async function buildPages(outDir) {

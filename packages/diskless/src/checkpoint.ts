@@ -142,7 +142,7 @@ class PackWriter {
 
 /**
  * Deletes the journal objects that `checkpoint` contains, and the packs that it does not use. A journal object must
- * name it. Fences stay, or a frozen node could write in their place. So do the packs of successors, because this node
+ * name it. Fences stay, or a frozen node could write instead. So do the packs of successors, because this node
  * may have been fenced. Rejects with `ObjectStoreError`.
  */
 export async function deleteObjectsBeforeCheckpoint(

@@ -30,7 +30,7 @@ export function createFencedObjectStore(store: ObjectStore, writer: JournalWrite
       try {
         await store.put(key, content).finally(checkFence);
       } catch (error) {
-        // No record says that the segment is copied, so nobody needs the object.
+        // No record states that the segment is copied, so nobody needs the object.
         if (writer.isFenced) await store.delete([key]);
         throw error;
       }

@@ -293,7 +293,7 @@ export class JournalWriter implements FileChangeRecorder {
     this.end(new DisklessError(reason));
   }
 
-  /** Idempotent. Changes that are not stored are dropped: nobody has been told of them. */
+  /** Idempotent. Changes that are not stored are dropped: they were never acknowledged. */
   end(reason: Error): void {
     if (this.hasEnded) return;
     this.#endReason = reason;

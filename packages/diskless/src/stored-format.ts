@@ -5,14 +5,14 @@
  *
  * Later versions keep the first six bytes, so that this one can refuse them by name.
  *
- * Invariant: a fence is smaller than any other journal object, so a listing tells them apart.
+ * Invariant: a fence is smaller than any other journal object, so a listing distinguishes them.
  */
 import { crc32 } from "node:zlib";
 
 const formatVersion = 1;
 const envelopeBytes = 10;
 
-/** The store or the directory must not be used. The message says why, for an operator. */
+/** The store or the directory must not be used. The message states why, for an operator. */
 export class DisklessError extends Error {
   override readonly name = "DisklessError";
 }

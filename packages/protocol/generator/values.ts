@@ -30,7 +30,7 @@ export function generateFieldType(field: FieldSchema): string {
   return bareType(field.type) + (isNullableInAnyVersion(field) ? " | null" : "");
 }
 
-/** Returns the default for decoding; structs are created anew each time. */
+/** Returns the default for decoding; structs are created for each call. */
 export function generateDefaultValue(field: FieldSchema): string {
   if (defaultsToNull(field)) return "null";
   if (field.type.kind === "array") return "[]";

@@ -3,7 +3,7 @@
  */
 import { messageOf } from "@samsa/env";
 
-/** A file of the metadata log's directory is corrupt; `cause` says why. */
+/** A file of the metadata log's directory is corrupt; `cause` states why. */
 class MetadataFileError extends Error {
   override readonly name = "MetadataFileError";
 

@@ -10,7 +10,7 @@ import { samsaKeyNames } from "./settings/samsa-keys.ts";
 const packages = join(import.meta.dirname, "../..");
 const program = await buildCommandLine(() => true);
 
-/** The first pattern that matches a file says which commands print its messages. */
+/** The first pattern that matches a file determines which commands print its messages. */
 const printers: readonly (readonly [files: RegExp, commands: readonly string[]])[] = [
   [/web-gateway\/(command|run-standalone)/, ["gateway"]],
   [/console\/(command|clusters-file)/, ["console"]],

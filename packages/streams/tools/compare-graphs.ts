@@ -13,9 +13,9 @@ for await (const line of createInterface({ input: process.stdin })) {
   compared++;
   const { graph, input, optimize, ...expected } = JSON.parse(line) as RecordedTopology;
   try {
-    const answers = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize);
-    const { coPartitionGroups } = answers;
-    assert.deepEqual(answers, { coPartitionGroups, ...expected }, JSON.stringify(graph));
+    const results = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize);
+    const { coPartitionGroups } = results;
+    assert.deepEqual(results, { coPartitionGroups, ...expected }, JSON.stringify(graph));
   } catch (error) {
     different++;
     if (different <= differencesMax) console.log(error, JSON.stringify(input));

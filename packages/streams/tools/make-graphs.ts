@@ -70,7 +70,7 @@ class RandomGraph {
   readonly #streams: number[] = [];
   readonly #tables: number[] = [];
   readonly #globals: number[] = [];
-  #places = 0;
+  #streamCount = 0;
   #names = 0;
 
   constructor() {
@@ -193,8 +193,8 @@ class RandomGraph {
 
   #add(call: RecordedDslCall, results: readonly (number[] | undefined)[]): void {
     this.calls.push(call);
-    for (const result of results) result?.push(this.#places++);
-    if (results[0] === undefined) this.#places++;
+    for (const result of results) result?.push(this.#streamCount++);
+    if (results[0] === undefined) this.#streamCount++;
   }
 
   #input(topic: string): string {
@@ -229,12 +229,12 @@ class RandomGraph {
 for (let made = 0; made < Number(count); made++) {
   const { calls, topics } = random.integer(8) === 0 ? closingGraph() : new RandomGraph();
   let now = 0;
-  const input = Array.from({ length: Number(recordsPerGraph) }, (_, place) => {
+  const input = Array.from({ length: Number(recordsPerGraph) }, (_, index) => {
     // Occasionally the time jumps.
     if (random.integer(12) === 0) now += 40;
     now += 3;
     const timestamp = Math.max(0, now - random.integer(8));
-    const header = random.integer(3) === 0 ? [`h${place}`] : [];
+    const header = random.integer(3) === 0 ? [`h${index}`] : [];
     return [oneOf([...topics]), oneOf(keys), oneOf(values), timestamp, ...header];
   });
   const optimize =

@@ -12,15 +12,15 @@ const { hostname, port } = new URL(address);
 async function startProxy({ passesWebSockets }: { readonly passesWebSockets: boolean }) {
   const pathOf = ({ url = "" }: IncomingMessage) =>
     url.startsWith("/tools/") ? url.slice("/tools".length) : undefined;
-  const server = createServer((requested, answer) => {
+  const server = createServer((requested, reply) => {
     const path = pathOf(requested);
-    if (path === undefined) return answer.writeHead(404).end();
+    if (path === undefined) return reply.writeHead(404).end();
     const { upgrade: _, connection: __, ...headers } = requested.headers;
     const passed = request({ hostname, port, path, method: requested.method, headers }, (response) => {
-      answer.writeHead(response.statusCode ?? 502, response.headers);
-      response.pipe(answer);
+      reply.writeHead(response.statusCode ?? 502, response.headers);
+      response.pipe(reply);
     });
-    requested.pipe(passed.on("error", () => answer.destroy()));
+    requested.pipe(passed.on("error", () => reply.destroy()));
   });
   if (passesWebSockets)
     server.on("upgrade", (requested, socket) => {

@@ -1,6 +1,6 @@
 /**
- * Takes pictures of the introduction while a reader does the tasks, so that people can look at them: each chapter, on
- * three screens, the end of each task also in the dark theme.
+ * Takes pictures of the introduction while a reader does the tasks, so that developers can look at them: each chapter,
+ * on three screens, the end of each task also in the dark theme.
  *   node tools/run.mjs --bin node --test tests/browser/src/chapter-pictures.ts
  *
  * `PICTURES` is the directory. `CHAPTERS` and `WIDTHS` choose some, separated by commas.

@@ -76,7 +76,7 @@ async function playInNode(address: string) {
   const [, chapter = "", seed, did = ""] = /#(\w+)\?seed=(\d+)&did=(.+)$/.exec(address) ?? [];
   const session = new SimulationSession();
   const actions = decodeUserActions(did);
-  let response: SimulationResponse = await session.answer({
+  let response: SimulationResponse = await session.respond({
     call: "begin",
     chapter,
     seed: Number(seed),
@@ -85,7 +85,7 @@ async function playInNode(address: string) {
   });
   let last = response.frames.at(-1);
   while (!response.isQuiet && !response.isOver) {
-    response = await session.answer({ call: "advance", untilMs: Number.POSITIVE_INFINITY, framesMax: 500 });
+    response = await session.respond({ call: "advance", untilMs: Number.POSITIVE_INFINITY, framesMax: 500 });
     last = response.frames.at(-1) ?? last;
   }
   return { last, traceHash: response.traceHash };

@@ -1,6 +1,6 @@
 /**
  * Connectors in the console: one that has failed is explained, restarted and deleted, a form creates another and changes
- * its settings, and the list says which worker runs what.
+ * its settings, and the list shows which worker runs what.
  */
 import assert from "node:assert/strict";
 import { once } from "node:events";

@@ -95,7 +95,7 @@ test("the console refuses to reset the offsets of a group with members, and says
   await page.close();
 });
 
-const placeOf = (offset: number) => [{ topic: "orders", partition: 1, offset }];
+const offsetsAt = (offset: number) => [{ topic: "orders", partition: 1, offset }];
 const committedBy = async (group: string) => (await kafka.admin().groups.offsets(group))[0]?.offset;
 
 test("undoing an offset reset in the console restores the group's last commit, even one made after the first preview", async () => {
@@ -121,10 +121,10 @@ test("undoing an offset reset in the console restores the group's last commit, e
 });
 
 test("the console refuses an offset reset if the group has committed offsets since the preview", async () => {
-  await kafka.admin().groups.alterOffsets("late", [...placeOf(10), { topic: "orders", partition: 2, offset: 0 }]);
+  await kafka.admin().groups.alterOffsets("late", [...offsetsAt(10), { topic: "orders", partition: 2, offset: 0 }]);
   const page = await openPage("/groups/late/reset?to=shift&value=-2", { expectsRefusals: true });
   await page.getByText("Reads 2 records again.").waitFor();
-  await kafka.admin().groups.alterOffsets("late", placeOf(30));
+  await kafka.admin().groups.alterOffsets("late", offsetsAt(30));
   await page.getByRole("button", { name: "Reset 2 partitions" }).click();
   await page.getByText(/since the preview|^Done/).waitFor();
   assert.deepEqual([await committedBy("late"), await page.getByText(/^Done/).count()], [30, 0]);
@@ -132,7 +132,7 @@ test("the console refuses an offset reset if the group has committed offsets sin
 });
 
 test("a double click on the console's reset button shifts the offsets only once", async () => {
-  await kafka.admin().groups.alterOffsets("twice", placeOf(20));
+  await kafka.admin().groups.alterOffsets("twice", offsetsAt(20));
   const page = await openPage("/groups/twice/reset?to=shift&value=-2");
   await page.getByRole("button", { name: "Reset 1 partition" }).click();
   await page.getByRole("cell", { name: "16", exact: true }).waitFor();

@@ -27,7 +27,7 @@ export interface IntroductionUnderTest {
    * Opens a path below `/introduction`, or another URL. The figure's clock is stopped, so that the test can drive it
    * (`drive-figure.ts`), unless `isRunning` is set.
    */
-  openPage(place?: string, options?: BrowserContextOptions & { readonly isRunning?: boolean }): Promise<Page>;
+  openPage(hash?: string, options?: BrowserContextOptions & { readonly isRunning?: boolean }): Promise<Page>;
 }
 
 /** Everything is closed after the tests of the file. */
@@ -50,7 +50,7 @@ export async function openIntroduction(): Promise<IntroductionUnderTest> {
   open.defer(() => browser.close());
   return {
     directory,
-    async openPage(place = "", { isRunning = false, ...options } = {}) {
+    async openPage(hash = "", { isRunning = false, ...options } = {}) {
       const page = await browser.newPage(options);
       if (!isRunning) await page.addInitScript("requestAnimationFrame = () => 0");
       page.on("pageerror", (error) => complaints.push(error));
@@ -58,7 +58,7 @@ export async function openIntroduction(): Promise<IntroductionUnderTest> {
         const isExpected = message.location().url.endsWith("/api/describeCluster");
         if (message.type() === "error" && !isExpected) complaints.push(message.text());
       });
-      await page.goto(new URL(place, address).href);
+      await page.goto(new URL(hash, address).href);
       await page.waitForSelector(".scene", { timeout: 60_000 });
       return page;
     },

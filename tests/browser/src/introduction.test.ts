@@ -69,7 +69,7 @@ test("the introduction's simulation gives the same trace in Chromium and in Node
     { atMs: 2600, name: "restart", argument: "" },
   ];
   const requested: SimulationRequest = { call: "begin", chapter: "log", seed: 7, actions, untilMs: 10_000 };
-  const inNode = await new SimulationSession().answer(requested);
+  const inNode = await new SimulationSession().respond(requested);
   const page = await introduction.openPage();
   const inBrowser = await page.evaluate(async (question) => {
     const worker = new Worker("/introduction/engine.js");

@@ -18,7 +18,7 @@ const setup = await setUpNode({
   },
 });
 after(() => removeSetup(setup));
-/** Long enough to distinguish the time of the visit from that of the change. */
+/** Long enough to distinguish the time of the page load from that of the change. */
 const awayMs = 8000;
 
 test("the console lists a broker with its join time, even if no page was open when the broker joined", async () => {

@@ -253,8 +253,8 @@ test("the console copies messages to another topic with their keys and headers, 
   const status = page.getByRole("dialog").getByRole("status");
   await status.getByText(/^Cancelled: [\d,]+ written$/).waitFor();
   const written = Number((await status.textContent())?.replaceAll(/\D/g, ""));
-  const places = [0, 1, 2].map((partition) => ({ topic: "repaired", partition }));
-  const ends = await kafka.admin().records.offsets(places, "latest");
+  const partitions = [0, 1, 2].map((partition) => ({ topic: "repaired", partition }));
+  const ends = await kafka.admin().records.offsets(partitions, "latest");
   assert.equal(
     ends.reduce((sum, { offset = 0 }) => sum + offset, 0),
     written,

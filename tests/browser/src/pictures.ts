@@ -1,5 +1,5 @@
 /**
- * Takes pictures of a page, so that people can look at them: both themes, wide and narrow.
+ * Takes pictures of a page, so that developers can look at them: both themes, wide and narrow.
  *   node tools/run.mjs tests/browser/src/pictures.ts http://127.0.0.1:9080/topics DIRECTORY [NAME]
  */
 import { mkdirSync } from "node:fs";

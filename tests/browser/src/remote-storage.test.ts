@@ -42,9 +42,9 @@ test("the log view shows which records are local and which are in remote storage
   const [localStart, copied] = [await offset("earliest-local"), (await offset("latest-tiered")) + 1];
 
   const page = await openPage("/topics/kept?log=open");
-  const places = page.getByRole("list", { name: "Where the records are" });
-  await places.waitFor();
-  const numbers = (await places.textContent())?.replaceAll(",", "") ?? "";
+  const locations = page.getByRole("list", { name: "Where the records are" });
+  await locations.waitFor();
+  const numbers = (await locations.textContent())?.replaceAll(",", "") ?? "";
   assert(numbers.includes(`On the brokers: ${5000 - localStart} records`), numbers);
   assert(numbers.includes(`In remote storage: ${copied} records`), numbers);
   assert(numbers.includes(`Not copied yet: ${5000 - copied} records`), numbers);

@@ -8,11 +8,11 @@ import { freePorts } from "@samsa/interop-tests/targets";
 import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
-const place = mkdtempSync(join(tmpdir(), "samsa-console-tables-"));
-after(() => rmSync(place, { recursive: true }));
+const folder = mkdtempSync(join(tmpdir(), "samsa-console-tables-"));
+after(() => rmSync(folder, { recursive: true }));
 const [port = 0] = await freePorts(1);
 const { kafka, kind, openPage } = await openConsole({
-  properties: { "samsa.tables.location": place, "samsa.tables.port": String(port) },
+  properties: { "samsa.tables.location": folder, "samsa.tables.port": String(port) },
 });
 
 test("the topic page can enable an Iceberg table for the topic", {

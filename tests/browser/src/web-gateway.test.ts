@@ -80,9 +80,9 @@ test("a web page keeps consuming after the gateway restarts, and pages of other 
   await page.waitForFunction(() => received.length === 3);
   assert.deepEqual(await page.evaluate(() => received), ["1", "2", "3"]);
 
-  const stranger = await trustAll(await openPage("esbuild"));
-  assert.notEqual(new URL(stranger.url()).origin, origin);
-  const refusal = await stranger.evaluate(async (brokers) => {
+  const untrusted = await trustAll(await openPage("esbuild"));
+  assert.notEqual(new URL(untrusted.url()).origin, origin);
+  const refusal = await untrusted.evaluate(async (brokers) => {
     const own = new client.Kafka({ brokers, timeoutMs: 2000 });
     return own.connect().then(String, (error: Error) => error.message);
   }, `wss://127.0.0.1:${port}/kafka`);

@@ -47,9 +47,9 @@ export async function produce(
   const transactionalId = recordBatch.isTransactional(records, 0) ? "by-hand" : null;
   const message = { transactionalId, acks, timeoutMs: 30_000, topicData };
   const body = await connection.request(produceRequest, produceVersion, message);
-  const answer = decodeMessage(produceResponse, produceVersion, body).responses[0]?.partitionResponses[0];
-  assert(answer !== undefined, "an answer for the partition");
-  return { errorCode: answer.errorCode, baseOffset: Number(answer.baseOffset) };
+  const response = decodeMessage(produceResponse, produceVersion, body).responses[0]?.partitionResponses[0];
+  assert(response !== undefined, "an answer for the partition");
+  return { errorCode: response.errorCode, baseOffset: Number(response.baseOffset) };
 }
 
 export interface AbortedTransaction {
@@ -73,7 +73,7 @@ export async function fetch(
   bytesMax: number,
   options: { readonly readCommitted?: boolean } = {},
 ): Promise<FetchResult> {
-  const asked = { partition, fetchOffset: offset, partitionMaxBytes: bytesMax, currentLeaderEpoch: -1 };
+  const requested = { partition, fetchOffset: offset, partitionMaxBytes: bytesMax, currentLeaderEpoch: -1 };
   const body = await connection.request(fetchRequest, fetchVersion, {
     maxWaitMs: 0,
     minBytes: 0,
@@ -81,20 +81,20 @@ export async function fetch(
     sessionId: 0,
     sessionEpoch: -1,
     isolationLevel: options.readCommitted === true ? 1 : 0,
-    topics: [{ topic, partitions: [{ ...asked, lastFetchedEpoch: -1, logStartOffset: -1 }] }],
+    topics: [{ topic, partitions: [{ ...requested, lastFetchedEpoch: -1, logStartOffset: -1 }] }],
   });
   const response = decodeMessage(fetchResponse, fetchVersion, body);
-  const answer = response.responses[0]?.partitions[0];
-  assert(answer !== undefined, `Fetch: ${errorByCode(response.errorCode)?.name}`);
-  const aborted = (answer.abortedTransactions ?? [])
+  const reply = response.responses[0]?.partitions[0];
+  assert(reply !== undefined, `Fetch: ${errorByCode(response.errorCode)?.name}`);
+  const aborted = (reply.abortedTransactions ?? [])
     .map(({ producerId, firstOffset }) => ({ producerId: Number(producerId), firstOffset: Number(firstOffset) }))
     .sort((left, right) => left.firstOffset - right.firstOffset);
   return {
-    errorCode: answer.errorCode,
-    highWatermark: Number(answer.highWatermark),
-    lastStableOffset: Number(answer.lastStableOffset),
+    errorCode: reply.errorCode,
+    highWatermark: Number(reply.highWatermark),
+    lastStableOffset: Number(reply.lastStableOffset),
     aborted,
-    records: answer.records ?? Buffer.alloc(0),
+    records: reply.records ?? Buffer.alloc(0),
   };
 }
 
@@ -159,9 +159,9 @@ export async function listOffset(
     replicaId: -1,
     topics: [{ name: topic, partitions: [{ partitionIndex: partition, currentLeaderEpoch: -1, timestamp }] }],
   });
-  const answer = decodeMessage(listOffsetsResponse, listOffsetsVersion, body).topics[0]?.partitions[0];
-  assert(answer !== undefined, "an answer for the partition");
-  return { errorCode: answer.errorCode, offset: Number(answer.offset) };
+  const response = decodeMessage(listOffsetsResponse, listOffsetsVersion, body).topics[0]?.partitions[0];
+  assert(response !== undefined, "an answer for the partition");
+  return { errorCode: response.errorCode, offset: Number(response.offset) };
 }
 
 /** Returns a new producer id for an idempotent producer, with epoch 0. */

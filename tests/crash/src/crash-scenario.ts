@@ -1,6 +1,6 @@
 /**
  * Repeatedly starts, verifies, loads and kills a node. The kill loop runs this for long, and the mutants until a
- * mistake is detected.
+ * bug is detected.
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";
@@ -67,9 +67,9 @@ const codecs = [0, 1, 2, 3, 4] as const;
 export interface RoundResult {
   /** The operations that the kill interrupted. */
   readonly underWay: readonly string[];
-  /** The number of unanswered batches when the node was gone. */
-  readonly unanswered: number;
-  /** The number of unanswered batches that the next start found in the log. */
+  /** The number of pending batches when the node was gone. */
+  readonly pending: number;
+  /** The number of pending batches that the next start found in the log. */
   readonly found: number;
   readonly acknowledged: number;
 }
@@ -161,7 +161,7 @@ export class CrashScenario {
   /** Starts, verifies, loads and kills the node. */
   async round({ aim, loadMs }: Round): Promise<RoundResult> {
     const node = await this.#start(aim);
-    const { found } = await this.judge().catch((error: unknown) => {
+    const { found } = await this.verify().catch((error: unknown) => {
       throw new LedgerError(`${error}\nthe node said:\n${node.output().slice(-3000)}`, { cause: error });
     });
     const before = this.#acknowledged;
@@ -174,8 +174,8 @@ export class CrashScenario {
     } finally {
       clearTimeout(kill);
     }
-    const unanswered = this.#producers.reduce((sum, producer) => sum + producer.nodeEnded(), 0);
-    return { underWay: node.underWay(), unanswered, found, acknowledged: this.#acknowledged - before };
+    const pending = this.#producers.reduce((sum, producer) => sum + producer.nodeEnded(), 0);
+    return { underWay: node.underWay(), pending, found, acknowledged: this.#acknowledged - before };
   }
 
   /** Kills the node during a start. Returns false if it was ready before the aimed call, and was killed then. */
@@ -209,7 +209,7 @@ export class CrashScenario {
   }
 
   /** Compares all partitions of the running node with their ledgers. */
-  async judge(): Promise<{ readonly found: number }> {
+  async verify(): Promise<{ readonly found: number }> {
     const connection = await openRawConnection(this.setup.bootstrap);
     let found = 0;
     try {
@@ -225,14 +225,14 @@ export class CrashScenario {
   }
 
   /**
-   * Starts the node, retries the unanswered batches until all are answered, and stops it cleanly. Then starts it again
+   * Starts the node, retries the pending batches until all have a response, and stops it cleanly. Then starts it again
    * and reads everything from the beginning.
    */
   async finish(): Promise<void> {
     const node = await this.#start(undefined);
-    await this.judge();
+    await this.verify();
     const { bootstrap } = this.setup;
-    await Promise.all(this.#producers.map((producer) => producer.run(bootstrap, { onlyUnanswered: true })));
+    await Promise.all(this.#producers.map((producer) => producer.run(bootstrap, { onlyPending: true })));
     assert.equal(await node.stop(), 0, node.output().slice(-2000));
     for (const partition of this.partitions) {
       const { ledger } = partition;
@@ -247,7 +247,7 @@ export class CrashScenario {
       if (ledger instanceof PartitionLedger) ledger.walkAgain();
       transactions?.walkAgain();
     }
-    await this.judge();
+    await this.verify();
     assert.equal(await again.stop(), 0, again.output().slice(-2000));
   }
 

@@ -1,7 +1,7 @@
 /**
  * The expected content of a partition on the simulated disk, batch by batch: acknowledged batches, batches that may
- * exist (they failed or were not answered, so only the next start decides), and the offset up to which everything is
- * durable.
+ * exist (they failed or were not acknowledged, so only the next start decides), and the offset up to which everything
+ * is durable.
  */
 import type { InvariantChecks, InvariantName } from "./disk-invariants.ts";
 

@@ -78,8 +78,8 @@ export class DiskPartition {
     if (producer.again.length > 0 && producer.inFlight > 0) return;
     const again = producer.again.splice(0);
     const batches = [...again];
-    const wanted = 1 + this.#around.random.integer(5);
-    while (batches.length < wanted) batches.push(this.#make(producer));
+    const count = 1 + this.#around.random.integer(5);
+    while (batches.length < count) batches.push(this.#make(producer));
     for (const batch of batches) this.#append(producer, batch);
   }
 
@@ -145,12 +145,12 @@ export class DiskPartition {
     return error === errorCode.KAFKA_STORAGE_ERROR && this.#around.hasTrouble();
   }
 
-  /** Waits until all appends are answered. */
+  /** Waits until all appends have completed. */
   async settleAppends(): Promise<void> {
     await this.#around.settle(Promise.all(this.#underWay));
   }
 
-  /** Forgets the appends in progress when the process ended: they will never be answered. */
+  /** Forgets the appends in progress when the process ended: they will never complete. */
   forgetAppends(): void {
     this.#underWay.clear();
     for (const producer of this.#producers) {
@@ -203,11 +203,11 @@ export class DiskPartition {
       );
       return;
     }
-    // A written batch may be found before its append is answered.
-    const isUnanswered = expected === -1 && found.offset >= endOffset;
+    // A written batch may be found before its append completes.
+    const isPending = expected === -1 && found.offset >= endOffset;
     checks.holds(
       "lookups give the log",
-      found.offset === expected || isUnanswered,
+      found.offset === expected || isPending,
       () => `${this.name}: ${timestamp}: ${found.offset}, not ${expected}`,
     );
   }

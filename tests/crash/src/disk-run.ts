@@ -127,8 +127,8 @@ class DiskRun implements DiskRunContext {
 
   async #create(partition: DiskPartition): Promise<void> {
     const directoryId = this.random.pick(this.#openStore.directories).id;
-    const place = { topic: partition.topic, partition: partition.partition, topicId, directoryId };
-    await this.settle(this.#openStore.create({ ...place, config: this.#config }));
+    const identity = { topic: partition.topic, partition: partition.partition, topicId, directoryId };
+    await this.settle(this.#openStore.create({ ...identity, config: this.#config }));
     partition.opened(this.#openStore);
   }
 

@@ -15,7 +15,7 @@ const otherId = 1004;
 const repeated = { producer, first: 474, count: 5 };
 const later = { producer, first: 479, count: 2 };
 
-function ledgerWithTwoUnanswered(): KeyedLedger {
+function ledgerWithTwoPending(): KeyedLedger {
   const ledger = new KeyedLedger("keyed-0");
   ledger.addProducer(producer, { producerId });
   ledger.addProducer(other, { producerId: otherId });
@@ -26,28 +26,28 @@ function ledgerWithTwoUnanswered(): KeyedLedger {
 }
 
 test("the crash test's checker allows OUT_OF_ORDER_SEQUENCE_NUMBER for a retry if a later batch exists", () => {
-  const ledger = ledgerWithTwoUnanswered();
+  const ledger = ledgerWithTwoPending();
   ledger.walkedHead(producerId, 480, []);
   ledger.walked([], 0);
   ledger.refusedAsRepeated(repeated);
 });
 
 test("the crash test's checker rejects OUT_OF_ORDER_SEQUENCE_NUMBER for a retry of a batch not known to be written", () => {
-  const ledger = ledgerWithTwoUnanswered();
+  const ledger = ledgerWithTwoPending();
   ledger.walkedHead(otherId, 899, []);
   ledger.walked([], 0);
   assert.throws(() => ledger.refusedAsRepeated(repeated), LedgerError);
 });
 
 test("the crash test's checker rejects OUT_OF_ORDER_SEQUENCE_NUMBER for a retry of a producer's last batch", () => {
-  const ledger = ledgerWithTwoUnanswered();
+  const ledger = ledgerWithTwoPending();
   ledger.walkedHead(producerId, 478, []);
   ledger.walked([], 0);
   assert.throws(() => ledger.refusedAsRepeated(repeated), LedgerError);
 });
 
 test("the crash test's checker detects a batch with an unsent sequence, an unknown producer or mismatched records", () => {
-  const ledger = ledgerWithTwoUnanswered();
+  const ledger = ledgerWithTwoPending();
   assert.throws(() => ledger.walkedHead(producerId, 481, []), LedgerError);
   assert.throws(() => ledger.walkedHead(1005, 0, []), LedgerError);
   assert.throws(() => ledger.walkedHead(producerId, 475, [recordId(producer, 476)]), LedgerError);

@@ -60,7 +60,7 @@ export class KeyedLedger {
 
   /**
    * Like `refusedAsRepeated` of the other ledger. Here a later record of the producer proves that the batch was there,
-   * or the header of a batch that compaction has emptied: compaction may have removed all records of the unanswered
+   * or the header of a batch that compaction has emptied: compaction may have removed all records of the pending
    * batches before any of them was read.
    */
   refusedAsRepeated(batch: SentBatch): void {
@@ -88,21 +88,21 @@ export class KeyedLedger {
     this.#noteNumber(producer, lastSequence);
   }
 
-  /** All records in the log, by offset. Returns how many unanswered batches were found. */
+  /** All records in the log, by offset. Returns how many pending batches were found. */
   walked(records: readonly ReadRecord[], logEndOffset: number): { readonly found: number; readonly notFound: number } {
     this.#holds(
       this.endOffset <= logEndOffset,
       `acknowledged up to ${this.endOffset}, the log ends at ${logEndOffset}`,
     );
-    const unanswered = [...this.#inFlight.values()].flat();
-    const found = unanswered.filter((batch) => records.some(({ id }) => isOf(id, batch))).length;
+    const pending = [...this.#inFlight.values()].flat();
+    const found = pending.filter((batch) => records.some(({ id }) => isOf(id, batch))).length;
     const numbers = new Map<number, number>();
     const present = new Map<number, number>();
     let before = -1;
     for (const { offset, id } of records) {
       this.#holds(offset > before, `offset ${offset} after ${before}`);
       before = offset;
-      const isKnown = this.#known.has(offset) || unanswered.some((batch) => isOf(id, batch));
+      const isKnown = this.#known.has(offset) || pending.some((batch) => isOf(id, batch));
       this.#holds(isKnown, `offset ${offset}: ${describeRecordId(id)} was not sent, or stood elsewhere`);
       this.#note(offset, id, "read");
       const last = numbers.get(producerOf(id)) ?? -1;
@@ -113,17 +113,17 @@ export class KeyedLedger {
       numbers.set(producerOf(id), numberOf(id));
       present.set(keyOf(id), offset);
     }
-    for (const [key, offset] of this.#latest) this.#checkLatest(key, offset, present.get(key), unanswered);
+    for (const [key, offset] of this.#latest) this.#checkLatest(key, offset, present.get(key), pending);
     this.#countRemoved(records);
-    return { found, notFound: unanswered.length - found };
+    return { found, notFound: pending.length - found };
   }
 
-  #checkLatest(key: number, latest: number, present: number | undefined, unanswered: readonly SentBatch[]): void {
+  #checkLatest(key: number, latest: number, present: number | undefined, pending: readonly SentBatch[]): void {
     if (present === latest) return;
     const id = this.#known.get(latest) as RecordId;
     const what = `the latest record of key ${key}, ${describeRecordId(id)} at offset ${latest},`;
-    // An unanswered tombstone may have been written, replaced the record, and been removed.
-    const isReplaced = unanswered.some((batch) =>
+    // A pending tombstone may have been written, replaced the record, and been removed.
+    const isReplaced = pending.some((batch) =>
       idsOf(batch).some((other) => isTombstone(other) && keyOf(other) === key),
     );
     this.#holds(isTombstone(id) || isReplaced, `${what} is gone`);

@@ -84,13 +84,13 @@ test("after any kill, the log has every acknowledged record once and in order, a
   const histogram = new Histogram();
   const startHistogram = new Histogram();
   let removed = { records: 0, tombstones: 0 };
-  const total = { acknowledged: 0, unanswered: 0, found: 0, aimed: 0 };
+  const total = { acknowledged: 0, pending: 0, found: 0, aimed: 0 };
   const round = async (aim: CrashPoint | undefined): Promise<void> => {
     const result = await scenario.round({ aim, loadMs: 30 + random.integer(150) });
-    assert(result.unanswered > 0, "the kill landed with requests in flight");
+    assert(result.pending > 0, "the kill landed with requests in flight");
     histogram.add(result.underWay);
     total.acknowledged += result.acknowledged;
-    total.unanswered += result.unanswered;
+    total.pending += result.pending;
     total.found += result.found;
     if (aim !== undefined && result.underWay.includes(aim.kind)) total.aimed++;
   };
@@ -119,7 +119,7 @@ test("after any kill, the log has every acknowledged record once and in order, a
     `${kills} kills, ${total.aimed} of them at a moment aimed at; ${total.acknowledged} batches acknowledged`,
   );
   t.diagnostic(
-    `${total.unanswered} batches unanswered at the kills, of which ${total.found} were in the log at the next start`,
+    `${total.pending} batches unanswered at the kills, of which ${total.found} were in the log at the next start`,
   );
   t.diagnostic(
     `${removed.records} keyed records cleaned away, ${removed.tombstones} of them tombstones of keys without another record`,

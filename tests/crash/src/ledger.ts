@@ -67,7 +67,7 @@ export class PartitionLedger {
     this.#line(batch.producer).inFlight.push(batch);
   }
 
-  /** The pending batches of a producer without sequence numbers will not be answered any more. */
+  /** The pending batches of a producer without sequence numbers will get no response. */
   gaveUp(producer: number): void {
     const line = this.#line(producer);
     line.givenUp.push(...line.inFlight.splice(0));
@@ -136,8 +136,8 @@ export class PartitionLedger {
     const isNext = line.isIdempotent ? first === line.walkedTo : first >= line.walkedTo;
     this.#holds(isNext, `batch from number ${first} after ${line.walkedTo}: out of order, doubled or missing`);
     line.walkedTo = first + count;
-    const unanswered = line.isIdempotent ? line.inFlight : line.givenUp;
-    const sent = unanswered.find((batch) => batch.first <= first && first < batch.first + batch.count);
+    const pending = line.isIdempotent ? line.inFlight : line.givenUp;
+    const sent = pending.find((batch) => batch.first <= first && first < batch.first + batch.count);
     this.#holds(sent === undefined || (sent.first === first && sent.count === count), `half a batch from ${first}`);
   }
 
@@ -151,7 +151,7 @@ export class PartitionLedger {
 
   /**
    * The walk has reached the end of the log, so it must have found all acknowledged batches. Returns how many
-   * unanswered batches were found.
+   * pending batches were found.
    */
   walkEnds(logEndOffset: number): { readonly found: number; readonly notFound: number } {
     this.#holds(this.walkedTo === logEndOffset, `read up to ${this.walkedTo}, the log ends at ${logEndOffset}`);

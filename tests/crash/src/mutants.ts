@@ -1,4 +1,4 @@
-/** Deliberate mistakes, each an exact change to a source file, and the probe that must detect it. */
+/** Injected bugs, each an exact change to a source file, and the probe that must detect it. */
 import type { SourceChange } from "./bundle.ts";
 import type { probes } from "./probes.ts";
 

@@ -59,9 +59,9 @@ const appendsAreChecked: Probe = (bundles) =>
     await node.append(0, 3);
     const corrupt = node.batch(3);
     corrupt[lastValueByte] = (corrupt[lastValueByte] ?? 0) ^ 1;
-    const answer = await node.send(corrupt);
-    if (answer.errorCode !== errorCode.CORRUPT_MESSAGE)
-      throw new LedgerError(`a batch whose CRC does not match was answered with error ${answer.errorCode}`);
+    const response = await node.send(corrupt);
+    if (response.errorCode !== errorCode.CORRUPT_MESSAGE)
+      throw new LedgerError(`a batch whose CRC does not match was answered with error ${response.errorCode}`);
     await node.append(3, 5);
     await node.holds(5);
   });

@@ -1,6 +1,6 @@
 /**
  * One producer of the load, with five batches in flight on its own connection. After the node's death it retries the
- * unanswered batches unchanged if they have sequence numbers, and otherwise gives them up.
+ * pending batches unchanged if they have sequence numbers, and otherwise gives them up.
  */
 import { openRawConnection, type RawConnection } from "@samsa/interop-tests/raw-connection";
 import { errorByCode } from "@samsa/protocol";
@@ -18,18 +18,18 @@ export interface LoadProducerOptions extends BatchMaker {
   readonly recordsMax: number;
 }
 
-interface UnansweredBatch extends SentBatch {
+interface PendingBatch extends SentBatch {
   readonly bytes: Buffer;
 }
 
 export class LoadProducer {
   readonly options: LoadProducerOptions;
   readonly #random: Random;
-  readonly #unanswered: UnansweredBatch[] = [];
-  /** Unanswered batches that are retried before all others. */
+  readonly #pending: PendingBatch[] = [];
+  /** Pending batches that are retried before all others. */
   #repeated = 0;
   #next = 0;
-  #answered: (() => void) | undefined;
+  #onResponse: (() => void) | undefined;
   #failure: Error | undefined;
 
   constructor(options: LoadProducerOptions, random: Random) {
@@ -39,50 +39,50 @@ export class LoadProducer {
   }
 
   /**
-   * Resolves when the connection is gone, or with `onlyUnanswered` when everything is answered. Rejects after an
+   * Resolves when the connection is gone, or with `onlyPending` when nothing is pending. Rejects after an
    * unexpected response.
    */
-  async run(bootstrap: string, options: { readonly onlyUnanswered?: boolean } = {}): Promise<void> {
+  async run(bootstrap: string, options: { readonly onlyPending?: boolean } = {}): Promise<void> {
     const connection = await openRawConnection(bootstrap).catch(() => undefined);
     if (connection === undefined) return;
     let isOver = false;
     void connection.closed.then(() => {
       isOver = true;
-      this.#answered?.();
+      this.#onResponse?.();
     });
-    this.#repeated = this.#unanswered.length;
-    const isStopping = options.onlyUnanswered === true;
-    for (const batch of this.#unanswered) this.#send(connection, batch);
-    while (!isOver && this.#failure === undefined && !(isStopping && this.#unanswered.length === 0)) {
-      if (!isStopping && this.#unanswered.length < inFlightMax) this.#send(connection, this.#make());
-      else await new Promise<void>((resolve) => (this.#answered = resolve));
+    this.#repeated = this.#pending.length;
+    const isStopping = options.onlyPending === true;
+    for (const batch of this.#pending) this.#send(connection, batch);
+    while (!isOver && this.#failure === undefined && !(isStopping && this.#pending.length === 0)) {
+      if (!isStopping && this.#pending.length < inFlightMax) this.#send(connection, this.#make());
+      else await new Promise<void>((resolve) => (this.#onResponse = resolve));
     }
     connection.close();
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  /** The node is gone. Returns the number of unanswered batches. */
+  /** The node is gone. Returns the number of pending batches. */
   nodeEnded(): number {
-    const count = this.#unanswered.length;
+    const count = this.#pending.length;
     const { producerId, producer, partition } = this.options;
     if (producerId === undefined && partition.ledger instanceof PartitionLedger) {
-      this.#unanswered.length = 0;
+      this.#pending.length = 0;
       partition.ledger.gaveUp(producer);
     }
     return count;
   }
 
-  #make(): UnansweredBatch {
+  #make(): PendingBatch {
     const count = 1 + this.#random.integer(this.options.recordsMax);
     const batch = { producer: this.options.producer, first: this.#next, count };
     const sent = { ...batch, bytes: batchOf(this.options, batch.first, count) };
     this.#next += count;
-    this.#unanswered.push(sent);
+    this.#pending.push(sent);
     this.options.partition.ledger.sent(sent);
     return sent;
   }
 
-  #send(connection: RawConnection, batch: UnansweredBatch): void {
+  #send(connection: RawConnection, batch: PendingBatch): void {
     const { partition, acks } = this.options;
     produce(connection, partition, batch.bytes, acks)
       .then(({ errorCode, baseOffset }) => {
@@ -91,12 +91,12 @@ export class LoadProducer {
         if (isRepeated && name === "OUT_OF_ORDER_SEQUENCE_NUMBER") partition.ledger.refusedAsRepeated(batch);
         else if (errorCode !== 0) throw new LedgerError(`${partition.ledger.name}: Produce: ${name}`);
         else partition.ledger.acknowledged(batch, baseOffset);
-        this.#unanswered.shift();
+        this.#pending.shift();
       })
       .catch((error: unknown) => {
         // `run` notices that the connection has ended.
         if (error instanceof LedgerError) this.#failure ??= error;
       })
-      .finally(() => this.#answered?.());
+      .finally(() => this.#onResponse?.());
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Tests the checks of streams applications: each mistake in Samsa's streams is detected after a few kills. The same run
- * passes with the original sources (`streams-kills`).
+ * Tests the checks of streams applications: each injected bug in Samsa's streams is detected after a few kills. The
+ * same run passes with the original sources (`streams-kills`).
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";
@@ -21,7 +21,7 @@ const application = "packages/streams/src/application";
 const program = join(import.meta.dirname, "..", "..", "interop/src/streams/counting-instance.ts");
 const kills = 3;
 /** If the last lines have no result after this time, they count as lost. */
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
 const mutants: readonly StreamsMutant[] = [
   {
@@ -57,7 +57,7 @@ after(() => cluster?.close());
 for (const { name, guarantee, change, seenAs } of mutants) {
   test(`the streams tests detect the injected bug: ${name}`, async (context) => {
     const file = await bundle(`streams-mutant-${name.replaceAll(" ", "-")}`, program, [change]);
-    const run = await CountingRun.start(cluster, guarantee, { file, patienceMs });
+    const run = await CountingRun.start(cluster, guarantee, { file, timeoutMs });
     try {
       for (let kill = 0; kill < kills; kill++) await run.instances.kill(kill, { api: "PRODUCE", arrives: true });
       await assert.rejects(run.finish(), (error: Error) => {

@@ -61,10 +61,10 @@ async function transact(bootstrap: string, id: number, outcomes: Outcomes, rando
 async function committed(connection: RawConnection, partition: number): Promise<string[]> {
   const names: string[] = [];
   for (let offset = 0; ; ) {
-    const answer = await fetch(connection, { topic, partition }, offset, fetchBytes, { readCommitted: true });
-    if (offset === answer.highWatermark) return names;
-    const aborted = answer.aborted.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
-    for (const { baseOffset, lastOffset, producerId, marker, records } of batchesOf(answer.records)) {
+    const response = await fetch(connection, { topic, partition }, offset, fetchBytes, { readCommitted: true });
+    if (offset === response.highWatermark) return names;
+    const aborted = response.aborted.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
+    for (const { baseOffset, lastOffset, producerId, marker, records } of batchesOf(response.records)) {
       const own = aborted.findIndex((each) => each.producerId === producerId && each.firstOffset <= baseOffset);
       if (marker === undefined && own < 0) names.push(...records.map(({ value }) => `${value}`));
       // The producer's next transaction is separate.

@@ -1,6 +1,6 @@
 /**
  * A transactional producer. It sends some batches at once, and when all are acknowledged, the marker that commits or
- * aborts them, as a coordinator would. After the node's death it retries the unanswered batches or the marker.
+ * aborts them, as a coordinator would. After the node's death it retries the pending batches or the marker.
  */
 import { openRawConnection, type RawConnection } from "@samsa/interop-tests/raw-connection";
 import { tryEndTransaction } from "@samsa/interop-tests/raw-log-requests";
@@ -14,7 +14,7 @@ import type { TransactionLedger } from "./transaction-ledger.ts";
 
 const batchesMax = 5;
 
-interface UnansweredBatch extends SentBatch {
+interface PendingBatch extends SentBatch {
   readonly bytes: Buffer;
 }
 
@@ -23,8 +23,8 @@ export class TransactionalProducer {
   readonly #producerId: number;
   readonly #transactions: TransactionLedger;
   readonly #random: Random;
-  #unanswered: UnansweredBatch[] = [];
-  /** The unanswered batches were sent to a node that is gone. */
+  #pending: PendingBatch[] = [];
+  /** The pending batches were sent to a node that is gone. */
   #isRepeated = false;
   #next = 0;
   /** The result of the current transaction: "open" if it is not decided, "none" if there is no transaction. */
@@ -40,22 +40,22 @@ export class TransactionalProducer {
   }
 
   /**
-   * Resolves when the connection is gone, or with `onlyUnanswered` when no transaction is open. Rejects after an
+   * Resolves when the connection is gone, or with `onlyPending` when no transaction is open. Rejects after an
    * unexpected response.
    */
-  async run(bootstrap: string, options: { readonly onlyUnanswered?: boolean } = {}): Promise<void> {
+  async run(bootstrap: string, options: { readonly onlyPending?: boolean } = {}): Promise<void> {
     const connection = await openRawConnection(bootstrap).catch(() => undefined);
     if (connection === undefined) return;
-    this.#isRepeated = this.#unanswered.length > 0;
+    this.#isRepeated = this.#pending.length > 0;
     try {
       for (;;) {
         if (this.#outcome === "none") {
-          if (options.onlyUnanswered === true) break;
+          if (options.onlyPending === true) break;
           this.#begin();
         }
         const isRepeated = this.#isRepeated;
         this.#isRepeated = false;
-        await Promise.all(this.#unanswered.map((batch) => this.#send(connection, batch, isRepeated)));
+        await Promise.all(this.#pending.map((batch) => this.#send(connection, batch, isRepeated)));
         await this.#end(connection);
       }
     } catch (error) {
@@ -66,9 +66,9 @@ export class TransactionalProducer {
     }
   }
 
-  /** The node is gone. Returns the number of unanswered requests. */
+  /** The node is gone. Returns the number of pending requests. */
   nodeEnded(): number {
-    return this.#unanswered.length + (this.#outcome === "commit" || this.#outcome === "abort" ? 1 : 0);
+    return this.#pending.length + (this.#outcome === "commit" || this.#outcome === "abort" ? 1 : 0);
   }
 
   #begin(): void {
@@ -78,21 +78,21 @@ export class TransactionalProducer {
     for (let left = 1 + this.#random.integer(batchesMax); left > 0; left--) {
       const sent = { producer, first: this.#next, count: 1 + this.#random.integer(recordsMax) };
       this.#next += sent.count;
-      this.#unanswered.push({ ...sent, bytes: batchOf(this.options, sent.first, sent.count) });
+      this.#pending.push({ ...sent, bytes: batchOf(this.options, sent.first, sent.count) });
     }
-    for (const batch of this.#unanswered) partition.ledger.sent(batch);
+    for (const batch of this.#pending) partition.ledger.sent(batch);
   }
 
-  async #send(connection: RawConnection, batch: UnansweredBatch, isRepeated: boolean): Promise<void> {
+  async #send(connection: RawConnection, batch: PendingBatch, isRepeated: boolean): Promise<void> {
     const { partition, acks } = this.options;
-    const answer = await produce(connection, partition, batch.bytes, acks);
-    if (isRepeated && answer.errorCode === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) {
+    const response = await produce(connection, partition, batch.bytes, acks);
+    if (isRepeated && response.errorCode === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) {
       partition.ledger.refusedAsRepeated(batch);
     } else {
-      this.#succeeds("Produce", answer.errorCode);
-      partition.ledger.acknowledged(batch, answer.baseOffset);
+      this.#succeeds("Produce", response.errorCode);
+      partition.ledger.acknowledged(batch, response.baseOffset);
     }
-    this.#unanswered = this.#unanswered.filter((other) => other !== batch);
+    this.#pending = this.#pending.filter((other) => other !== batch);
   }
 
   async #end(connection: RawConnection): Promise<void> {

@@ -108,11 +108,11 @@ async function walkCommitted(
 ): Promise<void> {
   for (;;) {
     const at = transactions.stableTo;
-    const answer = await fetch(connection, partition, at, walkBytesMax, { readCommitted: true });
-    if (answer.errorCode !== 0)
-      throw new LedgerError(`${transactions.name}: fetch at ${at}: error ${answer.errorCode}`);
-    if (at >= answer.lastStableOffset) return;
-    readCommitted(answer.records, answer.aborted, transactions, startMs);
+    const response = await fetch(connection, partition, at, walkBytesMax, { readCommitted: true });
+    if (response.errorCode !== 0)
+      throw new LedgerError(`${transactions.name}: fetch at ${at}: error ${response.errorCode}`);
+    if (at >= response.lastStableOffset) return;
+    readCommitted(response.records, response.aborted, transactions, startMs);
     if (transactions.stableTo === at) throw new LedgerError(`${transactions.name}: nothing stable to read at ${at}`);
   }
 }

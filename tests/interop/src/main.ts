@@ -380,14 +380,14 @@ const suites: readonly Suite[] = [
 ];
 
 const isSoak = process.argv[2] === "--soak";
-const wanted = process.argv.slice(isSoak ? 3 : 2);
-const isAll = wanted.length === 1 && wanted[0] === "all";
-const isCore = wanted.length === 0 && !isSoak;
+const names = process.argv.slice(isSoak ? 3 : 2);
+const isAll = names.length === 1 && names[0] === "all";
+const isCore = names.length === 0 && !isSoak;
 const chosen = suites.filter((suite) => {
   if (isCore) return suite.core === true;
-  return wanted.length > 0 && !isAll ? wanted.includes(suite.name) : (suite.soak === true) === isSoak;
+  return names.length > 0 && !isAll ? names.includes(suite.name) : (suite.soak === true) === isSoak;
 });
-if (!isAll && wanted.some((name) => !suites.some((suite) => suite.name === name))) {
+if (!isAll && names.some((name) => !suites.some((suite) => suite.name === name))) {
   console.error(`no such suite; there are all, ${suites.map((suite) => suite.name).join(", ")}`);
   process.exit(2);
 }
@@ -434,7 +434,7 @@ async function passes(suite: Suite, broker: BrokerKind): Promise<boolean> {
 const lines: string[] = [];
 let failed = false;
 
-async function judge(suite: Suite, broker: BrokerKind): Promise<void> {
+async function runSuite(suite: Suite, broker: BrokerKind): Promise<void> {
   const startedMs = Date.now();
   let runs = 1;
   let isOk = await passes(suite, broker);
@@ -450,7 +450,7 @@ const runs = chosen.flatMap((suite) =>
   suite.brokers.filter((each) => each === (onlyBroker ?? each)).map((each) => [suite, each] as const),
 );
 const inTurn = async () => {
-  for (let next = runs.shift(); next !== undefined; next = runs.shift()) await judge(...next);
+  for (let next = runs.shift(); next !== undefined; next = runs.shift()) await runSuite(...next);
 };
 await Promise.all(Array.from({ length: atOnce }, inTurn));
 console.log(`\nnpm run interop:\n${lines.join("\n")}`);

@@ -10,9 +10,9 @@ const first = Number(process.env.SAMSA_FIRST_SEED ?? 1);
 
 export const isOneSeed = one !== undefined;
 
-export function chosenSeeds(usual: readonly number[]): readonly number[] {
+export function chosenSeeds(defaults: readonly number[]): readonly number[] {
   if (one !== undefined) return [Number(one)];
-  return many === undefined ? usual : Array.from({ length: Number(many) }, (_, index) => first + index);
+  return many === undefined ? defaults : Array.from({ length: Number(many) }, (_, index) => first + index);
 }
 
 /** Whether a seed runs a second time to check that it is deterministic. The first two seeds are enough for that. */

@@ -56,10 +56,10 @@ export class Client {
   ): Promise<T> {
     const connection = await this.#connected();
     const { request, response, version } = api;
-    const answer = connection.request((correlationId) =>
+    const reply = connection.request((correlationId) =>
       encodeRequestFrame(request, version, correlationId, this.name, encode()),
     );
-    const frame = await this.#answered(connection, answer);
+    const frame = await this.#awaitResponse(connection, reply);
     try {
       const { bodyStart } = decodeResponseHeader(response, version, frame.bytes);
       return read(response.decode(new Reader(frame.bytes, bodyStart), version));
@@ -104,7 +104,7 @@ export class Client {
   }
 
   /** Waits for the response, the end of the connection or the timeout, whichever is first. */
-  #answered(connection: FrameClient, answer: Promise<SharedBuffer>): Promise<SharedBuffer> {
+  #awaitResponse(connection: FrameClient, response: Promise<SharedBuffer>): Promise<SharedBuffer> {
     const { world, pending, timeoutMs } = this.#options;
     const first = new Promise<SharedBuffer>((resolve, reject) => {
       let settled = false;
@@ -117,7 +117,7 @@ export class Client {
         if (this.#connection === connection) this.#connection = undefined;
         connection.close();
       });
-      answer.then(
+      response.then(
         (frame) => {
           if (settled) frame.release();
           else resolve(frame);

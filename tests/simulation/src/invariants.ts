@@ -89,33 +89,33 @@ export function producerIdsAreNew(given: ReadonlySet<number>, producerId: number
 /** The offset found by timestamp is that of the first record with at least that timestamp. */
 export function timestampLookupsAreCorrect(
   log: string,
-  wanted: number,
+  timestamp: number,
   found: { readonly offset: number; readonly timestamp: number },
   timestampAt: (offset: number) => number | undefined,
 ): void {
   const at = timestampAt(found.offset);
   assert(
-    found.timestamp >= wanted && (at === undefined || at === found.timestamp),
-    `first by time: ${log} at ${wanted}`,
+    found.timestamp >= timestamp && (at === undefined || at === found.timestamp),
+    `first by time: ${log} at ${timestamp}`,
   );
   for (let offset = 0; offset < found.offset; offset++) {
     const earlier = timestampAt(offset);
-    assert(earlier === undefined || earlier < wanted, `first by time: ${log} has ${wanted} at ${offset} already`);
+    assert(earlier === undefined || earlier < timestamp, `first by time: ${log} has ${timestamp} at ${offset} already`);
   }
 }
 
 /**
  * After any restart, replay gives the same image: features, topics, partitions, configurations. Leaders and
  * registrations may change, but epochs never decrease, and producer id blocks are never allocated twice. `undecided`:
- * topics whose last request got no answer.
+ * topics whose last request got no response.
  */
 export function sameImageAfterRestart(
   before: MetadataImage,
   after: MetadataImage,
   undecided: ReadonlySet<string>,
 ): void {
-  const places = placesKnown(before);
-  const [linesAfter, linesBefore] = [after, before].map((image) => lasting(image, undecided, places));
+  const partitions = knownPartitions(before);
+  const [linesAfter, linesBefore] = [after, before].map((image) => lasting(image, undecided, partitions));
   assert.deepEqual(linesAfter, linesBefore, "same image after restart");
   assert(
     after.provenance.lastContainedOffset > before.provenance.lastContainedOffset,
@@ -135,7 +135,7 @@ export function sameImageAfterRestart(
 const unassignedDirectory = "AAAAAAAAAAAAAAAAAAAAAQ";
 
 /** The partitions whose log directory is in the image; for others, a restart may add it. */
-function placesKnown(image: MetadataImage): ReadonlySet<string> {
+function knownPartitions(image: MetadataImage): ReadonlySet<string> {
   const known = new Set<string>();
   for (const { id, partitions } of image.topics.byName.values()) {
     for (const [index, { directories }] of partitions) {
@@ -146,16 +146,16 @@ function placesKnown(image: MetadataImage): ReadonlySet<string> {
 }
 
 /** Returns the records of an image that a restart must not change, as text. */
-function lasting(image: MetadataImage, undecided: ReadonlySet<string>, places: ReadonlySet<string>): string[] {
+function lasting(image: MetadataImage, undecided: ReadonlySet<string>, partitions: ReadonlySet<string>): string[] {
   const lines: string[] = [];
   for (const { type, version, message } of imageToRecords(image)) {
     if (type === "TopicRecord") {
       if (!undecided.has(message.name)) lines.push(`topic ${message.name} ${message.topicId}`);
     } else if (type === "PartitionRecord") {
       const name = image.topics.topicById(message.topicId)?.name ?? "";
-      const isPlaced = places.has(`${message.topicId}-${message.partitionId}`);
-      const place = `${message.replicas.join(",")}${isPlaced ? ` in ${message.directories.join(",")}` : ""}`;
-      if (!undecided.has(name)) lines.push(`partition ${name}-${message.partitionId}: ${place}`);
+      const isKnown = partitions.has(`${message.topicId}-${message.partitionId}`);
+      const replicas = `${message.replicas.join(",")}${isKnown ? ` in ${message.directories.join(",")}` : ""}`;
+      if (!undecided.has(name)) lines.push(`partition ${name}-${message.partitionId}: ${replicas}`);
     } else if (type === "ConfigRecord") {
       if (!undecided.has(message.resourceName)) lines.push(JSON.stringify(message));
     } else if (type === "FeatureLevelRecord") lines.push(`${type} ${version} ${JSON.stringify(message)}`);
@@ -166,10 +166,10 @@ function lasting(image: MetadataImage, undecided: ReadonlySet<string>, places: R
 /** A topic whose creation was acknowledged exists with that id; one whose deletion was acknowledged does not. */
 export function acknowledgedTopicsAreKept(
   image: MetadataImage,
-  answered: ReadonlyMap<string, string | undefined>,
+  confirmed: ReadonlyMap<string, string | undefined>,
   undecided: ReadonlySet<string>,
 ): void {
-  for (const [name, id] of answered) {
+  for (const [name, id] of confirmed) {
     if (undecided.has(name)) continue;
     assert.equal(image.topics.topic(name)?.id, id, `answered topics are kept: ${name}`);
   }

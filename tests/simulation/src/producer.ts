@@ -49,9 +49,9 @@ async function produce(
       return { acks, timeoutMs: produceTimeoutMs, topicData: [{ ...topic, partitionData }] };
     },
     ({ responses }) => {
-      const answer = responses[0]?.partitionResponses[0];
-      if (answer === undefined) throw new Error("a produce answer without its partition");
-      const { errorCode: error, baseOffset } = answer;
+      const response = responses[0]?.partitionResponses[0];
+      if (response === undefined) throw new Error("a produce answer without its partition");
+      const { errorCode: error, baseOffset } = response;
       return { error, baseOffset: Number(baseOffset), isAcknowledgedByAll: acks === -1, powerCuts };
     },
   );
@@ -94,7 +94,7 @@ export async function runPlainProducer(workload: Workload, client: Client): Prom
       if (outcome.error !== errorCode.NONE) await client.sleep(retryPauseMs);
     } catch (error) {
       if (!(error instanceof NoResponseError)) throw error;
-      workload.counts.requestsWithoutAnswer++;
+      workload.counts.requestsWithoutResponse++;
     }
   }
 }
@@ -179,7 +179,7 @@ class IdempotentProducer {
       return await produce(this.#workload, this.#client, ledger, batch);
     } catch (error) {
       if (!(error instanceof NoResponseError)) throw error;
-      this.#workload.counts.requestsWithoutAnswer++;
+      this.#workload.counts.requestsWithoutResponse++;
       return undefined;
     }
   }

@@ -77,7 +77,7 @@ export class Reader {
         if (!isGood) await this.#client.sleep(retryPauseMs);
       } catch (error) {
         if (!(error instanceof NoResponseError)) throw error;
-        this.#workload.counts.requestsWithoutAnswer++;
+        this.#workload.counts.requestsWithoutResponse++;
         this.#beginSession();
       }
     }

@@ -33,7 +33,7 @@ export type UnsyncedDataOutcome = "random" | "lost" | "kept";
 
 /** The topics as clients know them, to compare with the image after each start. */
 export interface KnownTopics {
-  readonly answered: ReadonlyMap<string, string | undefined>;
+  readonly confirmed: ReadonlyMap<string, string | undefined>;
   readonly undecided: ReadonlySet<string>;
 }
 
@@ -54,7 +54,7 @@ interface Life {
 export class SimulatedNode {
   readonly host: string;
   readonly directories: readonly string[];
-  knownTopics: KnownTopics = { answered: new Map(), undecided: new Set() };
+  knownTopics: KnownTopics = { confirmed: new Map(), undecided: new Set() };
   /** Whether the node has logged that it is stopping because of a fault. */
   isFailing = false;
   starts = 0;
@@ -131,9 +131,9 @@ export class SimulatedNode {
   }
 
   #checkImage(image: MetadataImage): void {
-    const { answered, undecided } = this.knownTopics;
+    const { confirmed, undecided } = this.knownTopics;
     if (this.#lastImage !== undefined) sameImageAfterRestart(this.#lastImage, image, undecided);
-    acknowledgedTopicsAreKept(image, answered, undecided);
+    acknowledgedTopicsAreKept(image, confirmed, undecided);
   }
 
   /** Stops the node cleanly; the process keeps running. */

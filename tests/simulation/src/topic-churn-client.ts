@@ -1,8 +1,8 @@
 /**
  * A client that creates, alters and deletes its own topics, and looks up offsets by timestamp.
  *
- * Invariants: `answered` has the result of each answered request (a topic's id, or undefined if it was deleted);
- * `undecided` has the topics whose last request got no answer.
+ * Invariants: `confirmed` has the result of each completed request (a topic's id, or undefined if it was deleted);
+ * `undecided` has the topics whose last request got no response.
  */
 import { errorCode } from "@samsa/protocol";
 import { type Client, NoResponseError } from "./client.ts";
@@ -21,7 +21,7 @@ const topicResource = 2;
 const setOperation = 0;
 
 export class TopicChurnClient {
-  readonly answered = new Map<string, string | undefined>();
+  readonly confirmed = new Map<string, string | undefined>();
   readonly undecided = new Set<string>();
   readonly #workload: Workload;
   readonly #client: Client;
@@ -38,14 +38,14 @@ export class TopicChurnClient {
       await this.createForSure(topic);
       // The second topic with this name must survive every replay of the first one's deletion.
       if (!topic.isSecond) continue;
-      while (this.answered.get(topic.name) !== undefined)
+      while (this.confirmed.get(topic.name) !== undefined)
         await this.#attempt(topic.name, () => this.#delete(topic.name));
       await this.createForSure(topic);
     }
   }
 
   async createForSure(topic: WorkloadTopic): Promise<void> {
-    while (this.answered.get(topic.name) === undefined) await this.#attempt(topic.name, () => this.#create(topic));
+    while (this.confirmed.get(topic.name) === undefined) await this.#attempt(topic.name, () => this.#create(topic));
   }
 
   async run(): Promise<void> {
@@ -59,7 +59,7 @@ export class TopicChurnClient {
     const { random } = this.#workload;
     const drawn = random.integer(6);
     if (drawn < 3) return this.#lookUp(this.#workload.drawPartition());
-    const own = [...this.answered].filter(([name, id]) => name.startsWith("passing-") && id !== undefined);
+    const own = [...this.confirmed].filter(([name, id]) => name.startsWith("passing-") && id !== undefined);
     const [name] = own[random.integer(Math.max(1, own.length))] ?? [];
     if (name === undefined || (own.length < topicsMax && drawn === 3)) {
       const partitions = 1 + random.integer(3);
@@ -70,11 +70,11 @@ export class TopicChurnClient {
     return this.#attempt(name, () => this.#delete(name));
   }
 
-  /** A topic is undecided from the request until its answer. */
-  async #attempt(name: string, ask: () => Promise<boolean>): Promise<void> {
+  /** A topic is undecided from the request until its response. */
+  async #attempt(name: string, send: () => Promise<boolean>): Promise<void> {
     this.undecided.add(name);
     try {
-      if (await ask()) {
+      if (await send()) {
         this.undecided.delete(name);
         this.#workload.counts.topicsChanged++;
         return;
@@ -82,10 +82,10 @@ export class TopicChurnClient {
       await this.#client.sleep(retryPauseMs);
     } catch (error) {
       if (!(error instanceof NoResponseError)) throw error;
-      this.#workload.counts.requestsWithoutAnswer++;
+      this.#workload.counts.requestsWithoutResponse++;
     }
     // The request may or may not take effect, so the invariants accept both results.
-    this.answered.delete(name);
+    this.confirmed.delete(name);
   }
 
   #create({ name, partitions, configs }: WorkloadTopic): Promise<boolean> {
@@ -101,7 +101,7 @@ export class TopicChurnClient {
         // Every name is only created once.
         if (topic.errorCode === errorCode.TOPIC_ALREADY_EXISTS) throw new Error(`${name} exists already`);
         if (topic.errorCode !== errorCode.NONE) return false;
-        this.answered.set(name, topic.topicId);
+        this.confirmed.set(name, topic.topicId);
         this.#workload.knowTopicId(name, topic.topicId);
         return true;
       },
@@ -132,7 +132,7 @@ export class TopicChurnClient {
       () => ({ topics: [{ name, topicId: "AAAAAAAAAAAAAAAAAAAAAA" }], topicNames: [], timeoutMs: requestTimeoutMs }),
       ({ responses: [response] }) => {
         if (response?.errorCode !== errorCode.NONE) return false;
-        this.answered.set(name, undefined);
+        this.confirmed.set(name, undefined);
         return true;
       },
     );
@@ -150,12 +150,12 @@ export class TopicChurnClient {
       this.#workload.counts.offsetsListed++;
     } catch (error) {
       if (!(error instanceof NoResponseError)) throw error;
-      this.#workload.counts.requestsWithoutAnswer++;
+      this.#workload.counts.requestsWithoutResponse++;
     }
   }
 }
 
-/** Returns undefined if the broker cannot answer at present. Rejects with `NoResponseError`. */
+/** Returns undefined if the broker cannot respond at present. Rejects with `NoResponseError`. */
 export function listOffset(
   workload: Workload,
   client: Client,
@@ -176,10 +176,10 @@ export function listOffset(
       timeoutMs: requestTimeoutMs,
     }),
     ({ topics }) => {
-      const answer = topics[0]?.partitions[0];
-      if (answer === undefined) throw new Error(`no answer about ${ledger.name}`);
-      if (answer.errorCode !== errorCode.NONE) return undefined;
-      return { offset: Number(answer.offset), timestamp: Number(answer.timestamp) };
+      const response = topics[0]?.partitions[0];
+      if (response === undefined) throw new Error(`no answer about ${ledger.name}`);
+      if (response.errorCode !== errorCode.NONE) return undefined;
+      return { offset: Number(response.offset), timestamp: Number(response.timestamp) };
     },
   );
 }

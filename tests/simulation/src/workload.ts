@@ -33,7 +33,7 @@ export interface WorkloadCounts {
   producerIds: number;
   topicsChanged: number;
   offsetsListed: number;
-  requestsWithoutAnswer: number;
+  requestsWithoutResponse: number;
 }
 
 export class Workload {
@@ -47,7 +47,7 @@ export class Workload {
     producerIds: 0,
     topicsChanged: 0,
     offsetsListed: 0,
-    requestsWithoutAnswer: 0,
+    requestsWithoutResponse: 0,
   };
   readonly producerIds = new Set<number>();
   /** Set first: producers complete their current work and stop. */

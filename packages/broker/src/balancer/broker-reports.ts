@@ -1,4 +1,4 @@
-/** Requests from the brokers what the metadata does not tell the balancer: sizes, free space and abilities. */
+/** Requests from the brokers what the metadata lacks for the balancer: sizes, free space and abilities. */
 import { KafkaError } from "@samsa/client/connections";
 import {
   type BrokerLoadReport,

@@ -146,7 +146,7 @@ export class WaitingRequestQueue implements PausableConnection, PartialRequestCo
   }
 
   /**
-   * Pauses or resumes reading, as `pauseReason` says.
+   * Pauses or resumes reading, as `pauseReason` specifies.
    *
    * While a socket is not read, the platform does not report that its client has disconnected. So requests that such a
    * client leaves behind its own fetch are held until that fetch returns, after `fetchWaitMsMax` at the latest. The
@@ -212,7 +212,7 @@ export class WaitingRequestQueue implements PausableConnection, PartialRequestCo
   }
 }
 
-/** `shift` leaves compiled code, even for a list of one, which is the usual case. */
+/** `shift` leaves compiled code, even for a list of one, which is the common case. */
 export function removeFirstElement<T>(list: T[]): T | undefined {
   return list.length === 1 ? list.pop() : list.shift();
 }

@@ -1,7 +1,7 @@
 /**
- * Whether a response says anywhere that the node is not the active controller: for the whole request, or for one of its
- * items. Requests about the quorum use the error of any partition without its leader. Brokers of Apache Kafka retry at
- * the same node until they get the controller's own error.
+ * Whether a response indicates anywhere that the node is not the active controller: for the whole request, or for one
+ * of its items. Requests about the quorum use the error of any partition without its leader. Brokers of Apache Kafka
+ * retry at the same node until they get the controller's own error.
  */
 import { errorCode } from "@samsa/protocol";
 

@@ -107,7 +107,7 @@ export class CoordinatorTopic {
   }
 
   /**
-   * Before the registration, the image says what the broker led before its restart. Other brokers may lead it by now.
+   * Before the registration, the image shows what the broker led before its restart. Other brokers may lead it by now.
    * And after a power failure a coordinator would write other records at the same offsets and in the same epoch as
    * those that were lost, which no replica could distinguish.
    */

@@ -187,7 +187,7 @@ class Parked implements PartitionWaiter, FetchSessionWaiter, DelayedFetch {
       const { remoteArrivals = -1 } = waited;
       if (remoteArrivals >= 0 && remoteArrivals !== partition.remoteArrivals) return true;
       const moved = fetchOffsetLimit(partition, isolation) > upTo;
-      // An open transaction has ended, or replicas have caught up with what was there: only a read can say how many
+      // An open transaction has ended, or replicas have caught up with what was there: only a read can show how many
       // bytes that is.
       if (moved && upTo < waited.logEndOffset) return true;
       const more = moved ? partition.appendedBytes - appendedBytes : 0;

@@ -242,7 +242,7 @@ interface EpochEnd {
   readonly endOffset: number;
 }
 
-/** Where the reader's log diverges from ours (KIP-595), if it says which epoch it fetched last. */
+/** Where the reader's log diverges from ours (KIP-595), if it names its last fetched epoch. */
 function diverging(
   { log }: HostedPartition,
   fetchOffset: number,

@@ -1,6 +1,6 @@
 /**
  * The reader of a fetch: a client, or the broker of another replica. Followers read to the end of the leader's log, and
- * their fetch offset says how far they have come. Consumers may be sent to a closer replica.
+ * their fetch offset shows how far they have come. Consumers may be sent to a closer replica.
  */
 import type { ReadRequest, ReadResult } from "@samsa/log";
 import { errorCode, type Int64 } from "@samsa/protocol";

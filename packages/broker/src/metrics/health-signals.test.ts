@@ -1,4 +1,4 @@
-/** What a node tells orchestrators and Prometheus before clients notice anything. */
+/** What a node reports to orchestrators and Prometheus before clients notice anything. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";

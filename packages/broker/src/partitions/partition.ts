@@ -1,5 +1,5 @@
 /**
- * One partition that this node hosts: its log, what the metadata says about its leadership, and the fetches that wait
+ * One partition that this node hosts: its log, its leadership in the metadata, and the fetches that wait
  * for its records.
  *
  * Invariants: only the leader appends for clients; a follower's log changes by `follow` alone, and never while the
@@ -128,7 +128,7 @@ export class HostedPartition {
   #requirableCount = 0;
   /** Undefined if another node leads, or if there are no other replicas. */
   #leadership: PartitionLeadership | undefined;
-  /** On a diskless node the store takes the place of the other replicas. */
+  /** On a diskless node the store replaces the other replicas. */
   readonly #journal: DirectoryJournal | undefined;
   /** Created for the first waiter. */
   #waiters: WaiterList<PartitionWaiter> | undefined;

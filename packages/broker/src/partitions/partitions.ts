@@ -420,7 +420,7 @@ export class HostedPartitions {
     );
   }
 
-  /** If the metadata does not say where an older partition is, its log may be in a directory that failed. */
+  /** If the metadata does not record where an older partition is, its log may be in a directory that failed. */
   #refuseSecondLog(name: string): void {
     const { store, replicaDirectories } = this.#options;
     const isNew = replicaDirectories.isRegistered && !this.#offline.has(name);

@@ -82,7 +82,7 @@ export class FollowerPartition {
   }
 
   /**
-   * Without a leader epoch nobody can say where the log diverges from the leader's, so everything above the high
+   * Without a leader epoch it is unknown where the log diverges from the leader's, so everything above the high
    * watermark is truncated.
    */
   begin(): void {
@@ -294,8 +294,8 @@ function reachesBelow(batches: Buffer, { logStartOffset, logEndOffset }: Partiti
 }
 
 /**
- * The offset at which to truncate our log. The leader's response says where its newest epoch up to our last one ends.
- * If our log lacks that epoch, our earlier epochs end sooner, and the next fetch brings a further response.
+ * The offset at which to truncate our log. The leader's response reports where its newest epoch up to our last one
+ * ends. If our log lacks that epoch, our earlier epochs end sooner, and the next fetch brings a further response.
  */
 function truncationOffset(log: PartitionLog, { epoch, endOffset }: EpochEnd): number {
   const leaderEnd = Math.min(Number(endOffset), log.logEndOffset);

@@ -1,4 +1,4 @@
-/** A node says which topics are tables, and keeps their records until the tables have them. */
+/** A node reports which topics are tables, and keeps their records until the tables have them. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

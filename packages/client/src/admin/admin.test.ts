@@ -177,8 +177,8 @@ test("on a single broker, admin calls for reassignments, elections, features and
   const update = { name: "transaction.version", level: 1, change: "downgrade" } as const;
   assert.deepEqual(codes(await cluster.updateFeatures([update], { validateOnly: true })), [undefined]);
   assert.deepEqual(codes(await cluster.updateFeatures([{ ...update, level: 9 }])), ["INVALID_UPDATE_VERSION"]);
-  const place = { broker: 1, topic: "orders", partition: 0, path: "/nowhere" };
-  assert.deepEqual(codes(await logDirs.move([place, { ...place, path: node.directory }])), [
+  const replica = { broker: 1, topic: "orders", partition: 0, path: "/nowhere" };
+  assert.deepEqual(codes(await logDirs.move([replica, { ...replica, path: node.directory }])), [
     "LOG_DIR_NOT_FOUND",
     undefined,
   ]);

@@ -43,7 +43,7 @@ const sources = [
   "DYNAMIC_GROUP_CONFIG",
 ] as const;
 
-/** Says where a value comes from, in the words of Kafka's tools. */
+/** Describes where a value comes from, in the words of Kafka's tools. */
 export type ConfigSource = (typeof sources)[number];
 
 export interface ConfigSynonym {
@@ -58,7 +58,7 @@ export interface ConfigEntry extends ConfigSynonym {
   readonly isSensitive: boolean;
   /** The broker's description of the setting; null if there is none or it was not requested. */
   readonly documentation: string | null;
-  /** All places where the setting has a value. The first one is in effect. */
+  /** All sources that have a value for the setting. The first one is in effect. */
   readonly synonyms: readonly ConfigSynonym[];
 }
 

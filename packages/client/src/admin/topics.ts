@@ -34,7 +34,7 @@ export interface TopicToCreate {
 export interface CreatedTopic {
   /** The id of the topic. It is all zeros when the broker is too old to have topic ids. */
   readonly id: string;
-  /** The number of partitions; -1 when the broker does not say. */
+  /** The number of partitions; -1 when the broker does not report it. */
   readonly partitions: number;
   readonly replicationFactor: number;
 }

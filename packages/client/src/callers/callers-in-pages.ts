@@ -1,7 +1,7 @@
 /**
  * Knows for what the running code was called, in web pages. Browsers have nothing like `AsyncLocalStorage`, but V8's
  * stack traces (Chrome, Edge and others) also name the functions that await the running one. So marked work runs inside
- * of a function with a name of its own, and a reader is found again by the place of its source text.
+ * of a function with a name of its own, and a reader is found again by the location of its source text.
  *
  * Firefox and Safari know only the functions that are running now. Whoever could wait for itself must therefore not wait
  * forever (`isCallContextReliable`).
@@ -56,7 +56,7 @@ export class CallContext<Value> {
     const stack = stackBehind(this.markReader);
     // The first frame is the getter.
     const reader = Array.isArray(stack) ? stack[1] : undefined;
-    this.#reader = reader === undefined ? undefined : { name: placeOf(reader), value };
+    this.#reader = reader === undefined ? undefined : { name: locationOf(reader), value };
   }
 }
 
@@ -80,10 +80,10 @@ function stackBehind(called: unknown): readonly Frame[] | string {
 
 function namesOf(stack: readonly Frame[] | string): readonly string[] {
   if (typeof stack === "string") return [stack];
-  return stack.flatMap((frame) => [frame.getFunctionName() ?? "", placeOf(frame)]);
+  return stack.flatMap((frame) => [frame.getFunctionName() ?? "", locationOf(frame)]);
 }
 
 /** Where the source text of the function begins. */
-function placeOf(frame: Frame): string {
+function locationOf(frame: Frame): string {
   return `${frame.getScriptNameOrSourceURL()}:${frame.getEnclosingLineNumber?.()}:${frame.getEnclosingColumnNumber?.()};`;
 }

@@ -2,9 +2,9 @@
  * The cluster as the client sees it: its brokers, the leaders of partitions and the coordinators of groups. It can send
  * a request to any of them.
  *
- * After a temporary error the client waits and tries again, and uses what the error says. It looks again for a leader
- * or coordinator that has moved, and tries another broker when one cannot be reached. When no known broker can be
- * reached, it starts again with the addresses from the options.
+ * After a temporary error the client waits and tries again, and uses what the error indicates. It looks again for a
+ * leader or coordinator that has moved, and tries another broker when one cannot be reached. When no known broker can
+ * be reached, it starts again with the addresses from the options.
  *
  * Invariant: every call settles within its deadline.
  */
@@ -81,7 +81,7 @@ export class Cluster {
   readonly #coordinators = new Map<string, BrokerAddress>();
   readonly #searches: CoordinatorLookups;
   /** The number of metadata requests without a response since the last successful one. */
-  #unanswered = 0;
+  #failures = 0;
   #bootstrap: readonly BrokerAddress[];
 
   constructor(options: ClusterOptions) {
@@ -270,7 +270,7 @@ export class Cluster {
     }
   }
 
-  /** The error may say that a leader or coordinator has moved. */
+  /** The error may indicate that a leader or coordinator has moved. */
   #learnFrom(error: KafkaError, target: RequestTarget | undefined): void {
     if (target !== undefined) this.#forgetCoordinator(target);
     if (movedCodes.has(error.code)) this.#source.doubt();
@@ -331,7 +331,7 @@ export class Cluster {
       this.#noteSilence(error);
       throw error;
     });
-    this.#unanswered = 0;
+    this.#failures = 0;
     if (response.brokers.length > 0)
       connections.keepOnly([...response.brokers.map((each) => this.#reachable(each.nodeId, each)), ...this.#bootstrap]);
     return response;
@@ -350,7 +350,7 @@ export class Cluster {
   #noteSilence(error: unknown): void {
     if (this.metadata.brokers.size === 0 || !KafkaError.is(error) || error.code === "CLOSED") return;
     // The first request may have failed only because the client, or its connection, was being closed.
-    if (++this.#unanswered !== 2) return;
+    if (++this.#failures !== 2) return;
     this.#options.logger.warn("No broker is reachable; retrying until one is", { error: error.message });
   }
 
@@ -432,7 +432,7 @@ export class Cluster {
 }
 
 function noneReached(errors: readonly KafkaError[], where: string): KafkaError {
-  // A timeout says less than a rejection, and a permanent rejection says most.
+  // A timeout is less informative than a rejection, and a permanent rejection the most.
   const reason =
     errors.find(({ retriable }) => !retriable) ?? errors.find(({ code }) => code !== "TIMED_OUT") ?? errors[0];
   if (reason !== undefined && (errors.length === 1 || reason.code !== "CONNECTION_FAILED")) return reason;

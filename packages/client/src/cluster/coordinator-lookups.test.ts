@@ -1,4 +1,4 @@
-/** The client limits how often it asks for a coordinator that does not exist. */
+/** The client limits how often it looks up a coordinator that does not exist. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,6 +1,6 @@
 /**
- * How often the client asks for metadata, about which topics, and which brokers. This runs in the simulated world, with
- * brokers that answer as the test says.
+ * How often the client requests metadata, about which topics, and which brokers. This runs in the simulated world, with
+ * brokers that respond as the test specifies.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";

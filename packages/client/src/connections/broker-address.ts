@@ -1,4 +1,4 @@
-/** The addresses of brokers, as people write them. */
+/** The addresses of brokers, as users write them. */
 import { messageOf, type TlsOptions } from "@samsa/env";
 import { formatOptionValue } from "../check-options.ts";
 import { KafkaError } from "../kafka-error.ts";
@@ -16,7 +16,7 @@ const portMax = 65_535;
 const addressForm = /^(?:\[(?<ipv6>[^\]]+)\]|(?<host>[^:[\]/]+))(?::(?<port>\d+))?$/;
 
 /**
- * In the configuration of a broker, listeners begin with their name, which is in capitals. People copy them from there,
+ * In the configuration of a broker, listeners begin with their name, which is in capitals. Users copy them from there,
  * so it is removed, as are these: some clouds put them before the address.
  */
 const listenerForm = /^(?:[A-Z][A-Z0-9_]*|kafka|tcp|plaintext|sasl_plaintext|ssl|sasl_ssl):\/\//;

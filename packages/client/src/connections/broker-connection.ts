@@ -83,7 +83,7 @@ export class BrokerConnection {
   /** The number of unsettled calls. */
   #calls = 0;
   #isLoggingIn = false;
-  #allAnswered: (() => void) | undefined;
+  #onDrained: (() => void) | undefined;
 
   private constructor(
     world: World,
@@ -105,7 +105,7 @@ export class BrokerConnection {
     });
   }
 
-  /** Rejects with a KafkaError that says what is wrong with the address. */
+  /** Rejects with a KafkaError that states what is wrong with the address. */
   static async open(world: World, address: BrokerAddress, opening: Opening): Promise<BrokerConnection> {
     const { settings, ending } = opening;
     const { clientId, connectTimeoutMs, tls, pool } = settings;
@@ -249,8 +249,8 @@ export class BrokerConnection {
   }
 
   /**
-   * Called when the connection may have ended without notice. If it has a request in flight, it has to answer a short
-   * one, too, soon. Otherwise, and with `isReplaceable`, another one costs less than the wait for that.
+   * Called when the connection may have ended without notice. If it has a request in flight, it has to respond to a
+   * short one, too, soon. Otherwise, and with `isReplaceable`, another one costs less than the wait for that.
    */
   doubt(isReplaceable: boolean): void {
     if (this.isRetired || this.#world.clock.nowMs() - this.#usedAtMs < trustedMs) return;
@@ -263,9 +263,9 @@ export class BrokerConnection {
    * request.
    */
   get #hint(): string {
-    const mayWantLogin =
+    const mayNeedLogin =
       this.#versions.size > 0 && !this.#client.hasResponse && this.#settings.authenticate === undefined;
-    return mayWantLogin ? "; does it require authentication? sasl: { mechanism, username, password }" : "";
+    return mayNeedLogin ? "; does it require authentication? sasl: { mechanism, username, password }" : "";
   }
 
   async #callIn<Request, Response>(
@@ -316,7 +316,7 @@ export class BrokerConnection {
     try {
       // The broker then has no responses in flight when the authentication starts.
       if (key === apiKey.SASL_HANDSHAKE && this.inFlight > 0)
-        await new Promise<void>((resolve) => (this.#allAnswered = resolve));
+        await new Promise<void>((resolve) => (this.#onDrained = resolve));
       const result = await (isHeld ? this.#held.inTurn(start) : start());
       this.#usedMs = clock.monotonicMs();
       this.#usedAtMs = clock.nowMs();
@@ -329,7 +329,7 @@ export class BrokerConnection {
       throw failure;
     } finally {
       this.#calls--;
-      if (this.inFlight === 0) this.#allAnswered?.();
+      if (this.inFlight === 0) this.#onDrained?.();
       // Close immediately, so that requests that have timed out do not arrive later.
       if (this.#isRetired && this.#calls === 0) this.#ending.abort();
     }

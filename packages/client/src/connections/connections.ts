@@ -148,7 +148,7 @@ export class ConnectionPool {
     const look = (): void => {
       this.#idleTimer = undefined;
       const idleSinceMs = clock.monotonicMs() - idleMsMax * (1 - 1 / looksPerIdleTime);
-      // A place whose last attempts have failed remembers its backoff.
+      // A slot whose last attempts have failed remembers its backoff.
       this.#end(
         (_, { backoff, connection, opening }) =>
           opening === undefined && backoff.leftMs === 0 && (connection?.idleSinceMs ?? idleSinceMs) <= idleSinceMs,

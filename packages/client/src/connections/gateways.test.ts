@@ -29,19 +29,19 @@ test("a gateway URL without a broker id connects to any broker, and one with a b
   assert.equal(brokerAddressViaGateway("ws://[::1]:8080", 0, third).url, "ws://[::1]:8080/0");
 });
 
-for (const { brokers, tls, says } of [
-  { brokers: "wss://a.example/kafka,wss://b.example/kafka", says: /only address/ },
-  { brokers: ["localhost:9092", "ws://a.example/kafka?key=1"], says: /^"ws:\/\/a.example\/kafka" .*only address/ },
-  { brokers: "ws://", says: /not a URL/ },
-  { brokers: "wss://ada:secret@a.example/kafka", says: /^"wss:\/\/a.example\/kafka" .* sasl/ },
-  { brokers: "ws://a.example/kafka", tls: true, says: /wss:\/\// },
-  { brokers: "wss://a.example/kafka", tls: { ca: "-----BEGIN" }, says: /NODE_EXTRA_CA_CERTS/ },
-  { brokers: "https://a.example/kafka", says: /wss:\/\/ address of a gateway/ },
+for (const { brokers, tls, expected } of [
+  { brokers: "wss://a.example/kafka,wss://b.example/kafka", expected: /only address/ },
+  { brokers: ["localhost:9092", "ws://a.example/kafka?key=1"], expected: /^"ws:\/\/a.example\/kafka" .*only address/ },
+  { brokers: "ws://", expected: /not a URL/ },
+  { brokers: "wss://ada:secret@a.example/kafka", expected: /^"wss:\/\/a.example\/kafka" .* sasl/ },
+  { brokers: "ws://a.example/kafka", tls: true, expected: /wss:\/\// },
+  { brokers: "wss://a.example/kafka", tls: { ca: "-----BEGIN" }, expected: /NODE_EXTRA_CA_CERTS/ },
+  { brokers: "https://a.example/kafka", expected: /wss:\/\/ address of a gateway/ },
 ]) {
   test(`the broker address ${String(brokers)}${tls === undefined ? "" : " with TLS"} is refused with the reason`, () => {
     assert.throws(() => new Kafka({ brokers, ...(tls === undefined ? {} : { tls }) }), {
       code: "BAD_OPTION",
-      message: says,
+      message: expected,
     });
   });
 }

@@ -13,24 +13,24 @@ for (const end of ["kill", "crash"] as const) {
     const simulation = createSimulation({ seed: 1 });
     const eventsMax = 100_000;
     const world = simulation.world("client");
-    let place = "first-place";
+    let hostName = "first-place";
     const start = () => {
-      const broker = new ScriptedBroker(simulation.world(place)).on(metadataRequest, metadataResponse, () => ({
+      const broker = new ScriptedBroker(simulation.world(hostName)).on(metadataRequest, metadataResponse, () => ({
         brokers: [{ nodeId: 1, host: "broker", port: 9092 }],
       }));
       return simulation.settle(broker.listen(), { eventsMax });
     };
     const network: World["network"] = {
       listen: (...listening) => world.network.listen(...listening),
-      addressOf: () => world.network.addressOf(place),
+      addressOf: () => world.network.addressOf(hostName),
       connect: ({ host, port }, owner) =>
-        world.network.connect({ host: host === "broker" ? place : host, port }, owner),
+        world.network.connect({ host: host === "broker" ? hostName : host, port }, owner),
     };
     await start();
     const kafka = new Kafka({ brokers: "broker", world: { ...world, network }, requestTimeoutMs: 5000 });
     await simulation.settle(kafka.admin().topics.list(), { eventsMax });
-    simulation[end](place);
-    place = "second-place";
+    simulation[end](hostName);
+    hostName = "second-place";
     await start();
     const startedMs = simulation.nowMs;
     await simulation.settle(kafka.admin().topics.list(), { eventsMax });

@@ -32,7 +32,7 @@ export interface DiskHealth extends DiskUsage {
   readonly state: "ok" | "low" | "full";
 }
 
-/** What health checks need to know about a broker, and Kafka's protocol does not tell. */
+/** What health checks need to know about a broker, and Kafka's protocol does not report. */
 export interface BrokerHealth {
   readonly disks: readonly DiskHealth[];
   readonly certificates: readonly { readonly listener: string; readonly expiresMs: number }[];

@@ -24,7 +24,7 @@ interface ProducerFixture {
   readonly nowMs: () => number;
 }
 
-/** The broker takes `delayMs(number)` to answer a call, and throttles the client for `throttleMs(number)`. */
+/** The broker takes `delayMs(number)` to respond to a call, and throttles the client for `throttleMs(number)`. */
 function play(
   { delayMs = () => 0, throttleMs = () => 0 }: Partial<Record<"delayMs" | "throttleMs", (number: number) => number>>,
   producerFixture: (producerFixture: ProducerFixture) => Promise<void>,

@@ -1,6 +1,6 @@
 /**
- * Devices sleep and change their networks, and nobody tells the client that its connections are gone. When somebody is
- * there again, it replaces them. While a gateway is away, its clients do not crowd it.
+ * Devices sleep and change their networks, and nobody notifies the client that its connections are gone. When somebody
+ * is there again, it replaces them. While a gateway is away, its clients do not crowd it.
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

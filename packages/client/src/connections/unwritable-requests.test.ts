@@ -1,5 +1,5 @@
 /**
- * A value that a request cannot carry is the caller's mistake: the caller gets an error, and the connection stays open.
+ * A value that a request cannot carry is the caller's error: the caller gets an error, and the connection stays open.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";

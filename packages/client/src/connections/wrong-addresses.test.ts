@@ -1,6 +1,6 @@
 /**
- * Addresses without a broker, or with one that the client speaks to in the wrong way. The error says what is wrong and
- * where, within the time limit of the call, and no connection stays open.
+ * Addresses without a broker, or with one that the client speaks to in the wrong way. The error states what is wrong
+ * and where, within the time limit of the call, and no connection stays open.
  */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -52,35 +52,35 @@ const silent = (): Server => createServer({ allowHalfOpen: true }, (socket) => s
 const closing = (): Server => createServer((socket) => socket.end());
 const http = (): Server => createServer((socket) => socket.once("data", () => socket.write(httpResponse)));
 
-interface Place {
+interface Case {
   readonly what: string;
   readonly address: () => Promise<string>;
   readonly options?: Partial<KafkaOptions>;
-  readonly says: (address: string) => string;
+  readonly expected: (address: string) => string;
 }
 
-const cases: readonly Place[] = [
+const cases: readonly Case[] = [
   {
     what: "a port that closes each connection",
     address: () => listen(closing()),
-    says: (address) => `${address} accepts connections but does not speak Kafka's protocol`,
+    expected: (address) => `${address} accepts connections but does not speak Kafka's protocol`,
   },
-  { what: "a port that never responds", address: () => listen(silent()), says: (address) => address },
+  { what: "a port that never responds", address: () => listen(silent()), expected: (address) => address },
   {
     what: "a web server",
     address: () => listen(http()),
-    says: (address) => `${address} accepts connections but does not speak Kafka's protocol`,
+    expected: (address) => `${address} accepts connections but does not speak Kafka's protocol`,
   },
   {
     what: "a port that speaks TLS",
     address: () => listen(createTlsServer()),
-    says: (address) => `${address} accepts connections but does not speak Kafka's protocol`,
+    expected: (address) => `${address} accepts connections but does not speak Kafka's protocol`,
   },
   {
     what: "a plaintext broker with the option tls",
     address: async () => node.bootstrapServers,
     options: { tls: true },
-    says: (address) => `${address} does not support TLS`,
+    expected: (address) => `${address} does not support TLS`,
   },
 ];
 
@@ -103,7 +103,7 @@ async function readOne(kafka: Kafka, options: { readonly group?: string }): Prom
 }
 
 describe("connecting to a wrong address fails in time, with an error that names the cause", { concurrency: 3 }, () => {
-  for (const { what, address, options, says } of cases) {
+  for (const { what, address, options, expected } of cases) {
     test(`connecting to ${what} fails in time, with an error that names the cause`, async () => {
       const brokers = await address();
       const kafka = new Kafka({ brokers, timeoutMs, ...options });
@@ -116,7 +116,7 @@ describe("connecting to a wrong address fails in time, with an error that names 
         readOne(kafka, { group: "g" }),
       ];
       for (const error of await Promise.all(requested.map(failure)))
-        assert(error.message.includes(says(brokers)), `${error.message}\nsays "${says(brokers)}"`);
+        assert(error.message.includes(expected(brokers)), `${error.message}\nsays "${expected(brokers)}"`);
       const closingMs = performance.now();
       await kafka.close();
       assert(performance.now() - closingMs < waitMsMax, "closed at once");
@@ -127,7 +127,7 @@ describe("connecting to a wrong address fails in time, with an error that names 
 test("client calls fail with errors that name a refused connection or an unknown host", async () => {
   const simulation = createSimulation({ seed: 1 });
   simulation.world("idle");
-  for (const [brokers, says] of [
+  for (const [brokers, expected] of [
     ["idle:9092", /connection refused by idle:9092/],
     ["nowhere:9092", /unknown host nowhere/],
   ] as const) {
@@ -140,7 +140,7 @@ test("client calls fail with errors that name a refused connection or an unknown
       readOne(kafka, {}),
       readOne(kafka, { group: "g" }),
     ];
-    const received = Promise.all(requested.map((work) => assert.rejects(Promise.resolve(work), { message: says })));
+    const received = Promise.all(requested.map((work) => assert.rejects(Promise.resolve(work), { message: expected })));
     const startedMs = simulation.nowMs;
     await simulation.settle(received, { eventsMax: 100_000 });
     assert(simulation.nowMs - startedMs < 2 * timeoutMs, `took ${simulation.nowMs - startedMs} ms`);

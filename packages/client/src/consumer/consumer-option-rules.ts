@@ -23,11 +23,11 @@ const anyNumber = minimumRule(0);
 const offset = wholeNumberRule(0, Number.MAX_SAFE_INTEGER);
 export const nonEmptyNameRule: OptionValidationRule = {
   admits: (value) => typeof value === "string" && value !== "",
-  says: "a non-empty string",
+  expected: "a non-empty string",
 };
 const pattern: OptionValidationRule = {
   admits: (value) => objectRule.admits(value) && "source" in (value as object),
-  says: "a RegExp",
+  expected: "a RegExp",
 };
 export const topicsRule: OptionValidationRule = anyOfRule(
   "a topic name, a list of names, or a RegExp",
@@ -42,13 +42,13 @@ const partition: OptionValidationRule = {
     const isOffset = caller.offset === undefined || offset.admits(caller.offset);
     return nonEmptyNameRule.admits(caller.topic) && wholeNumberRule(0).admits(caller.partition) && isOffset;
   },
-  says: "in the form { topic, partition } or { topic, partition, offset }",
+  expected: "in the form { topic, partition } or { topic, partition, offset }",
 };
 const deadLetters: OptionValidationRule = {
   admits: (value) =>
     objectRule.admits(value) &&
     nonEmptyNameRule.admits((value as { readonly deadLetterTopic?: unknown }).deadLetterTopic),
-  says: "in the form { deadLetterTopic }",
+  expected: "in the form { deadLetterTopic }",
 };
 
 // Java's numbers for the first and the last record work too.
@@ -62,7 +62,7 @@ const startPositions: OptionValidationRule = {
   admits: (value) =>
     Object.prototype.toString.call(value) === "[object Object]" &&
     Object.values(value as object).every(startPosition.admits),
-  says: "an object with start positions",
+  expected: "an object with start positions",
 };
 const assignorName = oneOfRule("range", "roundrobin", "cooperative-sticky", "RoundRobinAssigner");
 const customAssignor: OptionValidationRule = {
@@ -70,7 +70,7 @@ const customAssignor: OptionValidationRule = {
     const { name, assign } = (value ?? {}) as { readonly name?: unknown; readonly assign?: unknown };
     return nonEmptyNameRule.admits(name) && functionRule.admits(assign);
   },
-  says: "in the form { name, assign }",
+  expected: "in the form { name, assign }",
 };
 
 export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
@@ -78,7 +78,7 @@ export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
   topics: topicsRule,
   partitions: listRule(partition),
   until: oneOfRule("end"),
-  from: anyOfRule(`${startPosition.says}, or an object with these by topic`, startPosition, startPositions),
+  from: anyOfRule(`${startPosition.expected}, or an object with these by topic`, startPosition, startPositions),
   key: objectRule,
   value: objectRule,
   onBadRecord: anyOfRule(
@@ -89,7 +89,9 @@ export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
   ),
   isolation: oneOfRule("read_committed", "read_uncommitted"),
   protocol: oneOfRule("classic", "consumer"),
-  assignors: listRule(anyOfRule(`${assignorName.says}, or ${customAssignor.says}`, assignorName, customAssignor)),
+  assignors: listRule(
+    anyOfRule(`${assignorName.expected}, or ${customAssignor.expected}`, assignorName, customAssignor),
+  ),
   instanceId: nonEmptyNameRule,
   sessionTimeoutMs: wholeNumberRule(1),
   heartbeatIntervalMs: wholeNumberRule(1),
@@ -115,7 +117,7 @@ export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
 /** Without a group nothing is committed, so `autoCommit` would have no meaning. */
 const rulesWithoutGroup: typeof consumerOptionRules = {
   ...consumerOptionRules,
-  autoCommit: { admits: () => false, says: "no value without a `group`" },
+  autoCommit: { admits: () => false, expected: "no value without a `group`" },
 };
 
 /**

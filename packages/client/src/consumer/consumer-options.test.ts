@@ -216,7 +216,7 @@ test("`close()` awaited in a handler of `run` stops the consumer like `break` in
 });
 
 describe("invalid consumer options are rejected by name", () => {
-  for (const [options, says] of [
+  for (const [options, expected] of [
     [{ topics: [undefined] }, /topics is a list; expected a topic name/],
     [{ topics: "a", group: "" }, /group is ""/],
     [{ topics: "a", from: "begin" }, /from is "begin"/],
@@ -229,7 +229,7 @@ describe("invalid consumer options are rejected by name", () => {
     [{}, /requires `topics` or `partitions`/],
   ] as const) {
     test(`the consumer options ${JSON.stringify(options)} are rejected with BAD_OPTION`, () => {
-      assert.throws(() => kafka.consumer(options as never), { code: "BAD_OPTION", message: says });
+      assert.throws(() => kafka.consumer(options as never), { code: "BAD_OPTION", message: expected });
     });
   }
 });

@@ -90,8 +90,8 @@ export interface ConsumerOptions<Key, Value> {
   readonly rebalanceTimeoutMs?: number;
   /**
    * The maximum time for processing one record. The default, 0, means no limit. After the timeout, `run` treats the
-   * record as `onBadRecord` says. A `for await` loop cannot be interrupted: there the consumer leaves its group, so
-   * that other members get its partitions, and rejoins when the loop requests the next record.
+   * record as `onBadRecord` specifies. A `for await` loop cannot be interrupted: there the consumer leaves its group,
+   * so that other members get its partitions, and rejoins when the loop requests the next record.
    */
   readonly handlerTimeoutMs?: number;
   /**
@@ -129,7 +129,7 @@ export interface ConsumerOptions<Key, Value> {
   /**
    * Called when the next records were deleted, because the consumer was away for longer than the topic keeps them. It is
    * awaited, and then reading continues at the first record that is left. Without this function the consumer starts
-   * again as `from` says; through a gateway it also continues there, and logs a warning.
+   * again as `from` specifies; through a gateway it also continues there, and logs a warning.
    */
   readonly onDeleted?: (records: DeletedRecords) => unknown;
   /** Called after each rebalance of a classic group, before `onAssigned`. It is not awaited. */

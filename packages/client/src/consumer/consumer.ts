@@ -272,7 +272,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 
   /**
    * Calls `handler` for each record until `close()`, for up to `concurrency` records at a time (10 by default). Records
-   * with the same key are processed in order. A record whose handler throws is treated as `onBadRecord` says: by
+   * with the same key are processed in order. A record whose handler throws is treated as `onBadRecord` specifies: by
    * default `run` rejects with the error, and the record is delivered again.
    */
   async run(
@@ -493,9 +493,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
           this.#ready.fail(error);
         }
       },
-      assigned: (partitions) => this.#assigned.add(partitions.map(placeOf)),
-      revoked: (partitions) => this.#assigned.revoke(partitions.map(placeOf)),
-      lost: (partitions) => this.#assigned.lose(partitions.map(placeOf)),
+      assigned: (partitions) => this.#assigned.add(partitions.map(partitionOf)),
+      revoked: (partitions) => this.#assigned.revoke(partitions.map(partitionOf)),
+      lost: (partitions) => this.#assigned.lose(partitions.map(partitionOf)),
       failed: (error) => {
         this.#isMember = false;
         this.#ready.fail(error);
@@ -634,8 +634,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /**
-   * The new topic is read from its first record on, whatever `from` says, because the consumer was there before the
-   * topic.
+   * The new topic is read from its first record on, whatever `from` specifies, because the consumer was there before
+   * the topic.
    */
   #beginNewTopic(state: ConsumedPartitionState): void {
     this.#context.logger.warn("The topic was deleted and created again: reading it from its first record", {
@@ -682,6 +682,6 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 }
 
 /** Returns only the public fields. */
-function placeOf({ topic, partition }: TopicPartition): TopicPartition {
+function partitionOf({ topic, partition }: TopicPartition): TopicPartition {
   return { topic, partition };
 }

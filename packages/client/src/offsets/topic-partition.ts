@@ -1,4 +1,4 @@
-/** Partitions by topic and number, and places in their logs. */
+/** Partitions by topic and number, and positions in their logs. */
 
 export interface TopicPartition {
   readonly topic: string;

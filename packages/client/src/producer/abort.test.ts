@@ -1,4 +1,4 @@
-/** A caller that aborts learns of it at once. Records without a place in a batch are not sent; all others are. */
+/** A caller that aborts learns of it at once. Records that are in no batch yet are not sent; all others are. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startNode } from "samsa";

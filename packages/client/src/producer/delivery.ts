@@ -56,7 +56,7 @@ export class Delivery implements Promise<SentRecord> {
    * The record was added to a batch.
    * @internal
    */
-  placed(batch: ProducerBatch, index: number): void {
+  appended(batch: ProducerBatch, index: number): void {
     this.#batch = batch;
     if (this.#over !== undefined) batch.whenOver(this.#over);
     this.#index = index;

@@ -53,7 +53,7 @@ export class ProducerIdentity {
   /**
    * Requests a new epoch. The first time, this fences the previous producer with the transactional id, and aborts its
    * open transaction. Later the request has the current epoch, and is rejected if another producer has taken over
-   * (KIP-360). `missedEpochs` says how often the coordinator has raised the epoch by itself.
+   * (KIP-360). `missedEpochs` indicates how often the coordinator has raised the epoch by itself.
    */
   async begin(deadline: Deadline, missedEpochs = 0): Promise<void> {
     const { transactionalId = null, transactionTimeoutMs } = this.#options;

@@ -98,7 +98,7 @@ const transactionalIdCharactersMax = 10_000;
 
 const valueType: OptionValidationRule = {
   admits: (type) => typeof type === "object" && type !== null && "encode" in type && typeof type.encode === "function",
-  says: "a value type such as text or json()",
+  expected: "a value type such as text or json()",
 };
 
 export const producerOptionRules: OptionRules<ProducerOptions<never, never>> = {
@@ -120,7 +120,7 @@ export const producerOptionRules: OptionRules<ProducerOptions<never, never>> = {
   ),
   transactionalId: {
     admits: (id) => typeof id === "string" && id !== "" && id.length <= transactionalIdCharactersMax,
-    says: `a string of 1 to ${transactionalIdCharactersMax} characters`,
+    expected: `a string of 1 to ${transactionalIdCharactersMax} characters`,
   },
   transactionTimeoutMs: wholeNumberRule(1),
 };
@@ -157,7 +157,7 @@ export function resolveProducerSettings(options: ProducerOptions<never, never>, 
 
 function checkTogether({ acks, compression, compressionLevel, idempotent, transactionalId }: AnyOptions): void {
   if (compression === "gzip" && !gzipLevel.admits(compressionLevel ?? -1))
-    throw new KafkaError("BAD_OPTION", `kafka.producer: compressionLevel of gzip must be ${gzipLevel.says}`);
+    throw new KafkaError("BAD_OPTION", `kafka.producer: compressionLevel of gzip must be ${gzipLevel.expected}`);
   const isOnce = (acks ?? -1) === -1 && idempotent !== false;
   if (transactionalId && !isOnce)
     throw new KafkaError("BAD_OPTION", "kafka.producer: transactionalId requires acks -1 and idempotent true");

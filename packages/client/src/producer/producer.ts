@@ -223,7 +223,7 @@ export class Producer<Key, Value> {
    * has awaited its promise.
    */
   async flush(options: CallOptions = {}): Promise<void> {
-    // Each record has its own time limit, whose error says more than a timeout of the whole flush.
+    // Each record has its own time limit, whose error is more specific than a timeout of the whole flush.
     const deadline = this.#deadline({ timeoutMs: this.#settings.deliveryTimeoutMs + flushMarginMs, ...options });
     this.#sender.flush();
     // A transaction ends only after all of its records.

@@ -69,10 +69,10 @@ test("a share consumer rejects the acquired records of a corrupt batch, and read
 });
 
 test("a share consumer merges its acknowledgements into as few ranges as possible, sorted by offset", () => {
-  const said = new Acknowledgements();
-  for (const offset of [4, 5, 2, 3, 0]) said.add({ first: offset, last: offset, type: 1 });
-  said.add({ first: 1, last: 1, type: 2 });
-  assert.deepEqual(said.ranges, [
+  const acks = new Acknowledgements();
+  for (const offset of [4, 5, 2, 3, 0]) acks.add({ first: offset, last: offset, type: 1 });
+  acks.add({ first: 1, last: 1, type: 2 });
+  assert.deepEqual(acks.ranges, [
     { first: 0, last: 0, type: 1 },
     { first: 1, last: 1, type: 2 },
     { first: 2, last: 5, type: 1 },

@@ -92,7 +92,7 @@ export interface ShareConsumerSettings {
   readonly rack: string;
 }
 
-/** For new partitions, a member waits until its last fetch is answered. */
+/** For new partitions, a member waits until its last fetch has completed. */
 const gatewayWaitMs = 5000;
 
 /** Throws KafkaError BAD_OPTION. */

@@ -1,5 +1,5 @@
 /**
- * What a share consumer says to its brokers, in the simulated world: when it speaks, what it says again, and what it
+ * What a share consumer sends to its brokers, in the simulated world: when it sends, what it retries, and what it
  * does when it loses its session or its leader.
  */
 import assert from "node:assert/strict";
@@ -62,11 +62,11 @@ async function play(
 
   const hear = (broker: number, what: string, { shareSessionEpoch, topics }: ShareAcknowledgeRequest): void => {
     const batches = topics.flatMap(({ partitions }) => partitions.flatMap((each) => each.acknowledgementBatches));
-    const said = batches.map(
+    const acks = batches.map(
       (each) => `${words[each.acknowledgeTypes[0] ?? 0]} ${each.firstOffset}-${each.lastOffset}`,
     );
-    if (shareSessionEpoch <= 0 || said.length > 0)
-      received.push(`${broker} ${what} ${shareSessionEpoch}: ${said.join(", ")}`.trimEnd());
+    if (shareSessionEpoch <= 0 || acks.length > 0)
+      received.push(`${broker} ${what} ${shareSessionEpoch}: ${acks.join(", ")}`.trimEnd());
   };
   /** An error happens once. */
   const once = (name: "sessionError" | "acknowledgeError"): number => {

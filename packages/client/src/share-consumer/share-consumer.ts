@@ -324,8 +324,8 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   }
 
   #warn(what: string, { locked, raw, deliveryCount }: RecordInProgress, error?: unknown): void {
-    const place = { partition: formatTopicPartition(locked.partition), offset: raw.offset, deliveryCount };
-    this.#context.logger.warn(what, error === undefined ? place : { ...place, error });
+    const position = { partition: formatTopicPartition(locked.partition), offset: raw.offset, deliveryCount };
+    this.#context.logger.warn(what, error === undefined ? position : { ...position, error });
   }
 
   #fail(error: unknown): void {

@@ -56,7 +56,7 @@ export interface ShareLeaderFetcherOptions {
   readonly overdue: (records: readonly RecordInProgress[]) => void;
 }
 
-/** `close` waits for a fetch that is answered so soon. */
+/** `close` waits for a fetch that completes so soon. */
 const shortWaitMs = 500;
 
 export class ShareLeaderFetcher {

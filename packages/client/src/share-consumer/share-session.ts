@@ -2,7 +2,7 @@
  * The share session with one broker (KIP-932): the partitions that the broker remembers for this member, and the epoch
  * of the next request.
  *
- * Invariants: a session is opened by a fetch without acknowledgements. Each answered request raises the epoch. After a
+ * Invariants: a session is opened by a fetch without acknowledgements. Each completed request raises the epoch. After a
  * failure the next fetch opens a new session.
  */
 import { nextSessionEpoch } from "@samsa/protocol";

@@ -79,7 +79,7 @@ export class ScriptedBroker {
       { ...options, counts: new ConnectionCounts(), isBetweenBrokers: false },
       (connection) => {
         this.#open.add(connection);
-        /** The requests that wait behind one that is being answered, the first of them. */
+        /** The requests that wait behind one that is being handled, the first of them. */
         let unread: Buffer[] | undefined;
         const read = (bytes: Buffer): void => {
           if (unread !== undefined) {

@@ -74,7 +74,7 @@ export function defineCommand(command: Command, terminal: Terminal, voterOf: Vot
   });
 }
 
-/** Brokers respond without a quorum, so their response tells a missing quorum from an unreachable cluster. */
+/** Brokers respond without a quorum, so their response distinguishes a missing quorum from an unreachable cluster. */
 async function describeQuorum(admin: Admin): Promise<Quorum> {
   try {
     return await admin.cluster.quorum();

@@ -25,7 +25,7 @@ export type DecodedValue = Buffer | SchemaDecodedValue | null;
 
 const ofRegistry = /^(schema\.registry|basic\.auth|bearer\.auth)\./;
 
-/** The properties that say how to reach the registry, and all others. */
+/** The properties that specify how to reach the registry, and all others. */
 export function splitOffRegistryProperties(
   properties: ReadonlyMap<string, string>,
 ): readonly [registry: ReadonlyMap<string, string>, others: ReadonlyMap<string, string>] {

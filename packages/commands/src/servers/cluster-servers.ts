@@ -40,8 +40,8 @@ export async function describeServers(
 }
 
 /**
- * Returns all brokers with their servers. The first broker's response is enough if `isEnough` says so; the other brokers
- * are then missing.
+ * Returns all brokers with their servers. The first broker's response is enough if `isEnough` returns true; the other
+ * brokers are then missing.
  */
 export async function describeBrokersWithSidecars(
   kafka: Kafka,

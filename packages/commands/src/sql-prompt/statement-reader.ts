@@ -20,7 +20,7 @@ const nextInStatement = /--|\/\*|['"`;]/g;
 
 export interface EnteredSqlStatement {
   readonly text: string;
-  /** Line feeds and spaces in the place of the preceding text, so that errors refer to positions in the whole text. */
+  /** Line feeds and spaces instead of the preceding text, so that errors refer to positions in the whole text. */
   readonly margin: string;
 }
 

@@ -82,7 +82,7 @@ export class TablesRestClient {
   }
 
   /** Rejects with `StartError`. */
-  async #request<Answer>(method: string, path: string): Promise<Answer> {
+  async #request<Result>(method: string, path: string): Promise<Result> {
     const request = { method, responseMsMax };
     const { status, body } = await sendServerRequest(new URL(path, this.#url), this.#access, request).catch(
       (error: NodeJS.ErrnoException) => {
@@ -91,7 +91,7 @@ export class TablesRestClient {
         );
       },
     );
-    if (status === 200) return JSON.parse(body) as Answer;
+    if (status === 200) return JSON.parse(body) as Result;
     const hint = status === 401 ? " Use --user NAME to log in." : "";
     throw new CatalogResponseError(status, `${messageIn(body)}${hint}`);
   }

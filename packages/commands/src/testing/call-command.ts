@@ -5,7 +5,7 @@ import { addClusterCommands, type ClusterCommand } from "../cluster-commands.ts"
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface CallCommandOptions {
-  /** Without it, the arguments say which cluster is meant. */
+  /** Without it, the arguments specify which cluster is meant. */
   readonly brokers?: string;
   /** For a simulated cluster. */
   readonly world?: World;

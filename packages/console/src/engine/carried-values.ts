@@ -4,14 +4,14 @@ import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { decodeRecordSnapshots } from "./decode-record-snapshots.ts";
 
-interface Asked {
+interface Call {
   readonly api: string;
   readonly version: number;
   readonly isRequest: boolean;
 }
 
 /** `frame` has no length prefix. */
-export function recordValuesInFrame(frame: Buffer, { api, version, isRequest }: Asked): string[] {
+export function recordValuesInFrame(frame: Buffer, { api, version, isRequest }: Call): string[] {
   if (api === "Produce" && isRequest) return valuesOfProduce(frame, version);
   return api === "Fetch" && !isRequest ? valuesOfFetch(frame, version) : [];
 }

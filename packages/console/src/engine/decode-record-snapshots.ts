@@ -20,11 +20,11 @@ export function decodeRecordSnapshots(bytes: Buffer): RecordSnapshot[] {
 }
 
 /** Returns the position of the value of the record with this offset, in uncompressed bytes. */
-export function findValueBytePosition(bytes: Buffer, wanted: number): number | undefined {
+export function findValueBytePosition(bytes: Buffer, target: number): number | undefined {
   let position: number | undefined;
   for (let at = 0; position === undefined && at < bytes.length; at = findBatchEndPosition(bytes, at)) {
     forEachRecord(bytes, at, { decompressedBytesMax: inflatedBytesMax }, ({ offset, valueStart }) => {
-      if (offset === wanted) position = valueStart;
+      if (offset === target) position = valueStart;
     });
   }
   return position;

@@ -8,7 +8,7 @@ import type { MessageSnapshot } from "./frame.ts";
 
 const lengthBytes = 4;
 
-interface Asked {
+interface ApiCall {
   readonly api: string;
   readonly version: number;
 }
@@ -20,7 +20,7 @@ export class MessagesInFlight implements NetworkObserver {
   /** The incomplete frame of each direction of a connection. */
   readonly #begun = new Map<string, Buffer>();
   /** Requests without a response, by client address and correlation id. */
-  readonly #asked = new Map<string, Asked>();
+  readonly #requests = new Map<string, ApiCall>();
   readonly #messages = new Map<PipeEvent, readonly MessageSnapshot[]>();
   #count = 0;
 
@@ -73,25 +73,25 @@ export class MessagesInFlight implements NetworkObserver {
 
   #readFrame(frame: Buffer, way: ConnectionDirection): Content | undefined {
     const isRequest = way.toPort === simulatedClientPort || way.toPort === simulatedControllerPort;
-    const asked = isRequest ? this.#request(frame, way) : this.#response(frame, way);
-    if (asked === undefined) return undefined;
+    const call = isRequest ? this.#request(frame, way) : this.#response(frame, way);
+    if (call === undefined) return undefined;
     const isOfClients = way.toPort === simulatedClientPort || way.fromPort === simulatedClientPort;
-    const values = isOfClients ? recordValuesInFrame(frame, { ...asked, isRequest }) : [];
-    return { id: ++this.#count, from: way.from, to: way.to, api: asked.api, isRequest, values };
+    const values = isOfClients ? recordValuesInFrame(frame, { ...call, isRequest }) : [];
+    return { id: ++this.#count, from: way.from, to: way.to, api: call.api, isRequest, values };
   }
 
-  #request(frame: Buffer, way: ConnectionDirection): Asked | undefined {
+  #request(frame: Buffer, way: ConnectionDirection): ApiCall | undefined {
     const facts = apis.find(({ key }) => key === frame.readInt16BE());
     if (facts === undefined) return undefined;
-    const asked = { api: apiDisplayName(facts.name), version: frame.readInt16BE(2) };
-    this.#asked.set(`${way.from}:${way.fromPort} ${frame.readInt32BE(4)}`, asked);
-    return asked;
+    const call = { api: apiDisplayName(facts.name), version: frame.readInt16BE(2) };
+    this.#requests.set(`${way.from}:${way.fromPort} ${frame.readInt32BE(4)}`, call);
+    return call;
   }
 
-  #response(frame: Buffer, way: ConnectionDirection): Asked | undefined {
+  #response(frame: Buffer, way: ConnectionDirection): ApiCall | undefined {
     const request = `${way.to}:${way.toPort} ${frame.readInt32BE()}`;
-    const asked = this.#asked.get(request);
-    this.#asked.delete(request);
-    return asked;
+    const call = this.#requests.get(request);
+    this.#requests.delete(request);
+    return call;
   }
 }

@@ -31,9 +31,12 @@ test("invalid actions in the introduction's URL are ignored", () => {
 });
 
 test("the introduction replays a user action from its URL without waiting for the action's time if the simulation is idle", async () => {
-  const asked = { call: "begin", chapter: "log", seed: 1, untilMs: 0 } as const;
+  const start = { call: "begin", chapter: "log", seed: 1, untilMs: 0 } as const;
   const session = new SimulationSession();
-  const { nowMs } = await session.answer({ ...asked, actions: [] });
-  const { actions } = await session.answer({ ...asked, actions: decodeUserActions("999999999.append.late~5.nothing") });
+  const { nowMs } = await session.respond({ ...start, actions: [] });
+  const { actions } = await session.respond({
+    ...start,
+    actions: decodeUserActions("999999999.append.late~5.nothing"),
+  });
   assert.deepEqual(actions, [{ atMs: Math.ceil(nowMs), name: "append", argument: "late" }]);
 });

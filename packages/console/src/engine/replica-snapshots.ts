@@ -3,7 +3,7 @@ import { type SimulatedCluster, simulatedHostName } from "@samsa/broker/simulate
 import { decodeRecordSnapshots } from "./decode-record-snapshots.ts";
 import type { NodeSnapshot, RecordSnapshot, ReplicaSnapshot } from "./frame.ts";
 
-type Place = Omit<ReplicaSnapshot, "records" | "segments">;
+type Position = Omit<ReplicaSnapshot, "records" | "segments">;
 type Content = Pick<ReplicaSnapshot, "records" | "segments">;
 
 const logFile = /^(\d{20})\.log$/;
@@ -13,7 +13,7 @@ const isInternal = (topic: string): boolean => topic.startsWith("__");
 export class ReplicaSnapshots {
   readonly #cluster: SimulatedCluster;
   /** The replicas of each node when it was last running. */
-  readonly #places = new Map<number, readonly Place[]>();
+  readonly #positions = new Map<number, readonly Position[]>();
   /** The decoded records of each file, with the bytes that they were decoded from. */
   readonly #read = new Map<string, { readonly bytes: Buffer; readonly records: readonly RecordSnapshot[] }>();
 
@@ -32,7 +32,7 @@ export class ReplicaSnapshots {
     return this.#cluster.brokerIds.flatMap((node) => {
       const partitions = this.#cluster.inspect(node)?.partitions.filter(({ topic }) => !isInternal(topic));
       const running = partitions?.map(
-        ({ topic, partition, isLeader, leaderEpoch, logStartOffset, highWatermark, logEndOffset }): Place => ({
+        ({ topic, partition, isLeader, leaderEpoch, logStartOffset, highWatermark, logEndOffset }): Position => ({
           node,
           topic,
           partition,
@@ -43,13 +43,13 @@ export class ReplicaSnapshots {
           logEndOffset,
         }),
       );
-      if (running !== undefined) this.#places.set(node, running);
-      const places = running ?? this.#places.get(node)?.map((place) => ({ ...place, isLeader: false })) ?? [];
-      return places.map((place) => ({ ...place, ...this.#content(place) }));
+      if (running !== undefined) this.#positions.set(node, running);
+      const positions = running ?? this.#positions.get(node)?.map((each) => ({ ...each, isLeader: false })) ?? [];
+      return positions.map((position) => ({ ...position, ...this.#content(position) }));
     });
   }
 
-  #content({ node, topic, partition }: Place): Content {
+  #content({ node, topic, partition }: Position): Content {
     const disk = this.#cluster.simulation.files(simulatedHostName(node));
     const directory = `/data/${topic}-${partition}`;
     const parts = disk.list(directory).flatMap((name) => {

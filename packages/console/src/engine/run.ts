@@ -116,8 +116,8 @@ export class ChapterSimulation<State = unknown> {
   /** Processes all events of the next time at which there are any. Returns false if there are none up to `untilMs`. */
   async #takeMoment(untilMs: number): Promise<boolean> {
     // `until` is called before the first event, and again after it.
-    let asked = 0;
-    const until = (): boolean => ++asked > 1;
+    let calls = 0;
+    const until = (): boolean => ++calls > 1;
     const options = { untilMs: Math.min(untilMs, runMsMax), eventsMax: 1, until };
     const end = await this.#stage.simulation.run(options);
     if (end !== "until") return false;

@@ -30,8 +30,8 @@ export interface SimulationResponse {
 export class SimulationSession {
   #run: ChapterSimulation | undefined;
 
-  async answer(asked: SimulationRequest): Promise<SimulationResponse> {
-    const frames = asked.call === "begin" ? await this.#begin(asked) : await this.#goOn(asked);
+  async respond(request: SimulationRequest): Promise<SimulationResponse> {
+    const frames = request.call === "begin" ? await this.#begin(request) : await this.#goOn(request);
     const run = this.#running;
     const { nowMs, isQuiet, isOver, traceHash } = run;
     return { frames, nowMs, actions: [...run.actions], isQuiet, isOver, traceHash };
@@ -53,10 +53,10 @@ export class SimulationSession {
     return frames;
   }
 
-  #goOn(asked: Exclude<SimulationRequest, { call: "begin" }>): Promise<SimulationFrame[]> {
+  #goOn(request: Exclude<SimulationRequest, { call: "begin" }>): Promise<SimulationFrame[]> {
     const run = this.#running;
-    return asked.call === "act"
-      ? run.act(asked.name, asked.argument)
-      : run.advance(asked.untilMs, { framesMax: asked.framesMax, isPausing: true });
+    return request.call === "act"
+      ? run.act(request.name, request.argument)
+      : run.advance(request.untilMs, { framesMax: request.framesMax, isPausing: true });
   }
 }

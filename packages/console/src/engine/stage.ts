@@ -52,7 +52,7 @@ export class SimulationEnvironment {
   }
 
   /** Explains what has just happened in the middle of an action. The page continues when the user tells it to. */
-  async tell(text: string, more: Omit<EventExplanation, "text" | "isPause"> = {}): Promise<void> {
+  async pause(text: string, more: Omit<EventExplanation, "text" | "isPause"> = {}): Promise<void> {
     this.explain(text, { ...more, isPause: true });
     // What happens next belongs to another frame.
     await this.sleep(1);

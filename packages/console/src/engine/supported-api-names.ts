@@ -7,11 +7,11 @@ import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-respo
 import { apiDisplayName } from "./api-display-name.ts";
 
 const versionsApi = { request: apiVersionsRequest, response: apiVersionsResponse };
-const answerMsMax = 10_000;
+const responseMsMax = 10_000;
 
 export async function supportedApiNames({ cluster }: Kafka): Promise<string[]> {
   const message = () => ({ clientSoftwareName: "samsa", clientSoftwareVersion: "introduction" });
-  const deadline = new Deadline(cluster.world.clock, answerMsMax);
+  const deadline = new Deadline(cluster.world.clock, responseMsMax);
   const { apiKeys } = await cluster.send("any", versionsApi, message, { deadline });
   const served = new Set(apiKeys.map((api) => api.apiKey));
   return apis.filter(({ key }) => served.has(key)).map(({ name }) => apiDisplayName(name));

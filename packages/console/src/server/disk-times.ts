@@ -45,19 +45,19 @@ async function measureFile(file: number, clock: Clock): Promise<DiskBenchmarkRes
   }
 
   /** The time that the calls take for all these positions. */
-  async function take(call: Call, places: readonly number[], sizeInBytes: number): Promise<number> {
+  async function take(call: Call, positions: readonly number[], sizeInBytes: number): Promise<number> {
     const bytes = Buffer.alloc(sizeInBytes, 1);
     const beganMs = clock.monotonicMs();
-    for (const [count, place] of places.entries()) {
-      call(file, bytes, 0, sizeInBytes, place);
+    for (const [count, slot] of positions.entries()) {
+      call(file, bytes, 0, sizeInBytes, slot);
       if ((count * sizeInBytes) % bytesOfTurn === 0) await turn();
     }
     if (call === writeSync) await sync(file);
     return clock.monotonicMs() - beganMs;
   }
 
-  const inOrder = placesOf(pieceBytes);
-  const atRandom = shuffled(placesOf(blockBytes));
+  const inOrder = slotsOf(pieceBytes);
+  const atRandom = shuffled(slotsOf(blockBytes));
   // The first write also allocates the file's blocks, which is not part of the comparison.
   await take(writeSync, inOrder, pieceBytes);
   return {
@@ -68,13 +68,13 @@ async function measureFile(file: number, clock: Clock): Promise<DiskBenchmarkRes
   };
 }
 
-function placesOf(sizeInBytes: number): number[] {
+function slotsOf(sizeInBytes: number): number[] {
   return Array.from({ length: measuredBytes / sizeInBytes }, (_, at) => at * sizeInBytes);
 }
 
-function shuffled(places: readonly number[]): number[] {
-  return places
-    .map((place) => ({ place, rank: randomInt(2 ** 32) }))
+function shuffled(positions: readonly number[]): number[] {
+  return positions
+    .map((slot) => ({ slot, rank: randomInt(2 ** 32) }))
     .sort((one, other) => one.rank - other.rank)
-    .map(({ place }) => place);
+    .map(({ slot }) => slot);
 }

@@ -9,7 +9,7 @@ import type { ConsoleContext } from "./context.ts";
 import { serveFeeds } from "./feeds-of-page.ts";
 import { defineLiveFeed } from "./operation.ts";
 
-/** Counts until the page stops it, and then says where it has stopped. */
+/** Counts until the page stops it, and then reports where it has stopped. */
 const count = defineLiveFeed({
   access: "write",
   input: Type.Object({}),
@@ -28,18 +28,18 @@ function open(isReadOnly: boolean) {
   });
   const { clock } = createRealWorld({ logger: silentLogger });
   serveFeeds(socket as unknown as WebSocket, { clock, isReadOnly } as ConsoleContext, { count });
-  return { sent, say: (message: object) => socket.emit("message", JSON.stringify(message)), socket };
+  return { sent, send: (message: object) => socket.emit("message", JSON.stringify(message)), socket };
 }
 
 const nextTurn = () => new Promise(setImmediate);
 
 test("a live subscription of the console gets a final update if the server ends it, but not if the page unsubscribes", async () => {
-  const { sent, say, socket } = open(false);
-  for (const id of [1, 2]) say({ id, feed: "count", input: {} });
+  const { sent, send, socket } = open(false);
+  for (const id of [1, 2]) send({ id, feed: "count", input: {} });
   await nextTurn();
-  for (const id of [1, 2]) say({ id, taken: true });
-  say({ id: 1, stop: true });
-  say({ id: 2 });
+  for (const id of [1, 2]) send({ id, taken: true });
+  send({ id: 1, stop: true });
+  send({ id: 2 });
   await nextTurn();
   assert.deepEqual(
     sent.map(({ state }) => state),
@@ -49,8 +49,8 @@ test("a live subscription of the console gets a final update if the server ends 
 });
 
 test("a read-only console refuses a live subscription that would write", () => {
-  const { sent, say, socket } = open(true);
-  say({ id: 1, feed: "count", input: {} });
+  const { sent, send, socket } = open(true);
+  send({ id: 1, feed: "count", input: {} });
   assert.equal(sent[0]?.error?.code, "READ_ONLY");
   socket.emit("close");
 });

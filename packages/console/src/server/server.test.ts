@@ -30,7 +30,7 @@ async function serve(options: { readonly isReadOnly?: boolean; readonly allowedH
   const { port } = server.server.address() as AddressInfo;
   return {
     port,
-    ask: (headers: OutgoingHttpHeaders, { method = "GET", path = "/", body = "" } = {}) =>
+    send: (headers: OutgoingHttpHeaders, { method = "GET", path = "/", body = "" } = {}) =>
       new Promise<IncomingMessage>((resolve, reject) => {
         const requested = request({ port, host: "127.0.0.1", method, path, headers, agent: false }, (response) =>
           resolve(response.resume()),
@@ -59,7 +59,7 @@ test("the console accepts IP addresses and known host names, and rejects other H
   await using console = await serve({ allowedHosts: ["Console.example.org", "proxy.example.org:8443"] });
   const known = ["localhost", "LocalHost:9080", "127.0.0.1", "192.168.1.5:80", "[::1]:9080", "[::1]"];
   for (const host of [...known, "console.example.org", "CONSOLE.example.org:80", "proxy.example.org"])
-    assert.equal((await console.ask({ host })).statusCode, 200, host);
+    assert.equal((await console.send({ host })).statusCode, 200, host);
   const foreign = [
     "evil.example",
     "127.0.0.1.evil.example",
@@ -68,7 +68,7 @@ test("the console accepts IP addresses and known host names, and rejects other H
     "::1",
   ];
   for (const host of [...foreign, "[evil]", "example.org"])
-    assert.equal((await console.ask({ host })).statusCode, refused, host);
+    assert.equal((await console.send({ host })).statusCode, refused, host);
 });
 
 test("the console decompresses a script that is stored compressed, and serves it as JavaScript", async () => {
@@ -89,7 +89,7 @@ test("the console's pages refer to their scripts by relative URLs, so they work 
     assert.equal(await scriptAt(`/groups/${group}`), "../assets/page.js");
   assert.equal(await textAt("/introduction"), '<a href="./">Samsa</a>');
   assert.equal(
-    (await console.ask({ host: "localhost" }, { path: "/assets/page-of-an-older-release.js" })).statusCode,
+    (await console.send({ host: "localhost" }, { path: "/assets/page-of-an-older-release.js" })).statusCode,
     404,
   );
 });
@@ -97,7 +97,7 @@ test("the console's pages refer to their scripts by relative URLs, so they work 
 test("API requests are accepted only from the console's own origin", async () => {
   await using console = await serve({ allowedHosts: ["console.example.org", "proxy.example.org:8443"] });
   const status = async (host: string, origin?: string) =>
-    (await console.ask({ host, ...json, ...(origin === undefined ? {} : { origin }) }, write)).statusCode;
+    (await console.send({ host, ...json, ...(origin === undefined ? {} : { origin }) }, write)).statusCode;
   assert.equal(await status("localhost:9080", "http://localhost:9080"), letThrough);
   assert.equal(await status("LOCALHOST:9080", "http://localhost:9080"), letThrough);
   assert.equal(await status("[::1]:9080", "http://[::1]:9080"), letThrough);
@@ -120,7 +120,7 @@ test("API requests are accepted only from the console's own origin", async () =>
 test("a WebSocket is accepted only from the console's own origin, and a rejected one leaves no connection", async () => {
   await using console = await serve();
   const follow = (origin: string) =>
-    console.ask(
+    console.send(
       {
         host: "localhost",
         origin,
@@ -140,7 +140,7 @@ test("a WebSocket is accepted only from the console's own origin, and a rejected
 test("another site can link to the console, but cannot embed it or load its resources", async () => {
   await using console = await serve();
   const status = async (site: string, mode: string) =>
-    (await console.ask({ host: "localhost", "sec-fetch-site": site, "sec-fetch-mode": mode })).statusCode;
+    (await console.send({ host: "localhost", "sec-fetch-site": site, "sec-fetch-mode": mode })).statusCode;
   assert.equal(await status("cross-site", "navigate"), 200);
   assert.equal(await status("none", "navigate"), 200);
   assert.equal(await status("same-origin", "no-cors"), 200);
@@ -151,7 +151,7 @@ test("another site can link to the console, but cannot embed it or load its reso
 test("every response has a Content-Security-Policy that forbids foreign scripts", async () => {
   await using console = await serve();
   for (const path of ["/", "/topics/orders", "/no-such-file.js"]) {
-    const { headers } = await console.ask({ host: "localhost" }, { path });
+    const { headers } = await console.send({ host: "localhost" }, { path });
     const policy = String(headers["content-security-policy"]);
     assert.match(policy, /default-src 'none'; script-src 'self';/);
     assert.doesNotMatch(policy, /unsafe/);
@@ -162,7 +162,7 @@ test("every response has a Content-Security-Policy that forbids foreign scripts"
 test("the console refuses an oversized request body before reading the body", async () => {
   await using console = await serve();
   const headers = { host: "localhost", origin: "http://localhost", ...json, "content-length": 17 * 1024 * 1024 };
-  const response = console.ask(headers, write);
+  const response = console.send(headers, write);
   assert.equal((await response).statusCode, 413);
 });
 
@@ -170,7 +170,7 @@ test("a read-only console rejects every write operation, whatever its input", as
   await using console = await serve({ isReadOnly: true });
   const headers = { host: "localhost", origin: "http://localhost", ...json };
   for (const [name, { access }] of Object.entries(apiOperations)) {
-    const response = await console.ask(headers, { method: "POST", path: `/api/${name}`, body: '"no input"' });
+    const response = await console.send(headers, { method: "POST", path: `/api/${name}`, body: '"no input"' });
     assert.equal(response.statusCode, access === "write" ? refused : letThrough, name);
   }
 });

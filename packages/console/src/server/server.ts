@@ -55,8 +55,8 @@ interface OneLogin {
 
 /** Each user signs in. */
 interface OwnLogins {
-  readonly people: Authenticator;
-  readonly surroundings: SharedConsoleContext;
+  readonly authenticator: Authenticator;
+  readonly shared: SharedConsoleContext;
 }
 
 export type ConsoleServerOptions = PageOptions & (OneLogin | OwnLogins);
@@ -77,8 +77,8 @@ export async function createConsoleServer(options: ConsoleServerOptions): Promis
   // Registered before the guard, because it closes the sockets of rejected WebSockets.
   await server.register(fastifyWebsocket, { options: { maxPayload: 1024 * 1024 } });
   registerOriginCheck(server, allowedHosts);
-  const sessions = "people" in options ? new SessionStore(options.people, options.surroundings) : options.context;
-  const { clusters } = "people" in options ? options.surroundings : options.context;
+  const sessions = "shared" in options ? new SessionStore(options.authenticator, options.shared) : options.context;
+  const { clusters } = "shared" in options ? options.shared : options.context;
   registerSignInRoutes(server, sessions instanceof SessionStore ? sessions : undefined, clusters);
   await server.register(async (inside) => {
     registerClusterRoutes(

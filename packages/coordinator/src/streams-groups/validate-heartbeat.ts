@@ -70,8 +70,8 @@ function taskError(request: StreamsGroupHeartbeatRequest): ApiError | undefined 
   const lists = [request.activeTasks, request.standbyTasks, request.warmupTasks];
   const isPartial = lists.some((list) => list === null) && lists.some((list) => list !== null);
   if (isPartial) return invalid("If one task-type is non-null, all must be non-null.");
-  const isUnasked = request.memberEpoch !== specialMemberEpoch.joining && request.topology !== null;
-  return isUnasked ? invalid("Topology can only be provided when (re-)joining.") : undefined;
+  const isUnexpected = request.memberEpoch !== specialMemberEpoch.joining && request.topology !== null;
+  return isUnexpected ? invalid("Topology can only be provided when (re-)joining.") : undefined;
 }
 
 function invalid(message: string): ApiError {

@@ -40,7 +40,7 @@ export const endTransaction: CoordinatorOperation<
   handle(state, request, { apiVersion }) {
     const isRaised = apiVersion >= raisesEpochVersion;
     const transaction = state.get(request.transactionalId);
-    const result = (isRaised ? judgeRaised : judge)(transaction, request);
+    const result = (isRaised ? decideWithBump : decide)(transaction, request);
     if (result === "end" && transaction !== undefined) return end(state, transaction, request, isRaised);
     const error = result === "end" ? errorCode.INVALID_PRODUCER_ID_MAPPING : result;
     if (error === errorCode.NONE && isRaised) return { records: [], response: response(transaction) };
@@ -82,7 +82,7 @@ function failed(error: number): Response {
   return { errorCode: error, producerId: unsetTransactionField, producerEpoch: unsetTransactionField };
 }
 
-function judge(transaction: TransactionMetadata | undefined, request: EndTxnRequest): Decision {
+function decide(transaction: TransactionMetadata | undefined, request: EndTxnRequest): Decision {
   if (transaction?.producerId !== request.producerId) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   if (transaction.producerEpoch !== request.producerEpoch) return errorCode.PRODUCER_FENCED;
   if (isWritingMarkers(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
@@ -90,7 +90,7 @@ function judge(transaction: TransactionMetadata | undefined, request: EndTxnRequ
   return hasEndedAs(transaction, request) ? errorCode.NONE : errorCode.INVALID_TXN_STATE;
 }
 
-function judgeRaised(transaction: TransactionMetadata | undefined, request: EndTxnRequest): Decision {
+function decideWithBump(transaction: TransactionMetadata | undefined, request: EndTxnRequest): Decision {
   if (transaction === undefined) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   if (isWritingMarkers(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
   const isOfProducerBefore = isLastOfProducerBefore(transaction, request);

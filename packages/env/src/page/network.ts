@@ -39,7 +39,7 @@ export class BrowserNetwork implements Network {
     };
     page.document?.addEventListener("visibilitychange", check);
     page.addEventListener("online", listener);
-    // No event says that a device has slept, but then the time has jumped. In hidden pages it jumps all the time.
+    // No event signals that a device has slept, but then the time has jumped. In hidden pages it jumps all the time.
     let lookedMs = Date.now();
     let timer: ReturnType<typeof setTimeout>;
     const tick = (): void => {

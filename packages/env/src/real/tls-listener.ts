@@ -72,7 +72,7 @@ export class TlsListener {
       rejectUnauthorized: false,
     });
     allowPartialTrustChain(this.#server);
-    this.#server.on("secureConnection", (socket) => this.#judge(socket));
+    this.#server.on("secureConnection", (socket) => this.#verify(socket));
     this.#server.on("tlsClientError", (error, socket) => this.#fail(socket, describeHandshakeFailure(error)));
   }
 
@@ -139,7 +139,7 @@ export class TlsListener {
   }
 
   /** Checks the client's certificate after the handshake. */
-  #judge(socket: TLSSocket): void {
+  #verify(socket: TLSSocket): void {
     const key = addressOf(socket);
     const client = this.#handshakes.get(key);
     if (client === undefined) return void socket.destroy();

@@ -74,7 +74,7 @@ export class WebSocketConnection implements Connection {
   #failureOf(code: number, reason: string): Error | undefined {
     if (this.#isOpen && (code === regularCode || code === noCode)) return undefined;
     const explained = reason === "" ? `code ${code}` : `${reason} (code ${code})`;
-    // Neither browsers nor Node say why a WebSocket was not opened.
+    // Neither browsers nor Node report why a WebSocket was not opened.
     const message = this.#isOpen
       ? `the WebSocket was closed: ${explained}`
       : "the WebSocket was not opened; is the address right, its certificate trusted, and this page's origin allowed?";

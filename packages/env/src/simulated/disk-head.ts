@@ -1,6 +1,6 @@
 /**
  * The head of a spinning disk. Moving it takes time, so that the order of accesses matters. A block's position on the
- * disk is its position in its file, as if all files started at the same place.
+ * disk is its position in its file, as if all files started at the same position.
  */
 import type { FileInode } from "./disk-node.ts";
 

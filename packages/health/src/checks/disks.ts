@@ -32,7 +32,7 @@ export function brokersWithFailedDisks({ brokers, logDirectories }: ClusterState
     .map(({ id }) => id);
 }
 
-/** Apache Kafka has no reserve, and does not tell the time left. */
+/** Apache Kafka has no reserve, and does not report the time left. */
 function diskWithoutReport({
   path,
   totalBytes = -1,

@@ -45,7 +45,7 @@ export interface HealthFinding {
   readonly severity: FindingSeverity;
   /** What is wrong and what follows from it, in whole sentences. */
   readonly cause: string;
-  /** What to do, in whole sentences. The last one introduces the command, and says if it deletes data. */
+  /** What to do, in whole sentences. The last one introduces the command, and reports if it deletes data. */
   readonly advice: string;
   /**
    * A command line that begins with `samsa`, without the options for the connection. Null if the fix is outside the

@@ -32,7 +32,7 @@ export interface ClientSessionRequest<Request, Response> {
   readonly statuses?: (response: Response) => readonly { readonly errorCode: number }[];
 }
 
-/** With these codes a broker says that another one is responsible, or that it is not ready yet. */
+/** With these codes a broker reports that another one is responsible, or that it is not ready yet. */
 const redirectCodes: ReadonlySet<number> = new Set([
   errorCode.NOT_CONTROLLER,
   errorCode.NOT_COORDINATOR,

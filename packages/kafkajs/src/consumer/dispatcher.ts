@@ -15,7 +15,7 @@ export interface BatchDispatcherOptions {
   readonly jobOf: (partition: AssignedPartition) => (() => Promise<void>) | undefined;
   /** Called when fetching may continue. */
   readonly progressed: () => void;
-  /** Called after an error which says that the group has changed. */
+  /** Called after an error which indicates that the group has changed. */
   readonly doubted: () => void;
   readonly crashed: (error: Error) => void;
 }

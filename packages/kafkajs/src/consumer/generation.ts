@@ -40,7 +40,7 @@ export class AssignedPartition extends ConsumedPartitionState {
     if (offset > (this.fetchOffset ?? -1) || (this.isPaused && offset !== this.fetchOffset)) this.seek(offset);
   }
 
-  /** The partition starts again as `fromBeginning` says. */
+  /** The partition starts again as `fromBeginning` specifies. */
   reset(): void {
     this.seek(0);
     this.fetchOffset = this.resolved = this.committed = undefined;

@@ -52,7 +52,7 @@ export async function beginTransaction({ queue, sender, retry, commits }: Transa
     sendOffsets: whileActive(async ({ consumerGroupId: groupId, topics }) => {
       assert(groupId && topics, "sendOffsets requires consumerGroupId and topics");
       const offsets = parseOffsetsToCommit(topics);
-      // The call does not say which member has read the records.
+      // The call does not specify which member has read the records.
       const group = { groupId, memberId: "", instanceId: null, generation: -1 };
       await transaction
         .commitOffsets(group, offsets)

@@ -201,28 +201,28 @@ test("append validation reports at most 100 record errors for a batch", () => {
 test("a batch that decompresses to a large size is validated asynchronously", () => {
   const spent: number[] = [];
   const turns = { spend: (bytes: number) => spent.push(bytes) };
-  const judge = (records: Buffer) => {
+  const validate = (records: Buffer) => {
     const result = validateAppend(records, context({}, { turns }));
     return result.valid === false ? result.error : result.valid;
   };
   const batch = (sizeInBytes: number, codec: (typeof codecs)[number] = compression.ZSTD) =>
     buildTestBatch({ values: ["x".repeat(sizeInBytes)], timestamp: nowMs, compression: codec });
-  assert.strictEqual(judge(batch(60_000)), true);
+  assert.strictEqual(validate(batch(60_000)), true);
   assert(spent.length === 1 && (spent[0] ?? 0) > 60_000);
   const unknown = batch(100);
   recordBatch.setAttributes(unknown, 0, 7);
   recordBatch.setCrc(unknown, 0, recordBatch.computeCrc(unknown, 0));
-  assert.strictEqual(judge(unknown), errorCode.INVALID_RECORD);
+  assert.strictEqual(validate(unknown), errorCode.INVALID_RECORD);
   assert.strictEqual(spent[1], 64 * 1024);
-  for (const codec of codecs) assert.strictEqual(judge(batch(66_000, codec)), undefined);
+  for (const codec of codecs) assert.strictEqual(validate(batch(66_000, codec)), undefined);
   const members = batch(60_000, compression.GZIP);
   const stored = members.subarray(recordBatchHeaderBytes);
   const twice = Buffer.concat([members, stored]);
   recordBatch.setSizeInBytes(twice, 0, twice.length);
   recordBatch.setCrc(twice, 0, recordBatch.computeCrc(twice, 0));
-  assert.strictEqual(judge(twice), undefined, "the last member claims 60,000 bytes");
+  assert.strictEqual(validate(twice), undefined, "the last member claims 60,000 bytes");
   const values = Array.from({ length: 40_000 }, () => "");
-  assert.strictEqual(judge(buildTestBatch({ values, timestamp: nowMs })), undefined);
+  assert.strictEqual(validate(buildTestBatch({ values, timestamp: nowMs })), undefined);
 });
 
 const codecs = [compression.GZIP, compression.SNAPPY, compression.LZ4, compression.ZSTD] as const;

@@ -40,7 +40,7 @@ export function batchCompression(b: Buffer): Compression {
 }
 
 /**
- * Returns whether processing the records of the v2 batch would block the event loop, judged without decompressing them.
+ * Returns whether processing the records of the v2 batch would block the event loop, without decompressing them.
  */
 export function wouldBatchBlockEventLoop(b: Buffer): boolean {
   if (recordBatch.recordCount(b, 0) > syncBatchRecordsMax) return true;

@@ -25,7 +25,7 @@ export class LogVerificationReport {
   readonly problems: LogVerificationFinding[] = [];
   readonly notes: LogVerificationFinding[] = [];
   /** The number of problems that are not listed. */
-  untold = 0;
+  omitted = 0;
   partitions = 0;
   segments = 0;
   batches = 0;
@@ -38,7 +38,7 @@ export class LogVerificationReport {
 
   problem(finding: LogVerificationFinding): void {
     if (this.problems.length < findingsMax) this.problems.push(finding);
-    else this.untold++;
+    else this.omitted++;
   }
 
   note(finding: LogVerificationFinding): void {
@@ -53,7 +53,7 @@ export class LogVerificationReport {
   add(other: LogVerificationReport): void {
     for (const problem of other.problems) this.problem(problem);
     for (const note of other.notes) this.note(note);
-    this.untold += other.untold;
+    this.omitted += other.omitted;
     this.partitions += other.partitions;
     this.segments += other.segments;
     this.batches += other.batches;

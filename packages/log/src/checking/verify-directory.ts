@@ -59,7 +59,7 @@ export async function verifyLogFilesAtPath(
   return isLogDirectory ? verifyLogDirectory(tools, path, names) : undefined;
 }
 
-/** What the log directory's own files say about its partitions. Read before the partitions. */
+/** What the log directory's own files record about its partitions. Read before the partitions. */
 class DirectoryFacts {
   readonly path: string;
   readonly isStopped: boolean;

@@ -48,7 +48,7 @@ export interface BatchCleanerOptions {
 
 /** The result for a batch that would block the event loop. */
 export const batchTooLargeToCleanInline = Symbol("takes long");
-const anew = Symbol("written anew");
+const rebuilt = Symbol("written anew");
 
 export class BatchCleaner {
   readonly #options: BatchCleanerOptions;
@@ -80,7 +80,7 @@ export class BatchCleaner {
     this.#retained.begin();
     if (!tryVisitRecordsSync(b, at, this.#inspect)) return batchTooLargeToCleanInline;
     const kept = this.#kept(b, at);
-    return kept === anew ? this.#retained.rebuild(b, at, this.#horizonMs) : kept;
+    return kept === rebuilt ? this.#retained.rebuild(b, at, this.#horizonMs) : kept;
   }
 
   /** Returns what remains of the batch that was last passed to `clean`. */
@@ -89,7 +89,7 @@ export class BatchCleaner {
     // Twice the memory, because the batch may be rewritten.
     yield* visitRecordsIncrementally(batch, yield* memory.records(batch, 2), this.#inspect);
     const kept = this.#kept(batch, 0);
-    if (kept !== anew) return kept;
+    if (kept !== rebuilt) return kept;
     const codec = recordBatch.compression(batch, 0);
     if (codec === compression.NONE) return retained.rebuild(batch, 0, this.#horizonMs);
     const compressed = yield* compressIncrementally(codec, undefined, retained.plain(this.#horizonMs));
@@ -110,17 +110,17 @@ export class BatchCleaner {
   }
 
   /**
-   * Called after all records were visited. Returns `anew` if the batch must be rewritten, with the horizon in
+   * Called after all records were visited. Returns `rebuilt` if the batch must be rewritten, with the horizon in
    * `#horizonMs`.
    */
-  #kept(b: Buffer, at: number): Buffer | undefined | typeof anew {
+  #kept(b: Buffer, at: number): Buffer | undefined | typeof rebuilt {
     const { nowMs, deleteRetentionMs } = this.#options;
     const { count, hasTombstone, isAll } = this.#retained;
     if (count === 0) return this.#staysEmpty ? batchWithoutRecords(b, at) : undefined;
     const needsHorizon = (hasTombstone || (this.#canDiscard && this.#isControl)) && this.#horizonMs === undefined;
     if (isAll && !needsHorizon) return b.subarray(at, at + recordBatch.sizeInBytes(b, at));
     if (needsHorizon) this.#horizonMs = nowMs + deleteRetentionMs;
-    return anew;
+    return rebuilt;
   }
 
   #mustStay(b: Buffer, at: number): boolean {

@@ -233,7 +233,7 @@ function lastOfProducers({ producers }: PartitionLogState): Map<number, LastProd
   return last;
 }
 
-/** Groups adjacent segments that fit into one, judged by their sizes before the cleaning. */
+/** Groups adjacent segments that fit into one, based on their sizes before the cleaning. */
 function groups(
   state: PartitionLogState,
   segments: readonly LogSegment[],

@@ -14,7 +14,7 @@ export interface MetaProperties {
 
 const nodeIdMax = 0x7fffffff;
 
-/** A log directory that must not be used. The message says why, for an operator. */
+/** A log directory that must not be used. The message states why, for an operator. */
 export class LogDirectoryError extends Error {
   override readonly name = "LogDirectoryError";
 }

@@ -739,12 +739,12 @@ for (const options of ["stop", "kill", "crash"] as const) {
     // The log is truncated and gets new records in another epoch before the move continues.
     await t.settle(t.log.truncateTo(15));
     t.log.assignEpoch(9, 15);
-    const anew = [15, 16, 17, 18, 19, 20, 21];
-    for (const index of anew) await t.append(big(`w${index}`));
+    const rewritten = [15, 16, 17, 18, 19, 20, 21];
+    for (const index of rewritten) await t.append(big(`w${index}`));
     t.agrees = true;
     await t.settle(t.store.resumeMove("a", 0, t.assign));
     await t.arrived("/two");
-    assert.deepStrictEqual(await t.values(), [...valuesUpTo(15), ...anew.map((index) => `${index}:w${index}`)]);
+    assert.deepStrictEqual(await t.values(), [...valuesUpTo(15), ...rewritten.map((index) => `${index}:w${index}`)]);
     await t.settle(t.store.close());
   });
 }

@@ -72,13 +72,13 @@ export class ReplicaMover {
   }
 
   /** Resolves when the move has started. Rejects with `FileSystemError`. */
-  async begin(placed: LogInDirectory, target: LogDirectory, assign: DirectoryAssigner): Promise<void> {
-    const { name } = placed.log;
-    assert(target !== placed.directory, "the replica is already in that log directory");
-    if (!target.futures.has(name)) target.futures.set(name, await this.#create(placed.log, target));
+  async begin(located: LogInDirectory, target: LogDirectory, assign: DirectoryAssigner): Promise<void> {
+    const { name } = located.log;
+    assert(target !== located.directory, "the replica is already in that log directory");
+    if (!target.futures.has(name)) target.futures.set(name, await this.#create(located.log, target));
     // Otherwise the checkpoints could contain offsets of an earlier log with this name.
     await target.checkpointAll();
-    this.resume(placed, assign);
+    this.resume(located, assign);
   }
 
   async #create(log: PartitionLog, target: LogDirectory): Promise<PartitionLog> {
@@ -102,8 +102,8 @@ export class ReplicaMover {
   }
 
   /** Continues with an existing future log. Does nothing if there is none or its move is already running. */
-  resume(placed: LogInDirectory, assign: DirectoryAssigner): void {
-    const { log, directory: source } = placed;
+  resume(located: LogInDirectory, assign: DirectoryAssigner): void {
+    const { log, directory: source } = located;
     const { name } = log;
     const target = this.targetOf(name);
     const future = target?.futures.get(name);

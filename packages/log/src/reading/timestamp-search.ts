@@ -96,7 +96,7 @@ function loadIndex(state: PartitionLogState, segment: LogSegment, which: "offset
 }
 
 interface SearchTarget {
-  /** Returns whether the batch may contain a match, judged by its header. */
+  /** Returns whether the batch may contain a match, based on its header. */
   mayHold(b: Buffer, at: number): boolean;
   matches(offset: number, timestamp: Int64): boolean;
 }

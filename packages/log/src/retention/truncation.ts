@@ -95,7 +95,7 @@ async function removeAll(
   await removeFrom(state, removal, 0);
   if (state.epochs.replace(leaderEpochs)) state.epochsChanged();
   if (producerSnapshot !== undefined) state.writeSnapshotNow(producerSnapshot, offset);
-  // Only the epochs say which remote segments belong to the log, so they come before the segment that continues it.
+  // Only the epochs show which remote segments belong to the log, so they come before the segment that continues it.
   if (leaderEpochs.length > 0) await state.epochsDurable();
   state.segments.add(state.createSegment(offset));
   forgetReads(state);

@@ -27,7 +27,7 @@ export class IndexFile {
   #tail: Buffer | undefined;
   #tailCount = 0;
   /**
-   * Incremented whenever the entries on disk change, so that a concurrent read can tell that its result is outdated.
+   * Incremented whenever the entries on disk change, so that a concurrent read can detect that its result is outdated.
    */
   #generation = 0;
   /** The file may contain bytes after the last entry, from a failed write or from before `restart`. */

@@ -125,7 +125,7 @@ export class LogDirectory {
   readonly #recoveryPoints = this.#checkpoint(recoveryPointCheckpointFileName, (log) => log.recoveryPoint);
   readonly #highWatermarks = this.#checkpoint(highWatermarkCheckpointFileName, (log) => log.highWatermark);
   readonly #cleaned = this.#checkpoint(cleanerCheckpointFileName, (log) => log.cleanedUpTo);
-  /** The first segment's name says where a log starts, unless that is within the segment or in remote storage. */
+  /** The first segment's name shows where a log starts, unless that is within the segment or in remote storage. */
   readonly #logStartOffsets = this.#checkpoint(logStartOffsetCheckpointFileName, (log) =>
     log.mayHaveCopies || log.logStartOffset > log.firstSegmentBaseOffset ? log.logStartOffset : undefined,
   );

@@ -433,18 +433,18 @@ export class LogStore {
     return this.#change(name, async () => {
       if (this.#closed) return false;
       if (this.#moves.targetOf(name) !== target) await this.#moves.discard(name);
-      const placed = this.#partitions.get(name);
-      if (placed?.log.isTiered === true) {
+      const located = this.#partitions.get(name);
+      if (located?.log.isTiered === true) {
         throw new LogDirectoryError(`${name} uses remote storage, and such replicas cannot be moved yet`);
       }
-      if (placed === undefined) this.#prefer(name, target);
-      else if (placed.directory !== target) {
+      if (located === undefined) this.#prefer(name, target);
+      else if (located.directory !== target) {
         // An offline directory may contain a copy of the partition.
         const isWhole = this.#directories.every(({ state }) => state === "online");
         if (!isWhole) throw new LogDirectoryError("replicas cannot be moved while a log directory is offline");
-        await this.#moves.begin(placed, target, assign);
+        await this.#moves.begin(located, target, assign);
       }
-      return placed !== undefined;
+      return located !== undefined;
     });
   }
 
@@ -462,13 +462,13 @@ export class LogStore {
   async resumeMove(topic: string, partition: number, assign: DirectoryAssigner): Promise<void> {
     const name = partitionDirectoryName(topic, partition);
     await this.#change(name, async () => {
-      const placed = this.#partitions.get(name);
+      const located = this.#partitions.get(name);
       const target = this.#moves.targetOf(name);
       const future = target?.futures.get(name);
-      if (placed === undefined || target === undefined || future === undefined || this.#closed) return;
-      if (future.topicId !== placed.log.topicId) await this.#setAsideLog(future, target);
-      else if (target === placed.directory) await this.#moves.discard(name);
-      else this.#moves.resume(placed, assign);
+      if (located === undefined || target === undefined || future === undefined || this.#closed) return;
+      if (future.topicId !== located.log.topicId) await this.#setAsideLog(future, target);
+      else if (target === located.directory) await this.#moves.discard(name);
+      else this.#moves.resume(located, assign);
     });
   }
 
@@ -484,9 +484,9 @@ export class LogStore {
     const name = partitionDirectoryName(topic, partition);
     return this.#change(name, async () => {
       if (this.#partitions.has(name) || this.#closed) return undefined;
-      const placed = await this.#moves.promote(name, requested);
-      if (placed !== undefined) this.#adopt(name, placed.log, placed.directory);
-      return placed?.log;
+      const located = await this.#moves.promote(name, requested);
+      if (located !== undefined) this.#adopt(name, located.log, located.directory);
+      return located?.log;
     });
   }
 

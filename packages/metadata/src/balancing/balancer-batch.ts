@@ -1,6 +1,6 @@
 /**
  * The moves that the balancer has started, with the throttles that it has set for them. They are stored as JSON in a
- * cluster-wide setting, so that its successor and the commands can tell them from those of an operator.
+ * cluster-wide setting, so that its successor and the commands can distinguish them from those of an operator.
  */
 import type { PartitionMove } from "./planned-cluster.ts";
 

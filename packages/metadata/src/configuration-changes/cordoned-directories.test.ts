@@ -43,7 +43,7 @@ async function create(
 }
 
 /** Replicas and directories of the partitions that the last request created. */
-function placed({ raft }: ControllerTestBed) {
+function assigned({ raft }: ControllerTestBed) {
   const { records } = raft.batches.at(-1) ?? { records: [] };
   return records.flatMap((record) =>
     record.type === "PartitionRecord" ? [[record.message.replicas, record.message.directories]] : [],
@@ -57,7 +57,7 @@ test("a broker whose log directories are all cordoned gets replicas only by manu
   await cordon(bed, first, [testDirectoryIdOfBroker(1)]);
   for (const name of ["a", "b", "c"]) {
     assert.deepStrictEqual(await create(bed, name, { replicationFactor: 1 }), [errorCode.NONE, null]);
-    assert.deepStrictEqual(placed(bed), [[[2], [testDirectoryIdOfBroker(2)]]]);
+    assert.deepStrictEqual(assigned(bed), [[[2], [testDirectoryIdOfBroker(2)]]]);
   }
   const tooFew =
     "The target replication factor of 2 cannot be reached because only 1 broker(s) are registered or some brokers have all their log directories cordoned.";
@@ -77,10 +77,10 @@ test("a broker whose log directories are all cordoned gets replicas only by manu
   const [{ errorCode: error, errorMessage } = { errorCode: 0, errorMessage: null }] = more.results;
   assert.deepStrictEqual([error, errorMessage], [errorCode.INVALID_REPLICATION_FACTOR, noneLeft]);
   assert.deepStrictEqual(await create(bed, "d", { brokerIds: [1] }), [errorCode.NONE, null]);
-  assert.deepStrictEqual(placed(bed), [[[1], [testDirectoryIdOfBroker(1)]]]);
+  assert.deepStrictEqual(assigned(bed), [[[1], [testDirectoryIdOfBroker(1)]]]);
   await cordon(bed, first, []);
   assert.deepStrictEqual(await create(bed, "e", { replicationFactor: 1 }), [errorCode.NONE, null]);
-  assert.deepStrictEqual(placed(bed), [[[1], [testDirectoryIdOfBroker(1)]]]);
+  assert.deepStrictEqual(assigned(bed), [[[1], [testDirectoryIdOfBroker(1)]]]);
 });
 
 test("a broker with an uncordoned log directory gets replicas and chooses their directory", async () => {
@@ -88,7 +88,7 @@ test("a broker with an uncordoned log directory gets replicas and chooses their 
   const broker = { id: 1, epoch: await bed.addBroker(1, { directories: twoDirectories }) };
   await cordon(bed, broker, twoDirectories.slice(0, 1));
   assert.deepStrictEqual(await create(bed, "a", { replicationFactor: 1 }), [errorCode.NONE, null]);
-  assert.deepStrictEqual(placed(bed), [[[1], [unassignedDirectoryId]]]);
+  assert.deepStrictEqual(assigned(bed), [[[1], [unassignedDirectoryId]]]);
 });
 
 test("the controller records cordoned log directories only when their set changes, regardless of their order", async () => {

@@ -6,7 +6,7 @@ export { extractPemCertificates } from "./store-content.ts";
 export { keyStoreFiles } from "./tls-material.ts";
 export { listenerTlsSettings, loadClientTlsOptions, loadListenerTlsOptions } from "./tls-options.ts";
 
-/** For clients. Rejects with an error that says what is wrong, without any secret. */
+/** For clients. Rejects with an error that states what is wrong, without any secret. */
 export function readClientTls(
   files: Pick<FileSystem, "readWhole">,
   textOf: (key: string) => string | undefined,

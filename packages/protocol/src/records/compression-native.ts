@@ -7,7 +7,7 @@
  */
 import assert from "node:assert";
 // A default import, because a Node without zstd has no such named export: it must still reach the error message that
-// says which version is required.
+// states which version is required.
 import zlib, { type ZlibOptions, type ZstdOptions } from "node:zlib";
 import { ProtocolError } from "../protocol-error.ts";
 import type { CompressionTask } from "./compression-task.ts";

@@ -193,7 +193,7 @@ function walkBlocks(bytes: Buffer, header: Lz4FrameHeader, bytesMax: number): { 
 }
 
 /**
- * Returns whether the frame's content is larger than `limit`, judged by the lengths in its blocks; false if a block is
+ * Returns whether the frame's content is larger than `limit`, based on the lengths in its blocks; false if a block is
  * incomplete. Throws ProtocolError if the header is invalid.
  */
 export function lz4DecompressedSizeExceeds(bytes: Buffer, limit: number): boolean {

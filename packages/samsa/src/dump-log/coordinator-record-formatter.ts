@@ -10,7 +10,7 @@ import { formatRecordAsJson } from "@samsa/protocol/record-json";
 import { DumpError } from "./dump-options.ts";
 import type { FormattedKeyValue, RecordFormatter } from "./record-contents.ts";
 
-/** Keys are not versioned: the number in the place of the version is the record type. */
+/** Keys are not versioned: the number in the position of the version is the record type. */
 const keyVersion = 0;
 const numberBytes = 2;
 
@@ -37,7 +37,7 @@ export function createCoordinatorRecordFormatter(records: CoordinatorRecords): R
   };
 }
 
-/** Kafka's tool prints the error in the place of the key. */
+/** Kafka's tool prints the error instead of the key. */
 function instead(message: string): FormattedKeyValue {
   return { key: message, value: undefined };
 }

@@ -34,7 +34,7 @@ export async function dumpBatches(path: string, tools: DumpContext): Promise<Off
     });
     if (scanned.problem !== undefined && !scanned.isCutOff)
       throw new DumpError(`${path}: at position ${scanned.position}: ${scanned.problem}`);
-    // If the user asked only for the beginning of the file, a truncated end is not reported.
+    // If the user requested only the beginning of the file, a truncated end is not reported.
     if (scanned.isCutOff && options.bytesMax === Number.POSITIVE_INFINITY)
       print(`Found ${size - scanned.position} invalid bytes at the end of ${fileNameOf(path)}`);
   }).catch((error: unknown) => {

@@ -2,16 +2,16 @@
 import type { LogVerificationFinding, LogVerificationReport } from "@samsa/log/inspect";
 
 export function formatVerificationReport(found: LogVerificationReport): string[] {
-  const { problems, notes, untold } = found;
+  const { problems, notes, omitted } = found;
   const lines = [
     ...notes.map((finding) => `note: ${findingText(finding)}`),
     ...problems.map((finding) => `wrong: ${findingText(finding)}`),
   ];
-  if (untold > 0) lines.push(`wrong: and ${untold} more`);
+  if (omitted > 0) lines.push(`wrong: and ${omitted} more`);
   lines.push(
     `${found.partitions} partitions, ${found.segments} segments, ${found.batches} batches, ${found.records} records, ${found.bytes} bytes, ` +
       `${found.indexEntries} index entries, ${found.smallFiles} other files`,
-    problems.length === 0 ? "no errors found" : `${problems.length + untold} problems`,
+    problems.length === 0 ? "no errors found" : `${problems.length + omitted} problems`,
   );
   return lines;
 }

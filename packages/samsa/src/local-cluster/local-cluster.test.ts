@@ -140,7 +140,7 @@ test("start --brokers 3 runs three nodes, restarts a killed node, stops all node
   await once(second.process, "exit");
 });
 
-/** Each node leads some of the partitions, and some of those of the topic that says what is copied. */
+/** Each node leads some of the partitions, and some of those of the topic that records what is copied. */
 async function copiesEachPartition(kafka: Kafka): Promise<void> {
   const configs = { "remote.storage.enable": "true", "segment.bytes": "1048576" };
   await kafka.admin().topics.create([{ name: "kept", partitions: 4, configs }]);

@@ -2,7 +2,7 @@
  * Grows the process's table of file descriptors before it is needed.
  *
  * Linux doubles the table (256, 512, …) when a descriptor does not fit. In a process with several threads this blocks
- * the thread that asked for the descriptor: 6 to 19 ms were measured. On the event loop's thread, all requests wait
+ * the thread that requested the descriptor: 6 to 19 ms were measured. On the event loop's thread, all requests wait
  * meanwhile. So at the start the thread pool once opens enough descriptors to grow the table, and closes them again:
  * the table never shrinks.
  */

@@ -42,7 +42,7 @@ export function withDisklessDefaults(settings: Settings, isTablesLocationDefault
   return all;
 }
 
-/** Undefined if only `rsm.config.*` says how to reach the bucket: the tables use the variables of AWS's tools. */
+/** Undefined if only `rsm.config.*` specifies how to reach the bucket: the tables use the variables of AWS's tools. */
 function tablesInStore(settings: Settings): string | undefined {
   const text = (key: string): string | undefined => settings.get(`rsm.config.${key}`)?.trim() || undefined;
   const tables = `${text("key.prefix") ?? ""}tables`;

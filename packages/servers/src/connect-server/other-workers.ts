@@ -26,7 +26,7 @@ export class PeerWorkerClient {
     this.#tls = tls;
   }
 
-  /** Rejects with ConnectError if the worker does not answer. */
+  /** Rejects with ConnectError if the worker does not respond. */
   async passOn(
     request: RequestToForward,
     body: string,
@@ -42,16 +42,16 @@ export class PeerWorkerClient {
   }
 
   /** Returns the responses of those workers that respond soon. */
-  async look<Answer>(
+  async look<Result>(
     path: string,
     workers: readonly WorkerAddress[],
     { headers }: Pick<RequestToForward, "headers">,
     user: ForwardedUser,
-  ): Promise<readonly Answer[]> {
-    const responses = workers.map(async ({ url }): Promise<readonly Answer[]> => {
+  ): Promise<readonly Result[]> {
+    const responses = workers.map(async ({ url }): Promise<readonly Result[]> => {
       const request = { method: "GET", url: path, headers };
       const { status, body } = await this.#request(request, "", { url, timeoutMs: lookMsMax }, user);
-      return status === 200 ? [JSON.parse(body) as Answer] : [];
+      return status === 200 ? [JSON.parse(body) as Result] : [];
     });
     return (await Promise.allSettled(responses)).flatMap((each) => (each.status === "fulfilled" ? each.value : []));
   }

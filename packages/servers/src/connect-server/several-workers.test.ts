@@ -83,19 +83,19 @@ test("every Connect worker serves every request with the user's permissions, and
     const response = await fetch(at.address + path, { method, headers, ...sent });
     const text = await response.text();
     const result: unknown = text === "" ? undefined : JSON.parse(text);
-    return { status: response.status, answer: result, location: response.headers.get("location") };
+    return { status: response.status, result, location: response.headers.get("location") };
   };
   const { kafka } = second.opened;
   await waitUntil(kafka, () => second.opened.worker.group.workers.length === 2);
   assert.equal(second.opened.worker.group.leader === "self", false, "the first one is the leader");
   const config = { "connector.class": "counter", topic: "counts", "tasks.max": parts };
   const refused = await request(second, "ben", "POST /connectors", { name: "counts", config });
-  assert.deepEqual([refused.status, JSON.stringify(refused.answer).includes("ALTER")], [403, true]);
+  assert.deepEqual([refused.status, JSON.stringify(refused.result).includes("ALTER")], [403, true]);
   const created = await request(second, "anna", "POST /connectors", { name: "counts", config });
   assert.deepEqual([created.status, created.location], [201, `${second.address}/connectors/counts`]);
   assert.equal((await request(second, "anna", "POST /connectors", { name: "counts", config })).status, 409);
   const listed = async (at: { readonly address: string }): Promise<Listed | undefined> => {
-    const { answer: response } = await request(at, "ben", "GET /connectors?expand=status&expand=progress");
+    const { result: response } = await request(at, "ben", "GET /connectors?expand=status&expand=progress");
     return (response as { readonly counts?: Listed }).counts;
   };
   const reaches = async (at: { readonly address: string }, workers: readonly string[], records: number) => {
@@ -121,7 +121,7 @@ test("every Connect worker serves every request with the user's permissions, and
   await first[Symbol.asyncDispose]();
   await reaches(second, [second.id], 0);
   assert.equal((await request(second, "anna", "PUT /connectors/counts/stop")).status, 204);
-  const { answer: response } = await request(second, "anna", "DELETE /connectors/counts/offsets");
+  const { result: response } = await request(second, "anna", "DELETE /connectors/counts/offsets");
   assert.match(JSON.stringify(response), /reset successfully/);
   await second.opened.worker.delete("counts");
 });

@@ -1,6 +1,6 @@
 /**
- * The file of `samsa console --clusters`: a name for each cluster, and the `client.properties` that say how to connect
- * to it.
+ * The file of `samsa console --clusters`: a name for each cluster, and the `client.properties` that specify how to
+ * connect to it.
  *
  * ```properties
  * production = production.properties

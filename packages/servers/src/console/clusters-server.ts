@@ -22,14 +22,14 @@ export async function createMultiClusterServer(
 ): Promise<Server> {
   await Promise.all(Array.from(consoles.values(), (console) => console.ready()));
   const [first = ""] = consoles.keys();
-  const placeOf = (url: string): Location | undefined => {
+  const locationOf = (url: string): Location | undefined => {
     const [, name = "", rest] = /^\/clusters\/([^/?]*)(\/.*)$/.exec(url) ?? [];
     const console = rest === undefined ? undefined : consoles.get(decoded(name));
     return console === undefined ? undefined : { console, url: rest ?? "/" };
   };
   const server = create((request, response) => {
     const { url = "/" } = request;
-    const location = placeOf(url);
+    const location = locationOf(url);
     if (location !== undefined) {
       request.url = location.url;
       location.console.routing(request, response);
@@ -37,7 +37,7 @@ export async function createMultiClusterServer(
     else response.writeHead(404).end();
   });
   server.on("upgrade", (request, socket, head) => {
-    const location = placeOf(request.url ?? "/");
+    const location = locationOf(request.url ?? "/");
     if (location === undefined) {
       socket.destroy();
       return;

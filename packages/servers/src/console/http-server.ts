@@ -53,7 +53,7 @@ export async function createConsoleHttpServer(
   const catalogs = tables && (await import("./upstream/tables-catalog.ts")).createConsoleCatalogClient(tables, signsIn);
   const registries = registry && (await import("./upstream/schema-registry.ts")).createConsoleRegistryClient(registry);
   const sqlServers = sql && (await import("./upstream/sql-server.ts")).createConsoleSqlClient(sql);
-  const surroundings = {
+  const shared = {
     ...{ clock, bootstrapServers, inside, isReadOnly, clusters, loginFile },
     ...{ ...schemas, ...workers, ...catalogs, ...registries, ...sqlServers },
   };
@@ -62,12 +62,12 @@ export async function createConsoleHttpServer(
   const page = { pagesDirectory, allowedHosts, createServer };
   if (typeof login === "function") {
     const sessions = new UserSessions({ clock, logIn: login });
-    const server = await createConsoleServer({ ...page, surroundings, people: sessions });
+    const server = await createConsoleServer({ ...page, shared, authenticator: sessions });
     return server.addHook("onClose", () => sessions.close());
   }
   const context = {
-    ...{ ...surroundings, kafka: login, admin: login.admin({ brokerTimeoutMs }) },
-    ...{ registry: surroundings.registryFor?.(login), sql: surroundings.sqlFor?.(login) },
+    ...{ ...shared, kafka: login, admin: login.admin({ brokerTimeoutMs }) },
+    ...{ registry: shared.registryFor?.(login), sql: shared.sqlFor?.(login) },
   };
   return createConsoleServer({ ...page, context });
 }

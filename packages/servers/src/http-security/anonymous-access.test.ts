@@ -80,16 +80,16 @@ test("the console and metrics admit anonymous clients exactly when the Kafka lis
     const { listeners, superUsers, allowsWithoutAcl, config } = drawNode();
     const isConsoleOpen = oneOf(true, false);
     const host = isConsoleOpen ? "0.0.0.0" : "127.0.0.1";
-    const wantsNoCertificate = ({ protocol, clientAuth }: Listener) =>
+    const skipsCertificate = ({ protocol, clientAuth }: Listener) =>
       !protocol.endsWith("SSL") || clientAuth !== "required";
     const reached = listeners.filter((listener) => !isConsoleOpen || listener.host === "");
     // Only the console is open to other machines, and the start logs a warning.
     if (reached.length === 0) continue;
-    const isLetIn = reached.some((each) => !each.protocol.startsWith("SASL") && wantsNoCertificate(each));
+    const isLetIn = reached.some((each) => !each.protocol.startsWith("SASL") && skipsCertificate(each));
     const mayDoAll = superUsers === undefined || superUsers.endsWith("ANONYMOUS");
     const sessions = findListenerForUsers(config, host);
     const what = JSON.stringify({ listeners, superUsers, allowsWithoutAcl, host });
-    const signsIn = listeners.some((each) => each.protocol.startsWith("SASL") && wantsNoCertificate(each));
+    const signsIn = listeners.some((each) => each.protocol.startsWith("SASL") && skipsCertificate(each));
     // Without a login, ACLs for single hosts cannot be applied, so the console is only served to this machine.
     const allowsAnonymousClients = !signsIn && isLetIn && (mayDoAll || allowsWithoutAcl || !isConsoleOpen);
     assert.deepEqual([sessions?.requiresLogin], [signsIn ? true : allowsAnonymousClients ? false : undefined], what);

@@ -29,14 +29,14 @@ async function serve(context: TestContext, make: (response: RequestListener) => 
   context.after(() => server.close());
   server.listen({ host: "127.0.0.1", port: 0 });
   await once(server, "listening");
-  return { asked: requested, port: (server.address() as AddressInfo).port };
+  return { requested, port: (server.address() as AddressInfo).port };
 }
 
 test("a forwarded request's login, address and path are sent only to a server with a trusted certificate", async (context) => {
   const { tls } = (await generateNodeCertificate()).clientOptions;
   assert(tls !== undefined);
   const certificate = new ServerCertificate(toCertificatePems(tls));
-  const { asked: requested, port } = await serve(context, (response) => createHttpsServer(certificate, response));
+  const { requested, port } = await serve(context, (response) => createHttpsServer(certificate, response));
   const url = `https://127.0.0.1:${port}`;
   const options = { ...defaultValue, tls: () => certificate.clientTls };
   const { status, body, headers } = await forwardRequest(request, "{}", url, options, { forwardedFor: "signed" });
@@ -47,7 +47,7 @@ test("a forwarded request's login, address and path are sent only to a server wi
 });
 
 test("a password is not forwarded to another host without HTTPS", async (context) => {
-  const { asked: requested, port } = await serve(context, createServer);
+  const { requested, port } = await serve(context, createServer);
   // Another spelling of this machine, which counts as any other.
   const other = `http://[::ffff:127.0.0.1]:${port}`;
   await assert.rejects(forwardRequest(request, "{}", other, defaultValue), /does not use HTTPS/);

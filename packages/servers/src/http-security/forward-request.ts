@@ -39,7 +39,7 @@ export interface ForwardedResponse {
 /** Enough for the settings and states of thousands of connectors. */
 const responseBytesMax = 256 * 1024 * 1024;
 
-/** The message says which server does not answer, or why it gets no password. */
+/** The message states which server does not respond, or why it gets no password. */
 export class ForwardingError extends Error {
   override readonly name = "ForwardingError";
 }

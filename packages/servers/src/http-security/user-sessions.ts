@@ -56,7 +56,7 @@ export class UserSessions {
       coming.catch(() => this.#sessions.delete(key));
     }
     const user = await coming;
-    return user.ended.aborted ? this.enter(credentials, address) : user.visit();
+    return user.ended.aborted ? this.enter(credentials, address) : user.openSession();
   }
 
   async close(): Promise<void> {

@@ -52,7 +52,7 @@ export class LoggedInUser implements ClusterUser {
     return this.#ending.signal;
   }
 
-  visit(): Disposable & { readonly user: ClusterUser } {
+  openSession(): Disposable & { readonly user: ClusterUser } {
     this.#sessions++;
     let isOver = false;
     return {

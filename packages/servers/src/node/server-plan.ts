@@ -121,7 +121,7 @@ export function listServersWithoutLogin(
         address.port >= 0 && definition.access(config, address, settings).listener?.requiresLogin === false;
       return isOpen ? [{ ...address, name: `the ${definition.title}` }] : [];
     } catch (error) {
-      // This server does not start, and says why.
+      // This server does not start, and reports why.
       if (isUserFacingError(error)) return [];
       throw error;
     }

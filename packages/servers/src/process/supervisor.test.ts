@@ -58,11 +58,11 @@ function supervise() {
   const run = supervisor.run();
   /** Runs the simulation until no events are left. */
   const settle = () => simulation.run({ eventsMax: 100 });
-  return { settle, supervisor, started, startedMs, told: reported, run };
+  return { settle, supervisor, started, startedMs, reported, run };
 }
 
 test("the supervisor restarts a crashing node after 1, 2 and 4 s, and leaves the other node running", async () => {
-  const { settle, supervisor, started, startedMs, told: reported, run } = supervise();
+  const { settle, supervisor, started, startedMs, reported, run } = supervise();
   for (const node of started) node.serve();
   await settle();
   assert.equal(reported.ready, 1);

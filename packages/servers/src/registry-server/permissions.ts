@@ -49,7 +49,7 @@ export function createRegistryAuthorizer(user: string, kafka: Kafka, schemasTopi
         const topic = known.get(name);
         if (topic?.operations?.has(permission) === true) continue;
         const isMissing = topic?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION";
-        // Brokers tell of a missing topic only those who may describe it.
+        // Brokers report a missing topic only to those who may describe it.
         if (isMissing && (permission === "DESCRIBE" || (await mayWriteMissing(kafka, name)))) continue;
         if (topic?.error !== undefined && !isMissing && topic.error.code !== "TOPIC_AUTHORIZATION_FAILED")
           throw topic.error;

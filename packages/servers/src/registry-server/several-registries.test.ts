@@ -36,7 +36,7 @@ async function startRegistry(context: TestContext, brokers: string, config: stri
   throw new Error("the registry has ended");
 }
 
-/** Returns the id; undefined if the registry does not answer, or refuses for the moment. */
+/** Returns the id; undefined if the registry does not respond, or refuses for the moment. */
 async function register({ address }: Served, subject: string): Promise<number | undefined> {
   const schema = JSON.stringify({ type: "record", name: subject, fields: [] });
   const request = { method: "POST", body: JSON.stringify({ schema }), signal: AbortSignal.timeout(responseTimeoutMs) };

@@ -9,10 +9,10 @@ export const delimitedMediaType = "application/vnd.ksqlapi.delimited.v1";
 
 /** Returns the type in `offered` that the request prefers; the first one if it has no preference. Throws a 406. */
 export function negotiateMediaType({ headers }: FastifyRequest, offered: readonly string[]): string {
-  const wishes = (headers.accept ?? "*/*").split(",").map(readWish);
+  const ranges = (headers.accept ?? "*/*").split(",").map(parseMediaRange);
   let best = { type: "", weight: 0, precision: 0 };
   for (const type of offered) {
-    const fitting = wishes.filter(({ range }) => isInRange(type, range)).sort((a, b) => b.precision - a.precision);
+    const fitting = ranges.filter(({ range }) => isInRange(type, range)).sort((a, b) => b.precision - a.precision);
     const { weight = 0, precision = 0 } = fitting[0] ?? {};
     if (weight > best.weight || (weight === best.weight && precision > best.precision))
       best = { type, weight, precision };
@@ -22,14 +22,14 @@ export function negotiateMediaType({ headers }: FastifyRequest, offered: readonl
   return best.type;
 }
 
-interface Wish {
+interface MediaRange {
   readonly range: string;
   readonly weight: number;
   /** 2 for an exact type, 1 for `application/*`, 0 for any type. */
   readonly precision: number;
 }
 
-function readWish(text: string): Wish {
+function parseMediaRange(text: string): MediaRange {
   const [range = "", ...parameters] = text.split(";").map((part) => part.trim().toLowerCase());
   const weight = Number(parameters.find((parameter) => parameter.startsWith("q="))?.slice(2) ?? 1);
   const precision = range === "*/*" ? 0 : range.endsWith("/*") ? 1 : 2;

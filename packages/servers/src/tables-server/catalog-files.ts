@@ -1,4 +1,4 @@
-/** Opens the files of a table whose place another catalog has chosen. */
+/** Opens the files of a table whose location another catalog has chosen. */
 import type { World } from "@samsa/env";
 import { LakeError, type ObjectStoreConfig, Warehouse } from "@samsa/lake";
 import { type EnvironmentVariables, parseStoreLocation, type S3Settings } from "@samsa/stores";

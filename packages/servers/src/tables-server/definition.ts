@@ -12,7 +12,7 @@ import type { MessageFromTablesServer, TableTopicsMessage } from "./messages.ts"
 export interface TablesSettings {
   /** The folder, the bucket or the address of the catalog. */
   readonly place: string;
-  /** The settings of the catalog, if the place is the address of one. */
+  /** The settings of the catalog, if the location is the address of one. */
   readonly catalog: CatalogSettings | undefined;
   /** How long records may be missing in a table that nobody reads through the catalog. */
   readonly commitIntervalMs: number;

@@ -1,4 +1,4 @@
-/** What a node and the server of its tables tell each other over the IPC channel. */
+/** What a node and the server of its tables send each other over the IPC channel. */
 import type { RegisteredTableTopic } from "@samsa/broker";
 
 /** Sent on request and after each change. */

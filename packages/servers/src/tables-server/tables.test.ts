@@ -1,4 +1,4 @@
-/** The catalog over a node's topics, by HTTP: what an engine asks, what it changes, and what is refused. */
+/** The catalog over a node's topics, by HTTP: what an engine requests, what it changes, and what is refused. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +17,7 @@ import { createTablesServer } from "./server.ts";
 
 interface TestResponse {
   readonly status: number;
-  // biome-ignore lint/suspicious/noExplicitAny: the answers are checked as they are used.
+  // biome-ignore lint/suspicious/noExplicitAny: the responses are checked as they are used.
   readonly body: any;
 }
 
@@ -28,7 +28,7 @@ interface Location {
   rows(table: string): Promise<Record<string, unknown>[]>;
   /** Makes a topic a table, with `isLatest` one with only the latest row of each key. */
   add(topic: string, name?: string, isLatest?: boolean): Promise<void>;
-  ask(
+  send(
     method: "GET" | "HEAD" | "POST" | "DELETE",
     url: string,
     body?: object | string,
@@ -74,7 +74,7 @@ async function withTables(body: (location: Location) => Promise<void>, options: 
         topics.push({ topic, topicId: found?.id ?? "", name, isLed: true, isLatest });
         tables.setTopics(topics);
       },
-      async ask(method, url, payload, headers = {}) {
+      async send(method, url, payload, headers = {}) {
         const text =
           payload === undefined ? {} : { payload: typeof payload === "string" ? payload : JSON.stringify(payload) };
         const response = await server.inject({ method, url, headers, ...text });
@@ -102,7 +102,7 @@ const withAuthorizer: StartNodeOptions = {
 const orders = "/v1/namespaces/kafka/tables/orders";
 
 test("an engine that loads a table gets every acknowledged record, also those of transactions", () =>
-  withTables(async ({ kafka, add, ask: request }) => {
+  withTables(async ({ kafka, add, send: request }) => {
     await add("orders");
     const producer = kafka.producer({ transactionalId: "shop" });
     const rowsAfter = async () =>
@@ -130,7 +130,7 @@ test("an engine that loads a table gets every acknowledged record, also those of
   }));
 
 test("other query engines can modify an Iceberg table, but cannot change the topic offsets that the table has stored", () =>
-  withTables(async ({ kafka, add, ask: request }) => {
+  withTables(async ({ kafka, add, send: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
     const { metadata } = (await request("GET", orders)).body;
@@ -155,7 +155,7 @@ test("other query engines can modify an Iceberg table, but cannot change the top
   }));
 
 test("a topic cannot write to or rebuild an Iceberg table that belongs to another topic", () =>
-  withTables(async ({ kafka, tables, add, ask: request }) => {
+  withTables(async ({ kafka, tables, add, send: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
     await request("GET", orders);
@@ -180,7 +180,7 @@ test("a topic cannot write to or rebuild an Iceberg table that belongs to anothe
   }));
 
 test("an integer column is widened as soon as a record has a fractional value", () =>
-  withTables(async ({ kafka, add, ask: request, rows }) => {
+  withTables(async ({ kafka, add, send: request, rows }) => {
     await add("orders");
     const producer = kafka.producer();
     const values = ['{"price":10,"id":9007199254740993}', '{"price":null}', '{"price":9.5,"id":0.5}', '{"price":8}'];
@@ -202,7 +202,7 @@ test("an integer column is widened as soon as a record has a fractional value", 
   }));
 
 test("a table can keep only the latest row of each key, and a tombstone deletes the row", () =>
-  withTables(async ({ kafka, add, ask: request, rows }) => {
+  withTables(async ({ kafka, add, send: request, rows }) => {
     await add("orders", "orders", true);
     const producer = kafka.producer();
     const latest = async () => {
@@ -229,7 +229,7 @@ test("a table can keep only the latest row of each key, and a tombstone deletes 
   }));
 
 test("while the object store is down, an Iceberg table falls behind and reports its lag", () =>
-  withTables(async ({ kafka, store, add, ask: request }) => {
+  withTables(async ({ kafka, store, add, send: request }) => {
     await add("orders");
     await kafka.producer().send("orders", { value: '{"n":1}' });
     assert.equal((await request("GET", orders)).status, 200);
@@ -245,13 +245,13 @@ test("while the object store is down, an Iceberg table falls behind and reports 
   }));
 
 test("the Iceberg catalog rejects cross-origin requests", () =>
-  withTables(async ({ ask: request }) => {
+  withTables(async ({ send: request }) => {
     assert.equal((await request("GET", "/samsa/tables", undefined, { host: "evil.example" })).status, 403);
     assert.equal((await request("POST", orders, {}, { origin: "https://evil.example" })).status, 403);
   }));
 
 test("the Iceberg catalog lists only the tables whose topics the user may read, after a login by password or token", () =>
-  withTables(async ({ kafka, add, ask: request }) => {
+  withTables(async ({ kafka, add, send: request }) => {
     await kafka.admin().topics.create([{ name: "salaries", partitions: 1 }]);
     const acl = {
       resourceType: "TOPIC",
@@ -283,7 +283,7 @@ test("the Iceberg catalog lists only the tables whose topics the user may read, 
   }, withAuthorizer));
 
 test("the Iceberg catalog's routes and parameters return the status codes and error types of the REST specification", () =>
-  withTables(async ({ kafka, tables, add, ask: send }) => {
+  withTables(async ({ kafka, tables, add, send }) => {
     await add("orders");
     const outcome = async (...request: Parameters<typeof send>) => {
       const { status, body } = await send(...request);
@@ -315,7 +315,7 @@ test("the Iceberg catalog's routes and parameters return the status codes and er
   }));
 
 test("an Iceberg table counts the records that were deleted from the topic before the table could store them", () =>
-  withTables(async ({ kafka, store, add, ask: request }) => {
+  withTables(async ({ kafka, store, add, send: request }) => {
     await add("orders");
     await request("GET", orders);
     store.isAway = true;
@@ -329,7 +329,7 @@ test("an Iceberg table counts the records that were deleted from the topic befor
   }));
 
 test("a table of the latest rows keeps the previous value of a column that Debezium marks as unchanged", () =>
-  withTables(async ({ kafka, add, ask: request, rows }) => {
+  withTables(async ({ kafka, add, send: request, rows }) => {
     await add("orders", "orders", true);
     const unchanged = "__debezium_unavailable_value";
     const send = (key: string, value: object) => kafka.producer().send("orders", { key, value: JSON.stringify(value) });
@@ -357,7 +357,7 @@ test("a table of the latest rows keeps the previous value of a column that Debez
   }));
 
 test("an Iceberg table of an earlier release keeps its column types in a rebuild, unless the rebuild has upgrade=true", () =>
-  withTables(async ({ kafka, tables, add, ask: request }) => {
+  withTables(async ({ kafka, tables, add, send: request }) => {
     await add("orders");
     const headers = { "samsa.types": '{"topic":"orders","value":"struct<at timestamptz(9) as text>"}' };
     await kafka.producer().send("orders", { headers, value: '{"at":"2026-02-28T00:00:00.123456789Z"}' });
@@ -395,7 +395,7 @@ test("a node writes an Iceberg table even if the topic's leader is a node that r
   }));
 
 test("a user cannot read or replace another topic's table by configuring that table's name on the user's own topic", () =>
-  withTables(async ({ kafka, tables, add, ask: request, rows }) => {
+  withTables(async ({ kafka, tables, add, send: request, rows }) => {
     const admin = kafka.admin();
     await admin.topics.create([{ name: "notes", partitions: 1 }]);
     await admin.acls.create([
@@ -435,7 +435,7 @@ test("a user cannot read or replace another topic's table by configuring that ta
   }, withAuthorizer));
 
 test("a user cannot rebuild an Iceberg table that no topic owns without permissions on the table's name", () =>
-  withTables(async ({ kafka, tables, add, ask: request, rows }) => {
+  withTables(async ({ kafka, tables, add, send: request, rows }) => {
     const acl = { resourceType: "TOPIC", resourceName: "orders", operation: "ALL", principal: "User:mia" } as const;
     await kafka.admin().acls.create([acl]);
     await kafka.producer().send("orders", { value: '{"salary":1}' });

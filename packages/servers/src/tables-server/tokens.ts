@@ -5,7 +5,7 @@
 import { BoundedMap, type World } from "@samsa/env";
 import type { Credentials } from "../http-security/cluster-login.ts";
 
-/** As Iceberg's catalogs usually say. */
+/** As Iceberg's catalogs usually respond. */
 const validMs = 3_600_000;
 const tokensMax = 10_000;
 const tokenBytes = 32;

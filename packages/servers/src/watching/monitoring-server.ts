@@ -1,6 +1,6 @@
 /**
  * Serves `/metrics` and `/metrics/clients` (the clients' own metrics) for Prometheus, and `/healthz` and `/readyz` for
- * orchestrators and load balancers. The node's own process answers, so a response proves that its event loop is
+ * orchestrators and load balancers. The node's own process responds, so a response proves that its event loop is
  * running.
  */
 

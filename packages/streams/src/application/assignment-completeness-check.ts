@@ -1,6 +1,6 @@
 /**
  * Finds out whether an instance has all of its tasks. The response to a heartbeat leaves out tasks that other instances
- * still have to give up, and does not say so. The description of the group does.
+ * still have to give up, and does not report it. The description of the group does.
  */
 import type { AssignedTask } from "../group/assigned-task.ts";
 
@@ -17,7 +17,7 @@ export class AssignmentCompletenessCheck {
   readonly #options: AssignmentCompletenessCheckOptions;
   #isSettled = false;
   #isDescribing = false;
-  /** True if tasks have changed while the group was being asked. */
+  /** True if tasks have changed while the group was being described. */
   #mustDescribeAgain = false;
 
   constructor(options: AssignmentCompletenessCheckOptions) {

@@ -47,7 +47,7 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
     for (const [key, values] of emitted)
       assert.deepEqual(
         values,
-        Array.from({ length: recordCount / keyCount }, (_, place) => place * keyCount + Number(key)),
+        Array.from({ length: recordCount / keyCount }, (_, index) => index * keyCount + Number(key)),
       );
   });
 }

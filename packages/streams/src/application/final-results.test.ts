@@ -20,14 +20,14 @@ const texts = { key: text, value: text };
 function build(): Builder {
   const builder = new Builder();
   const byKey = builder.stream("in", texts).groupByKey();
-  const tell = (how: string, counts: Table<Windowed<string>, number>): void =>
+  const collect = (how: string, counts: Table<Windowed<string>, number>): void =>
     counts
       .toStream()
       .map((count, { key, startMs }) => [key, `${how}: ${count} from ${startMs}`], texts)
       .to("out");
   const windows = tumbling({ sizeMs: 10, graceMs: 5 });
-  tell("emit", byKey.window(windows, { emit: "close" }).count());
-  tell("suppress", byKey.window(windows).count().suppress({ untilWindowCloses: true }));
+  collect("emit", byKey.window(windows, { emit: "close" }).count());
+  collect("suppress", byKey.window(windows).count().suppress({ untilWindowCloses: true }));
   return builder;
 }
 

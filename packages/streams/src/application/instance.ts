@@ -91,7 +91,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   #lastCommitMs = 0;
   /** The number of turns that tasks have had. A slice may end before each task had one. */
   #turns = 0;
-  /** The clock time of the next timer. 0 means that not all tasks have been asked yet. */
+  /** The clock time of the next timer. 0 means that not all tasks have been checked yet. */
   #nextTimerMs = 0;
 
   constructor(options: ApplicationInstanceOptions) {

@@ -30,7 +30,7 @@ async function expectRows(topic: string, expected: Record<string, string>): Prom
   }
 }
 
-async function say(topic: string, records: Record<string, string>, timestamp: number): Promise<void> {
+async function produce(topic: string, records: Record<string, string>, timestamp: number): Promise<void> {
   const producer = kafka.producer();
   for (const [key, value] of Object.entries(records)) producer.send(topic, { key, value, timestamp, partition: 0 });
   await producer.close();
@@ -88,11 +88,11 @@ test("a stream-stream join matches records in the window, and emits unmatched re
   const within = { withinMs: 1000, graceMs: 0 };
   builder.stream("questions", texts).leftJoin(answers, talk, within).to("talks", texts);
   const first = await start("talking", builder);
-  await say("questions", { a: "why?", b: "where?" }, 1000);
-  await say("answers", { a: "because" }, 1500);
+  await produce("questions", { a: "why?", b: "where?" }, 1000);
+  await produce("answers", { a: "because" }, 1500);
   await expectRows("talks", { a: "why? because" });
   await first.close();
   await using _second = await start("talking", builder);
-  await say("questions", { c: "who?" }, 9000);
+  await produce("questions", { c: "who?" }, 9000);
   await expectRows("talks", { b: "where? null" });
 });

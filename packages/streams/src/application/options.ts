@@ -16,7 +16,7 @@ export interface RunOptions extends KafkaOptions {
    */
   readonly stateDirectory?: string;
   /**
-   * The `host:port` of your own server that answers queries for the rows of this instance. Other instances get it from
+   * The `host:port` of your own server that serves queries for the rows of this instance. Other instances get it from
    * `locate`.
    */
   readonly endpoint?: string;
@@ -37,7 +37,7 @@ export interface RunOptions extends KafkaOptions {
   readonly rebalanceTimeoutMs?: number;
   /**
    * Generated names of stores contain a number that changes when steps are added before them. With `refuse` (the
-   * default) the application does not start if it would lose the state of such stores; the error says which names to
+   * default) the application does not start if it would lose the state of such stores; the error states which names to
    * set. With `reset` these stores start empty; `begin-anew` is a deprecated name for it.
    */
   readonly movedStores?: "refuse" | "reset" | "begin-anew";

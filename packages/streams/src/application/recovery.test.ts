@@ -196,8 +196,8 @@ test("a streams application's close returns in time when the brokers are unreach
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
   test(`a streams application resumes after its broker restarts (${guarantee})`, { timeout: 60_000 }, async () => {
-    const place = join(directory, `broker of ${guarantee}`);
-    const before = await startNode({ directory: place });
+    const dataDirectory = join(directory, `broker of ${guarantee}`);
+    const before = await startNode({ directory: dataDirectory });
     const { port, bootstrapServers: brokers } = before;
     await using client = new Kafka({ brokers });
     for (const { error } of await client.admin().topics.create([{ name: "back-in" }, { name: "back-out" }]))
@@ -214,7 +214,7 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
     };
     assert.equal(await sendAndHear("a"), 1);
     await before.stop();
-    await using _after = await startNode({ directory: place, port });
+    await using _after = await startNode({ directory: dataDirectory, port });
     await client.producer().send("back-in", { key: "a", value: "a" });
     assert.equal(await sendAndHear("b"), 2);
     assert.equal(application.state, "running");

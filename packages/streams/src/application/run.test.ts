@@ -174,19 +174,19 @@ test("on every streams instance, locate returns the instance that hosts a key", 
   await using other = await start("located", two.builder, second);
   const words = ["a", "b", "c", "d", "e", "f", "g", "h"];
   await send("located-in", ...words);
-  const places = (): (string | null)[] => words.map((word) => first.locate(one.view, word));
-  await until(() => new Set(places()).size === 2 && !places().includes(null));
-  await until(() => JSON.stringify(places()) === JSON.stringify(words.map((word) => other.locate(two.view, word))));
+  const locations = (): (string | null)[] => words.map((word) => first.locate(one.view, word));
+  await until(() => new Set(locations()).size === 2 && !locations().includes(null));
+  await until(() => JSON.stringify(locations()) === JSON.stringify(words.map((word) => other.locate(two.view, word))));
   await Promise.all([first.running(), other.running()]);
   for (const [index, word] of words.entries()) {
-    const owner = places()[index] === "first:1" ? first : other;
+    const owner = locations()[index] === "first:1" ? first : other;
     const view = owner === first ? one.view : two.view;
     while ((await owner.read(view).get(word)) !== 1) await new Promise((resolve) => setImmediate(resolve));
     assert.deepEqual(
       [first.hasRows(one.view, word), other.hasRows(two.view, word)],
       [owner === first, owner === other],
     );
-    assert.equal(first.locate(one.windows, { key: word, startMs: 10, endMs: 20 }), places()[index]);
+    assert.equal(first.locate(one.windows, { key: word, startMs: 10, endMs: 20 }), locations()[index]);
   }
   assert.equal(first.hasRows(one.view), false);
   await other.close();
@@ -207,11 +207,11 @@ test("one streams instance can request the shutdown of all instances", async () 
 test("records of repartition topics are deleted when their offsets are committed", async () => {
   await createTopics("purged", 1);
   await send("purged-in", "a", "b", "c");
-  const place = { topic: "purged-in", partition: 0 };
-  const purge = new RepartitionTopicPurger({ kafka, logger: silentLogger, committed: () => [{ ...place, offset: 2 }] });
+  const input = { topic: "purged-in", partition: 0 };
+  const purge = new RepartitionTopicPurger({ kafka, logger: silentLogger, committed: () => [{ ...input, offset: 2 }] });
   await purge.purge();
   purge.stop();
-  const [begin] = await kafka.admin().records.offsets([place], "earliest");
+  const [begin] = await kafka.admin().records.offsets([input], "earliest");
   assert(begin !== undefined && begin.error === undefined);
   assert.equal(begin.offset, 2);
 });
@@ -236,13 +236,13 @@ test("a streams instance skips deleted records of an internal topic and continue
   await send("deleted-in", "a");
   await expectCounts("deleted", { a: 1 });
   await first.close();
-  const place = { topic: "deleted-counts-repartition", partition: 0 };
-  await send(place.topic, "gone", "gone");
-  const [end] = await kafka.admin().records.offsets([place], "latest");
+  const partition = { topic: "deleted-counts-repartition", partition: 0 };
+  await send(partition.topic, "gone", "gone");
+  const [end] = await kafka.admin().records.offsets([partition], "latest");
   assert(end !== undefined && end.error === undefined);
-  const [deleted] = await kafka.admin().records.delete([{ ...place, offset: end.offset }]);
+  const [deleted] = await kafka.admin().records.delete([{ ...partition, offset: end.offset }]);
   assert.equal(deleted?.error, undefined);
-  await send(place.topic, "b");
+  await send(partition.topic, "b");
   await using _second = await start("deleted", counting("deleted"));
   await expectCounts("deleted", { a: 1, b: 1 });
 });

@@ -64,7 +64,7 @@ export async function runWithStateStorage(
     try {
       await application.start();
     } catch (error) {
-      // Closing may fail because of the first error, which says more.
+      // Closing may fail because of the first error, which is more informative.
       await application.close().catch(() => {});
       throw error;
     }

@@ -17,7 +17,7 @@ const texts = { key: text, value: text };
 const partitionCount = 100;
 
 /** The partition of each record that follows from this one, by topic. */
-function placesOf(topology: Topology, key: string, value: string): Record<string, number | undefined> {
+function partitionsOf(topology: Topology, key: string, value: string): Record<string, number | undefined> {
   const sent: OutgoingRecord[] = [];
   const task = new StreamTask(topology, topology.steps, {
     applicationId: "app",
@@ -32,9 +32,9 @@ function placesOf(topology: Topology, key: string, value: string): Record<string
   const bytes = { key: Buffer.from(key), value: Buffer.from(value) };
   task.add({ topic: "in", partition: 0, offset: 0, timestamp: 5, headers: [], ...bytes });
   while (task.processNext());
-  const placeOf = ({ partition }: OutgoingRecord): number | undefined =>
+  const partitionOf = ({ partition }: OutgoingRecord): number | undefined =>
     typeof partition === "function" ? partition(partitionCount) : partition;
-  return Object.fromEntries(sent.map((record) => [record.topic, placeOf(record)]));
+  return Object.fromEntries(sent.map((record) => [record.topic, partitionOf(record)]));
 }
 
 test("a sink writes all windows of a key to the partition of that key", () => {
@@ -44,8 +44,8 @@ test("a sink writes all windows of a key to the partition of that key", () => {
   times.toStream().to("times");
   const sessions = byKey.window(session({ gapMs: 10, graceMs: 0 })).count({ changelog: false });
   sessions.toStream().to("sessions");
-  const place = murmur2PartitionForKey(Buffer.from("some key"), partitionCount);
-  assert.deepEqual(placesOf(builder.topology, "some key", "x"), { times: place, sessions: place });
+  const expected = murmur2PartitionForKey(Buffer.from("some key"), partitionCount);
+  assert.deepEqual(partitionsOf(builder.topology, "some key", "x"), { times: expected, sessions: expected });
 });
 
 test("a sink can use a custom partitioner and choose the topic for each record", () => {
@@ -54,8 +54,8 @@ test("a sink can use a custom partitioner and choose the topic for each record",
   stream.to(({ value }) => `of-${value}`, { partitioner: (value, key, count) => count - key.length - value.length });
   stream.to("by-key", { partitioner: () => null });
   stream.repartition({ name: "mine", partitions: 7, partitioner: () => 3 });
-  const places = placesOf(builder.topology, "abc", "x");
-  assert.deepEqual(places, { "of-x": partitionCount - 4, "by-key": undefined, "app-mine-repartition": 3 });
+  const partitions = partitionsOf(builder.topology, "abc", "x");
+  assert.deepEqual(partitions, { "of-x": partitionCount - 4, "by-key": undefined, "app-mine-repartition": 3 });
   const [own] = listInternalTopics(builder.topology, "app", builder.topology.steps).repartition;
   assert.equal(own?.partitions, 7);
   const driver = drive(builder);

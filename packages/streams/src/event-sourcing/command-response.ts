@@ -1,6 +1,6 @@
 /**
- * The serialized response to a command. The first byte says whether the command was accepted. It is followed by the
- * events, each prefixed with its length, or by the reason for the refusal.
+ * The serialized response to a command. The first byte indicates whether the command was accepted. It is followed by
+ * the events, each prefixed with its length, or by the reason for the refusal.
  */
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
 import { checkNoTrailingBytes, readBytesBeforeSuffix } from "../formats/reading.ts";

@@ -57,11 +57,11 @@ after(async () => {
 test("sending an event sourcing command returns its events, or throws the reason for the refusal", async () => {
   assert.deepEqual(await application.send(target, "a", 3), [3]);
   const elsewhere = new CommandSender(kafka, target);
-  const ids = Array.from({ length: 50 }, (_, place) => `id${place}`);
-  const events = await Promise.all(ids.map((id, place) => elsewhere.send(id, place + 1)));
+  const ids = Array.from({ length: 50 }, (_, index) => `id${index}`);
+  const events = await Promise.all(ids.map((id, index) => elsewhere.send(id, index + 1)));
   assert.deepEqual(
     events.flat(),
-    ids.map((_id, place) => place + 1),
+    ids.map((_id, index) => index + 1),
   );
   await assert.rejects(elsewhere.send("a", 0), new CommandRefused("nothing to count"));
 });

@@ -44,7 +44,7 @@ interface Bank {
   readonly driver: TestDriver;
   readonly accounts: Aggregate<string, Command, Event, Account>;
   /** Sends a command and returns the response that its sender gets. */
-  readonly ask: (id: string, command: Command, commandId: string) => unknown;
+  readonly send: (id: string, command: Command, commandId: string) => unknown;
 }
 
 function openBank(): Bank {
@@ -62,7 +62,7 @@ function openBank(): Bank {
     .toStream()
     .to("deposits");
   const driver = drive(builder);
-  const ask = (id: string, command: Command, commandId: string): unknown => {
+  const send = (id: string, command: Command, commandId: string): unknown => {
     const headers = [
       { key: "command-id", value: commandId },
       { key: "answer-to", value: "me" },
@@ -73,14 +73,14 @@ function openBank(): Bank {
     const emitted = decodeCommandResponse(response?.value ?? Buffer.alloc(0));
     return "refusal" in emitted ? emitted.refusal : emitted.events.map((event) => types.event.decode(event));
   };
-  return { driver, accounts, ask };
+  return { driver, accounts, send };
 }
 
 test("event sourcing turns commands into events, states and projections, and returns the events to each command's sender", async () => {
-  const { driver, accounts, ask } = openBank();
-  assert.deepEqual(ask("alice", { do: "open" }, "1"), [{ was: "opened" }]);
-  assert.deepEqual(ask("alice", { do: "deposit", cents: 7 }, "2"), [{ was: "deposited", cents: 7 }]);
-  assert.deepEqual(ask("alice", { do: "open" }, "3"), []);
+  const { driver, accounts, send } = openBank();
+  assert.deepEqual(send("alice", { do: "open" }, "1"), [{ was: "opened" }]);
+  assert.deepEqual(send("alice", { do: "deposit", cents: 7 }, "2"), [{ was: "deposited", cents: 7 }]);
+  assert.deepEqual(send("alice", { do: "open" }, "3"), []);
   assert.deepEqual(
     driver.read("accounts-events").map(({ key, value }) => [key, value]),
     [
@@ -103,21 +103,21 @@ test("event sourcing turns commands into events, states and projections, and ret
 });
 
 test("a refused event sourcing command changes nothing, and its sender gets the reason", () => {
-  const { driver, ask } = openBank();
-  assert.equal(ask("alice", { do: "deposit", cents: 7 }, "1"), "there is no such account");
+  const { driver, send } = openBank();
+  assert.equal(send("alice", { do: "deposit", cents: 7 }, "1"), "there is no such account");
   assert.deepEqual(driver.topics, ["app-accounts-answers-changelog"]);
 });
 
 test("a duplicate event sourcing command has no second effect, and gets the same response", () => {
-  const { driver, ask } = openBank();
-  ask("alice", { do: "open" }, "1");
+  const { driver, send } = openBank();
+  send("alice", { do: "open" }, "1");
   const deposit: Command = { do: "deposit", cents: 7 };
-  const first = ask("alice", deposit, "2");
-  assert.equal(ask("bob", deposit, "3"), "there is no such account");
-  ask("bob", { do: "open" }, "4");
+  const first = send("alice", deposit, "2");
+  assert.equal(send("bob", deposit, "3"), "there is no such account");
+  send("bob", { do: "open" }, "4");
   driver.read("accounts-events");
-  assert.deepEqual(ask("alice", deposit, "2"), first);
-  assert.equal(ask("bob", deposit, "3"), "there is no such account");
+  assert.deepEqual(send("alice", deposit, "2"), first);
+  assert.equal(send("bob", deposit, "3"), "there is no such account");
   assert.deepEqual(driver.read("accounts-events"), []);
-  assert.deepEqual(ask("bob", deposit, "2"), first, "a command is known by both ids");
+  assert.deepEqual(send("bob", deposit, "2"), first, "a command is known by both ids");
 });

@@ -1,6 +1,6 @@
 /**
- * A table's change in a repartition topic (Kafka's `ChangedSerializer`). A flag in the last byte says which of the two
- * values it has. It has both if the old and the new value belong to the same new key.
+ * A table's change in a repartition topic (Kafka's `ChangedSerializer`). A flag in the last byte indicates which of the
+ * two values it has. It has both if the old and the new value belong to the same new key.
  */
 import assert from "node:assert";
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
@@ -16,8 +16,8 @@ const flagBytes = 1;
 const varintBytesMax = 5;
 const flags = { oldOnly: 0, newOnly: 1, both: 2 };
 /**
- * Added to the flag if one more byte precedes it, which says whether the change is the latest of its key. Kafka 4.3.1
- * reads that but never writes it.
+ * Added to the flag if one more byte precedes it, which indicates whether the change is the latest of its key. Kafka
+ * 4.3.1 reads that but never writes it.
  */
 const withLatest = 3;
 

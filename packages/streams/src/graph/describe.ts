@@ -1,4 +1,4 @@
-/** Returns exactly the text of `Topology.describe()` in Kafka Streams, because people compare it and tools draw it. */
+/** Returns exactly the text of `Topology.describe()` in Kafka Streams, because users compare it and tools draw it. */
 import { sortInJavaHashOrder } from "../java-order/hash-order.ts";
 import { TreeSet } from "../java-order/tree-set.ts";
 import { splitIntoSubTopologies, subTopologyHasTasks } from "./sub-topologies.ts";

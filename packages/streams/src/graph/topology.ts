@@ -25,7 +25,7 @@ export interface SinkStep {
   readonly topic: string | TopicNameExtractor;
 }
 
-/** Returns the topic for a record. Brokers are not told about these topics in advance, so they must exist. */
+/** Returns the topic for a record. Brokers are not informed of these topics in advance, so they must exist. */
 export type TopicNameExtractor<Key = unknown, Value = unknown> = (record: StreamRecord<Key, Value>) => string;
 
 /**

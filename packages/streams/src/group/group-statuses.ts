@@ -36,7 +36,7 @@ export interface GroupStatusHandlerOptions {
 export class GroupStatusHandler {
   readonly #options: GroupStatusHandlerOptions;
   /** The last reported statuses as JSON, to log only changes. */
-  #lastSaid = "";
+  #lastLogged = "";
   /** When topics that the application reads were first reported as missing. */
   #missingSinceMs: number | undefined;
   /** True if the last response had no status. */
@@ -49,9 +49,9 @@ export class GroupStatusHandler {
   update(statuses: readonly StreamsGroupStatus[], heartbeatIntervalMs: number): void {
     this.isQuiet = statuses.length === 0;
     this.#checkTopics(statuses, heartbeatIntervalMs);
-    const saying = JSON.stringify(statuses);
-    if (saying === this.#lastSaid) return;
-    this.#lastSaid = saying;
+    const text = JSON.stringify(statuses);
+    if (text === this.#lastLogged) return;
+    this.#lastLogged = text;
     for (const status of statuses) this.#heardFirst(status);
   }
 

@@ -41,7 +41,7 @@ class Service {
     this.#mark = mark;
   }
 
-  readonly ask = (value: string, key: string, { signal }: { readonly signal: AbortSignal }): Promise<string> => {
+  readonly lookUp = (value: string, key: string, { signal }: { readonly signal: AbortSignal }): Promise<string> => {
     const open = [...this.#calls, ...this.#hanging];
     assert(!open.some((each) => each.key === key), "calls of one key run one after the other");
     const { promise, resolve, reject } = Promise.withResolvers<string>();
@@ -76,9 +76,9 @@ async function runSeed(seed: number): Promise<void> {
   const builder = new Builder();
   builder
     .stream("in", texts)
-    .mapAsync(services[0].ask, { concurrency, timeoutMs, value: text })
+    .mapAsync(services[0].lookUp, { concurrency, timeoutMs, value: text })
     .flatMapValues((value) => [value, value], texts)
-    .mapAsync(services[1].ask, { concurrency, timeoutMs, value: text })
+    .mapAsync(services[1].lookUp, { concurrency, timeoutMs, value: text })
     .to("out");
   const sent: string[] = [];
   const clock = new TestClock();

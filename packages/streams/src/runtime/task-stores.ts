@@ -1,4 +1,4 @@
-/** The stores of one task, each opened when a step first asks for it. */
+/** The stores of one task, each opened when a step first requests it. */
 import { KafkaError } from "@samsa/client";
 import { changelogTopicName } from "../graph/internal-topics.ts";
 import type { Topology } from "../graph/topology.ts";

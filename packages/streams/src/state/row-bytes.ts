@@ -2,7 +2,7 @@
  * The format of rows on disk: a checksum of key and row, four bytes of ones, the timestamp, and the value. LMDB itself
  * does not detect changed bytes.
  *
- * Format 1 has no checksum and begins with the timestamp, which never has these ones in the same place.
+ * Format 1 has no checksum and begins with the timestamp, which never has these ones at the same position.
  */
 import { crc32c } from "@samsa/protocol/records";
 

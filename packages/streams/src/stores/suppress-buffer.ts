@@ -134,11 +134,11 @@ export class SuppressBuffer<Key, Value> {
 
 const timeBytes = 8;
 /** The size of the record's timestamp, offset and partition. */
-const placeBytes = 20;
+const positionBytes = 20;
 
 function sizeOf(key: Buffer, { context, priorValue, oldValue, newValue }: BufferedChange): number {
   const isOldKept = oldValue !== null && !priorValue?.equals(oldValue);
-  let bytes = timeBytes + key.length + placeBytes + context.topic.length;
+  let bytes = timeBytes + key.length + positionBytes + context.topic.length;
   bytes += (priorValue?.length ?? 0) + (newValue?.length ?? 0) + (isOldKept ? oldValue.length : 0);
   for (const header of context.headers) bytes += header.key.length + (header.value?.length ?? 0);
   return bytes;

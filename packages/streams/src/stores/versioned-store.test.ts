@@ -40,9 +40,9 @@ test("a versioned store returns each key's value as of any timestamp, despite la
     assert.equal(store.put(key, change.value, timestamp), isTooLate ? "too late" : isLatest ? "latest" : "earlier");
     now = Math.max(now, timestamp);
     if (!isTooLate) {
-      const place = list.findLastIndex((other) => other.timestamp <= timestamp);
-      if (list[place]?.timestamp === timestamp) list[place] = change;
-      else list.splice(place + 1, 0, change);
+      const index = list.findLastIndex((other) => other.timestamp <= timestamp);
+      if (list[index]?.timestamp === timestamp) list[index] = change;
+      else list.splice(index + 1, 0, change);
     }
     for (const each of changes.keys()) {
       const latest = expected(each, now);

@@ -278,7 +278,7 @@ const graphs: Record<string, (builder: Builder) => void> = {
   },
 };
 
-/** The first line of a file says how it was made. */
+/** The first line of a file states how it was made. */
 function linesOf<Line>(file: string): Line[] {
   const lines = readFileSync(join(import.meta.dirname, "../testdata", file), "utf8")
     .trim()
@@ -292,9 +292,9 @@ test("every topology recorded from Kafka Streams has a test, and every tested to
   assert.deepEqual(recorded.map(({ name }) => name).sort(), Object.keys(graphs).sort());
 });
 
-for (const { name, input, ...answers } of recorded) {
+for (const { name, input, ...expected } of recorded) {
   test(`a DSL topology gives the same results as in Kafka Streams: ${name}`, () => {
-    assertSame(runRecordedTopology(input, graphs[name]!), answers, name);
+    assertSame(runRecordedTopology(input, graphs[name]!), expected, name);
   });
 }
 
@@ -302,9 +302,9 @@ test("randomly generated topologies have the same descriptions and output bytes 
   const files = ["random", "totals", "joins", "joins-without-grace"];
   const all = files.flatMap((file) => linesOf<RecordedTopology>(`${file}-graphs.jsonl`));
   assert(all.length > 0);
-  for (const { graph, input, optimize, ...answers } of all) {
+  for (const { graph, input, optimize, ...expected } of all) {
     const ours = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize);
-    assertSame(ours, answers, JSON.stringify(graph));
+    assertSame(ours, expected, JSON.stringify(graph));
   }
 });
 

@@ -18,7 +18,7 @@ import {
 } from "./recorded-graph.ts";
 
 const file = join(import.meta.dirname, "../testdata/random-graphs.jsonl");
-/** The first line says how the file was made. */
+/** The first line states how the file was made. */
 const recorded = readFileSync(file, "utf8").trim().split("\n").slice(1);
 
 type Plant = (builder: Builder, graph: readonly RecordedDslCall[]) => void;

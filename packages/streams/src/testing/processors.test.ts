@@ -57,14 +57,14 @@ function manyTimers(): Texts {
   let cancelled: Timer | undefined;
   return {
     init({ every, forward }) {
-      const tell = (name: string, everyMs: number, by: "stream-time" | "clock", firstMs?: number): Timer =>
+      const schedule = (name: string, everyMs: number, by: "stream-time" | "clock", firstMs?: number): Timer =>
         every(everyMs, by, () => forward({ key: name, value: by }), firstMs);
-      for (const name of "abcdefg") tell(name, 10, "stream-time");
-      tell("h", 7, "stream-time");
-      for (const name of "ijkl") tell(name, 10, "clock");
-      tell("m", 4, "clock");
-      cancelled = tell("n", 5, "clock");
-      for (const by of kinds) tell("o", 20, by, 13);
+      for (const name of "abcdefg") schedule(name, 10, "stream-time");
+      schedule("h", 7, "stream-time");
+      for (const name of "ijkl") schedule(name, 10, "clock");
+      schedule("m", 4, "clock");
+      cancelled = schedule("n", 5, "clock");
+      for (const by of kinds) schedule("o", 20, by, 13);
     },
     process(record, { every, forward }) {
       forward(record);
@@ -88,8 +88,8 @@ function requestedTimers(): Texts {
       timers.get(name)?.cancel();
       if (kind === undefined) return;
       const by = kind === "clock" ? "clock" : "stream-time";
-      const tell = (): void => forward({ key: name, value: by });
-      timers.set(name, every(Number(everyMs), by, tell, firstMs === undefined ? undefined : Number(firstMs)));
+      const emit = (): void => forward({ key: name, value: by });
+      timers.set(name, every(Number(everyMs), by, emit, firstMs === undefined ? undefined : Number(firstMs)));
     },
   };
 }

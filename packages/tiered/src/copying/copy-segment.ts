@@ -1,6 +1,6 @@
 /**
  * Copies one closed segment into the object store: its bytes, its indexes, and last the manifest. A segment whose copy
- * was interrupted has no manifest; the records of `__remote_log_metadata` say which ones to remove.
+ * was interrupted has no manifest; the records of `__remote_log_metadata` show which ones to remove.
  */
 import { type ObjectStore, objectContentFromBytes } from "@samsa/env";
 import type { ClosedSegment } from "@samsa/log";

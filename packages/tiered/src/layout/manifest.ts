@@ -1,5 +1,5 @@
 /**
- * A segment's manifest: JSON that says where the parts of its two other objects lie, and repeats what
+ * A segment's manifest: JSON that specifies where the parts of its two other objects lie, and repeats what
  * `__remote_log_metadata` has of the segment. Written as Aiven's plug-in for Apache Kafka writes it.
  */
 import { type Int64, ProtocolError } from "@samsa/protocol";

@@ -4,7 +4,7 @@ import { JsonFieldReader } from "../layout/json-fields.ts";
 import type { SegmentMetadata } from "../layout/manifest.ts";
 import type { TieredPartition } from "../layout/object-names.ts";
 
-/** The name of the segment's objects says what partition it belongs to. Throws `ProtocolError`. */
+/** The name of the segment's objects shows what partition it belongs to. Throws `ProtocolError`. */
 export function parseSegmentMetadata(
   text: string,
   {

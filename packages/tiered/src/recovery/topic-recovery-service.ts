@@ -76,7 +76,7 @@ export class TopicRecoveryService {
     this.#isClosed = true;
   }
 
-  /** Rejects with `ObjectStoreError`, or with an `Error` that says why the store cannot be searched. */
+  /** Rejects with `ObjectStoreError`, or with an `Error` that states why the store cannot be searched. */
   async recover(request: TopicRecoveryRequest): Promise<TopicRecoveryResponse> {
     const { clock } = this.#options;
     const key = JSON.stringify([request.validateOnly, request.includeSchemas, request.names?.toSorted()]);

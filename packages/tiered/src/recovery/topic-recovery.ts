@@ -3,7 +3,7 @@
  * id. The leaders of its partitions continue after the copied segments.
  *
  * Invariants: the records come before the topic, so that no leader begins an empty log; until the topic exists, its
- * manifest says that it is being recovered, so that nobody takes its segments for those of a deleted topic. An
+ * manifest indicates that it is being recovered, so that nobody takes its segments for those of a deleted topic. An
  * interrupted recovery is repeated.
  */
 import type { Clock } from "@samsa/env";

@@ -1,7 +1,7 @@
 /**
  * A Kafka Streams application (clients/java/StreamsApplication.java) with exactly-once processing: a join with a table,
  * windows over a repartitioned stream, a store of its own. It is killed within a transaction and started again; what it
- * wrote is what its input asks for, record by record.
+ * wrote is what its input requires, record by record.
  *
  * `SAMSA_STREAMS_PROTOCOL=streams`: its threads are a streams group (KIP-1071), not a classic one.
  */
@@ -160,8 +160,8 @@ async function endOffset(topic: string, isolationLevel: 0 | 1): Promise<number> 
   const latest = [{ partitionIndex: 0, timestamp: -1 }];
   // With the default replica id 0 the request would count as a follower's, which ignores the isolation level.
   const consumer = { replicaId: -1, isolationLevel };
-  const answer = await sendRequest(connection, api, { ...consumer, topics: [{ name: topic, partitions: latest }] });
-  return Number(answer.topics[0]?.partitions[0]?.offset);
+  const response = await sendRequest(connection, api, { ...consumer, topics: [{ name: topic, partitions: latest }] });
+  return Number(response.topics[0]?.partitions[0]?.offset);
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
  * The records that travel between clients, as JSON lines: bytes as base64, a header value and a key may be null. Two
- * corpora: `binaryRecords` for clients that are told every byte, `textRecords` for those that read lines from standard
+ * corpora: `binaryRecords` for clients that are given every byte, `textRecords` for those that read lines from standard
  * input. Both come from a fixed linear congruential sequence, so that every run sends the same.
  */
 export interface WireRecord {

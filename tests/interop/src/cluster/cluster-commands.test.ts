@@ -55,9 +55,9 @@ async function samsa(call: string, { exitCodes = [0], input = "" } = {}): Promis
   return run(command, all, { input, exitCodes });
 }
 
-const said = async (call: string) => (await samsa(call)).stdout.toString();
+const cli = async (call: string) => (await samsa(call)).stdout.toString();
 const refused = async (call: string) => (await samsa(call, { exitCodes: [1] })).stderr.trim();
-const json = async <Value>(call: string) => JSON.parse(await said(`${call} --json`)) as Value;
+const json = async <Value>(call: string) => JSON.parse(await cli(`${call} --json`)) as Value;
 
 async function kafka(...calls: string[]): Promise<string[]> {
   return runTools(calls, first());
@@ -84,7 +84,7 @@ test("a reassignment gives a topic three replicas and a leader on each broker, a
   assert.match(shown.stdout.toString(), /^TOPIC +PARTITION +REPLICAS +NEW-REPLICAS +COPIED-TO +SIZE\norders +0 +1 /);
   assert.match(shown.stderr, /Nothing was changed; --yes starts without confirmation\./);
   assert((await partitionsOf("orders")).every(({ replicas }) => replicas.length === 1));
-  const done = await said("reassign --topics orders --replication-factor 3 --throttle 10000000 --yes");
+  const done = await cli("reassign --topics orders --replication-factor 3 --throttle 10000000 --yes");
   assert.match(done, /Reassigned 3 partitions\.\n$/);
   const partitions = await partitionsOf("orders");
   assert.deepEqual(partitions.map(({ leader }) => leader).toSorted(), [1, 2, 3]);
@@ -100,7 +100,7 @@ test("a reassignment gives a topic three replicas and a leader on each broker, a
 test("Kafka's reassignment tool executes Samsa's plan, and Samsa executes a plan in Kafka's format", async () => {
   const file = join(first().directory, "plan.json");
   await samsa("topics create paid --replica-assignment 1:2,1:2,1:2,1:2,1:2,1:2");
-  writeFileSync(file, await said("reassign --topics paid --brokers 1,2,3 --json"));
+  writeFileSync(file, await cli("reassign --topics paid --brokers 1,2,3 --json"));
   const [begun = "", checked = ""] = await kafka(
     "kafka-reassign-partitions --execute --reassignment-json-file DIRECTORY/plan.json",
     "kafka-reassign-partitions --verify --reassignment-json-file DIRECTORY/plan.json",
@@ -114,7 +114,7 @@ test("Kafka's reassignment tool executes Samsa's plan, and Samsa executes a plan
     file,
     JSON.stringify({ version: 1, partitions: [{ topic: "paid", partition: 0, replicas: reversed }] }),
   );
-  const executed = await said(`reassign --execute --reassignment-json-file ${file}`);
+  const executed = await cli(`reassign --execute --reassignment-json-file ${file}`);
   assert.match(executed, /started partition reassignments for paid-0\n$/);
   const [verified] = await kafka("kafka-reassign-partitions --verify --reassignment-json-file DIRECTORY/plan.json");
   assert.match(verified ?? "", /Reassignment of partition paid-0 is completed\./);
@@ -133,7 +133,7 @@ test("a throttled reassignment can be listed and cancelled", async () => {
     { topic: "large", partition: 0, replicas: [2, 1], adding: [2], removing: [1] },
   ]);
   assert.match(await refused("reassign --topics orders --brokers 1,2,3 --yes"), /Other reassignments are in progress/);
-  assert.equal(await said("reassign cancel"), "Cancelled the reassignment of 1 partition.\n");
+  assert.equal(await cli("reassign cancel"), "Cancelled the reassignment of 1 partition.\n");
   assert.deepEqual(await json("reassign list"), []);
   assert.deepEqual(await json("configs describe broker 2"), []);
   assert.deepEqual((await partitionsOf("large"))[0]?.replicas, [1]);
@@ -150,21 +150,18 @@ test("feature levels of each release match Kafka's tool, and a feature can be do
     );
     assert.equal([`${metadata} (${release})`, ...others.sort(), "exit 0\n"].join("\n"), theirs[index]);
   }
-  assert.equal(await said("features downgrade transaction.version=1"), "transaction.version was downgraded to 1.\n");
-  assert.equal(
-    await said("features upgrade --release-version 4.3 --dry-run").then((text) => text.split("\n").length),
-    8,
-  );
-  assert.equal(await said("features upgrade transaction.version=2"), "transaction.version was upgraded to 2.\n");
+  assert.equal(await cli("features downgrade transaction.version=1"), "transaction.version was downgraded to 1.\n");
+  assert.equal(await cli("features upgrade --release-version 4.3 --dry-run").then((out) => out.split("\n").length), 8);
+  assert.equal(await cli("features upgrade transaction.version=2"), "transaction.version was upgraded to 2.\n");
   assert.match(await refused("features disable metadata.version"), /INVALID_UPDATE_VERSION/);
 });
 
 test("quorum add-controller adds voters from their configuration files, and the voters can be removed again", async () => {
   const voters = async () => (await json<{ voters: { id: number }[] }>("quorum")).voters.map(({ id }) => id);
   for (const { setup } of nodes.slice(1))
-    assert.match(await said(`quorum add-controller ${setup.configFile}`), /^Added controller/);
+    assert.match(await cli(`quorum add-controller ${setup.configFile}`), /^Added controller/);
   assert.deepEqual(await voters(), [1, 2, 3]);
-  assert.match(await said("quorum remove-controller 3"), /^Removed KRaft controller 3 with directory id /);
+  assert.match(await cli("quorum remove-controller 3"), /^Removed KRaft controller 3 with directory id /);
   assert.deepEqual(await voters(), [1, 2]);
 });
 
@@ -176,8 +173,8 @@ test("a permanently lost broker's partitions are reassigned from other replicas,
   assert.match(await refused("reassign --remove-broker 3"), /^Topic orders has 3 replicas, but only 2 brokers/);
   await samsa("reassign --remove-broker 3 --replication-factor 2 --yes");
   assert.deepEqual(await lagging(), []);
-  assert.equal(await said("elect-leaders --json").then((text) => JSON.parse(text).length), 0);
-  assert.equal(await said("cluster unregister --id 3"), "Broker 3 is no longer registered.\n");
+  assert.equal(await cli("elect-leaders --json").then((text) => JSON.parse(text).length), 0);
+  assert.equal(await cli("cluster unregister --id 3"), "Broker 3 is no longer registered.\n");
   const { brokers } = await json<{ brokers: { id: number }[] }>("cluster --include-fenced-brokers");
   assert.deepEqual(
     brokers.map(({ id }) => id),

@@ -1,5 +1,5 @@
 /**
- * Real nodes under load. Five of them keep every record while two, drawn anew each time, are killed together; three are
+ * Real nodes under load. Five of them keep every record while two, chosen at random, are killed together; three are
  * stopped and started one by one, and no client notices.
  *   SAMSA_CLUSTER_KILLS=50 for more; SAMSA_SEED draws the same nodes again.
  */

@@ -60,7 +60,7 @@ export class RandomWalkController {
   }
 
   async register(brokerId: number, isClean: boolean): Promise<unknown> {
-    const answer = await this.#ask([brokerRegistrationRequest, brokerRegistrationResponse, 4], {
+    const response = await this.#send([brokerRegistrationRequest, brokerRegistrationResponse, 4], {
       brokerId,
       clusterId: this.#clusterId,
       incarnationId: text(`incarnation-${brokerId}-${++this.#incarnations}`),
@@ -69,18 +69,18 @@ export class RandomWalkController {
       logDirs: [text(`directory-${brokerId}`)],
       previousBrokerEpoch: isClean ? (this.#epochs.get(brokerId) ?? -1) : -1,
     });
-    if (answer.errorCode === 0) this.#epochs.set(brokerId, Number(answer.brokerEpoch));
-    return answer.errorCode;
+    if (response.errorCode === 0) this.#epochs.set(brokerId, Number(response.brokerEpoch));
+    return response.errorCode;
   }
 
-  async beat(brokerId: number, want: { wantFence?: boolean; wantShutDown?: boolean } = {}) {
-    const { errorCode, isFenced, shouldShutDown } = await this.#ask(
+  async beat(brokerId: number, flags: { wantFence?: boolean; wantShutDown?: boolean } = {}) {
+    const { errorCode, isFenced, shouldShutDown } = await this.#send(
       [brokerHeartbeatRequest, brokerHeartbeatResponse, 1],
       {
         brokerId,
         brokerEpoch: this.#epochs.get(brokerId) ?? -1,
         currentMetadataOffset: readAll,
-        ...want,
+        ...flags,
       },
     );
     return { errorCode, isFenced, shouldShutDown };
@@ -94,7 +94,7 @@ export class RandomWalkController {
       assignments: [{ partitionIndex: 0, brokerIds: [...replicas] }],
       configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
     };
-    const { topics } = await this.#ask([createTopicsRequest, createTopicsResponse, 7], { topics: [topic], timeoutMs });
+    const { topics } = await this.#send([createTopicsRequest, createTopicsResponse, 7], { topics: [topic], timeoutMs });
     assert.equal(topics[0]?.errorCode, 0, topics[0]?.errorMessage ?? "");
     this.#topicIds.set(name, topics[0]?.topicId ?? "");
   }
@@ -108,15 +108,15 @@ export class RandomWalkController {
     for (let partitionEpoch = 0; ; partitionEpoch++) {
       const newIsrWithEpochs = isr.map((brokerId) => ({ brokerId, brokerEpoch: this.#epochs.get(brokerId) ?? -1 }));
       const partition = { partitionIndex: 0, leaderEpoch, partitionEpoch, newIsrWithEpochs };
-      const answer = await this.#ask([alterPartitionRequest, alterPartitionResponse, 3], {
+      const response = await this.#send([alterPartitionRequest, alterPartitionResponse, 3], {
         brokerId: leader,
         brokerEpoch: this.#epochs.get(leader) ?? -1,
         topics: [{ topicId: this.#topicIds.get(topic) ?? "", partitions: [partition] }],
       });
-      const [altered] = answer.topics[0]?.partitions ?? [];
+      const [altered] = response.topics[0]?.partitions ?? [];
       if (altered?.errorCode !== invalidUpdateVersion) {
         // Not compared: Kafka's epoch can be higher, because it corrects such partitions with additional records.
-        return { errorCode: answer.errorCode, altered: { ...altered, partitionEpoch: 0 } };
+        return { errorCode: response.errorCode, altered: { ...altered, partitionEpoch: 0 } };
       }
     }
   }
@@ -124,16 +124,16 @@ export class RandomWalkController {
   async reassign(name: string, replicas: number[] | null, allowReplicationFactorChange: boolean): Promise<unknown> {
     const topics = [{ name, partitions: [{ partitionIndex: 0, replicas }] }];
     const codecs = [alterPartitionReassignmentsRequest, alterPartitionReassignmentsResponse, 1] as const;
-    return this.#ask(codecs, { timeoutMs, allowReplicationFactorChange, topics });
+    return this.#send(codecs, { timeoutMs, allowReplicationFactorChange, topics });
   }
 
   async electLeader(topic: string, electionType: number): Promise<unknown> {
     const topicPartitions = [{ topic, partitions: [0] }];
-    return this.#ask([electLeadersRequest, electLeadersResponse, 2], { electionType, topicPartitions, timeoutMs });
+    return this.#send([electLeadersRequest, electLeadersResponse, 2], { electionType, topicPartitions, timeoutMs });
   }
 
   async unregister(brokerId: number): Promise<unknown> {
-    return this.#ask([unregisterBrokerRequest, unregisterBrokerResponse, 0], { brokerId });
+    return this.#send([unregisterBrokerRequest, unregisterBrokerResponse, 0], { brokerId });
   }
 
   async state(): Promise<{
@@ -142,12 +142,12 @@ export class RandomWalkController {
   }> {
     const names = [...this.#topicIds.keys()].sort();
     if (names.length === 0) return { reassigning: [], partitions: {} };
-    const described = await this.#ask(
+    const described = await this.#send(
       [describeTopicPartitionsRequest, describeTopicPartitionsResponse, 0],
       { topics: names.map((name) => ({ name })), responsePartitionLimit: 100 },
       this.#broker,
     );
-    const listed = await this.#ask([listPartitionReassignmentsRequest, listPartitionReassignmentsResponse, 0], {
+    const listed = await this.#send([listPartitionReassignmentsRequest, listPartitionReassignmentsResponse, 0], {
       timeoutMs,
       topics: names.map((name) => ({ name, partitionIndexes: [0] })),
     });
@@ -157,7 +157,7 @@ export class RandomWalkController {
     return { reassigning: listed.topics, partitions: Object.fromEntries(partitions) };
   }
 
-  async #ask<Request, Response>(
+  async #send<Request, Response>(
     [request, response, version]: readonly [MessageCodec<Request>, MessageCodec<Response>, number],
     message: Encodable<Request>,
     connection = this.#controller,

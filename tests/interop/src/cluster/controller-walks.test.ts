@@ -1,6 +1,6 @@
 /**
  * Random walks through the life of a cluster, step by step beside Apache Kafka: brokers that come, go and lose their
- * data, in-sync sets, reassignments and elections. After each step the answers and all that clients are shown of the
+ * data, in-sync sets, reassignments and elections. After each step the responses and all that clients are shown of the
  * partitions must be the same. `SAMSA_SEED` names the first walk, `SAMSA_WALKS` how many.
  */
 import assert from "node:assert/strict";
@@ -143,8 +143,8 @@ class Walk {
 
   async #step(what: string, take: Take): Promise<void> {
     this.#story.push(what);
-    const answers = await Promise.all(this.#controllers.map(take));
-    this.#same(answers.map(withoutTimes));
+    const responses = await Promise.all(this.#controllers.map(take));
+    this.#same(responses.map(withoutTimes));
     // A committed change becomes visible only after a moment.
     const deadlineMs = Date.now() + 5000;
     let states = await this.#states();
@@ -180,10 +180,10 @@ function isShownAlike([ours, theirs]: readonly {
   return isKnown && isDeepStrictEqual(ours, theirs);
 }
 
-function withoutTimes(answer: unknown): unknown {
-  return typeof answer === "object" && answer !== null && "throttleTimeMs" in answer
-    ? { ...answer, throttleTimeMs: 0 }
-    : answer;
+function withoutTimes(response: unknown): unknown {
+  return typeof response === "object" && response !== null && "throttleTimeMs" in response
+    ? { ...response, throttleTimeMs: 0 }
+    : response;
 }
 
 for (let seed = firstSeed; seed < firstSeed + walks; seed++) {

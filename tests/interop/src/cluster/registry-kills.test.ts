@@ -19,7 +19,7 @@ import { RunningCluster } from "./running-cluster.ts";
 const kills = Number(process.env.SAMSA_REGISTRY_KILLS ?? 10);
 const sessionTimeoutMs = 1000;
 /** Requests to a frozen registry time out after this. */
-const answerMsMax = 2000;
+const responseMsMax = 2000;
 const workers = 4;
 
 interface RunningRegistry {
@@ -64,7 +64,7 @@ async function startRegistry(): Promise<RunningRegistry> {
 /** Returns the schema's id, or undefined if the registry is down or refuses temporarily. */
 async function register(address: string, subject: string): Promise<number | undefined> {
   const schema = JSON.stringify({ type: "record", name: subject, fields: [] });
-  const request = { method: "POST", body: JSON.stringify({ schema }), signal: AbortSignal.timeout(answerMsMax) };
+  const request = { method: "POST", body: JSON.stringify({ schema }), signal: AbortSignal.timeout(responseMsMax) };
   const response = await fetch(`${address}/subjects/${subject}/versions`, request).catch(() => undefined);
   const text = await response?.text().catch(() => undefined);
   if (response === undefined || text === undefined) return undefined;
@@ -98,8 +98,8 @@ test(`each schema keeps one id while two registries are killed or frozen ${kills
   };
   const working = Promise.all(Array.from({ length: workers }, (_, worker) => work(worker)));
   for (let kill = 0; kill < kills; kill++) {
-    const wanted = ids.size + randomInt(1, 50);
-    while (ids.size < wanted) await new Promise((resolve) => setTimeout(resolve, 10));
+    const target = ids.size + randomInt(1, 50);
+    while (ids.size < target) await new Promise((resolve) => setTimeout(resolve, 10));
     const registry = registries[randomInt(registries.length)];
     if (registry !== undefined) await killOrFreeze(registry);
   }

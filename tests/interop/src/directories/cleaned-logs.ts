@@ -68,11 +68,11 @@ function compareSegment(theirs: Buffer, ours: Buffer, name: string, compared: Co
 function compareWords(one: Buffer, other: Buffer, what: string): void {
   const isAllowed = recordBatch.hasDeleteHorizon(one, 0) || recordBatch.compression(one, 0) !== 0;
   assert(isAllowed, `${what} differs`);
-  assert.deepEqual(said(other), said(one), what);
+  assert.deepEqual(contentOf(other), contentOf(one), what);
 }
 
 /** The content of a batch, without the timestamp of its delete horizon and its compressed size. */
-function said(b: Buffer) {
+function contentOf(b: Buffer) {
   assert(recordBatch.isCrcValid(b, 0));
   const hasHorizon = recordBatch.hasDeleteHorizon(b, 0);
   return {

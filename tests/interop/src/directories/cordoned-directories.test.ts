@@ -35,7 +35,7 @@ const first = join(root, "first");
 const second = join(root, "second");
 
 /** How long to wait for an expected state, and how often to check. */
-const patienceMs = 20_000;
+const timeoutMs = 20_000;
 const pollMs = 20;
 
 async function start(): Promise<void> {
@@ -93,20 +93,20 @@ async function directories(): Promise<Record<string, Directory>> {
 
 /** Waits for the expected state, because brokers apply changes and create replicas after they have responded. */
 async function become(expected: Record<string, Directory>): Promise<void> {
-  for (const deadline = performance.now() + patienceMs; performance.now() < deadline; await sleep(pollMs)) {
+  for (const deadline = performance.now() + timeoutMs; performance.now() < deadline; await sleep(pollMs)) {
     if (JSON.stringify(await directories()) === JSON.stringify(expected)) return;
   }
   assert.deepEqual(await directories(), expected);
 }
 
 /**
- * Waits until the controller answers a request for another replica on this broker with `error`. The request only
+ * Waits until the controller rejects a request for another replica on this broker with `error`. The request only
  * validates.
  */
 async function placing(error: number): Promise<void> {
   const topic = { name: "only-asked", numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
   const request = { topics: [topic], timeoutMs: 10_000, validateOnly: true };
-  for (const deadline = performance.now() + patienceMs; performance.now() < deadline; await sleep(pollMs)) {
+  for (const deadline = performance.now() + timeoutMs; performance.now() < deadline; await sleep(pollMs)) {
     const body = await connection.request(createTopicsRequest, 7, request);
     if (decodeMessage(createTopicsResponse, 7, body).topics[0]?.errorCode === error) return;
   }

@@ -47,7 +47,7 @@ interface ExpectedRecord {
   /** Null for a tombstone. */
   readonly value: string | null;
   readonly timestamp: number;
-  /** The producer id of the record's transaction, which also says how the transaction ended. */
+  /** The producer id of the record's transaction, which also shows how the transaction ended. */
   readonly producerId?: number;
 }
 
@@ -223,22 +223,22 @@ async function writeSequenced(connection: RawConnection, model: Model): Promise<
       };
     });
     const batch = batchOf(records, { producerId: sequencedProducerId, baseSequence });
-    return { records, answer: tryProduce(connection, "sequenced", batch) };
+    return { records, response: tryProduce(connection, "sequenced", batch) };
   };
   if (model.turn > 0) {
-    const repeated = await send(5, model.sequence - 5).answer;
+    const repeated = await send(5, model.sequence - 5).response;
     assert.equal(repeated.errorCode, 0);
     assert.equal(
       Number(repeated.baseOffset),
       model.of("sequenced").size - 5,
       "a duplicate is answered with its first offset",
     );
-    const gap = await send(5, model.sequence + 1).answer;
+    const gap = await send(5, model.sequence + 1).response;
     assert.equal(gap.errorCode, errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
   }
   for (let batch = 0; batch < 8; batch++) {
-    const { records, answer } = send(5, model.sequence);
-    const { errorCode: error, baseOffset } = await answer;
+    const { records, response } = send(5, model.sequence);
+    const { errorCode: error, baseOffset } = await response;
     assert.equal(error, 0, `sequence ${model.sequence}`);
     model.note("sequenced", Number(baseOffset), records);
     model.sequence += 5;

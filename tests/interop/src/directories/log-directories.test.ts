@@ -81,8 +81,8 @@ async function setBrokerConfig(name: string, value: string | null): Promise<void
   const configs = [{ name, configOperation: value === null ? 1 : 0, value }];
   const resources = [{ resourceType: 4, resourceName: "1", configs }];
   const body = await connection.request(incrementalAlterConfigsRequest, 1, { resources });
-  const [answer] = decodeMessage(incrementalAlterConfigsResponse, 1, body).responses;
-  assert.equal(answer?.errorCode, 0, answer?.errorMessage ?? "");
+  const [response] = decodeMessage(incrementalAlterConfigsResponse, 1, body).responses;
+  assert.equal(response?.errorCode, 0, response?.errorMessage ?? "");
 }
 
 test("AlterReplicaLogDirs rejects invalid moves like Apache Kafka", async () => {
@@ -112,8 +112,8 @@ test("AlterReplicaLogDirs rejects invalid moves like Apache Kafka", async () => 
   }
   await setBrokerConfig("cordoned.log.dirs", other(here));
   await replicas.until("the other directory is cordoned", async () => {
-    const [answer] = await replicas.alter(2, { path: other(here), topic: "refused" });
-    return answer === `refused-0 ${errorCode.INVALID_REPLICA_ASSIGNMENT}`;
+    const [response] = await replicas.alter(2, { path: other(here), topic: "refused" });
+    return response === `refused-0 ${errorCode.INVALID_REPLICA_ASSIGNMENT}`;
   });
   await setBrokerConfig("cordoned.log.dirs", null);
   await replicas.until(
@@ -124,8 +124,8 @@ test("AlterReplicaLogDirs rejects invalid moves like Apache Kafka", async () => 
 });
 
 test("a partition that does not exist yet is later created in the log directory that was requested for it", async () => {
-  const wanted = ["to-come-a", "to-come-b", "to-come-c", "to-come-d"];
-  for (const [index, topic] of wanted.entries()) {
+  const topics = ["to-come-a", "to-come-b", "to-come-c", "to-come-d"];
+  for (const [index, topic] of topics.entries()) {
     const path = index % 2 === 0 ? second : first;
     const unknown = errorCode.UNKNOWN_TOPIC_OR_PARTITION;
     assert.deepEqual(await replicas.alter((index % 2) + 1, { path, topic }), [`${topic}-0 ${unknown}`]);
@@ -145,11 +145,11 @@ test("a replica move reports its progress, is cancelled by naming the current di
     const from = await replicas.home("moved");
     await setBrokerConfig(rateKey, "100000");
     assert.deepEqual(await replicas.alter(version, { path: other(from), topic: "moved" }), ["moved-0 0"]);
-    const copy = async () => (await replicas.places("moved")).find(({ isFutureKey }) => isFutureKey);
+    const copy = async () => (await replicas.locations("moved")).find(({ isFutureKey }) => isFutureKey);
     await replicas.until("the copy has some", async () => Number((await copy())?.offsetLag) < 100);
     const seen = await copy();
     assert(seen !== undefined && Number(seen.offsetLag) > 0 && seen.path === other(from), JSON.stringify(seen));
-    const [replica] = (await replicas.places("moved")).filter(({ isFutureKey }) => !isFutureKey);
+    const [replica] = (await replicas.locations("moved")).filter(({ isFutureKey }) => !isFutureKey);
     assert.deepEqual(replica, { path: from, offsetLag: 0, isFutureKey: false });
     assert.deepEqual(
       await replicas.alter(version, { path: other(from), topic: "moved" }),
@@ -208,11 +208,11 @@ test("AssignReplicasToDirs gets the same responses as on Apache Kafka", async ()
     const partitions = indexes.map((partitionIndex) => ({ partitionIndex }));
     const request = { brokerId, brokerEpoch, directories: [{ id, topics: [{ topicId, partitions }] }] };
     const body = await controller.request(assignReplicasToDirsRequest, 0, request);
-    const answer = decodeMessage(assignReplicasToDirsResponse, 0, body, { refuseTrailing: true });
-    const codes = answer.directories.flatMap(({ topics }) =>
+    const response = decodeMessage(assignReplicasToDirsResponse, 0, body, { refuseTrailing: true });
+    const codes = response.directories.flatMap(({ topics }) =>
       topics.flatMap((topic) => topic.partitions.map((each) => `${each.partitionIndex} ${each.errorCode}`)),
     );
-    return [answer.errorCode, ...codes];
+    return [response.errorCode, ...codes];
   };
   await createTopics(setup.bootstrap, [{ name: "assigned", partitions: 2 }]);
   const topicId = await topicIdOf("assigned");

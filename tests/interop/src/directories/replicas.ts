@@ -10,16 +10,16 @@ import { describeLogDirsResponse } from "@samsa/protocol/messages/describe-log-d
 import type { RawConnection } from "../requests/raw-connection.ts";
 import type { RunningBroker } from "../targets.ts";
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 const pollMs = 20;
 
-interface Wanted {
+interface Move {
   readonly path: string;
   readonly topic: string;
   readonly partitions?: readonly number[];
 }
 
-interface Place {
+interface Location {
   readonly path: string;
   readonly offsetLag: unknown;
   readonly isFutureKey: boolean;
@@ -36,8 +36,8 @@ export class Replicas {
   }
 
   /** Returns "topic-partition error", sorted. */
-  async alter(version: number, ...wanted: Wanted[]): Promise<string[]> {
-    const dirs = wanted.map(({ path, topic, partitions = [0] }) => ({
+  async alter(version: number, ...moves: Move[]): Promise<string[]> {
+    const dirs = moves.map(({ path, topic, partitions = [0] }) => ({
       path,
       topics: [{ name: topic, partitions: [...partitions] }],
     }));
@@ -50,7 +50,7 @@ export class Replicas {
       .sort();
   }
 
-  async places(topic: string, partition = 0): Promise<Place[]> {
+  async locations(topic: string, partition = 0): Promise<Location[]> {
     const topics = [{ topic, partitions: [partition] }];
     const body = await this.#connection.request(describeLogDirsRequest, 4, { topics });
     const { results } = decodeMessage(describeLogDirsResponse, 4, body);
@@ -63,25 +63,25 @@ export class Replicas {
 
   /** `seen` returns the last observed state for the error message. */
   async until(what: string, condition: () => Promise<boolean>, seen: () => unknown = () => ""): Promise<void> {
-    for (const deadline = performance.now() + patienceMs; performance.now() < deadline; await sleep(pollMs)) {
+    for (const deadline = performance.now() + timeoutMs; performance.now() < deadline; await sleep(pollMs)) {
       if (await condition()) return;
     }
-    const said = this.#broker.daemon.output().slice(-4000);
-    assert.fail(`${what} did not come to pass ${inspect(seen())}; the broker said:\n${said}`);
+    const output = this.#broker.daemon.output().slice(-4000);
+    assert.fail(`${what} did not come to pass ${inspect(seen())}; the broker said:\n${output}`);
   }
 
   /** The directory of the partition's current replica. */
   async home(topic: string, partition = 0): Promise<string> {
-    await this.until(`${topic} has a log`, async () => (await this.places(topic, partition)).length > 0);
-    const [place] = (await this.places(topic, partition)).filter(({ isFutureKey }) => !isFutureKey);
-    assert(place !== undefined);
-    return place.path;
+    await this.until(`${topic} has a log`, async () => (await this.locations(topic, partition)).length > 0);
+    const [location] = (await this.locations(topic, partition)).filter(({ isFutureKey }) => !isFutureKey);
+    assert(location !== undefined);
+    return location.path;
   }
 
   async arrived(topic: string, path: string, partition = 0): Promise<void> {
-    let all: Place[] = [];
+    let all: Location[] = [];
     const isThere = async (): Promise<boolean> => {
-      all = await this.places(topic, partition);
+      all = await this.locations(topic, partition);
       return all.length === 1 && all[0]?.path === path && !all[0].isFutureKey;
     };
     await this.until(`${topic} lies in ${path} alone`, isThere, () => all);

@@ -36,12 +36,12 @@ export class S3Fixture {
     };
   }
 
-  /** Connections are closed, hang, or lose the answers of requests that the store has executed. */
+  /** Connections are closed, hang, or lose the responses of requests that the store has executed. */
   async failNetwork(kill: number): Promise<void> {
     const { network } = this;
     if (kill % 9 < 3) network.cut();
     else if (kill % 9 < 6) network.stall();
-    else network.loseAnswers();
+    else network.dropResponses();
     await sleep(randomInt(500, 2000));
     network.heal();
   }

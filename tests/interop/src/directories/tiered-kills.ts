@@ -14,7 +14,7 @@ import { S3Fixture } from "./s3-fixture.ts";
 
 const partitions = [0, 1] as const;
 const padding = "v".repeat(1000);
-const patienceMs = 120_000;
+const timeoutMs = 120_000;
 const configs = {
   "remote.storage.enable": "true",
   // What is not copied yet, the last segment of each partition, is a small part of the records.
@@ -33,38 +33,38 @@ export interface TieredKillTestOptions {
   readonly kills: number;
   /** A folder cannot fail, so only the node is killed. */
   readonly store: "folder" | "s3";
-  readonly tell: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
-export async function runTieredKillTest({ kills, store, tell }: TieredKillTestOptions): Promise<void> {
+export async function runTieredKillTest({ kills, store, log }: TieredKillTestOptions): Promise<void> {
   const open = new AsyncDisposableStack();
   await using _ = open;
-  const place = store === "s3" ? await S3Fixture.start() : undefined;
-  open.defer(() => place?.close());
-  const folder = place?.folder ?? mkdtempSync(join(tmpdir(), "samsa-store-"));
+  const s3 = store === "s3" ? await S3Fixture.start() : undefined;
+  open.defer(() => s3?.close());
+  const folder = s3?.folder ?? mkdtempSync(join(tmpdir(), "samsa-store-"));
   open.defer(() => rmSync(folder, { recursive: true, force: true }));
-  const setup = await setUpNode({ properties: { ...properties, ...(place?.properties ?? folderProperties(folder)) } });
+  const setup = await setUpNode({ properties: { ...properties, ...(s3?.properties ?? folderProperties(folder)) } });
   open.defer(() => removeSetup(setup));
   const node = new KilledNode(setup);
   await node.start();
   open.defer(() => node.kill());
-  const kafka = open.use(new Kafka({ brokers: setup.bootstrap, timeoutMs: patienceMs }));
+  const kafka = open.use(new Kafka({ brokers: setup.bootstrap, timeoutMs }));
   await kafka.admin().topics.create([{ name: "orders", partitions: partitions.length, configs }]);
   const load = new Load(kafka);
   const readers = new Readers(kafka, load);
   // The first segments are in the store before anything fails.
   await until("segments are copied", async () => (await offsets(kafka, "latest-tiered")).every((each) => each > 0));
   for (let kill = 0; kill < kills; kill++) {
-    const victim = place === undefined ? "node" : (["node", "store", "network"] as const)[kill % 3];
+    const victim = s3 === undefined ? "node" : (["node", "store", "network"] as const)[kill % 3];
     await sleep(randomInt(500, 2500));
     if (victim === "node") await node.kill().then(() => node.start());
-    if (victim === "store") await place?.server.kill().then(() => place.server.start());
-    if (victim === "network") await place?.failNetwork(kill);
+    if (victim === "store") await s3?.server.kill().then(() => s3.server.start());
+    if (victim === "network") await s3?.failNetwork(kill);
   }
   await load.stop();
   await readers.stop();
-  tell(`${load.count} records, read ${readers.passes} times while ${kills} kills went on`);
-  await checkPlaces(kafka, load, tell);
+  log(`${load.count} records, read ${readers.passes} times while ${kills} kills went on`);
+  await checkTiers(kafka, load, log);
   await readFromStart(kafka, load.sent);
   await until(
     "no object is left over",
@@ -113,7 +113,7 @@ class Load {
   }
 
   async #run(kafka: Kafka): Promise<void> {
-    const producer = kafka.producer({ deliveryTimeoutMs: patienceMs });
+    const producer = kafka.producer({ deliveryTimeoutMs: timeoutMs });
     while (!this.#isOver) {
       const batch = partitions.flatMap((partition) =>
         Array.from({ length: 50 }, (_, index) => {
@@ -174,19 +174,19 @@ async function readFromStart(kafka: Kafka, counts: readonly number[]): Promise<v
 }
 
 async function offsets(kafka: Kafka, at: "earliest-local" | "latest-tiered"): Promise<number[]> {
-  const wanted = partitions.map((partition) => ({ topic: "orders", partition }));
-  return (await kafka.admin().records.offsets(wanted, at)).map(({ offset }) => offset ?? -1);
+  const requested = partitions.map((partition) => ({ topic: "orders", partition }));
+  return (await kafka.admin().records.offsets(requested, at)).map(({ offset }) => offset ?? -1);
 }
 
 /** Nine tenths of the records are in remote storage alone. */
-async function checkPlaces(kafka: Kafka, { count }: Load, tell: TieredKillTestOptions["tell"]): Promise<void> {
+async function checkTiers(kafka: Kafka, { count }: Load, log: TieredKillTestOptions["log"]): Promise<void> {
   const remote = async () => (await offsets(kafka, "earliest-local")).reduce((sum, each) => sum + each);
   await until(
     "the records are in remote storage",
     async () => (await remote()) >= 0.9 * count,
     () => `of ${count}`,
   );
-  tell(`${await remote()} of them are in remote storage alone`);
+  log(`${await remote()} of them are in remote storage alone`);
 }
 
 /** Each segment has three objects, and each record is in one segment. */
@@ -209,9 +209,9 @@ function leftovers(folder: string, sent: readonly number[]): string[] {
 }
 
 async function until(what: string, holds: () => Promise<boolean>, state: () => string = () => ""): Promise<void> {
-  const endMs = Date.now() + patienceMs;
+  const endMs = Date.now() + timeoutMs;
   while (!(await holds())) {
-    if (Date.now() > endMs) throw new Error(`${what}: not within ${patienceMs} ms\n${state()}`);
+    if (Date.now() > endMs) throw new Error(`${what}: not within ${timeoutMs} ms\n${state()}`);
     await sleep(200);
   }
 }

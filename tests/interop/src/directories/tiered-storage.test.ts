@@ -85,16 +85,16 @@ async function compareDumps({ logDirectory }: NodeSetup): Promise<void> {
 }
 
 test("Samsa and Apache Kafka both read and extend a tiered topic that is mostly in the object store", async () => {
-  const place = await S3Fixture.start();
+  const fixture = await S3Fixture.start();
   const setup = await setUpNode({
     quorum: "standalone",
     formatBy: "samsa",
-    properties: tieredProperties(place.folder),
+    properties: tieredProperties(fixture.folder),
   });
   const expected: string[] = [];
   try {
     for (const [turn, [kind, how]] of turns.entries()) {
-      const broker = await startBroker(kind, setup, kind === "samsa" ? place.properties : {});
+      const broker = await startBroker(kind, setup, kind === "samsa" ? fixture.properties : {});
       const kafka = new Kafka({ brokers: setup.bootstrap, timeoutMs: 60_000 });
       try {
         if (turn === 0) await kafka.admin().topics.create([{ name: "orders", partitions: 1, configs }]);
@@ -111,7 +111,7 @@ test("Samsa and Apache Kafka both read and extend a tiered topic that is mostly 
     await compareDumps(setup);
   } finally {
     removeSetup(setup);
-    await place.close();
+    await fixture.close();
   }
 });
 
@@ -120,5 +120,5 @@ const kills = Number(process.env.SAMSA_STORE_KILLS ?? 50);
 test(
   `every record of a tiered topic is read once and in order after ${kills} kills`,
   { timeout: 1_200_000 },
-  (context) => runTieredKillTest({ kills, store: "s3", tell: (line) => context.diagnostic(line) }),
+  (context) => runTieredKillTest({ kills, store: "s3", log: (line) => context.diagnostic(line) }),
 );

@@ -41,8 +41,8 @@ after(async () => {
   if (setup !== undefined) removeSetup(setup);
 });
 
-/** `place` distinguishes members that use the same client. */
-type Step = readonly [what: "joins" | "leaves" | "is killed", client: MemberClient, place?: number];
+/** `slot` distinguishes members that use the same client. */
+type Step = readonly [what: "joins" | "leaves" | "is killed", client: MemberClient, slot?: number];
 
 /** Samsa's client is the group's leader first, then a follower of each other client. */
 const shortList: readonly Step[] = [
@@ -62,7 +62,7 @@ const shortList: readonly Step[] = [
 ];
 
 /** Not more members than partitions, so that each has one. */
-const places: readonly MemberClient[] = ["Samsa", "Samsa", "Samsa", "Java", "librdkafka", "franz-go"];
+const slots: readonly MemberClient[] = ["Samsa", "Samsa", "Samsa", "Java", "librdkafka", "franz-go"];
 const seed = Number(process.env.SAMSA_SEED ?? 1);
 const drawnSteps = Number(process.env.SAMSA_GROUP_STEPS ?? 0);
 
@@ -72,14 +72,14 @@ function drawSteps(): Step[] {
   const taken = new Set<number>();
   const steps: Step[] = [];
   while (steps.length < drawnSteps) {
-    const place = draw(places.length);
-    const client = places[place] as MemberClient;
-    if (!taken.has(place)) {
-      taken.add(place);
-      steps.push(["joins", client, place]);
+    const slot = draw(slots.length);
+    const client = slots[slot] as MemberClient;
+    if (!taken.has(slot)) {
+      taken.add(slot);
+      steps.push(["joins", client, slot]);
     } else if (taken.size > 1) {
-      taken.delete(place);
-      steps.push([draw(2) === 0 ? "leaves" : "is killed", client, place]);
+      taken.delete(slot);
+      steps.push([draw(2) === 0 ? "leaves" : "is killed", client, slot]);
     }
   }
   return steps;
@@ -91,12 +91,12 @@ function ownedTwice(members: Iterable<Member>): number[] {
   return owned.filter((partition, index) => owned.indexOf(partition) !== index);
 }
 
-/** `says`: whether all members report revoked partitions at once. */
+/** `isPrompt`: whether all members report revoked partitions at once. */
 async function walk(
   group: MemberGroup,
   balance: AssignmentStrategy,
   steps: readonly Step[],
-  { says = true }: { readonly says?: boolean } = {},
+  { isPrompt = true }: { readonly isPrompt?: boolean } = {},
 ): Promise<void> {
   const members = new Map<string, Member>();
   const doubles: string[] = [];
@@ -105,12 +105,12 @@ async function walk(
   // the event loop later.
   const look = () => {
     const twice = ownedTwice(members.values());
-    if (says && twice.length > 0) doubles.push(`${step}: ${twice}`);
+    if (isPrompt && twice.length > 0) doubles.push(`${step}: ${twice}`);
   };
-  group.whenSaid(() => void setImmediate(() => void setImmediate(look)));
-  for (const [index, [what, client, place = 0]] of steps.entries()) {
-    step = `step ${index}, ${client} ${place} ${what}`;
-    const name = `${client} ${place}`;
+  group.onOutput(() => void setImmediate(() => void setImmediate(look)));
+  for (const [index, [what, client, slot = 0]] of steps.entries()) {
+    step = `step ${index}, ${client} ${slot} ${what}`;
+    const name = `${client} ${slot}`;
     if (what === "joins") members.set(name, group.start(client, balance));
     else {
       const member = members.get(name);
@@ -162,7 +162,7 @@ describe("a group migrates from another client to Samsa's and back, one instance
       const feed = new PacedProducer(setup.bootstrap, topic, group);
       try {
         feed.start();
-        await walk(group, "default", move, { says: client !== "@platformatic/kafka" });
+        await walk(group, "default", move, { isPrompt: client !== "@platformatic/kafka" });
         await feed.stop();
       } finally {
         await group.end();

@@ -2,7 +2,7 @@
  * Members of consumer groups, one process each, in every client. Each is given BOOTSTRAP GROUP TOPIC BALANCE SESSION_MS
  * INSTANCE, where BALANCE is `range` or `cooperative-sticky` of the classic protocol, `consumer` (KIP-848), or
  * `default`: what the client does by itself. It reads what is committed, commits what it took, leaves on SIGTERM, and
- * says, a line each:
+ * prints, a line each:
  *   owns PARTITION...              whenever that changes
  *   took PARTITION OFFSET VALUE    before it commits
  */
@@ -89,17 +89,17 @@ export class Member {
   readonly taken: ConsumedRecord[] = [];
   #isEnding = false;
 
-  constructor(daemon: Daemon, said: () => void) {
+  constructor(daemon: Daemon, onOutput: () => void) {
     this.#daemon = daemon;
     const { stdout, stderr } = daemon.process;
     assert(stdout !== null && stderr !== null);
     for (const input of [stdout, stderr]) {
       createInterface({ input }).on("line", (line) => {
         this.#read(line);
-        said();
+        onOutput();
       });
     }
-    daemon.process.on("close", said);
+    daemon.process.on("close", onOutput);
   }
 
   get owned(): readonly number[] {
@@ -161,14 +161,14 @@ export class MemberGroup {
     const session = String(instance === "" ? sessionMs : staticSessionMs);
     const given = [this.#bootstrap, this.name, this.#topic, balance, session, instance];
     const [command, args] = memberClients[client](given);
-    const member = new Member(startDaemon(command, args), () => void this.#events.emit("said"));
+    const member = new Member(startDaemon(command, args), () => void this.#events.emit("output"));
     this.#members.push(member);
     return member;
   }
 
   /** Calls the listener after each line of output from a member. */
-  whenSaid(listener: () => void): void {
-    this.#events.on("said", listener);
+  onOutput(listener: () => void): void {
+    this.#events.on("output", listener);
   }
 
   /** Whether any member consumed the record. */
@@ -183,7 +183,7 @@ export class MemberGroup {
     const signal = AbortSignal.timeout(timeoutMs);
     while (!holds()) {
       if (this.#members.some((member) => member.hasGivenUp)) throw new Error(`${what}: a member has ended\n${this}`);
-      await once(this.#events, "said", { signal }).catch(() => {
+      await once(this.#events, "output", { signal }).catch(() => {
         throw new Error(`${what}: not within ${timeoutMs} ms\n${this}`);
       });
     }

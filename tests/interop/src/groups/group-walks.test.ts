@@ -1,9 +1,9 @@
 /**
  * Random walks through consumer groups: members of both protocols join, heartbeat, commit, give partitions up, read
  * other topics, leave for good or for a while, come back with the other protocol, or claim what is not so. After each
- * step the answer and the whole group are what they are at Apache Kafka.
+ * step the response and the whole group are what they are at Apache Kafka.
  *
- * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` says how many.
+ * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` specifies how many.
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -49,8 +49,8 @@ before(async () => {
     connection.close();
     const walker = new RandomWalkGroup(setup.bootstrap);
     walkers.push(walker);
-    for (const [place, name] of Object.keys(topics).entries())
-      await createInPlace(setup.bootstrap, walker, name, place);
+    for (const [index, name] of Object.keys(topics).entries())
+      await createInPlace(setup.bootstrap, walker, name, index);
   }
 });
 
@@ -68,18 +68,18 @@ after(async () => {
  * ids are random, so topics are created again until their ids are in the same order as their names on both brokers.
  * Member ids are chosen so that no two share a bucket, because then the order of insertion would matter.
  */
-async function createInPlace(bootstrap: string, walker: RandomWalkGroup, name: string, place: number): Promise<void> {
+async function createInPlace(bootstrap: string, walker: RandomWalkGroup, name: string, index: number): Promise<void> {
   for (;;) {
     const bytes = uuidToBytes(await walker.createTopic(name, topics[name] ?? 1));
     const hash = [0, 4, 8, 12].reduce((mixed, at) => mixed ^ bytes.readInt32BE(at), 0);
-    if (Math.floor(bucketOf(hash) / bucketsPerTopic) === place) return;
+    if (Math.floor(bucketOf(hash) / bucketsPerTopic) === index) return;
     await deleteTopics(bootstrap, [name]);
   }
 }
 
 class Walk {
   readonly #members = new Map<string, Member>();
-  readonly #told: string[] = [];
+  readonly #steps: string[] = [];
   #state: number;
   #joins = 0;
   #isClassic = false;
@@ -95,7 +95,7 @@ class Walk {
     for (let step = 0; step < stepsPerWalk; step++) {
       await this.#step();
       const groups = await Promise.all(walkers.map((walker) => walker.describe()));
-      assert.deepEqual(groups[0], groups[1], this.#told.join("\n"));
+      assert.deepEqual(groups[0], groups[1], this.#steps.join("\n"));
       const isClassic = groups[0] === undefined && this.#members.size > 0;
       this.#hasChanged ||= isClassic && !this.#isClassic;
       this.#isClassic = isClassic;
@@ -204,12 +204,12 @@ class Walk {
     const members = [...this.#members.values()].filter(({ isAway }) => !isAway);
     const joined = await Promise.all(
       walkers.map(async (walker) => {
-        const answers: Promise<MemberResponse & { leader?: boolean }>[] = [];
-        for (const member of members) answers.push(walker.join(member));
-        return Promise.all(answers);
+        const responses: Promise<MemberResponse & { leader?: boolean }>[] = [];
+        for (const member of members) responses.push(walker.join(member));
+        return Promise.all(responses);
       }),
     );
-    this.#told.push(`rebalance ${members.map(({ name }) => name)} ${JSON.stringify(joined)}`);
+    this.#steps.push(`rebalance ${members.map(({ name }) => name)} ${JSON.stringify(joined)}`);
     const shares = Object.fromEntries(
       members.map(({ name }, index) => [name, index === 0 ? { a: [0, 1, 2] } : { b: [index - 1] }]),
     );
@@ -217,13 +217,13 @@ class Walk {
       walkers.map((walker, side) =>
         Promise.all(
           members.map((member, index) => {
-            const answer = joined[side]?.[index];
-            return walker.sync({ ...member, epoch: answer?.epoch ?? 0 }, answer?.leader ? shares : {});
+            const response = joined[side]?.[index];
+            return walker.sync({ ...member, epoch: response?.epoch ?? 0 }, response?.leader ? shares : {});
           }),
         ),
       ),
     );
-    assert.deepEqual(synced[0], synced[1], this.#told.join("\n"));
+    assert.deepEqual(synced[0], synced[1], this.#steps.join("\n"));
     for (const [index, member] of members.entries()) {
       this.#hear({ ...member, epoch: joined[0]?.[index]?.epoch ?? 0 }, synced[0]?.[index] as MemberResponse);
     }
@@ -233,11 +233,11 @@ class Walk {
   async #all(
     what: string,
     member: Member,
-    ask: (walker: RandomWalkGroup) => Promise<MemberResponse>,
+    send: (walker: RandomWalkGroup) => Promise<MemberResponse>,
   ): Promise<MemberResponse> {
-    const heard = await Promise.all(walkers.map(ask));
-    this.#told.push(`${what} ${JSON.stringify(member)} -> ${JSON.stringify(heard[1])}`);
-    assert.deepEqual(heard[0], heard[1], this.#told.join("\n"));
+    const heard = await Promise.all(walkers.map(send));
+    this.#steps.push(`${what} ${JSON.stringify(member)} -> ${JSON.stringify(heard[1])}`);
+    assert.deepEqual(heard[0], heard[1], this.#steps.join("\n"));
     return heard[0] as MemberResponse;
   }
 

@@ -180,8 +180,8 @@ async function leadShares(connection: RawConnection, { leader }: Clients, turn: 
     found?.stateBatches,
     Array.from({ length: turn }, (_, each) => acknowledged(each)),
   );
-  const told = { stateEpoch: 1, leaderEpoch: turn, startOffset: 0, deliveryCompleteCount: turn + 1 };
-  await leader.write({ ...told, stateBatches: [acknowledged(turn)] });
+  const state = { stateEpoch: 1, leaderEpoch: turn, startOffset: 0, deliveryCompleteCount: turn + 1 };
+  await leader.write({ ...state, stateBatches: [acknowledged(turn)] });
 }
 
 /** Checks that DumpLogSegments can decode every record of the coordinators. */

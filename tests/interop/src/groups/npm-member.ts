@@ -13,7 +13,7 @@ interface Membership {
   readonly sessionMs: number;
 }
 
-function sayOwned(partitions: readonly number[]): void {
+function printOwned(partitions: readonly number[]): void {
   console.log(["owns", ...partitions.toSorted((left, right) => left - right)].join(" "));
 }
 
@@ -25,8 +25,8 @@ async function kafkajsMember({ bootstrap, group, topic, sessionMs }: Membership)
     heartbeatInterval: sessionMs / 6,
     maxWaitTimeInMs: 100,
   });
-  consumer.on("consumer.rebalancing", () => sayOwned([]));
-  consumer.on("consumer.group_join", ({ payload }) => sayOwned(payload.memberAssignment[topic] ?? []));
+  consumer.on("consumer.rebalancing", () => printOwned([]));
+  consumer.on("consumer.group_join", ({ payload }) => printOwned(payload.memberAssignment[topic] ?? []));
   await consumer.connect();
   await consumer.subscribe({ topics: [topic], fromBeginning: true });
   await consumer.run({
@@ -52,16 +52,16 @@ async function platformaticMember({ bootstrap, group, topic, balance, sessionMs 
     maxWaitTime: 100,
     ...protocol,
   });
-  let said = "";
+  let printed = "";
   // The client has no event for a changed assignment.
-  const sayChanges = () => {
+  const printChanges = () => {
     const partitions = consumer.assignments?.flatMap((assignment) => assignment.partitions) ?? [];
-    if (partitions.join() === said) return;
-    said = partitions.join();
-    sayOwned(partitions);
+    if (partitions.join() === printed) return;
+    printed = partitions.join();
+    printOwned(partitions);
   };
-  consumer.on("consumer:group:join", sayChanges);
-  consumer.on("consumer:heartbeat:end", sayChanges);
+  consumer.on("consumer:group:join", printChanges);
+  consumer.on("consumer:heartbeat:end", printChanges);
   process.once("SIGTERM", () => void consumer.close(true));
   const stream = await consumer.consume({
     topics: [topic],

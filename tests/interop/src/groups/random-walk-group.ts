@@ -68,8 +68,8 @@ function sorted(entries: Iterable<readonly [topic: string, partitions: readonly 
 }
 
 /** Whether the coordinator is still loading, so that nothing was changed. */
-function isLoading(answer: unknown): boolean {
-  return /"errorCode":(14|15|16),/.test(JSON.stringify(answer, (_, value) => (typeof value === "bigint" ? 0 : value)));
+function isLoading(body: unknown): boolean {
+  return /"errorCode":(14|15|16),/.test(JSON.stringify(body, (_, value) => (typeof value === "bigint" ? 0 : value)));
 }
 
 export class RandomWalkGroup {
@@ -100,12 +100,12 @@ export class RandomWalkGroup {
   /** Returns the topic's id. */
   async createTopic(name: string, numPartitions: number): Promise<string> {
     const topic = { name, numPartitions, replicationFactor: 1 };
-    const created = await this.#ask("", createTopicsRequest, createTopicsResponse, 7, { topics: [topic], timeoutMs });
+    const created = await this.#send("", createTopicsRequest, createTopicsResponse, 7, { topics: [topic], timeoutMs });
     const topicId = created.topics[0]?.topicId ?? "";
     this.#topicIds.set(name, topicId);
     // Kafka responds to CreateTopics before its broker knows the topic.
     for (;;) {
-      const { topics } = await this.#ask("", metadataRequest, metadataResponse, 12, { topics: [{ name }] });
+      const { topics } = await this.#send("", metadataRequest, metadataResponse, 12, { topics: [{ name }] });
       if (topics[0]?.topicId === topicId) return topicId;
       await sleep(pauseMs);
     }
@@ -120,7 +120,7 @@ export class RandomWalkGroup {
       topicId: this.#topicIds.get(name),
       partitions,
     }));
-    const answer = await this.#ask(member.name, consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse, 1, {
+    const response = await this.#send(member.name, consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse, 1, {
       groupId: this.groupId,
       memberId: this.#idOf(member.name),
       instanceId: member.instanceId,
@@ -128,11 +128,11 @@ export class RandomWalkGroup {
       topicPartitions: owned === undefined ? null : topicPartitions,
       ...message,
     });
-    const given = answer.assignment?.topicPartitions.map(
+    const given = response.assignment?.topicPartitions.map(
       (each) => [this.#nameOf(each.topicId), each.partitions] as const,
     );
-    const error = errorByCode(answer.errorCode).name;
-    return { error, epoch: answer.memberEpoch, owned: given === undefined ? undefined : sorted(given) };
+    const error = errorByCode(response.errorCode).name;
+    return { error, epoch: response.memberEpoch, owned: given === undefined ? undefined : sorted(given) };
   }
 
   /** Sends heartbeats until the member has partitions. */
@@ -149,19 +149,19 @@ export class RandomWalkGroup {
       topics: member.topics,
       ownedPartitions: topicPartitions(member.owned),
     });
-    const answer = await this.#ask(member.name, joinGroupRequest, joinGroupResponse, 9, {
+    const response = await this.#send(member.name, joinGroupRequest, joinGroupResponse, 9, {
       ...{ groupId: this.groupId, groupInstanceId: member.instanceId, memberId: this.#idOf(member.name), ...classic },
       protocols: [{ name: "range", metadata }],
     });
-    const error = errorByCode(answer.errorCode).name;
-    return { error, epoch: answer.generationId, leader: answer.leader === answer.memberId };
+    const error = errorByCode(response.errorCode).name;
+    return { error, epoch: response.generationId, leader: response.leader === response.memberId };
   }
 
   async sync(
     member: RandomWalkMember,
     assignments: Readonly<Record<string, OwnedPartitions>> = {},
   ): Promise<MemberResponse> {
-    const answer = await this.#ask(member.name, syncGroupRequest, syncGroupResponse, 5, {
+    const response = await this.#send(member.name, syncGroupRequest, syncGroupResponse, 5, {
       ...{ groupId: this.groupId, groupInstanceId: member.instanceId, memberId: this.#idOf(member.name) },
       ...{ generationId: member.epoch, protocolType: "consumer", protocolName: "range" },
       assignments: Object.entries(assignments).map(([name, owned]) => ({
@@ -169,15 +169,15 @@ export class RandomWalkGroup {
         assignment: versioned(consumerProtocolAssignment, { assignedPartitions: topicPartitions(owned) }),
       })),
     });
-    const error = errorByCode(answer.errorCode).name;
-    if (answer.assignment.length === 0) return { error };
-    const given = decodeMessage(consumerProtocolAssignment, protocolVersion, answer.assignment.subarray(2));
+    const error = errorByCode(response.errorCode).name;
+    if (response.assignment.length === 0) return { error };
+    const given = decodeMessage(consumerProtocolAssignment, protocolVersion, response.assignment.subarray(2));
     return { error, owned: sorted(given.assignedPartitions.map(({ topic, partitions }) => [topic, partitions])) };
   }
 
   /** Commits offsets of these partitions with the member's epoch. */
   async commit({ name, instanceId, epoch }: RandomWalkMember, owned: OwnedPartitions): Promise<MemberResponse> {
-    const answer = await this.#ask(name, offsetCommitRequest, offsetCommitResponse, 9, {
+    const response = await this.#send(name, offsetCommitRequest, offsetCommitResponse, 9, {
       ...{ groupId: this.groupId, memberId: this.#idOf(name), groupInstanceId: instanceId },
       generationIdOrMemberEpoch: epoch,
       topics: Object.entries(owned).map(([topic, partitions]) => ({
@@ -185,35 +185,35 @@ export class RandomWalkGroup {
         partitions: partitions.map((partitionIndex) => ({ partitionIndex, committedOffset: 1 })),
       })),
     });
-    const codes = answer.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode));
+    const codes = response.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode));
     return { error: [...new Set(codes)].map((code) => errorByCode(code).name).join() };
   }
 
   async fetchOffsets({ name, epoch }: RandomWalkMember): Promise<MemberResponse> {
     const group = { groupId: this.groupId, memberId: this.#idOf(name), memberEpoch: epoch, topics: null };
-    const answer = await this.#ask(name, offsetFetchRequest, offsetFetchResponse, 9, { groups: [group] });
-    return { error: errorByCode(answer.groups[0]?.errorCode ?? -1).name };
+    const response = await this.#send(name, offsetFetchRequest, offsetFetchResponse, 9, { groups: [group] });
+    return { error: errorByCode(response.groups[0]?.errorCode ?? -1).name };
   }
 
   async classicBeat({ name, instanceId, epoch }: RandomWalkMember): Promise<MemberResponse> {
-    const answer = await this.#ask(name, heartbeatRequest, heartbeatResponse, 4, {
+    const response = await this.#send(name, heartbeatRequest, heartbeatResponse, 4, {
       ...{ groupId: this.groupId, memberId: this.#idOf(name), groupInstanceId: instanceId, generationId: epoch },
     });
-    return { error: errorByCode(answer.errorCode).name };
+    return { error: errorByCode(response.errorCode).name };
   }
 
   async classicLeave({ name, instanceId }: RandomWalkMember): Promise<MemberResponse> {
-    const answer = await this.#ask(name, leaveGroupRequest, leaveGroupResponse, 5, {
+    const response = await this.#send(name, leaveGroupRequest, leaveGroupResponse, 5, {
       ...{ groupId: this.groupId, members: [{ memberId: this.#idOf(name), groupInstanceId: instanceId }] },
     });
-    return { error: errorByCode(answer.members[0]?.errorCode ?? answer.errorCode).name };
+    return { error: errorByCode(response.members[0]?.errorCode ?? response.errorCode).name };
   }
 
   /** Returns undefined if it is not a consumer group. */
   async describe(): Promise<object | undefined> {
     const message = { groupIds: [this.groupId] };
-    const answer = await this.#ask("", consumerGroupDescribeRequest, consumerGroupDescribeResponse, 1, message);
-    const [group] = answer.groups;
+    const response = await this.#send("", consumerGroupDescribeRequest, consumerGroupDescribeResponse, 1, message);
+    const [group] = response.groups;
     if (group === undefined || group.errorCode !== 0) return undefined;
     type Assignment = (typeof group)["members"][number]["assignment"];
     const owned = ({ topicPartitions: all }: Assignment) =>
@@ -240,7 +240,7 @@ export class RandomWalkGroup {
   }
 
   /** Each member has its own connection, because its JoinGroup may wait for the others. */
-  async #ask<Q, R>(
+  async #send<Q, R>(
     name: string,
     request: MessageCodec<Q>,
     response: MessageCodec<R>,
@@ -250,8 +250,8 @@ export class RandomWalkGroup {
     const connection = this.#connections.get(name) ?? (await openRawConnection(this.#bootstrap));
     this.#connections.set(name, connection);
     for (;;) {
-      const answer = decodeMessage(response, version, await connection.request(request, version, message));
-      if (!isLoading(answer)) return answer;
+      const reply = decodeMessage(response, version, await connection.request(request, version, message));
+      if (!isLoading(reply)) return reply;
       await sleep(pauseMs);
     }
   }

@@ -4,7 +4,7 @@ import { type ConsumerOptions, Kafka, type TopicPartition, text } from "@samsa/c
 const [brokers = "", group = "", topics = "", balance, session, instanceId = ""] = process.argv.slice(2);
 
 const owned = new Set<number>();
-function sayOwned(): void {
+function printOwned(): void {
   console.log(["owns", ...[...owned].toSorted((left, right) => left - right)].join(" "));
 }
 
@@ -28,11 +28,11 @@ const consumer = kafka.consumer({
   ...(instanceId === "" ? {} : { instanceId }),
   onAssigned: (added: readonly TopicPartition[]) => {
     for (const { partition } of added) owned.add(partition);
-    sayOwned();
+    printOwned();
   },
   onRevoked: (removed: readonly TopicPartition[]) => {
     for (const { partition } of removed) owned.delete(partition);
-    sayOwned();
+    printOwned();
   },
 });
 process.once("SIGTERM", () => void consumer.close());

@@ -75,11 +75,11 @@ export class ShareStateWriter {
     await sendRequest(this.connection, remove, this.#of({}));
   }
 
-  #of<Asked extends object>(asked: Asked) {
+  #of<Fields extends object>(fields: Fields) {
     const groupId = this.#groupId;
     const topicId = this.#topicId;
     const partition = this.#partition;
-    return { groupId, topics: [{ topicId, partitions: [{ partition, ...asked }] }] };
+    return { groupId, topics: [{ topicId, partitions: [{ partition, ...fields }] }] };
   }
 }
 
@@ -96,7 +96,7 @@ export async function writeShareStates(connection: RawConnection, topic: string)
   await other.initialize(1, 7);
   await writer.read(0);
   const known = { stateEpoch: 1, leaderEpoch: 0 };
-  const told: readonly Written[] = [
+  const writes: readonly Written[] = [
     { startOffset: 0, deliveryCompleteCount: 3, stateBatches: [stateBatch(2, 4, acknowledged)] },
     {
       ...{ startOffset: -1, deliveryCompleteCount: 4 },
@@ -110,7 +110,7 @@ export async function writeShareStates(connection: RawConnection, topic: string)
     { startOffset: 3, deliveryCompleteCount: 3, stateBatches: [stateBatch(14, 20, acknowledged, 1)] },
     { startOffset: 3, deliveryCompleteCount: 3, stateBatches: [] },
   ];
-  for (const written of told) await writer.write({ ...known, ...written });
+  for (const written of writes) await writer.write({ ...known, ...written });
   // The partition gets new leaders.
   await writer.read(3);
   await other.read(2);

@@ -1,9 +1,9 @@
 /**
  * Random walks through share groups: members join, heartbeat, read other topics, leave, or claim what is not so. After
- * each step the answer and the whole group are what they are at Apache Kafka: the same members read the same
+ * each step the response and the whole group are what they are at Apache Kafka: the same members read the same
  * partitions.
  *
- * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` says how many.
+ * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` specifies how many.
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -76,7 +76,7 @@ class Walk {
   readonly #groupId: string;
   /** Member name → epoch. */
   readonly #epochs = new Map<string, number>();
-  readonly #told: string[] = [];
+  readonly #steps: string[] = [];
   #state: number;
 
   constructor(seed: number) {
@@ -134,8 +134,8 @@ class Walk {
   async #beat(memberId: string, memberEpoch: number, subscribedTopicNames: readonly string[] | null): Promise<void> {
     const request = { groupId: this.#groupId, memberId, memberEpoch, subscribedTopicNames };
     const heard = await this.#both(JSON.stringify(request), async ({ connection, topics }) => {
-      const answer = await sendRequest(connection, heartbeat, request, refusals);
-      return { ...answer, assignment: answer.assignment && byName(answer.assignment.topicPartitions, topics) };
+      const response = await sendRequest(connection, heartbeat, request, refusals);
+      return { ...response, assignment: response.assignment && byName(response.assignment.topicPartitions, topics) };
     });
     if (heard.errorCode !== 0 || memberEpoch === -1) this.#epochs.delete(memberId);
     else this.#epochs.set(memberId, heard.memberEpoch);
@@ -157,15 +157,15 @@ class Walk {
   }
 
   /** Runs the step on both brokers and compares the responses. */
-  async #both<Answer>(what: string, askOne: (side: Side) => Promise<Answer>): Promise<Answer> {
-    const [ours, theirs] = await Promise.all(sides.map(askOne));
-    if (what !== "describe") this.#told.push(`${what} -> ${JSON.stringify(theirs)}`);
+  async #both<Result>(what: string, send: (side: Side) => Promise<Result>): Promise<Result> {
+    const [ours, theirs] = await Promise.all(sides.map(send));
+    if (what !== "describe") this.#steps.push(`${what} -> ${JSON.stringify(theirs)}`);
     assert.deepEqual(
       ours,
       theirs,
-      `${what}\n${this.#told.join("\n")}\n${JSON.stringify(ours)}\n${JSON.stringify(theirs)}`,
+      `${what}\n${this.#steps.join("\n")}\n${JSON.stringify(ours)}\n${JSON.stringify(theirs)}`,
     );
-    return theirs as Answer;
+    return theirs as Result;
   }
 
   #pick<T>(items: readonly T[]): T {

@@ -32,7 +32,7 @@ class Workers {
   readonly #bootstrap: string;
   readonly #events = new EventEmitter();
   readonly #members: ShareConsumerProcess[] = [];
-  /** The current consumer of each place. */
+  /** The current consumer of each slot. */
   readonly #working: ShareConsumerProcess[];
   /** The values of all delivered records, without duplicates. */
   readonly seen: Set<string> = new Set();
@@ -54,9 +54,9 @@ class Workers {
   }
 
   /** Kills the consumer and starts another one. */
-  async replace(place: number): Promise<void> {
-    await this.#working[place]?.kill();
-    this.#working[place] = this.#start(clients[place] ?? "franz-go");
+  async replace(index: number): Promise<void> {
+    await this.#working[index]?.kill();
+    this.#working[index] = this.#start(clients[index] ?? "franz-go");
   }
 
   get taken() {

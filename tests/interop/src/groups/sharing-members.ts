@@ -1,6 +1,6 @@
 /**
  * Members of share groups, one process each, in every client that has them. Each is given BOOTSTRAP GROUP TOPIC, leaves
- * on SIGTERM, and says of each record, a line each:
+ * on SIGTERM, and prints for each record, a line each:
  *   took PARTITION OFFSET DELIVERIES VALUE
  *
  * The first word of the value is what the member does with it: `accept`, `reject`, `again` (released once, then

@@ -68,7 +68,7 @@ async function fill(topic: string, count: number): Promise<void> {
   connection.close();
 }
 
-async function judge(name: string, clients: readonly ShareConsumerClient[], count: number): Promise<void> {
+async function verify(name: string, clients: readonly ShareConsumerClient[], count: number): Promise<void> {
   const [topic, group] = [`topic-${name}`, `group-${name}`];
   await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
   await alterGroup(setup.bootstrap, group, { "share.auto.offset.reset": "earliest" });
@@ -112,10 +112,10 @@ async function judge(name: string, clients: readonly ShareConsumerClient[], coun
 
 for (const client of Object.keys(shareConsumerClients) as ShareConsumerClient[])
   test(`share consumers of ${client} get records redelivered according to their acknowledgements`, () =>
-    judge(client, [client, client], 40));
+    verify(client, [client, client], 40));
 
 test("consumers of all clients share the records of one group", () =>
-  judge("mixed", Object.keys(shareConsumerClients) as ShareConsumerClient[], 200));
+  verify("mixed", Object.keys(shareConsumerClients) as ShareConsumerClient[], 200));
 
 test("franz-go's own tests of share groups pass", { timeout: 600_000 }, async () => {
   const source = join(import.meta.dirname, "..", "..", "clients", "go");

@@ -90,8 +90,8 @@ async function sendWords(count: number): Promise<void> {
 async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
   const untilMs = Date.now() + deadlineMs;
   while (!(await isSo())) {
-    const said = instances.map((instance) => instance.output().slice(-3000)).join("\n---\n");
-    assert(Date.now() < untilMs, `${what}\n${said}\n${broker.daemon.output().slice(-3000)}`);
+    const output = instances.map((instance) => instance.output().slice(-3000)).join("\n---\n");
+    assert(Date.now() < untilMs, `${what}\n${output}\n${broker.daemon.output().slice(-3000)}`);
     await sleep(100);
   }
 }
@@ -192,8 +192,8 @@ test("a streams application continues after its broker is killed and restarted",
 });
 
 test("a streams instance whose topology differs from its group's is rejected", async () => {
-  const stranger = startInstance("stranger", "another-store");
-  await stranger.said(/failed: .*Topology updates are not supported yet/);
+  const outsider = startInstance("stranger", "another-store");
+  await outsider.said(/failed: .*Topology updates are not supported yet/);
   await until("the others go on", () => isShared(1));
 });
 

@@ -1,9 +1,9 @@
 /**
  * Random walks through streams groups: threads of several processes join, heartbeat, give tasks up, commit, leave, or
- * claim what is not so. After each step the answer and the whole group are what they are at Apache Kafka: the same
+ * claim what is not so. After each step the response and the whole group are what they are at Apache Kafka: the same
  * threads have the same tasks, and copies of them.
  *
- * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` says how many.
+ * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` specifies how many.
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -119,7 +119,7 @@ class Walk {
   readonly #subtopologies: StreamsGroupHeartbeatRequestTopology["subtopologies"];
   readonly #members = new Map<string, Member>();
   readonly #ids = new Map<string, string>();
-  readonly #told: string[] = [];
+  readonly #steps: string[] = [];
   #state: number;
   #joins = 0;
 
@@ -181,23 +181,23 @@ class Walk {
     const { name, memberId, epoch } = member;
     const heard = await this.#both(`${what} ${JSON.stringify(member)}`, async (connection) => {
       const request = { groupId: this.#groupId, memberId, memberEpoch: epoch, ...message };
-      const answer = await sendRequest(connection, heartbeat, request, refusals);
+      const response = await sendRequest(connection, heartbeat, request, refusals);
       // The order of endpoints and their topics differs with each start of the JVM.
-      const endpoints = answer.partitionsByUserEndpoint ?? [];
+      const endpoints = response.partitionsByUserEndpoint ?? [];
       for (const { activePartitions, standbyPartitions } of endpoints) {
         for (const topics of [activePartitions, standbyPartitions]) inOneOrder(topics);
       }
       inOneOrder(endpoints);
       // Kafka 4.3.1 does not set this field yet.
-      return { ...answer, taskOffsetIntervalMs: 0 };
+      return { ...response, taskOffsetIntervalMs: 0 };
     });
     if (heard.errorCode !== 0) {
       if (errorByCode(heard.errorCode).name !== "INVALID_REQUEST") this.#members.delete(name);
       return;
     }
     const { activeTasks, standbyTasks, warmupTasks } = heard;
-    const isTold = activeTasks !== null && standbyTasks !== null && warmupTasks !== null;
-    const owned = isTold ? { activeTasks, standbyTasks, warmupTasks } : member.owned;
+    const isAssigned = activeTasks !== null && standbyTasks !== null && warmupTasks !== null;
+    const owned = isAssigned ? { activeTasks, standbyTasks, warmupTasks } : member.owned;
     this.#members.set(name, { ...member, epoch: heard.memberEpoch, owned });
   }
 
@@ -211,21 +211,21 @@ class Walk {
     );
     await this.#both(`fetch ${memberId} ${claim}`, async (connection) => {
       const groups = [{ ...member, memberEpoch: claim, topics: null }];
-      const answer = await sendRequest(connection, fetchOffsets, { groups }, refusals);
-      return answer.groups.map(({ errorCode }) => errorCode);
+      const response = await sendRequest(connection, fetchOffsets, { groups }, refusals);
+      return response.groups.map(({ errorCode }) => errorCode);
     });
   }
 
   /** Runs the step on both brokers and compares the responses. */
-  async #both<Answer>(what: string, askOne: (connection: RawConnection) => Promise<Answer>): Promise<Answer> {
-    const [ours, theirs] = await Promise.all(nodes.map(({ connection }) => askOne(connection)));
-    if (what !== "describe") this.#told.push(`${what} -> ${JSON.stringify(theirs)}`);
+  async #both<Result>(what: string, send: (connection: RawConnection) => Promise<Result>): Promise<Result> {
+    const [ours, theirs] = await Promise.all(nodes.map(({ connection }) => send(connection)));
+    if (what !== "describe") this.#steps.push(`${what} -> ${JSON.stringify(theirs)}`);
     assert.deepEqual(
       ours,
       theirs,
-      `${what}\n${this.#told.join("\n")}\n${JSON.stringify(ours)}\n${JSON.stringify(theirs)}`,
+      `${what}\n${this.#steps.join("\n")}\n${JSON.stringify(ours)}\n${JSON.stringify(theirs)}`,
     );
-    return theirs as Answer;
+    return theirs as Result;
   }
 
   /**

@@ -82,7 +82,7 @@ async function createByTool(setup: NodeSetup): Promise<Token> {
 }
 
 test("Samsa and Apache Kafka respond alike to delegation token requests, and accept each other's stored tokens", async () => {
-  const answers: Map<string, unknown>[] = [];
+  const responses: Map<string, unknown>[] = [];
   const made: { kind: BrokerKind; setup: Awaited<ReturnType<typeof setUp>>; token: Token }[] = [];
   for (const kind of ["samsa", "apache-kafka"] as const) {
     const setup = await setUp(kind);
@@ -90,12 +90,12 @@ test("Samsa and Apache Kafka respond alike to delegation token requests, and acc
     const token = await createByTool(setup);
     assert.equal(await logInByToken(setup, token), "let in");
     assert.match(await logInByToken(setup, { ...token, hmac: "guess" }), /SaslAuthenticationException/);
-    answers.push(await tokenResponses({ broker: setup.bootstrap, controller: setup.controller, open: setup.open }));
+    responses.push(await tokenResponses({ broker: setup.bootstrap, controller: setup.controller, open: setup.open }));
     await broker.stop();
     made.push({ kind, setup, token });
   }
-  const [ours, theirs] = answers;
-  for (const [what, answer] of theirs ?? []) assert.deepEqual(ours?.get(what), answer, what);
+  const [ours, theirs] = responses;
+  for (const [what, response] of theirs ?? []) assert.deepEqual(ours?.get(what), response, what);
   for (const { kind, setup, token } of made) {
     const other = await start(kind === "samsa" ? "apache-kafka" : "samsa", setup);
     assert.equal(await logInByToken(setup, token, "SCRAM-SHA-512"), "let in");

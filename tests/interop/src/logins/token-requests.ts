@@ -40,14 +40,14 @@ export interface Addresses {
 
 /** Sends all requests and returns the responses by name. */
 export async function tokenResponses({ broker, controller, open }: Addresses): Promise<Map<string, unknown>> {
-  const answers = new Map<string, unknown>();
+  const responses = new Map<string, unknown>();
   const [shop, node, nobody, atController] = await Promise.all([
     logIn(broker, "shop"),
     logIn(broker, "node"),
     openRawConnection(open),
     logIn(controller, "node"),
   ]);
-  const ask = async <Request, Response extends object>(
+  const send = async <Request, Response extends object>(
     what: string,
     connection: RawConnection,
     [request, response]: readonly [MessageCodec<Request>, MessageCodec<Response>],
@@ -55,61 +55,61 @@ export async function tokenResponses({ broker, controller, open }: Addresses): P
     version = request.highestVersion,
   ): Promise<Response> => {
     const body = await connection.request(request, version, message);
-    const answer = response.decode(new Reader(body), version);
-    answers.set(what, comparable(answer));
-    return answer;
+    const reply = response.decode(new Reader(body), version);
+    responses.set(what, comparable(reply));
+    return reply;
   };
   /** Apache Kafka responds before all its components know the token or its new expiry time. */
-  const isKnown = async (hmac: Buffer, stranger: RawConnection, endMs: Int64) => {
+  const isKnown = async (hmac: Buffer, anonymous: RawConnection, endMs: Int64) => {
     const deadlineMs = Date.now() + settledMsMax;
     const isSo = async () => {
-      const { errorCode } = await ask("known", stranger, renew, { hmac, renewPeriodMs: -1 });
-      const { tokens } = await ask("known", node, describe, { owners: null });
+      const { errorCode } = await send("known", anonymous, renew, { hmac, renewPeriodMs: -1 });
+      const { tokens } = await send("known", node, describe, { owners: null });
       return errorCode === 63 && tokens.some((each) => each.hmac.equals(hmac) && each.expiryTimestamp === endMs);
     };
     for (; !(await isSo()); await setTimeout(pollMs))
       if (Date.now() > deadlineMs) throw new Error("a change of a token does not arrive");
   };
-  for (const version of [1, 2, 3]) await ask(`own token, version ${version}`, shop, create, {}, version);
-  await ask("a short life", shop, create, { maxLifetimeMs: 1000 });
-  await ask("a life that is too long", shop, create, { maxLifetimeMs: 1000 * hourMs });
-  await ask("somebody else's without a permission", shop, create, owner("node"));
-  await ask("an owner without a name", shop, create, owner("", "Group"));
-  await ask("a renewer that is no user", shop, create, { renewers: [user("all", "Group")] });
-  await ask("without a login", nobody, create, {});
-  await ask("without a login, for another", nobody, create, owner("node"), 3);
+  for (const version of [1, 2, 3]) await send(`own token, version ${version}`, shop, create, {}, version);
+  await send("a short life", shop, create, { maxLifetimeMs: 1000 });
+  await send("a life that is too long", shop, create, { maxLifetimeMs: 1000 * hourMs });
+  await send("somebody else's without a permission", shop, create, owner("node"));
+  await send("an owner without a name", shop, create, owner("", "Group"));
+  await send("a renewer that is no user", shop, create, { renewers: [user("all", "Group")] });
+  await send("without a login", nobody, create, {});
+  await send("without a login, for another", nobody, create, owner("node"), 3);
   const token = { renewers: [user("joe")] };
-  const mine = await ask("somebody else's", node, create, { ...owner("shop"), ...token });
-  const theirs = await ask("at the controller", atController, create, token);
+  const mine = await send("somebody else's", node, create, { ...owner("shop"), ...token });
+  const theirs = await send("at the controller", atController, create, token);
   const [{ hmac }, { hmac: other }] = [mine, theirs];
   await isKnown(hmac, node, mine.expiryTimestampMs);
   await isKnown(other, shop, theirs.expiryTimestampMs);
-  await ask("renewed", shop, renew, { hmac, renewPeriodMs: -1 });
-  await ask("renewed for an hour", shop, renew, { hmac, renewPeriodMs: hourMs }, 1);
-  const renewed = await ask("renewed for too long", shop, renew, { hmac, renewPeriodMs: 1000 * hourMs });
-  await ask("renewed by the requester", node, renew, { hmac, renewPeriodMs: -1 });
-  await ask("renewed by another", shop, renew, { hmac: other, renewPeriodMs: -1 });
-  const again = await ask("renewed at the controller", atController, renew, { hmac: other, renewPeriodMs: -1 });
-  await ask("renewed without a login", nobody, renew, { hmac, renewPeriodMs: -1 });
-  await ask("renewed by a guess", shop, renew, { hmac: Buffer.from("guess"), renewPeriodMs: -1 });
+  await send("renewed", shop, renew, { hmac, renewPeriodMs: -1 });
+  await send("renewed for an hour", shop, renew, { hmac, renewPeriodMs: hourMs }, 1);
+  const renewed = await send("renewed for too long", shop, renew, { hmac, renewPeriodMs: 1000 * hourMs });
+  await send("renewed by the requester", node, renew, { hmac, renewPeriodMs: -1 });
+  await send("renewed by another", shop, renew, { hmac: other, renewPeriodMs: -1 });
+  const again = await send("renewed at the controller", atController, renew, { hmac: other, renewPeriodMs: -1 });
+  await send("renewed without a login", nobody, renew, { hmac, renewPeriodMs: -1 });
+  await send("renewed by a guess", shop, renew, { hmac: Buffer.from("guess"), renewPeriodMs: -1 });
   await isKnown(hmac, node, renewed.expiryTimestampMs);
   await isKnown(other, shop, again.expiryTimestampMs);
-  await ask("described", shop, describe, { owners: null });
-  await ask("described, version 1", shop, describe, { owners: null }, 1);
-  await ask("described for nobody", shop, describe, { owners: [] });
-  await ask("described for others", shop, describe, { owners: [user("node"), user("joe")] });
-  await ask("described for others by who may", node, describe, { owners: [user("shop")] });
-  await ask("described by renewer", node, describe, { owners: [user("joe")] });
-  await ask("described without a login", nobody, describe, { owners: null });
-  await ask("ended by another", shop, expire, { hmac: other, expiryTimePeriodMs: -1 });
-  await ask("ended by a guess", shop, expire, { hmac: Buffer.from("guess"), expiryTimePeriodMs: -1 });
-  await ask("ended without a login", nobody, expire, { hmac, expiryTimePeriodMs: -1 });
-  await ask("ended in an hour", shop, expire, { hmac, expiryTimePeriodMs: hourMs });
-  await ask("ended after its life", shop, expire, { hmac, expiryTimePeriodMs: 1000 * hourMs });
-  await ask("ended", shop, expire, { hmac, expiryTimePeriodMs: -1 });
-  await ask("ended at the controller", atController, expire, { hmac: other, expiryTimePeriodMs: -1 }, 1);
+  await send("described", shop, describe, { owners: null });
+  await send("described, version 1", shop, describe, { owners: null }, 1);
+  await send("described for nobody", shop, describe, { owners: [] });
+  await send("described for others", shop, describe, { owners: [user("node"), user("joe")] });
+  await send("described for others by who may", node, describe, { owners: [user("shop")] });
+  await send("described by renewer", node, describe, { owners: [user("joe")] });
+  await send("described without a login", nobody, describe, { owners: null });
+  await send("ended by another", shop, expire, { hmac: other, expiryTimePeriodMs: -1 });
+  await send("ended by a guess", shop, expire, { hmac: Buffer.from("guess"), expiryTimePeriodMs: -1 });
+  await send("ended without a login", nobody, expire, { hmac, expiryTimePeriodMs: -1 });
+  await send("ended in an hour", shop, expire, { hmac, expiryTimePeriodMs: hourMs });
+  await send("ended after its life", shop, expire, { hmac, expiryTimePeriodMs: 1000 * hourMs });
+  await send("ended", shop, expire, { hmac, expiryTimePeriodMs: -1 });
+  await send("ended at the controller", atController, expire, { hmac: other, expiryTimePeriodMs: -1 }, 1);
   for (const connection of [shop, node, nobody, atController]) connection.close();
-  return answers;
+  return responses;
 }
 
 async function logIn(address: string, name: string): Promise<RawConnection> {
@@ -124,8 +124,8 @@ async function logIn(address: string, name: string): Promise<RawConnection> {
 }
 
 /** Replaces ids and secrets by their lengths and times by the hours from now, and sorts the tokens. */
-function comparable(answer: object): unknown {
-  const text = JSON.stringify(answer, (name, value: unknown) => {
+function comparable(response: object): unknown {
+  const text = JSON.stringify(response, (name, value: unknown) => {
     if (name === "tokenId") return String(value).length;
     if (/timestamp/i.test(name) && Number(value) > 0) return `${Math.round((Number(value) - Date.now()) / hourMs)} h`;
     if (typeof value === "object" && value !== null && "data" in value) return (value.data as number[]).length;

@@ -1,5 +1,5 @@
 /**
- * A writer and a reader with Samsa's client that run continuously, and what they were told. At the end every
+ * A writer and a reader with Samsa's client that run continuously, and their results. At the end every
  * acknowledged record must be in the log once, in order, at the reported offset, and committed records must not be
  * delivered again.
  */
@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { type Kafka, type KafkaOptions, text } from "@samsa/client";
 import { RestartedProgram } from "./restarted-program.ts";
 
-interface Place {
+interface Position {
   readonly partition: number;
   readonly offset: number;
 }
@@ -27,7 +27,7 @@ export class CheckedPrograms {
   readonly #topic: string;
   readonly #partitions: number;
   /** Value → partition and offset of the acknowledged record. */
-  readonly #sent = new Map<string, Place>();
+  readonly #sent = new Map<string, Position>();
   /** The offsets that the reader has received, by partition. */
   readonly #taken: readonly Set<number>[];
   readonly #doneOffsets: number[];
@@ -102,9 +102,9 @@ export class CheckedPrograms {
     const missing = new Set(this.#sent.keys());
     let count = 0;
     for await (const { value, partition, offset } of kafka.consumer({ topics: topic, from: "earliest", value: text })) {
-      const place = this.#sent.get(value) ?? { partition, offset };
-      assert.equal(place.partition, partition, value);
-      assert(place.offset === offset || place.offset === -1, `${value} is at ${offset}, not at ${place.offset}`);
+      const sent = this.#sent.get(value) ?? { partition, offset };
+      assert.equal(sent.partition, partition, value);
+      assert(sent.offset === offset || sent.offset === -1, `${value} is at ${offset}, not at ${sent.offset}`);
       const [writer, number] = value.split(".");
       const before = last.get(`${writer} ${partition}`) ?? -1;
       assert(Number(number) > before, `${value} after ${before}`);

@@ -1,6 +1,6 @@
 /**
- * Samsa's client behind a network that cuts, stalls and loses answers, while brokers and the programs that use it are
- * killed: every promise settles; what was acknowledged is in the log once, in order, where the client was told; and
+ * Samsa's client behind a network that cuts, stalls and loses responses, while brokers and the programs that use it are
+ * killed: every promise settles; what was acknowledged is in the log once, in order, at the reported offset; and
  * what was committed does not come again.
  *
  * Five kills by default. The long run, 50 kills at three brokers of Apache Kafka:
@@ -56,7 +56,7 @@ async function restart(round: number): Promise<void> {
 const faults: readonly (() => Promise<void>)[] = [
   async () => each((proxy) => proxy.cut()),
   async () => {
-    each((proxy) => proxy.loseAnswers());
+    each((proxy) => proxy.dropResponses());
     await sleep(requestTimeoutMs / 4);
   },
   async () => {
@@ -64,7 +64,7 @@ const faults: readonly (() => Promise<void>)[] = [
     await sleep(1.5 * requestTimeoutMs);
   },
   async () => {
-    each((proxy) => proxy.loseAnswers());
+    each((proxy) => proxy.dropResponses());
     await sleep(1.5 * requestTimeoutMs);
   },
 ];

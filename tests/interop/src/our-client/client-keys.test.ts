@@ -31,22 +31,22 @@ test("100,000 random keys have the hash and the partition that Java gives them",
   );
   const [command, args] = javaClient("KeyPlaces", [String(partitions)]);
   const input = keys.map((key) => `${key.toString("hex")}\n`).join("");
-  const answers = (await run(command, args, { input })).stdout.toString().trimEnd().split("\n");
-  assert.equal(answers.length, count);
+  const outputs = (await run(command, args, { input })).stdout.toString().trimEnd().split("\n");
+  assert.equal(outputs.length, count);
   for (const [index, key] of keys.entries())
-    assert.equal(`${murmur2(key)} ${murmur2PartitionForKey(key, partitions)}`, answers[index], key.toString("hex"));
+    assert.equal(`${murmur2(key)} ${murmur2PartitionForKey(key, partitions)}`, outputs[index], key.toString("hex"));
   if (process.env.SAMSA_RECORD === "1") {
     const lines = keys
       .slice(0, recorded)
-      .map((key, index) => `${answers[index]?.split(" ")[0]} ${key.toString("hex")}\n`);
+      .map((key, index) => `${outputs[index]?.split(" ")[0]} ${key.toString("hex")}\n`);
     writeFileSync(vectors, lines.join(""));
   }
 });
 
-const placesFile = join(vectors, "..", "places.txt");
+const partitionsFile = join(vectors, "..", "places.txt");
 const script = join(import.meta.dirname, "..", "..", "clients", "key_places.py");
 
-async function placesOf(name: PartitionerName, keys: readonly Buffer[], bootstrap: string): Promise<number[]> {
+async function partitionsOf(name: PartitionerName, keys: readonly Buffer[], bootstrap: string): Promise<number[]> {
   // The partitioner returns a hash, and the producer computes the remainder.
   if (name === "platformatic") return keys.map((key) => defaultPartitioner({ topic: "keys" }, key) % partitions);
   const { DefaultPartitioner, LegacyPartitioner } = kafkajs.Partitioners;
@@ -74,13 +74,13 @@ test("Samsa's client assigns keys to the same partitions as other clients", asyn
   const lines = keys.map((key) => key.toString("hex"));
   for (const name of partitionerNames) {
     const partitionOf = resolvePartitioner(name);
-    const places = await placesOf(name, keys, node.bootstrapServers);
+    const chosen = await partitionsOf(name, keys, node.bootstrapServers);
     for (const [index, key] of keys.entries()) {
       const ours = partitionOf?.({ topic: "keys", key, value: null, partitionCount: partitions });
-      assert.equal(ours, places[index], `${name}: ${key.toString("hex")}`);
-      lines[index] += ` ${places[index]}`;
+      assert.equal(ours, chosen[index], `${name}: ${key.toString("hex")}`);
+      lines[index] += ` ${chosen[index]}`;
     }
   }
   if (process.env.SAMSA_RECORD === "1")
-    writeFileSync(placesFile, `key ${partitionerNames.join(" ")}\n${lines.join("\n")}\n`);
+    writeFileSync(partitionsFile, `key ${partitionerNames.join(" ")}\n${lines.join("\n")}\n`);
 });

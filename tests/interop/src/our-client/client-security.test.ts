@@ -44,14 +44,14 @@ async function isRefused(options: KafkaOptions, expected: RegExp): Promise<void>
   const read = async () => {
     for await (const _ of kafka.consumer({ topics: "orders", group: "g" })) return;
   };
-  for (const ask of [
+  for (const call of [
     () => kafka.admin().cluster.describe(),
     () => kafka.producer({ deliveryTimeoutMs: options.timeoutMs ?? 30_000 }).send("orders", { value: "1" }),
     () => kafka.admin().topics.list(),
     read,
   ]) {
     const startedMs = performance.now();
-    const error = await Promise.resolve(ask()).then(
+    const error = await Promise.resolve(call()).then(
       () => assert.fail("it was let in"),
       (reason: unknown) => reason,
     );

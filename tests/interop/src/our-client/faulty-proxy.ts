@@ -13,7 +13,7 @@ interface Pair {
 export class FaultyProxy {
   readonly #server: Server;
   readonly #pairs = new Set<Pair>();
-  #losesAnswers = false;
+  #dropsResponses = false;
   #isStalled = false;
 
   private constructor(brokerPort: number) {
@@ -47,14 +47,14 @@ export class FaultyProxy {
     }
   }
 
-  loseAnswers(): void {
-    this.#losesAnswers = true;
+  dropResponses(): void {
+    this.#dropsResponses = true;
   }
 
   /** Connections that have lost bytes cannot be used any more, so they are closed. */
   heal(): void {
-    if (this.#losesAnswers) this.cut();
-    this.#losesAnswers = false;
+    if (this.#dropsResponses) this.cut();
+    this.#dropsResponses = false;
     this.#isStalled = false;
     for (const { client, broker } of this.#pairs) {
       client.resume();
@@ -71,7 +71,7 @@ export class FaultyProxy {
     const { client, broker } = pair;
     this.#pairs.add(pair);
     client.on("data", (bytes) => broker.write(bytes));
-    broker.on("data", (bytes) => this.#losesAnswers || client.write(bytes));
+    broker.on("data", (bytes) => this.#dropsResponses || client.write(bytes));
     for (const [one, other] of [
       [client, broker],
       [broker, client],

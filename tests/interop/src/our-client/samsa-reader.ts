@@ -1,5 +1,5 @@
 /**
- * Reads as a member of a group by Samsa's client until SIGTERM. It says, a line each:
+ * Reads as a member of a group by Samsa's client until SIGTERM. It prints, a line each:
  *   took PARTITION OFFSET         of each record
  *   committed PARTITION OFFSET    when that record, and all before it, are acknowledged to be done
  */

@@ -1,6 +1,6 @@
 /**
- * Sends records by Samsa's client until SIGTERM, and says `sent VALUE PARTITION OFFSET` of each that was acknowledged.
- * A value is the writer's name and a number that rises. A record that fails ends it.
+ * Sends records by Samsa's client until SIGTERM, and prints `sent VALUE PARTITION OFFSET` for each that was
+ * acknowledged. A value is the writer's name and a number that rises. A record that fails ends it.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, type KafkaOptions, text } from "@samsa/client";

@@ -65,7 +65,7 @@ async function lagOf({ group }: Queue): Promise<number> {
   return offsets.reduce((sum, { lag }) => sum + (lag ?? 0), 0);
 }
 
-const asTold = ({ value, deliveryCount }: ShareRecord<unknown, string>) => `${value} by delivery ${deliveryCount}`;
+const format = ({ value, deliveryCount }: ShareRecord<unknown, string>) => `${value} by delivery ${deliveryCount}`;
 
 test("each record goes to one share consumer, and is accepted when that consumer requests the next record", async () => {
   const queue = await queueOf(100);
@@ -74,7 +74,7 @@ test("each record goes to one share consumer, and is accepted when that consumer
   await Promise.all(
     consumers.map(async (consumer) => {
       for await (const record of consumer) {
-        seen.push(asTold(record));
+        seen.push(format(record));
         if (seen.length === 100) for (const each of consumers) void each.close();
       }
     }),
@@ -89,18 +89,18 @@ test("a share consumer's record is redelivered with a higher delivery count if t
   const consumer = kafka.shareConsumer(queue);
   const seen: string[] = [];
   for await (const record of consumer) {
-    seen.push(asTold(record));
+    seen.push(format(record));
     break;
   }
   const failing = async () => {
     for await (const record of consumer) {
-      seen.push(asTold(record));
+      seen.push(format(record));
       if (record.value === "0") throw new Error("no paper");
     }
   };
   await assert.rejects(failing, /no paper/);
   for await (const record of consumer) {
-    seen.push(asTold(record));
+    seen.push(format(record));
     record.accept();
     break;
   }
@@ -114,7 +114,7 @@ test("a record whose handler always throws is archived after five deliveries, an
   const consumer = kafka.shareConsumer(queue);
   const seen: string[] = [];
   const working = consumer.run((record) => {
-    seen.push(asTold(record));
+    seen.push(format(record));
     if (record.value === "7") throw new Error("a bad one");
     if (record.value === "8") record.reject();
   });
@@ -134,7 +134,7 @@ test("a share consumer renews a record's lock if processing takes longer than th
   const seen: string[] = [];
   const working = consumers.map((consumer) =>
     consumer.run(async (record) => {
-      seen.push(asTold(record));
+      seen.push(format(record));
       await passes(2.5 * shortLockMs);
     }),
   );
@@ -159,7 +159,7 @@ test("without lock renewal, a late acknowledgement is reported to onRefused", as
     break;
   }
   for await (const record of consumer) {
-    assert.equal(asTold(record), "0 by delivery 2");
+    assert.equal(format(record), "0 by delivery 2");
     record.accept();
     await consumer.flush();
     break;
@@ -179,9 +179,9 @@ test("a share consumer releases its records when it closes, and with record_limi
   const others = kafka.shareConsumer(queue);
   const seen: string[] = [];
   for await (const record of single) {
-    seen.push(asTold(record));
+    seen.push(format(record));
     for await (const other of others) {
-      seen.push(asTold(other));
+      seen.push(format(other));
       if (seen.length === 10) void others.close();
     }
     void single.close();
@@ -203,16 +203,16 @@ test("samsa share-groups reports the same as Apache Kafka's tool", async () => {
   await consumer.flush();
   const views = ["--offsets", "--offsets --verbose", "--members --verbose", "--state --verbose"];
   const calls = views.map((view) => `--describe --group ${group} ${view}`);
-  const compare = async (asked: readonly string[]) => {
-    const answers = await runTools(
-      asked.map((call) => `kafka-share-groups ${call}`),
+  const compare = async (args: readonly string[]) => {
+    const outputs = await runTools(
+      args.map((call) => `kafka-share-groups ${call}`),
       setup,
     );
-    for (const [index, call] of asked.entries()) {
+    for (const [index, call] of args.entries()) {
       const [command, all] = samsaCommand(["share-groups", "--bootstrap-server", setup.bootstrap, ...call.split(" ")]);
       const { stdout } = await run(command, all);
       const ours = normalizeToolOutput(stdout.toString().replaceAll(setup.bootstrap, "BROKER")).trim().split("\n");
-      const theirs = (answers[index] ?? "")
+      const theirs = (outputs[index] ?? "")
         .split("\n")
         .filter((line) => line.startsWith("GROUP ") || line.includes("queue-"));
       assert.deepEqual(ours.toSorted(), theirs.toSorted(), call);

@@ -49,7 +49,7 @@ after(async () => {
 const faults: readonly (() => Promise<void>)[] = [
   async () => proxy.cut(),
   async () => {
-    proxy.loseAnswers();
+    proxy.dropResponses();
     await passes(requestTimeoutMs / 4);
   },
   async () => {
@@ -81,10 +81,10 @@ test("under network faults, share consumers lose no record, and every redelivery
       Array.from({ length: 10 }, (_, index) => ({ value: `${number + index}`, partition: (number / 10) % 2 })),
     );
 
-  /** How often each record was accepted without the consumer being told that the acknowledgement failed. */
+  /** How often each record was accepted without a report to the consumer that the acknowledgement failed. */
   const accepted = new Map<string, number>();
-  const count = (place: { partition: number; offset: number }, by: number) => {
-    const key = `${place.partition} ${place.offset}`;
+  const count = (position: { partition: number; offset: number }, by: number) => {
+    const key = `${position.partition} ${position.offset}`;
     accepted.set(key, (accepted.get(key) ?? 0) + by);
   };
   const clients = Array.from({ length: consumerCount }, () => new Kafka(connected));

@@ -120,11 +120,11 @@ test("the web gateway accepts a request that is split into one-byte WebSocket me
   const message = { clientSoftwareName: "page", clientSoftwareVersion: "1", forwardedFor: "1 proof 10.0.0.7" };
   const frame = Buffer.concat(encodeRequestFrame(apiVersionsCodec, 3, 7, "page", message));
   for (const byte of frame) socket.send(Buffer.of(byte));
-  let answer = Buffer.alloc(0);
-  while (answer.length < 4 || answer.length < 4 + answer.readInt32BE(0))
-    answer = Buffer.concat([answer, (await once(socket, "message"))[0]]);
-  assert.equal(answer.readInt32BE(4), 7);
-  assert.equal(decodeMessage(apiVersionsResponse, 3, answer.subarray(8)).errorCode, 0);
+  let response = Buffer.alloc(0);
+  while (response.length < 4 || response.length < 4 + response.readInt32BE(0))
+    response = Buffer.concat([response, (await once(socket, "message"))[0]]);
+  assert.equal(response.readInt32BE(4), 7);
+  assert.equal(decodeMessage(apiVersionsResponse, 3, response.subarray(8)).errorCode, 0);
   socket.close();
 });
 

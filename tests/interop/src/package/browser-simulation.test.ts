@@ -62,7 +62,7 @@ test("the browser bundle contains the whole broker and no Node.js module", () =>
 for (const seed of seeds) {
   test(`the simulation with seed ${seed} runs identically in Chromium and in Node`, async () => {
     const inNode = await runScenario(seed);
-    const inBrowser = await tab.evaluate<ScenarioResult, number>((wanted) => globalThis.samsaScenario(wanted), seed);
+    const inBrowser = await tab.evaluate<ScenarioResult, number>((value) => globalThis.samsaScenario(value), seed);
     console.log(`  seed ${seed}: Node ${inNode.hash}, Chromium ${inBrowser.hash}`);
     assert.deepEqual(inBrowser, inNode);
     assert.deepEqual(pageErrors, []);

@@ -11,8 +11,8 @@ import { type Daemon, run, startDaemon } from "../processes.ts";
 import { samsaCommand } from "../targets.ts";
 import { installMsMax, newExternalDirectory, packSamsa } from "./packed-package.ts";
 
-const place = newExternalDirectory();
-const project = join(place, "project");
+const folder = newExternalDirectory();
+const project = join(folder, "project");
 const listeners = "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0";
 
 /** Uses only syntax that every bundler supports. */
@@ -92,7 +92,7 @@ before(async () => {
     writeFileSync(join(project, name), text);
   }
   const packages = [
-    await packSamsa(place),
+    await packSamsa(folder),
     "esbuild@0.28",
     "webpack@5",
     "webpack-cli",
@@ -102,7 +102,7 @@ before(async () => {
     "react-dom@19",
   ];
   await run("npm", ["install", "--no-audit", "--no-fund", ...packages], { cwd: project, timeoutMs: installMsMax });
-  node = startDaemon(...samsaCommand(["start", "--override", listeners]), { cwd: place });
+  node = startDaemon(...samsaCommand(["start", "--override", listeners]), { cwd: folder });
   await node.said(/Samsa is ready/);
   brokers = /PLAINTEXT=(\S+)/.exec(node.output())?.[1] ?? "";
 });

@@ -14,10 +14,10 @@ import { freePorts, kafkaTool, samsaCommand } from "../targets.ts";
 import { containerAddress, installGlobally, instructions, startContainer } from "./image.ts";
 import { newExternalDirectory as newInstalledPlace } from "./packed-package.ts";
 
-function newPlace(context: TestContext): string {
-  const place = mkdtempSync(join(tmpdir(), "samsa-container-"));
-  context.after(() => rmSync(place, { recursive: true, force: true }));
-  return place;
+function newFolder(context: TestContext): string {
+  const folder = mkdtempSync(join(tmpdir(), "samsa-container-"));
+  context.after(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
 }
 
 /** The broker's configuration, without the values that differ in each run. */
@@ -38,7 +38,7 @@ const unknownKeys = (node: Daemon) =>
   [...node.output().matchAll(/WARN.*samsa: (\S+) is not a configuration key/g)].map(([, name]) => name).sort();
 
 test("KAFKA_* variables become the same settings as in Apache Kafka's image", async (context) => {
-  const place = newPlace(context);
+  const folder = newFolder(context);
   const [port = 0, controllerPort = 0] = await freePorts(2);
   const env = {
     CLUSTER_ID: "4L6g3nShT-eMCtK--X86sw",
@@ -47,7 +47,7 @@ test("KAFKA_* variables become the same settings as in Apache Kafka's image", as
     KAFKA_LISTENERS: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
     KAFKA_CONTROLLER_LISTENER_NAMES: "CONTROLLER",
     KAFKA_CONTROLLER_QUORUM_VOTERS: `1@127.0.0.1:${controllerPort}`,
-    KAFKA_LOG_DIRS: join(place, "data"),
+    KAFKA_LOG_DIRS: join(folder, "data"),
     KAFKA_NUM_PARTITIONS: " 3",
     KAFKA_BROKER_RACK: String.raw`one \u0041\
       two`,
@@ -58,14 +58,14 @@ test("KAFKA_* variables become the same settings as in Apache Kafka's image", as
     KAFKA_HEAP_OPTS: "-Xmx1g",
     KAFKA_LOG4J_ROOT_LOGLEVEL: "INFO",
   };
-  for (const name of ["default", "mounted", "final"]) mkdirSync(join(place, name));
+  for (const name of ["default", "mounted", "final"]) mkdirSync(join(folder, name));
   for (const name of ["default/log4j2.yaml", "default/tools-log4j2.yaml", "final/server.properties"])
-    writeFileSync(join(place, name), "");
-  const directories = ["default", "mounted", "final"].flatMap((name) => [`--${name}-configs-dir`, join(place, name)]);
+    writeFileSync(join(folder, name), "");
+  const directories = ["default", "mounted", "final"].flatMap((name) => [`--${name}-configs-dir`, join(folder, name)]);
   await kafkaTool("kafka.docker.KafkaDockerWrapper", ["setup", ...directories], { env });
   const seen = [];
-  for (const source of [join(place, "final/server.properties"), "--from-environment"]) {
-    const node = startDaemon(...samsaCommand(["start", source]), { cwd: place, env });
+  for (const source of [join(folder, "final/server.properties"), "--from-environment"]) {
+    const node = startDaemon(...samsaCommand(["start", source]), { cwd: folder, env });
     await node.said(/Samsa is ready/);
     seen.push({ configuration: await configurationOf(port), unknown: unknownKeys(node) });
     assert.equal(await node.end("SIGTERM"), 0);
@@ -77,27 +77,27 @@ test("KAFKA_* variables become the same settings as in Apache Kafka's image", as
 });
 
 /** In the new namespace the node is process 1. Outside of it, the node is a child of `unshare`. */
-function startAsProcessOne(place: string) {
+function startAsProcessOne(folder: string) {
   const env = { KAFKA_LISTENERS: "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0" };
   const command = samsaCommand(["start", "--from-environment"]);
   const namespace = ["--pid", "--fork", "--kill-child", "--mount-proc", ...command.flat()];
-  const daemon = startDaemon("unshare", namespace, { cwd: place, env });
+  const daemon = startDaemon("unshare", namespace, { cwd: folder, env });
   const { pid } = daemon.process;
   const child = () => Number(readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").trim());
   return { daemon, child };
 }
 
 test("as PID 1 of a container, the node stops cleanly, and its data is in the volume", async (context) => {
-  const place = newPlace(context);
-  const { daemon, child } = startAsProcessOne(place);
+  const folder = newFolder(context);
+  const { daemon, child } = startAsProcessOne(folder);
   await daemon.said(/Samsa is ready/);
   process.kill(child(), "SIGTERM");
   assert.equal(await daemon.ended(), 0);
-  assert(existsSync(join(place, "data/.kafka_cleanshutdown")));
+  assert(existsSync(join(folder, "data/.kafka_cleanshutdown")));
 });
 
 test("as PID 1 of a container, the process exits on a signal, also before the node has started", async (context) => {
-  const { daemon, child } = startAsProcessOne(newPlace(context));
+  const { daemon, child } = startAsProcessOne(newFolder(context));
   // The node sets its process name when its signal handlers are installed.
   const isNamed = () => child() !== 0 && readFileSync(`/proc/${child()}/comm`, "utf8").startsWith("samsa");
   while (!isNamed()) await new Promise((resolve) => setImmediate(resolve));

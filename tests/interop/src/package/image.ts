@@ -51,12 +51,12 @@ exec chroot "$place/root" setpriv --reuid 1000 --regid 1000 --clear-groups --pde
 `;
 
 /** Installs the package as the Dockerfile does. Returns its directory. */
-export async function installGlobally(place: string): Promise<string> {
-  const global = join(place, "global");
-  const file = await packSamsa(place);
+export async function installGlobally(folder: string): Promise<string> {
+  const global = join(folder, "global");
+  const file = await packSamsa(folder);
   const env = { npm_config_prefix: global, npm_config_audit: "false", npm_config_fund: "false" };
   await run("sh", ["-c", npmInstall.replace("/tmp/", '"$0"/'), dirname(file)], { env, timeoutMs: installMsMax });
-  chmodSync(place, 0o755);
+  chmodSync(folder, 0o755);
   return global;
 }
 
@@ -82,7 +82,7 @@ export async function startContainer(
   global: string,
   { command = JSON.parse(instructions("CMD").join()), variables, isFullBuild }: ContainerOptions,
 ): Promise<Container> {
-  const place = mkdtempSync(join(tmpdir(), "samsa-image-"));
+  const folder = mkdtempSync(join(tmpdir(), "samsa-image-"));
   const all = [...instructions("ENV"), ...Object.entries(variables).map(([name, value]) => `${name}=${value}`)];
   const steps = isFullBuild ? afterInstall : afterInstall.filter((step) => step.startsWith("/install.sh"));
   const build = steps.join(" && ").replace("node:node", "1000:1000");
@@ -92,7 +92,7 @@ export async function startContainer(
     "-c",
     script,
     "sh",
-    place,
+    folder,
     global,
     process.execPath,
     build,
@@ -104,7 +104,7 @@ export async function startContainer(
   const daemon = startDaemon("unshare", [...namespaces, ...inside], { cwd: "/" });
   context.after(async () => {
     await daemon.end("SIGKILL");
-    rmSync(place, { recursive: true, force: true });
+    rmSync(folder, { recursive: true, force: true });
   });
   const first = () => {
     const { pid } = daemon.process;

@@ -20,7 +20,7 @@ import {
 } from "./packed-package.ts";
 
 const root = join(import.meta.dirname, "..", "..", "..", "..");
-const place = newExternalDirectory();
+const folder = newExternalDirectory();
 const compiler = join(root, "node_modules/typescript/bin/tsc");
 /** npm 12 refuses git dependencies by default. Older versions ignore this setting. */
 const env = { npm_config_allow_git: "root", npm_config_audit: "false", npm_config_fund: "false" };
@@ -119,7 +119,7 @@ const compilerOptions = {
   noEmit: true,
 };
 
-before(() => copyRepository(join(place, "repository")));
+before(() => copyRepository(join(folder, "repository")));
 
 /** Copies the files of the working tree, committed or not. */
 async function copyRepository(repository: string): Promise<void> {
@@ -137,7 +137,7 @@ async function copyRepository(repository: string): Promise<void> {
 
 /** Creates an empty project and installs the package in it. */
 async function install(name: string, ...packages: string[]): Promise<string> {
-  const project = join(place, name);
+  const project = join(folder, name);
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), "{}");
   await run("npm", ["install", ...packages], { cwd: project, env, timeoutMs: installMsMax });
@@ -149,7 +149,7 @@ async function serves(bootstrap: string, topic: string): Promise<void> {
   const [reader] = npmReaders;
   assert(producer !== undefined && reader !== undefined);
   const records = producer.records(1, 100);
-  const where = { bootstrap, topic, partition: 0, directory: place };
+  const where = { bootstrap, topic, partition: 0, directory: folder };
   await producer.produce(where, "gzip", records);
   await reader.check(
     where,
@@ -169,8 +169,8 @@ async function pageServes(address: string): Promise<void> {
   const script = /src="([^"]+\.js)"/.exec(page)?.[1] ?? assert.fail(page);
   assert.equal((await fetch(new URL(script, address))).status, 200);
   const headers = { "content-type": "application/json", origin: address };
-  const answer = await fetch(`${address}/api/listTopics`, { method: "POST", headers, body: "{}" });
-  assert.deepEqual(await answer.json(), { result: [] });
+  const response = await fetch(`${address}/api/listTopics`, { method: "POST", headers, body: "{}" });
+  assert.deepEqual(await response.json(), { result: [] });
 }
 
 async function commandServes(project: string): Promise<void> {
@@ -224,16 +224,16 @@ async function connectorsConnect(project: string): Promise<void> {
     };
     const headers = { "content-type": "application/json" };
     const where = `http://127.0.0.1:${port}/connectors/${connector}`;
-    const answer = await fetch(`${where}/config`, { method: "PUT", headers, body: JSON.stringify(config) });
-    let said = await answer.text();
-    while (answer.ok && !said.includes("trace")) said = await (await fetch(`${where}/status`)).text();
-    assert.match(said, connector === "mongodb" ? /npm install mongodb/ : /ECONNREFUSED/, connector);
+    const response = await fetch(`${where}/config`, { method: "PUT", headers, body: JSON.stringify(config) });
+    let body = await response.text();
+    while (response.ok && !body.includes("trace")) body = await (await fetch(`${where}/status`)).text();
+    assert.match(body, connector === "mongodb" ? /npm install mongodb/ : /ECONNREFUSED/, connector);
   }
   await node.end("SIGTERM");
 }
 
 test("the package works when it is installed from the tarball of npm run pack", async (context) => {
-  const file = await packSamsa(place);
+  const file = await packSamsa(folder);
   await context.test("the installed package takes at most 18 MB with its dependencies", async () => {
     const { stdout } = await run("du", ["-sb", "node_modules"], { cwd: await install("alone", file) });
     const bytes = Number.parseInt(stdout.toString(), 10);
@@ -300,7 +300,7 @@ test("the package works when it is installed from the tarball of npm run pack", 
 // npm builds the package again for this, which takes two minutes.
 if (process.env.SAMSA_INSTALL_FROM_GIT !== undefined)
   test("the package works when it is installed from a git repository", async (context) => {
-    const project = await install("of-git", `git+file://${join(place, "repository")}`);
+    const project = await install("of-git", `git+file://${join(folder, "repository")}`);
     const { dependencies } = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
     assert.deepEqual(Object.keys(dependencies), ["samsa"]);
     await context.test("the samsa command works when installed from git", () => commandServes(project));

@@ -9,10 +9,10 @@ import { before, test } from "node:test";
 import { run } from "../processes.ts";
 import { countingOutput, countingProgram, installMsMax, newExternalDirectory, packSamsa } from "./packed-package.ts";
 
-const place = newExternalDirectory();
+const folder = newExternalDirectory();
 let file = "";
 before(async () => {
-  file = await packSamsa(place);
+  file = await packSamsa(folder);
 });
 
 interface PackageManager {
@@ -54,7 +54,7 @@ const managers: readonly PackageManager[] = [
 
 for (const { name, program, add, again, node } of managers) {
   test(`the package installs and runs with ${name}`, async () => {
-    const project = join(place, name.replaceAll(/\W+/g, "-"));
+    const project = join(folder, name.replaceAll(/\W+/g, "-"));
     mkdirSync(project);
     writeFileSync(join(project, "package.json"), '{ "name": "application", "private": true }');
     writeFileSync(join(project, "counting.mjs"), countingProgram);

@@ -17,9 +17,9 @@ export const installMsMax = 600_000;
  * exits.
  */
 export function newExternalDirectory(): string {
-  const place = mkdtempSync(join(tmpdir(), "samsa-installed-"));
-  process.once("exit", () => rmSync(place, { recursive: true, force: true }));
-  return place;
+  const folder = mkdtempSync(join(tmpdir(), "samsa-installed-"));
+  process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
+  return folder;
 }
 
 /** Packs the package into `directory` with the Dockerfile's own line, and returns the file that the image installs. */

@@ -86,9 +86,9 @@ test("the shop example shows the same order totals in PostgreSQL, Redis, DuckDB 
   await using readers = openReaders();
   const sql = query.replace("FROM orders", 'FROM samsa.kafka."shop.public.orders"');
   const catalog = printed(/ENDPOINT '(\S+)'/);
-  await becomes("DuckDB", async () => (await readers.ask({ engine: "duckdb", catalog, sql })).map(String), expected);
+  await becomes("DuckDB", async () => (await readers.query({ engine: "duckdb", catalog, sql })).map(String), expected);
   const ofPython = { engine: "pyiceberg", catalog, table: "shop.public.orders" } as const;
-  const rows = await readers.ask({ ...ofPython, sql: query.replace("FROM orders", "FROM iceberg") });
+  const rows = await readers.query({ ...ofPython, sql: query.replace("FROM orders", "FROM iceberg") });
   assert.deepEqual(rows.map(String).toSorted(), expected, "pyiceberg");
 
   await using browser = await launchBrowser();

@@ -9,10 +9,10 @@ import { before, test } from "node:test";
 import { type Container, installGlobally, startContainer } from "./image.ts";
 import { newExternalDirectory } from "./packed-package.ts";
 
-const place = newExternalDirectory();
+const folder = newExternalDirectory();
 let global = "";
 before(async () => {
-  global = await installGlobally(place);
+  global = await installGlobally(folder);
 });
 
 const everywhere = {

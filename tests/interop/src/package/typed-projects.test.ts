@@ -9,8 +9,8 @@ import { before, test } from "node:test";
 import { run } from "../processes.ts";
 import { installMsMax, newExternalDirectory, packSamsa } from "./packed-package.ts";
 
-const place = newExternalDirectory();
-const project = join(place, "project");
+const folder = newExternalDirectory();
+const project = join(folder, "project");
 
 /** An object of a client's class, from one entry point, is passed to another entry point. */
 const source = `
@@ -44,7 +44,7 @@ before(async () => {
   writeFileSync(join(project, "package.json"), "{}");
   writeFileSync(join(project, "application.ts"), source);
   const compilers = ["typescript@7", "typescript5@npm:typescript@5", "@types/node@24"];
-  const packages = [await packSamsa(place), ...compilers];
+  const packages = [await packSamsa(folder), ...compilers];
   await run("npm", ["install", "--no-audit", "--no-fund", ...packages], { cwd: project, timeoutMs: installMsMax });
 });
 

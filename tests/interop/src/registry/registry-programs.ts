@@ -90,7 +90,7 @@ export function confluentProgram(url: string, headers?: Headers): RegistryProgra
 
 export function pythonProgram(url: string): RegistryProgram {
   const program = join(import.meta.dirname, "../../clients/schemas.py");
-  const ask = async (task: object) => {
+  const call = async (task: object) => {
     const input = JSON.stringify([task], (_name, each) => (typeof each === "bigint" ? String(each) : each));
     const { stdout } = await run(paths.python, [program, url], { input });
     return JSON.parse(stdout.toString())[0];
@@ -98,7 +98,7 @@ export function pythonProgram(url: string): RegistryProgram {
   return {
     name: "confluent-kafka",
     formats: ["AVRO", "JSON", "PROTOBUF"],
-    write: async (subject, format, value) => Buffer.from(await ask({ write: subject, format, value }), "hex"),
-    read: (bytes, format) => ask({ read: bytes.toString("hex"), format }),
+    write: async (subject, format, value) => Buffer.from(await call({ write: subject, format, value }), "hex"),
+    read: (bytes, format) => call({ read: bytes.toString("hex"), format }),
   };
 }

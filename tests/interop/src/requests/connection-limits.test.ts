@@ -62,7 +62,7 @@ function closeAll(): void {
  * Resolves when the broker responds, which it does not while the connection waits for a free slot. Rejects if the
  * connection is closed.
  */
-async function ask(connection: RawConnection): Promise<void> {
+async function send(connection: RawConnection): Promise<void> {
   await connection.request(apiVersionsRequest, 0, {});
 }
 
@@ -76,7 +76,7 @@ async function connected(address: string, count: number): Promise<RawConnection[
   const connections: RawConnection[] = [];
   for (let index = 0; index < count; index++) {
     const connection = await connect(address);
-    await ask(connection);
+    await send(connection);
     connections.push(connection);
   }
   return connections;
@@ -107,22 +107,22 @@ async function eventually(holds: () => Promise<boolean>): Promise<void> {
  */
 async function oneMoreThan(count: number, address: string) {
   const [first, ...others] = await connected(address, count);
-  let isAnswered = false;
-  const answer = ask(await connect(address)).then(() => {
-    isAnswered = true;
+  let hasResponse = false;
+  const response = send(await connect(address)).then(() => {
+    hasResponse = true;
   });
-  for (const connection of others) await ask(connection);
-  return { waits: !isAnswered, answer, first };
+  for (const connection of others) await send(connection);
+  return { waits: !hasResponse, response, first };
 }
 
 test(
   "a connection above max.connections waits, and is served when another connection closes",
   testOptions,
   async () => {
-    const { waits, answer, first } = await oneMoreThan(connectionsMax, clients);
+    const { waits, response, first } = await oneMoreThan(connectionsMax, clients);
     assert.ok(waits);
     first?.close();
-    await answer;
+    await response;
     closeAll();
   },
 );
@@ -142,10 +142,10 @@ test(
 test("a listener's own max.connections limits its connections", testOptions, async () => {
   await set({ "listener.name.clients.max.connections": "6" });
   await eventually(async () => {
-    const { waits, answer, first } = await oneMoreThan(6, clients);
+    const { waits, response, first } = await oneMoreThan(6, clients);
     await connected(brokers, 3);
     first?.close();
-    await answer;
+    await response;
     closeAll();
     return waits;
   });
@@ -161,7 +161,7 @@ test(
       closeAll();
       await connected(clients, 2);
       await connected(brokers, 1);
-      return ask(await connect(clients)).then(
+      return send(await connect(clients)).then(
         () => false,
         () => true,
       );
@@ -185,6 +185,6 @@ test("lowering max.connections closes the excess connections", testOptions, asyn
   // Each of Kafka's network threads closes its own connections that were idle the longest, so the test does not expect
   // certain ones, and allows one more to be closed.
   await eventually(async () => closed.size >= 2);
-  await ask(taken.find((connection) => !closed.has(connection)) as RawConnection);
+  await send(taken.find((connection) => !closed.has(connection)) as RawConnection);
   closeAll();
 });

@@ -48,9 +48,9 @@ export async function sendRequest<Request, Response>(
 ): Promise<Response> {
   const untilMs = Date.now() + deadlineMs;
   for (;;) {
-    const answer = decodeMessage(response, version, await connection.request(request, version, message));
-    const errors = errorsIn(answer).filter((error) => !accepted.includes(error));
-    if (errors.length === 0) return answer;
+    const reply = decodeMessage(response, version, await connection.request(request, version, message));
+    const errors = errorsIn(reply).filter((error) => !accepted.includes(error));
+    if (errors.length === 0) return reply;
     assert(
       errors.every((error) => passing.has(error)) && Date.now() < untilMs,
       `${request.name} v${version}: ${errors.join(", ")}\n${JSON.stringify(message)}`,

@@ -263,13 +263,13 @@ const deliberate: Record<string, (ours: unknown, theirs: unknown) => void> = {
     assert.match(JSON.stringify(theirs), /"errorCode":0/);
   },
   "DescribeQuorumRequest otherTopic": (ours, theirs) => {
-    for (const answer of [ours, theirs]) assert.match(JSON.stringify(answer), /"errorCode":3/);
+    for (const response of [ours, theirs]) assert.match(JSON.stringify(response), /"errorCode":3/);
   },
   "ShareGroupHeartbeatRequest emptyMember": (ours, theirs) => {
-    for (const answer of [ours, theirs]) assert.match(JSON.stringify(answer), /"errorCode":42/);
+    for (const response of [ours, theirs]) assert.match(JSON.stringify(response), /"errorCode":42/);
   },
   "ShareAcknowledgeRequest notAcquired": (ours, theirs) => {
-    for (const answer of [ours, theirs]) assert.match(JSON.stringify(answer), /"errorCode":42/);
+    for (const response of [ours, theirs]) assert.match(JSON.stringify(response), /"errorCode":42/);
   },
   "ProduceRequest unknownCodec": invalidRecord,
   "ProduceRequest zstd": (ours, theirs) => {
@@ -305,10 +305,10 @@ const deliberate: Record<string, (ours: unknown, theirs: unknown) => void> = {
 };
 
 function inOwnWords(errorCode: number) {
-  return (...answers: unknown[]): void => {
-    for (const answer of answers)
+  return (...responses: unknown[]): void => {
+    for (const response of responses)
       assert.match(
-        JSON.stringify(answer),
+        JSON.stringify(response),
         new RegExp(`"errorCode":${errorCode},"errorMessage":"(The|Cannot remove) voter`),
       );
   };
@@ -328,8 +328,8 @@ function invalidRecord(ours: unknown, theirs: unknown): void {
 }
 
 function oneHasRoom(ours: unknown, theirs: unknown): void {
-  const codesOf = (answer: unknown) =>
-    JSON.stringify(answer)
+  const codesOf = (response: unknown) =>
+    JSON.stringify(response)
       .match(/(?<="errorCode":)-?\d+/g)
       ?.sort();
   assert.deepEqual(
@@ -342,12 +342,12 @@ function oneHasRoom(ours: unknown, theirs: unknown): void {
 }
 
 function onceAndTwice(word: string, ours: unknown, theirs: unknown): void {
-  const countIn = (answer: unknown) => JSON.stringify(answer).split(word).length - 1;
+  const countIn = (response: unknown) => JSON.stringify(response).split(word).length - 1;
   assert.deepEqual([countIn(ours), countIn(theirs)], [1, 2]);
 }
 
 function sameRefusal(ours: unknown, theirs: unknown): void {
-  for (const answer of [ours, theirs]) assert.match(JSON.stringify(answer), /"errorCode":42/);
+  for (const response of [ours, theirs]) assert.match(JSON.stringify(response), /"errorCode":42/);
   assert.match(JSON.stringify(ours), /Unsupported resource type: 99/);
 }
 
@@ -515,26 +515,26 @@ const ownCases: readonly Case<unknown, unknown>[] = [
     request: listOffsetsRequest,
     response: listOffsetsResponse,
     messages: (version) => {
-      const ask = (timestamp: number, partitionIndex = 0, name = "raw") => ({
+      const query = (timestamp: number, partitionIndex = 0, name = "raw") => ({
         replicaId: -1,
         topics: [
           { name, partitions: [{ partitionIndex, timestamp, ...(version >= 4 ? { currentLeaderEpoch: -1 } : {}) }] },
         ],
       });
       return {
-        latest: ask(-1),
-        earliest: ask(-2),
-        maximum: ask(-3),
-        earliestLocal: ask(-4),
-        latestTiered: ask(-5),
-        earliestPending: ask(-6),
-        unknownSpecial: ask(-9),
-        exact: ask(baseTimestamp + 7000),
-        between: ask(baseTimestamp + 7001),
-        future: ask(baseTimestamp + 10_000_000),
-        unknownTopic: ask(-1, 0, "missing"),
-        unknownPartition: ask(-1, 9),
-        ...(version >= 2 ? { committed: { ...ask(-1), isolationLevel: 1 } } : {}),
+        latest: query(-1),
+        earliest: query(-2),
+        maximum: query(-3),
+        earliestLocal: query(-4),
+        latestTiered: query(-5),
+        earliestPending: query(-6),
+        unknownSpecial: query(-9),
+        exact: query(baseTimestamp + 7000),
+        between: query(baseTimestamp + 7001),
+        future: query(baseTimestamp + 10_000_000),
+        unknownTopic: query(-1, 0, "missing"),
+        unknownPartition: query(-1, 9),
+        ...(version >= 2 ? { committed: { ...query(-1), isolationLevel: 1 } } : {}),
         ...(version >= 4
           ? {
               fenced: {
@@ -740,19 +740,19 @@ const ownCases: readonly Case<unknown, unknown>[] = [
     request: offsetForLeaderEpochRequest,
     response: offsetForLeaderEpochResponse,
     messages: (version) => {
-      const ask = (leaderEpoch: number, currentLeaderEpoch = -1, partition = 0, topic = "raw") => ({
+      const query = (leaderEpoch: number, currentLeaderEpoch = -1, partition = 0, topic = "raw") => ({
         ...(version >= 3 ? { replicaId: -1 } : {}),
         topics: [{ topic, partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }],
       });
       return {
-        current: ask(0),
-        known: ask(0, 0),
-        later: ask(5),
-        negative: ask(-1),
-        fenced: ask(0, 7),
-        unknownTopic: ask(0, -1, 0, "missing"),
-        unknownPartition: ask(0, -1, 9),
-        follower: { ...ask(0), ...(version >= 3 ? { replicaId: 2 } : {}) },
+        current: query(0),
+        known: query(0, 0),
+        later: query(5),
+        negative: query(-1),
+        fenced: query(0, 7),
+        unknownTopic: query(0, -1, 0, "missing"),
+        unknownPartition: query(0, -1, 9),
+        follower: { ...query(0), ...(version >= 3 ? { replicaId: 2 } : {}) },
       };
     },
   }),
@@ -836,13 +836,13 @@ const ownCases: readonly Case<unknown, unknown>[] = [
       }
     },
     messages: () => {
-      const ask = (name: string, ...partitionIndexes: number[]) => ({ topics: [{ name, partitionIndexes }] });
+      const query = (name: string, ...partitionIndexes: number[]) => ({ topics: [{ name, partitionIndexes }] });
       return {
-        both: ask("raw", 0, 1),
-        unknownTopic: ask("missing", 0),
-        unknownPartition: ask("raw", 9),
-        invalidTopic: ask("not a name", 0),
-        twice: ask("raw", 0, 0),
+        both: query("raw", 0, 1),
+        unknownTopic: query("missing", 0),
+        unknownPartition: query("raw", 9),
+        invalidTopic: query("not a name", 0),
+        twice: query("raw", 0, 0),
       };
     },
   }),
@@ -972,7 +972,7 @@ const groupCases: readonly Case<unknown, unknown>[] = [
         firstLetsGo: beat("one", 2, owned(0)),
         firstMissedIt: beat("one", 2, owned(0)),
         secondGets: beat("two", 3),
-        secondTellsAll: beat("two", 3, { rebalanceTimeoutMs: 60_000, subscribedTopicNames: ["raw"], ...owned(1) }),
+        secondSendsAll: beat("two", 3, { rebalanceTimeoutMs: 60_000, subscribedTopicNames: ["raw"], ...owned(1) }),
         behind: beat("one", 1),
         ahead: beat("one", 9),
         unknownMember: beat("three", 3),
@@ -1054,9 +1054,9 @@ async function advertised(
 ): Promise<Map<number, { minVersion: number; maxVersion: number }>> {
   const connection = listener === "broker" ? side.connection : side.controller;
   const message = { clientSoftwareName: "raw", clientSoftwareVersion: "1" };
-  const answer = decodeMessage(apiVersionsResponse, 4, await connection.request(apiVersionsRequest, 4, message));
-  assert.equal(answer.errorCode, 0);
-  return new Map(answer.apiKeys.map((row) => [row.apiKey, row]));
+  const response = decodeMessage(apiVersionsResponse, 4, await connection.request(apiVersionsRequest, 4, message));
+  assert.equal(response.errorCode, 0);
+  return new Map(response.apiKeys.map((row) => [row.apiKey, row]));
 }
 
 for (const listener of ["broker", "controller"] as const) {
@@ -1090,11 +1090,11 @@ for (const row of cases) {
         // Kafka's controller resigns after an unknown operation on the controller's listener.
         if (name === "badOperation" && row.listener === "controller") continue;
         await context.test(`${row.request.name} version ${version} gets Kafka's response: ${name}`, async () => {
-          const [ours, theirs] = await Promise.all(sides.map((side) => ask(row, version, name, side)));
-          const judge =
+          const [ours, theirs] = await Promise.all(sides.map((side) => query(row, version, name, side)));
+          const verify =
             deliberate[`${row.request.name} ${name}${row.listener === "controller" ? " on the controller" : ""}`] ??
             assert.deepEqual;
-          judge(ours, theirs);
+          verify(ours, theirs);
         });
       }
     }
@@ -1102,7 +1102,7 @@ for (const row of cases) {
 }
 
 /** Returns the comparable response, or that the connection was closed. In that case it opens a new one. */
-async function ask(
+async function query(
   row: Case<unknown, unknown>,
   version: number,
   name: string,
@@ -1168,9 +1168,9 @@ test("ApiVersions gets Kafka's response, including the features", async () => {
       ),
     );
     assert(ours !== undefined && theirs !== undefined);
-    for (const answer of [ours, theirs]) {
-      byName(answer.supportedFeatures);
-      byName(answer.finalizedFeatures);
+    for (const response of [ours, theirs]) {
+      byName(response.supportedFeatures);
+      byName(response.finalizedFeatures);
     }
     const rest = ({ apiKeys: _, ...response }: typeof ours) => comparable(response, false);
     assert.deepEqual(rest(ours), rest(theirs), `version ${version}`);
@@ -1178,7 +1178,7 @@ test("ApiVersions gets Kafka's response, including the features", async () => {
 });
 
 test("ApiVersions with an invalid client name is rejected as by Kafka", async () => {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     sides.map(async (side) => {
       const body = await side.connection.request(apiVersionsRequest, 4, {
         clientSoftwareName: "-bad-",
@@ -1187,7 +1187,7 @@ test("ApiVersions with an invalid client name is rejected as by Kafka", async ()
       return decodeMessage(apiVersionsResponse, 4, body).errorCode;
     }),
   );
-  assert.deepEqual(answers, [42, 42]);
+  assert.deepEqual(responses, [42, 42]);
 });
 
 test("ApiVersions with an unknown version gets UNSUPPORTED_VERSION in version 0, with its supported versions", async () => {
@@ -1212,13 +1212,13 @@ test("FindCoordinator returns the only broker, in every version", async () => {
     (await advertised(side, "broker")).get(findCoordinatorRequest.apiKey) ?? assert.fail("not served");
   for (let version = minVersion; version <= maxVersion; version++) {
     const message = version >= 4 ? { keyType: 0, coordinatorKeys: ["g"] } : { key: "g" };
-    const answer = decodeMessage(
+    const response = decodeMessage(
       findCoordinatorResponse,
       version,
       await side.connection.request(findCoordinatorRequest, version, message),
       { refuseTrailing: true },
     );
-    const { errorCode, nodeId } = (version >= 4 ? answer.coordinators[0] : answer) ?? assert.fail("no answer");
+    const { errorCode, nodeId } = (version >= 4 ? response.coordinators[0] : response) ?? assert.fail("no answer");
     assert.deepEqual({ errorCode, nodeId }, { errorCode: 0, nodeId: 1 });
   }
 });

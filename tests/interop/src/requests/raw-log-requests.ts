@@ -35,12 +35,12 @@ export async function tryProduce(
   const message = { transactionalId, acks: -1, timeoutMs: 10_000, topicData };
   for (let attempt = 1; ; attempt++) {
     const body = await connection.request(produceRequest, 9, message);
-    const answer = decodeMessage(produceResponse, 9, body).responses[0]?.partitionResponses[0];
-    assert(answer !== undefined);
+    const response = decodeMessage(produceResponse, 9, body).responses[0]?.partitionResponses[0];
+    assert(response !== undefined);
     const isUnknownYet =
-      answer.errorCode === errorCode.NOT_LEADER_OR_FOLLOWER ||
-      answer.errorCode === errorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    if (!isUnknownYet || attempt === attemptsMax) return answer;
+      response.errorCode === errorCode.NOT_LEADER_OR_FOLLOWER ||
+      response.errorCode === errorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    if (!isUnknownYet || attempt === attemptsMax) return response;
     await sleep(attemptPauseMs);
   }
 }
@@ -52,9 +52,9 @@ export async function produce(
   records: Buffer,
   partition = 0,
 ): Promise<number> {
-  const answer = await tryProduce(connection, topic, records, partition);
-  assert.equal(answer.errorCode, 0, `${topic}: ${answer.errorMessage}`);
-  return Number(answer.baseOffset);
+  const response = await tryProduce(connection, topic, records, partition);
+  assert.equal(response.errorCode, 0, `${topic}: ${response.errorMessage}`);
+  return Number(response.baseOffset);
 }
 
 export interface MarkedPartition {
@@ -76,9 +76,9 @@ export async function tryEndTransaction(
   const topics = [{ name: topic, partitionIndexes: [partition] }];
   const marker = { producerId, producerEpoch: 0, transactionResult: isCommit, topics, coordinatorEpoch };
   const body = await connection.request(writeTxnMarkersRequest, 1, { markers: [marker] });
-  const answer = decodeMessage(writeTxnMarkersResponse, 1, body).markers[0]?.topics[0]?.partitions[0];
-  assert(answer !== undefined, "an answer for the partition");
-  return answer.errorCode;
+  const response = decodeMessage(writeTxnMarkersResponse, 1, body).markers[0]?.topics[0]?.partitions[0];
+  assert(response !== undefined, "an answer for the partition");
+  return response.errorCode;
 }
 
 /** Writes the marker to partition 0. */
@@ -97,7 +97,7 @@ export async function endTransaction(
 export async function deleteRecordsBelow(connection: RawConnection, topic: string, offset: number): Promise<number> {
   const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }];
   const body = await connection.request(deleteRecordsRequest, 2, { topics, timeoutMs: 10_000 });
-  const answer = decodeMessage(deleteRecordsResponse, 2, body).topics[0]?.partitions[0];
-  assert.equal(answer?.errorCode, 0, topic);
-  return Number(answer?.lowWatermark);
+  const response = decodeMessage(deleteRecordsResponse, 2, body).topics[0]?.partitions[0];
+  assert.equal(response?.errorCode, 0, topic);
+  return Number(response?.lowWatermark);
 }

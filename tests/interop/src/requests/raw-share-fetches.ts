@@ -43,17 +43,17 @@ const fetch = define({
   // Kafka returns no records while it loads the state of the share partition.
   isEarly: ({ responses }, name) => name === "opens" && responses[0]?.partitions[0]?.acquiredRecords.length === 0,
   messages: (version, side) => {
-    const ask = (shareSessionEpoch: number, extra: Encodable<ShareFetchRequest> = {}) => ({
+    const request = (shareSessionEpoch: number, extra: Encodable<ShareFetchRequest> = {}) => ({
       ...{ groupId: `fetched-${version}`, memberId, shareSessionEpoch, ...limits, ...extra },
     });
     const all = { topics: [{ topicId: side.topicId, partitions: [{ partitionIndex: 0 }] }] };
     return {
-      noSession: ask(1),
-      closesNothing: ask(-1),
-      acknowledgesAtOnce: ask(0, acknowledged(side, startOffset, accept)),
-      opens: ask(0, all),
-      wrongEpoch: ask(7),
-      acknowledges: ask(1, acknowledged(side, startOffset, accept, release)),
+      noSession: request(1),
+      closesNothing: request(-1),
+      acknowledgesAtOnce: request(0, acknowledged(side, startOffset, accept)),
+      opens: request(0, all),
+      wrongEpoch: request(7),
+      acknowledges: request(1, acknowledged(side, startOffset, accept, release)),
     };
   },
 });
@@ -62,18 +62,18 @@ const acknowledge = define({
   request: shareAcknowledgeRequest,
   response: shareAcknowledgeResponse,
   messages: (version, side) => {
-    const ask = (shareSessionEpoch: number, extra = {}) => ({
+    const request = (shareSessionEpoch: number, extra = {}) => ({
       ...{ groupId: `fetched-${version}`, memberId, shareSessionEpoch, ...extra },
     });
     return {
-      noSession: { ...ask(1), memberId: "AAAAAAAAAAAAAAAAAAAAAg" },
-      opens: ask(0),
-      wrongEpoch: ask(9),
-      rejects: ask(2, acknowledged(side, startOffset + 2, reject)),
-      unknownType: ask(3, acknowledged(side, startOffset + 3, 9)),
-      notAcquired: ask(4, acknowledged(side, 1000, accept)),
-      closes: ask(-1),
-      closesAgain: ask(-1),
+      noSession: { ...request(1), memberId: "AAAAAAAAAAAAAAAAAAAAAg" },
+      opens: request(0),
+      wrongEpoch: request(9),
+      rejects: request(2, acknowledged(side, startOffset + 2, reject)),
+      unknownType: request(3, acknowledged(side, startOffset + 3, 9)),
+      notAcquired: request(4, acknowledged(side, 1000, accept)),
+      closes: request(-1),
+      closesAgain: request(-1),
     };
   },
 });

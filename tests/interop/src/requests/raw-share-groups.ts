@@ -97,7 +97,7 @@ const heartbeat = define({
     badEpoch: beat("one", -2),
     first: join("one", { rackId: "r" }),
     again: beat("one", 2),
-    tellsAll: beat("one", 2, { subscribedTopicNames: ["raw"] }),
+    sendsAll: beat("one", 2, { subscribedTopicNames: ["raw"] }),
     rejoins: join("one"),
     behind: beat("one", 1),
     missedIt: beat("one", 0, { subscribedTopicNames: ["raw"] }),

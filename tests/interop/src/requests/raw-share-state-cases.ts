@@ -30,16 +30,16 @@ function arrange({ results }: Results): void {
 const unknownId = "QUFBQUFBQUFBQUFBQUFBQQ";
 
 /** The same requests for each API, valid and invalid ones. */
-function questions<Asked extends object>({ topicId }: BrokerUnderTest, groupId: string, asked: Asked) {
+function questions<Fields extends object>({ topicId }: BrokerUnderTest, groupId: string, fields: Fields) {
   const of = (partitions: object[], extra: object = {}) => ({ groupId, topics: [{ topicId, partitions }], ...extra });
   return {
     of,
     common: {
-      one: of([{ partition: 0, ...asked }]),
-      several: of([1, 9, -1].map((partition) => ({ partition, ...asked }))),
-      unknownTopic: { groupId, topics: [{ topicId: unknownId, partitions: [{ partition: 0, ...asked }] }] },
-      otherGroup: of([{ partition: 0, ...asked }], { groupId: `${groupId}:other` }),
-      emptyGroup: of([{ partition: 0, ...asked }], { groupId: "" }),
+      one: of([{ partition: 0, ...fields }]),
+      several: of([1, 9, -1].map((partition) => ({ partition, ...fields }))),
+      unknownTopic: { groupId, topics: [{ topicId: unknownId, partitions: [{ partition: 0, ...fields }] }] },
+      otherGroup: of([{ partition: 0, ...fields }], { groupId: `${groupId}:other` }),
+      emptyGroup: of([{ partition: 0, ...fields }], { groupId: "" }),
       noTopics: of([], { topics: [] }),
       noPartitions: of([]),
     },
@@ -52,9 +52,9 @@ const initialize = define({
   arrange,
   messages: (_version, side) => {
     const { of, common } = questions(side, "states-0", { stateEpoch: 2, startOffset: 4 });
-    const { otherGroup: _, ...asked } = common;
+    const { otherGroup: _, ...fields } = common;
     return {
-      ...asked,
+      ...fields,
       older: of([{ partition: 0, stateEpoch: 1, startOffset: 0 }]),
       second: of([{ partition: 0, stateEpoch: 2, startOffset: 4 }], { groupId: "states-1" }),
     };

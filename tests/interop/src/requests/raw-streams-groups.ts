@@ -104,7 +104,7 @@ const heartbeat = define({
     firstLetsGo: beat("one", 2, tasks(0)),
     firstMissedIt: beat("one", 2, tasks(0)),
     secondGets: beat("two", 3),
-    secondTellsAll: beat("two", 3, { ...tasks(1), rebalanceTimeoutMs: 60_000 }),
+    secondSendsAll: beat("two", 3, { ...tasks(1), rebalanceTimeoutMs: 60_000 }),
     unknownTask: beat("two", 3, tasks(7)),
     unknownSubtopology: beat("two", 3, { ...tasks(), activeTasks: [{ subtopologyId: "9", partitions: [0] }] }),
     behind: beat("one", 1),

@@ -12,7 +12,7 @@ import { javaClient } from "../targets.ts";
 
 const script = join(import.meta.dirname, "..", "..", "clients", "steady.py");
 const recordsInSecond = "50";
-const patienceMs = 120_000;
+const timeoutMs = 120_000;
 
 export interface AnonymousClientsOptions {
   readonly bootstrap: string;
@@ -30,7 +30,7 @@ interface Program {
 }
 
 export class AnonymousClientLoad {
-  readonly #said = new EventEmitter();
+  readonly #events = new EventEmitter();
   readonly #failures: string[] = [];
   readonly #writers: readonly Program[];
   readonly #readers: readonly Program[];
@@ -61,9 +61,9 @@ export class AnonymousClientLoad {
       const value = recordIn(line);
       if (value !== undefined) values.add(value);
       else if (/^failed|producer_send_error/.test(line)) this.#failures.push(`${name}: ${line}`);
-      this.#said.emit("said");
+      this.#events.emit("output");
     });
-    daemon.process.once("close", () => this.#said.emit("said"));
+    daemon.process.once("close", () => this.#events.emit("output"));
     return { name, daemon, values };
   }
 
@@ -72,13 +72,13 @@ export class AnonymousClientLoad {
   }
 
   async #until(what: string, holds: () => boolean): Promise<void> {
-    const signal = AbortSignal.timeout(patienceMs);
+    const signal = AbortSignal.timeout(timeoutMs);
     while (!holds()) {
       this.#mustBeWell();
-      await once(this.#said, "said", { signal }).catch(() => {
+      await once(this.#events, "output", { signal }).catch(() => {
         const counts = this.#all.map(({ name, values }) => `${name}: ${values.size}`);
         const outputs = this.#all.map(({ name, daemon }) => `${name} said:\n${daemon.output().slice(-2000)}`);
-        assert.fail(`${what}: not within ${patienceMs} ms. ${counts.join(", ")}\n${outputs.join("\n")}`);
+        assert.fail(`${what}: not within ${timeoutMs} ms. ${counts.join(", ")}\n${outputs.join("\n")}`);
       });
     }
     this.#mustBeWell();
@@ -96,12 +96,12 @@ export class AnonymousClientLoad {
 
   /** Stops the producers, waits until both consumers have all their records, and stops them too. Returns a summary. */
   async endAndCompare(): Promise<string> {
-    for (const { daemon } of this.#writers) await daemon.end("SIGTERM", patienceMs);
+    for (const { daemon } of this.#writers) await daemon.end("SIGTERM", timeoutMs);
     const written = this.#writers.flatMap(({ values }) => [...values]);
     await this.#until("all is read", () =>
       this.#readers.every(({ values }) => written.every((each) => values.has(each))),
     );
-    for (const { daemon } of this.#readers) await daemon.end("SIGTERM", patienceMs);
+    for (const { daemon } of this.#readers) await daemon.end("SIGTERM", timeoutMs);
     return `${written.length} records by Java's client and librdkafka`;
   }
 

@@ -2,8 +2,8 @@
  * Connections to a node's TLS listener that never log in: silent, slow, half through a handshake, encrypted and then
  * silent, or wrong in their password. Ends when the node has closed them all, or after `livesMsMax`.
  *   anonymous-crowd.ts PORT COUNT KIND...    the kinds come in turn
- * It says `standing COUNT` when all have come, and `gone OPEN MILLISECONDS` at the end: how many were still open, and the
- * longest life.
+ * It prints `standing COUNT` when all have come, and `gone OPEN MILLISECONDS` at the end: how many were still open, and
+ * the longest life.
  */
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
@@ -18,7 +18,7 @@ const livesMsMax = 90_000;
 const atOnce = 400;
 const slownessMs = 2000;
 
-const [port = "", count = "", ...wanted] = process.argv.slice(2);
+const [port = "", count = "", ...args] = process.argv.slice(2);
 const address = { host, port: Number(port) };
 const closed = (socket: Socket) => new Promise<void>((resolve) => void socket.once("close", () => resolve()));
 /** Created once, because it is more expensive than a handshake. */
@@ -70,7 +70,7 @@ const open = new Set<Socket>();
 let longestMs = 0;
 
 async function come(index: number): Promise<void> {
-  const socket = kinds[wanted[index % wanted.length] ?? ""]?.();
+  const socket = kinds[args[index % args.length] ?? ""]?.();
   if (socket === undefined) throw new Error(`the kinds are ${Object.keys(kinds).join(", ")}`);
   const begunMs = performance.now();
   open.add(socket);

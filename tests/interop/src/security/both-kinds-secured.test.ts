@@ -25,14 +25,14 @@ const timeoutMs = 60_000;
 const pollMs = 200;
 const partitions = 3;
 const ownTopic = "shop-own";
-const strangersTopic = "shop-strangers";
+const anonymousTopic = "shop-strangers";
 const shop: User = { name: "shop", password: newSecret() };
 
 let nodes: SecuredNodes;
 let cluster: RunningCluster;
 let admin: Kafka;
 let programs: CheckedPrograms;
-let strangers: AnonymousClientLoad;
+let anonymous: AnonymousClientLoad;
 
 before(async () => {
   nodes = await SecuredNodes.create([...kinds.keys()]);
@@ -47,7 +47,7 @@ before(async () => {
   admin = as(nodes.admin, cluster.bootstrap);
   await admin
     .admin()
-    .topics.create([ownTopic, strangersTopic].map((name) => ({ name, partitions, replicationFactor: 3 })));
+    .topics.create([ownTopic, anonymousTopic].map((name) => ({ name, partitions, replicationFactor: 3 })));
   await admin.admin().users.alter([{ ...shop, mechanism: "SCRAM-SHA-512" }]);
   const all = { principal: "User:shop", operation: "ALL", patternType: "PREFIXED" } as const;
   await admin.admin().acls.create([
@@ -57,14 +57,14 @@ before(async () => {
   for (const address of cluster.bootstrap.split(","))
     await until(
       `shop is let in at ${address}`,
-      async () => (await outcomeOf(shop, address, strangersTopic)) === "served",
+      async () => (await outcomeOf(shop, address, anonymousTopic)) === "served",
     );
   const security = nodes.clientOptions(shop);
   const times = { requestTimeoutMs: 5000, sessionTimeoutMs: 10_000 };
   programs = new CheckedPrograms({ brokers: cluster.bootstrap, topic: ownTopic, partitions, ...times, security });
-  strangers = new AnonymousClientLoad({
+  anonymous = new AnonymousClientLoad({
     bootstrap: cluster.bootstrap,
-    topic: strangersTopic,
+    topic: anonymousTopic,
     javaFile: nodes.clientFile(shop),
     librdkafkaFile: nodes.librdkafkaFile(shop),
   });
@@ -73,7 +73,7 @@ before(async () => {
 
 after(async () => {
   await programs?.kill();
-  await strangers?.kill();
+  await anonymous?.kill();
   await admin?.close();
   await cluster?.close();
   nodes?.remove();
@@ -84,7 +84,7 @@ function as(user: User, brokers: string): Kafka {
 }
 
 async function allGoOn(): Promise<void> {
-  await Promise.all([programs.goOn(), strangers.goOn()]);
+  await Promise.all([programs.goOn(), anonymous.goOn()]);
 }
 
 /** Restarts the active controller until a node of that kind is elected. */
@@ -93,7 +93,7 @@ async function letLead(kind: BrokerKind): Promise<void> {
   if (kinds.get(leaderId) === kind) return;
   await cluster.stop(leaderId);
   await cluster.start(leaderId, kinds.get(leaderId));
-  await cluster.whenInSync(admin, [ownTopic, strangersTopic, "__consumer_offsets"]);
+  await cluster.whenInSync(admin, [ownTopic, anonymousTopic, "__consumer_offsets"]);
   await letLead(kind);
 }
 
@@ -131,15 +131,15 @@ for (const kind of ["samsa", "apache-kafka"] as const) {
       const { acls, topics, users } = kafka.admin();
       const topic = `mia-${kind}-${at}`;
       const mia: User = { name: topic, password: newSecret() };
-      const isTold = (outcome: string, user = mia) =>
+      const expectOutcome = (outcome: string, user = mia) =>
         until(
           `${user.name} is told ${outcome} at ${other}`,
           async () => (await outcomeOf(user, other, topic)) === outcome,
         );
       await topics.create([{ name: topic, partitions: 1, replicationFactor: 3 }]);
-      await isTold("SASL_AUTHENTICATION_FAILED");
+      await expectOutcome("SASL_AUTHENTICATION_FAILED");
       await users.alter([{ ...mia, mechanism: "SCRAM-SHA-512" }]);
-      await isTold("TOPIC_AUTHORIZATION_FAILED");
+      await expectOutcome("TOPIC_AUTHORIZATION_FAILED");
       const rule = {
         principal: `User:${topic}`,
         operation: "WRITE",
@@ -147,13 +147,13 @@ for (const kind of ["samsa", "apache-kafka"] as const) {
         resourceName: topic,
       } as const;
       await acls.create([rule]);
-      await isTold("served");
+      await expectOutcome("served");
       const changed = { ...mia, password: newSecret() };
       await users.alter([{ ...changed, mechanism: "SCRAM-SHA-512" }]);
-      await isTold("SASL_AUTHENTICATION_FAILED");
-      await isTold("served", changed);
+      await expectOutcome("SASL_AUTHENTICATION_FAILED");
+      await expectOutcome("served", changed);
       await acls.delete([rule]);
-      await isTold("TOPIC_AUTHORIZATION_FAILED", changed);
+      await expectOutcome("TOPIC_AUTHORIZATION_FAILED", changed);
     }
     await allGoOn();
   });
@@ -182,7 +182,7 @@ test("certificates of a mixed Samsa and Apache Kafka cluster are replaced withou
     await cluster.stop(leader);
     await allGoOn();
     await cluster.start(leader, kinds.get(leader));
-    await cluster.whenInSync(admin, [ownTopic, strangersTopic, "__consumer_offsets"]);
+    await cluster.whenInSync(admin, [ownTopic, anonymousTopic, "__consumer_offsets"]);
   }
 });
 
@@ -210,5 +210,5 @@ test("no secret appears in logs, responses, dumps or process lists of a secured 
 
 test("clients of the secured mixed cluster lose no record", async (context) => {
   context.diagnostic(await programs.endAndCompare(admin));
-  context.diagnostic(await strangers.endAndCompare());
+  context.diagnostic(await anonymous.endAndCompare());
 });

@@ -47,13 +47,13 @@ test("a node with an expired certificate and a node with a wrong password do not
       context.diagnostic(`lines meanwhile: ${added.map((lines) => lines.length).join(", ")}`);
       for (const lines of added) assert(lines.length < linesMax, lines.join("\n"));
     };
-    const isSaid = (id: number, pattern: RegExp) => assert.match(cluster.output(id), pattern);
+    const assertLogged = (id: number, pattern: RegExp) => assert.match(cluster.output(id), pattern);
 
     await cluster.stop(broken);
     await nodes.renew(broken, -1);
     await cluster.start(broken, "samsa");
     await othersGoOn();
-    isSaid(broken, /The certificate of .* expired on /);
+    assertLogged(broken, /The certificate of .* expired on /);
 
     await cluster.kill(broken);
     await nodes.renew(broken);
@@ -63,8 +63,8 @@ test("a node with an expired certificate and a node with a wrong password do not
     });
     await cluster.start(broken, "samsa");
     await othersGoOn();
-    isSaid(broken, /[Aa]uthentication failed/);
-    isSaid(1, /Login from 127.0.0.1 failed on listener PLAINTEXT/);
+    assertLogged(broken, /[Aa]uthentication failed/);
+    assertLogged(1, /Login from 127.0.0.1 failed on listener PLAINTEXT/);
   } finally {
     await cluster.close();
     nodes.remove();

@@ -33,7 +33,7 @@ let broker: RunningBroker;
 let authority: CertificateAndKey;
 let client: CertificateAndKey;
 /** Signed by a CA that the node does not trust. */
-let stranger: CertificateAndKey;
+let untrusted: CertificateAndKey;
 /** The listener without client certificates, and the one that requires them. */
 let open = "";
 let strict = "";
@@ -50,7 +50,7 @@ async function writeNodeCertificate(): Promise<void> {
 before(async () => {
   authority = await makeCertificate({ name: "authority", days, isAuthority: true });
   client = await makeCertificate({ name: "client", days, issuer: authority });
-  stranger = await makeCertificate({ name: "stranger", days, isAuthority: true });
+  untrusted = await makeCertificate({ name: "stranger", days, isAuthority: true });
   const [openPort, strictPort, controllerPort] = await freePorts(3);
   open = `127.0.0.1:${openPort}`;
   strict = `127.0.0.1:${strictPort}`;
@@ -99,11 +99,11 @@ for (const { name, listTopics } of encryptedClients) {
       await listTopics(open, { ca: authority.cert }, setup.directory);
       await listTopics(strict, { ca: authority.cert, own: client }, setup.directory);
     });
-    test(`${name} rejects a broker certificate from an unknown CA`, () => isRefused(open, { ca: stranger.cert }));
+    test(`${name} rejects a broker certificate from an unknown CA`, () => isRefused(open, { ca: untrusted.cert }));
     test(`${name} rejects a broker certificate for another host name`, () =>
       isRefused(open.replace("127.0.0.1", "localhost"), { ca: authority.cert }));
     test(`${name} gets an error if its certificate is invalid or missing`, async () => {
-      await isRefused(strict, { ca: authority.cert, own: stranger });
+      await isRefused(strict, { ca: authority.cert, own: untrusted });
       await isRefused(strict, { ca: authority.cert });
     });
   });

@@ -22,14 +22,14 @@ test("a million random authorization requests get the same decisions as from Apa
   const all = [...randomPermissions(seed, { clusters, questions })];
   const [command, args] = javaClient("Permissions", []);
   const input = all.map((each) => `${JSON.stringify(each)}\n`).join("");
-  const answers = (await run(command, args, { input })).stdout.toString().trimEnd().split("\n");
-  assert.equal(answers.length, clusters);
+  const outputs = (await run(command, args, { input })).stdout.toString().trimEnd().split("\n");
+  assert.equal(outputs.length, clusters);
   let allowed = 0;
   for (const [index, permissions] of all.entries()) {
-    const expected = answers[index] ?? "";
+    const expected = outputs[index] ?? "";
     const ours = formatAuthorizerDecisions(permissions);
     if (ours !== expected) {
-      const first = [...expected].findIndex((answer, at) => answer !== ours[at]);
+      const first = [...expected].findIndex((result, at) => result !== ours[at]);
       const { settings, acls } = permissions;
       assert.fail(
         `Apache Kafka says ${expected[first]} to ${JSON.stringify([permissions.questions[first], settings, acls])}`,
@@ -43,7 +43,7 @@ test("a million random authorization requests get the same decisions as from Apa
   if (process.env.SAMSA_RECORD === "1") {
     const lines = all.slice(0, recordedClusters).map((each, index) => {
       const few = { ...each, questions: each.questions.slice(0, recordedQuestions) };
-      return `${JSON.stringify({ ...few, answers: answers[index]?.slice(0, recordedQuestions) })}\n`;
+      return `${JSON.stringify({ ...few, answers: outputs[index]?.slice(0, recordedQuestions) })}\n`;
     });
     writeFileSync(recorded, lines.join(""));
   }

@@ -44,13 +44,13 @@ for (const [name, kinds] of [
     };
     await using kafka = new Kafka({ brokers: cluster.bootstrap, timeoutMs, logger: silentLogger });
     await using byLogin = new Kafka({ brokers, timeoutMs, ...nodes.clientOptions(nodes.admin), logger: silentLogger });
-    const restartAll = async (asked: Kafka, change: Parameters<RunningCluster["configure"]>[1][]) => {
+    const restartAll = async (client: Kafka, change: Parameters<RunningCluster["configure"]>[1][]) => {
       for (const [at, id] of ids.entries()) {
         await cluster.stop(id);
         for (const each of open) await each.goOn();
         cluster.configure(id, change[at] ?? assert.fail());
         await cluster.start(id, kindOf.get(id) ?? "samsa");
-        await cluster.whenInSync(asked, ["before", "after", "__consumer_offsets"]);
+        await cluster.whenInSync(client, ["before", "after", "__consumer_offsets"]);
         for (const each of open) await each.goOn();
       }
     };

@@ -5,9 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { RestartedProgram } from "../our-client/restarted-program.ts";
 import { freePorts, samsaCommand } from "../targets.ts";
 
-const askAgainMs = 100;
+const retryMs = 100;
 /** For busy machines. */
-const patienceMs = 180_000;
+const timeoutMs = 180_000;
 
 const streamsProperties = { "processing.guarantee": "exactly_once_v2", "auto.offset.reset": "earliest" };
 
@@ -30,11 +30,11 @@ export class KillableSqlServers {
     const ports = await freePorts(2);
     const servers = ports.map((port) => {
       const address = `127.0.0.1:${port}`;
-      const place = ["--port", String(port), "--endpoint", address, "--state-directory", join(directory, String(port))];
+      const args = ["--port", String(port), "--endpoint", address, "--state-directory", join(directory, String(port))];
       const hear = (words: readonly string[]): void => {
         if (words.join(" ").includes("The SQL server is ready")) server.isReady = true;
       };
-      const program = new RestartedProgram(file, () => [...command, ...place], hear);
+      const program = new RestartedProgram(file, () => [...command, ...args], hear);
       const server: Server = { address, program, isReady: false };
       return server;
     });
@@ -45,7 +45,7 @@ export class KillableSqlServers {
 
   async ready(index: number): Promise<void> {
     const server = this.#at(index);
-    await server.program.until("the server is ready", () => server.isReady, patienceMs);
+    await server.program.until("the server is ready", () => server.isReady, timeoutMs);
   }
 
   /** Kills the server with SIGKILL and starts it again. */
@@ -58,17 +58,17 @@ export class KillableSqlServers {
   /** Sends the statement to the servers in turn until one of them has executed it. */
   async execute(statement: string): Promise<unknown[]> {
     for (let index = 0; ; index++) {
-      const answer = await this.#ask(index, "ksql", { ksql: statement, streamsProperties }).catch(() => undefined);
-      if (answer?.status === 200) return JSON.parse(answer.text);
-      if (answer !== undefined)
-        assert.match(answer.text, /stopping|not be stored|does not (answer|respond)/, statement);
-      await sleep(askAgainMs);
+      const response = await this.#send(index, "ksql", { ksql: statement, streamsProperties }).catch(() => undefined);
+      if (response?.status === 200) return JSON.parse(response.text);
+      if (response !== undefined)
+        assert.match(response.text, /stopping|not be stored|does not (answer|respond)/, statement);
+      await sleep(retryMs);
     }
   }
 
   /** The rows of a query, sorted. */
   async rows(index: number, sql: string): Promise<string[]> {
-    const { status, text } = await this.#ask(index, "query-stream", { sql });
+    const { status, text } = await this.#send(index, "query-stream", { sql });
     assert.equal(status, 200, text);
     const [, ...rows] = text.trimEnd().split("\n");
     return rows.sort();
@@ -76,17 +76,17 @@ export class KillableSqlServers {
 
   /** Executes a statement that changes nothing on one server. */
   async look(index: number, ksql: string): Promise<unknown[]> {
-    return JSON.parse((await this.#ask(index, "ksql", { ksql })).text);
+    return JSON.parse((await this.#send(index, "ksql", { ksql })).text);
   }
 
   /** Repeats the query on both servers until it returns these rows. */
   async agree(sql: string, expected: readonly string[]): Promise<void> {
-    const wanted = expected.toSorted();
-    const endMs = Date.now() + patienceMs;
+    const sorted = expected.toSorted();
+    const endMs = Date.now() + timeoutMs;
     for (const index of this.#servers.keys())
-      for (let rows = await this.rows(index, sql); rows.join() !== wanted.join(); rows = await this.rows(index, sql)) {
-        if (Date.now() > endMs) assert.deepEqual(rows, wanted, `${sql}\n${this}`);
-        await sleep(askAgainMs);
+      for (let rows = await this.rows(index, sql); rows.join() !== sorted.join(); rows = await this.rows(index, sql)) {
+        if (Date.now() > endMs) assert.deepEqual(rows, sorted, `${sql}\n${this}`);
+        await sleep(retryMs);
       }
   }
 
@@ -98,9 +98,9 @@ export class KillableSqlServers {
     return this.#servers.map(({ program }) => String(program)).join("\n");
   }
 
-  async #ask(index: number, route: string, body: unknown): Promise<{ readonly status: number; readonly text: string }> {
-    const signal = AbortSignal.timeout(patienceMs);
-    const url = `http://${this.#at(index).address}/${route}`;
+  async #send(index: number, path: string, body: unknown): Promise<{ readonly status: number; readonly text: string }> {
+    const signal = AbortSignal.timeout(timeoutMs);
+    const url = `http://${this.#at(index).address}/${path}`;
     const response = await fetch(url, { method: "POST", body: JSON.stringify(body), signal });
     return { status: response.status, text: await response.text() };
   }

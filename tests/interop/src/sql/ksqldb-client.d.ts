@@ -1,6 +1,6 @@
 /** The part of the client's interface that the suite uses; the package has no types. */
 declare module "ksqldb-client" {
-  interface Answer<Data = unknown> {
+  interface Result<Data = unknown> {
     readonly status?: number;
     readonly data?: Data;
     readonly error?: unknown;
@@ -15,10 +15,10 @@ declare module "ksqldb-client" {
     constructor(options: { readonly host: string; readonly port: number });
     connect(): Promise<void>;
     disconnect(): Promise<void>;
-    executeStatement(text: string): Promise<Answer>;
-    insertInto(stream: string, row: Readonly<Record<string, unknown>>): Promise<Answer>;
-    query(text: string): Promise<Answer<Rows>>;
-    streamQuery(text: string, told: (data: Rows) => void, options?: object): Promise<Answer>;
-    terminatePushQuery(queryId: string): Promise<Answer>;
+    executeStatement(text: string): Promise<Result>;
+    insertInto(stream: string, row: Readonly<Record<string, unknown>>): Promise<Result>;
+    query(text: string): Promise<Result<Rows>>;
+    streamQuery(text: string, onData: (data: Rows) => void, options?: object): Promise<Result>;
+    terminatePushQuery(queryId: string): Promise<Result>;
   }
 }

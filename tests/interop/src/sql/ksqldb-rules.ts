@@ -55,8 +55,8 @@ export const ksqldbRules = {
   /** Negative array indexes count from the end. */
   lastItem: (items: string): string => `(${items})[cardinality(${items})]`,
   /** ARRAY_CONTAINS is false if the array is NULL. */
-  arrayContains: (items: string, wanted: string): string =>
-    `COALESCE(array_position(${items}, ${wanted}) IS NOT NULL, FALSE)`,
+  arrayContains: (items: string, item: string): string =>
+    `COALESCE(array_position(${items}, ${item}) IS NOT NULL, FALSE)`,
   /** EXPLODE returns no rows for an empty array or NULL. */
   explode: (items: string): string => `unnest(${items})`,
 } as const;

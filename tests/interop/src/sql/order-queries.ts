@@ -23,13 +23,13 @@ export function orderAt(index: number): Order & { readonly timeMs: number } {
 export const ordersStream =
   "CREATE STREAM IF NOT EXISTS orders (id VARCHAR KEY, city VARCHAR, customer INT, cents BIGINT) WITH (KAFKA_TOPIC = 'orders', PARTITIONS = 2, VALUE_FORMAT = 'JSON');";
 
-type Placed = ReturnType<typeof orderAt>;
+type OrderRow = ReturnType<typeof orderAt>;
 
 /** One row for each group: its key and its aggregates. */
 function grouped(
-  keyOf: (order: Placed) => readonly unknown[],
-  resultOf: (orders: readonly Placed[]) => readonly unknown[],
-  isMeant: (order: Placed) => boolean = () => true,
+  keyOf: (order: OrderRow) => readonly unknown[],
+  resultOf: (orders: readonly OrderRow[]) => readonly unknown[],
+  isMeant: (order: OrderRow) => boolean = () => true,
 ): OrderQuery["rows"] {
   return (count) => {
     const orders = Array.from({ length: count }, (_, index) => orderAt(index)).filter(isMeant);
@@ -38,11 +38,11 @@ function grouped(
   };
 }
 
-const count = (orders: readonly Placed[]): number[] => [orders.length];
-const sum = (orders: readonly Placed[]): number => orders.reduce((total, { cents }) => total + cents, 0);
-const byCity = ({ city }: Placed): string[] => [city];
-const byCustomer = ({ customer }: Placed): number[] => [customer];
-const isBig = ({ cents }: Placed): boolean => cents % 3 === 0;
+const count = (orders: readonly OrderRow[]): number[] => [orders.length];
+const sum = (orders: readonly OrderRow[]): number => orders.reduce((total, { cents }) => total + cents, 0);
+const byCity = ({ city }: OrderRow): string[] => [city];
+const byCustomer = ({ customer }: OrderRow): number[] => [customer];
+const isBig = ({ cents }: OrderRow): boolean => cents % 3 === 0;
 
 function table(name: string, select: string, rows: OrderQuery["rows"]): OrderQuery {
   return { statement: `CREATE TABLE IF NOT EXISTS ${name} AS ${select};`, sql: `SELECT * FROM ${name};`, rows };

@@ -86,13 +86,13 @@ test("ksqldb for Python creates streams, inserts rows and runs queries", async (
 });
 
 test("a query sent with curl streams its rows as lines", async () => {
-  const ask = (path: string, body: string) =>
+  const post = (path: string, body: string) =>
     run("curl", ["-sS", `http://127.0.0.1:${port}${path}`, "--data-binary", body]);
   const create =
     "CREATE STREAM lines (id VARCHAR KEY, price DECIMAL(4, 2)) WITH (KAFKA_TOPIC = 'lines', PARTITIONS = 1, VALUE_FORMAT = 'JSON');";
-  assert.match((await ask("/ksql", JSON.stringify({ ksql: create }))).stdout.toString(), /"SUCCESS"/);
-  const inserted = await ask("/inserts-stream", '{"target": "lines"}\n{"id": "a", "price": 1.10}\n');
+  assert.match((await post("/ksql", JSON.stringify({ ksql: create }))).stdout.toString(), /"SUCCESS"/);
+  const inserted = await post("/inserts-stream", '{"target": "lines"}\n{"id": "a", "price": 1.10}\n');
   assert.equal(inserted.stdout.toString().trim(), '{"status":"ok","seq":0}');
-  const rows = await ask("/query-stream", JSON.stringify({ sql: "SELECT * FROM lines;" }));
+  const rows = await post("/query-stream", JSON.stringify({ sql: "SELECT * FROM lines;" }));
   assert.match(rows.stdout.toString(), /\n\["a",1\.10\]\n$/);
 });

@@ -13,7 +13,7 @@ import { chosenSeed } from "../../../crash/src/random.ts";
 
 const requestCount = Number(process.env.SAMSA_REQUESTS ?? 100_000);
 /** The maximum CPU time for one request. Most need about a millisecond. */
-const answerMsMax = 2_000;
+const responseMsMax = 2_000;
 const grownBytesMax = 32 * 1024 * 1024;
 
 const seed = chosenSeed();
@@ -83,7 +83,7 @@ test(`${requestCount} malformed SQL requests each get a response`, async (contex
     const { statusCode, body } = await server.inject({ method: "POST", url, payload });
     const { user, system } = process.cpuUsage(before);
     const what = `${url} ${payload}\n${statusCode} ${body}`;
-    assert((user + system) / 1000 < answerMsMax, `It takes ${(user + system) / 1000} ms: ${what}`);
+    assert((user + system) / 1000 < responseMsMax, `It takes ${(user + system) / 1000} ms: ${what}`);
     assert(statusCode === 200 || (statusCode >= 400 && statusCode < 500), what);
     if (statusCode !== 200) assert(JSON.parse(body).message.length > 0, what);
     assert(!/TypeError|is not a function|of undefined|of null|Assertion/.test(body), what);

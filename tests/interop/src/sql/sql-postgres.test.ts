@@ -41,7 +41,7 @@ function sameForm(texts: Texts, isDouble: readonly boolean[]): string[] {
   );
 }
 
-async function ask(
+async function run(
   service: TestService,
   text: string,
 ): Promise<{ readonly rows: Texts; readonly isDouble: boolean[] }> {
@@ -56,7 +56,7 @@ async function ask(
   return { rows: texts, isDouble: columns.map(({ type }) => type.kind === "DOUBLE") };
 }
 
-async function judge(service: TestService, query: RandomQuery, name: string): Promise<void> {
+async function verify(service: TestService, query: RandomQuery, name: string): Promise<void> {
   const { columns, orderBy } = query;
   const ending = ` ORDER BY ${orderBy}${random.chance(0.3) ? ` LIMIT ${random.integer(20)}` : ""}`;
   const asText = columns.map((column) => (column.isArray ? `to_json(${column.name})::text` : `${column.name}::text`));
@@ -65,9 +65,9 @@ async function judge(service: TestService, query: RandomQuery, name: string): Pr
   );
   const final = `SELECT ${columns.map((column) => column.name).join(", ")} FROM ${name}${ending}`;
   for (const text of [final, `${query.ksqldb}${ending}`]) {
-    const { rows, isDouble } = await ask(service, text);
+    const { rows, isDouble } = await run(service, text);
     const [own, others] = [sameForm(rows, isDouble), sameForm(expected, isDouble)];
-    const index = own.concat(others).findIndex((_, place) => own[place] !== others[place]);
+    const index = own.concat(others).findIndex((_, at) => own[at] !== others[at]);
     if (index === -1) continue;
     throw new Error(`${text}\n  row ${index} of ${own.length} is ${own[index]}, and PostgreSQL has ${others[index]}`);
   }
@@ -94,7 +94,7 @@ test(`${queryCount} SQL queries return the same rows as PostgreSQL (seed ${seed}
       if (typeof change === "string") runStatements(service, change);
       else service.write(change.topic, { key: Buffer.from(change.key), value: null, timestamp: 0 });
     for (const query of running)
-      await judge(service, query, `q${queries.indexOf(query)}`).catch((error: unknown) => fail(query, error));
+      await verify(service, query, `q${queries.indexOf(query)}`).catch((error: unknown) => fail(query, error));
     await service.close();
   }
   assert.equal(failures.length, 0, `${failures.length} differ:\n${failures.slice(0, shownMax).join("\n\n")}`);

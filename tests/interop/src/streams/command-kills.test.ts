@@ -1,5 +1,5 @@
 /**
- * An event-sourced application is killed repeatedly. Senders retry until they get an answer: each command must lead to
+ * An event-sourced application is killed repeatedly. Senders retry until they get a response: each command must lead to
  * one event.
  */
 import assert from "node:assert/strict";
@@ -19,7 +19,7 @@ const commandsPerLife = 300;
 const commandCount = (kills + 1) * commandsPerLife;
 const senderCount = 20;
 const accountCount = 10;
-const answerTimeoutMs = 3000;
+const responseTimeoutMs = 3000;
 
 let directory: string;
 let cluster: RunningCluster;
@@ -58,17 +58,17 @@ after(async () => {
 
 test(`each event sourcing command is applied once despite ${kills} kills (${brokerUnderTest})`, async (context) => {
   const sender = new CommandSender(kafka, { name: "accounts", types: { id: text, command: int64, event: int64 } });
-  const answers = new EventEmitter();
-  let answered = 0;
-  let asked = 0;
+  const responses = new EventEmitter();
+  let completed = 0;
+  let sent = 0;
   const send = async (command: number): Promise<void> => {
-    const options = { commandId: String(command), timeoutMs: answerTimeoutMs };
+    const options = { commandId: String(command), timeoutMs: responseTimeoutMs };
     for (;;) {
-      asked++;
+      sent++;
       try {
         assert.deepEqual(await sender.send(`account ${command % accountCount}`, command, options), [command]);
-        answered++;
-        answers.emit("answer");
+        completed++;
+        responses.emit("response");
         return;
       } catch (error) {
         if (!KafkaError.is(error) || error.code !== "TIMED_OUT") throw error;
@@ -81,15 +81,15 @@ test(`each event sourcing command is applied once despite ${kills} kills (${brok
       while (next < commandCount) await send(next++);
     }),
   );
-  const answeredAll = async (count: number): Promise<void> => {
-    while (answered < count) await Promise.race([once(answers, "answer"), sending]);
+  const waitForCompleted = async (count: number): Promise<void> => {
+    while (completed < count) await Promise.race([once(responses, "response"), sending]);
   };
   for (let kill = 1; kill <= kills; kill++) {
-    await program.during(answeredAll(kill * commandsPerLife));
+    await program.during(waitForCompleted(kill * commandsPerLife));
     await program.restart();
   }
   await program.during(sending);
-  context.diagnostic(`${commandCount} commands were sent ${asked} times`);
+  context.diagnostic(`${commandCount} commands were sent ${sent} times`);
   // One last command for each account. When its event has been read, all earlier ones have been too.
   const last = Array.from({ length: accountCount }, (_, account) => commandCount + account);
   await program.during(Promise.all(last.map(send)));

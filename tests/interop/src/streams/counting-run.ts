@@ -14,21 +14,21 @@ const partitions = 3;
 const linesAtOnce = 10;
 const pauseMs = 100;
 /** For busy machines. */
-const defaultPatienceMs = 180_000;
+const defaultTimeoutMs = 180_000;
 const lookAgainMs = 100;
 
 export interface CountingRunOptions {
   /** The program of an instance; Samsa's by default. */
   readonly file?: string;
   /** How long to wait for new output. */
-  readonly patienceMs?: number;
+  readonly timeoutMs?: number;
 }
 
 export class CountingRun {
   readonly instances: KillableStreamsInstances;
   readonly #cluster: WatchedCluster;
   readonly #guarantee: Guarantee;
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
   readonly #written = new WrittenRecords();
   readonly #closed = new AbortController();
   readonly #writing: Promise<void>;
@@ -37,10 +37,10 @@ export class CountingRun {
   #isOver = false;
 
   private constructor(cluster: WatchedCluster, guarantee: Guarantee, options: CountingRunOptions) {
-    const { file = join(import.meta.dirname, "counting-instance.ts"), patienceMs = defaultPatienceMs } = options;
+    const { file = join(import.meta.dirname, "counting-instance.ts"), timeoutMs = defaultTimeoutMs } = options;
     this.#cluster = cluster;
     this.#guarantee = guarantee;
-    this.#patienceMs = patienceMs;
+    this.#timeoutMs = timeoutMs;
     this.instances = new KillableStreamsInstances(cluster, file, { applicationId: guarantee, guarantee });
     this.#writing = this.#write();
     this.#reading = this.#written.follow(cluster.kafka, [this.#topic("numbers")], this.#closed.signal);
@@ -93,7 +93,7 @@ export class CountingRun {
 
   async #processed(lineCount: number): Promise<void> {
     const missing = (): number => missingCount(this.#written.of(this.#topic("numbers")), lineCount);
-    const endMs = Date.now() + this.#patienceMs;
+    const endMs = Date.now() + this.#timeoutMs;
     while (missing() > 0) {
       this.instances.mustRun();
       assert(Date.now() < endMs, `${missing()} of ${lineCount} lines are missing\n${this.instances}`);

@@ -25,7 +25,7 @@ export interface HandoverRunOptions {
 const partitions = 2;
 const portion = 50;
 /** For busy machines. */
-const patienceMs = 240_000;
+const timeoutMs = 240_000;
 const lookAgainMs = 100;
 
 export class HandoverRun {
@@ -87,16 +87,16 @@ export class HandoverRun {
   }
 
   async until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-    const endMs = Date.now() + patienceMs;
+    const endMs = Date.now() + timeoutMs;
     while (!(await isSo())) {
-      const said = (): string => this.#instances.map((instance) => instance.output().slice(-4000)).join("\n---\n");
-      assert(Date.now() < endMs, `${what}: not within ${patienceMs} ms\n${said()}`);
+      const output = (): string => this.#instances.map((instance) => instance.output().slice(-4000)).join("\n---\n");
+      assert(Date.now() < endMs, `${what}: not within ${timeoutMs} ms\n${output()}`);
       await sleep(lookAgainMs);
     }
   }
 
   /** Compares the output that Kafka's own consumer reads. */
-  async judge(): Promise<void> {
+  async verify(): Promise<void> {
     this.#compare(await WrittenRecords.read(this.#options.bootstrap, this.#outputs));
   }
 

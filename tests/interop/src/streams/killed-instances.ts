@@ -13,7 +13,7 @@ export type KillPoint = Omit<WatchedRequest, "clientId">;
 
 const instanceCount = 3;
 /** For busy machines. */
-const patienceMs = 180_000;
+const timeoutMs = 180_000;
 
 interface Instance {
   readonly clientId: string;
@@ -49,7 +49,7 @@ export class KillableStreamsInstances {
   /** Resolves when the instance sends that request. */
   async sends(index: number, moment: KillPoint): Promise<void> {
     const { clientId, program } = this.#at(index);
-    const sent = this.#cluster.watch.next({ ...moment, clientId }, patienceMs);
+    const sent = this.#cluster.watch.next({ ...moment, clientId }, timeoutMs);
     await program.during(sent).catch((error: unknown) => assert.fail(`${error}\n${program}`));
   }
 
@@ -78,7 +78,7 @@ export class KillableStreamsInstances {
   /** Waits for each instance to be running again, and stops it cleanly, one after the other. */
   async end(): Promise<void> {
     for (const instance of this.#instances) {
-      await instance.program.until("it is at work", () => instance.state === "running", patienceMs);
+      await instance.program.until("it is at work", () => instance.state === "running", timeoutMs);
       await instance.program.end();
     }
   }

@@ -3,15 +3,15 @@ import type { KafkaOptions } from "@samsa/client";
 
 type Logger = NonNullable<KafkaOptions["logger"]>;
 
-const say =
+const logAt =
   (level: string) =>
   (message: string, fields: Record<string, unknown> = {}): void =>
     console.log(`${new Date().toISOString()} ${level} ${message} ${JSON.stringify(fields)}`);
 
 export const outputLogger: Logger = {
   debug() {},
-  info: say("info"),
-  warn: say("warn"),
-  error: say("error"),
+  info: logAt("info"),
+  warn: logAt("warn"),
+  error: logAt("error"),
   child: () => outputLogger,
 };

@@ -63,7 +63,7 @@ async function handOver(
   const run = await HandoverRun.start({ kafka, bootstrap, directory, application, protocol });
   try {
     await choreography(run, application);
-    await run.judge();
+    await run.verify();
   } finally {
     await run.close();
   }

@@ -82,8 +82,8 @@ for (const { name, file, topics, driver, passed } of smokeTests) {
     const running: Daemon = startDaemon(...driver(cluster));
     try {
       const kills = await killUntil(running.ended(driverMsMax), instances);
-      const said = running.output();
-      for (const pattern of passed) assert.match(said, pattern, `${said.slice(-6000)}\n${instances}`);
+      const output = running.output();
+      for (const pattern of passed) assert.match(output, pattern, `${output.slice(-6000)}\n${instances}`);
       await instances.end();
       context.diagnostic(`${kills} kills`);
     } finally {

@@ -40,12 +40,12 @@ export class S3Server implements AsyncDisposable {
     const { AWS_ACCESS_KEY_ID: key, AWS_SECRET_ACCESS_KEY: secret } = credentials;
     const args = ["--port", `127.0.0.1:${this.port}`, "posix", this.#directory];
     this.#daemon = startDaemon(paths.s3Server, args, { env: { ROOT_ACCESS_KEY: key, ROOT_SECRET_KEY: secret } });
-    const answers = () =>
+    const isUp = () =>
       fetch(`http://127.0.0.1:${this.port}/`).then(
         () => true,
         () => false,
       );
-    while (!(await answers())) {
+    while (!(await isUp())) {
       if (this.#daemon.process.exitCode !== null) throw new Error(this.#daemon.output());
     }
   }

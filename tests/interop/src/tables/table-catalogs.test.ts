@@ -48,15 +48,15 @@ test("a topic is written as a table in an external catalog, with each record onc
   };
   const kafka = new Kafka({ brokers: setup.bootstrap });
   context.after(() => kafka.close());
-  const place = ["--bootstrap-server", setup.bootstrap, "--tables-url", own];
-  assert.match(await samsa("topics", "create", "orders", "--table", ...place), /The table orders/);
+  const flags = ["--bootstrap-server", setup.bootstrap, "--tables-url", own];
+  assert.match(await samsa("topics", "create", "orders", "--table", ...flags), /The table orders/);
   await using readers = openReaders();
   const producer = kafka.producer();
   let sent = 0;
   const send = () => producer.send("orders", { value: JSON.stringify({ [`n${sent >> 4}`]: ++sent }) });
   const counts = async (address: string) => {
     const sql = "SELECT count(*)::INT, count(DISTINCT kafka_offset)::INT FROM samsa.kafka.orders";
-    const [row] = await readers.ask({ engine: "duckdb", catalog: address, sql });
+    const [row] = await readers.query({ engine: "duckdb", catalog: address, sql });
     return row;
   };
   // Samsa's own catalog shows the same table, and commits for each reader. So many commits lead to merged files.
@@ -76,7 +76,7 @@ test("a topic is written as a table in an external catalog, with each record onc
   daemon = await startCatalog();
   while ((await state()).lag !== 0);
   const sql = "SELECT count(*)::INT, count(DISTINCT kafka_offset)::INT FROM iceberg";
-  const byPyiceberg = () => readers.ask({ engine: "pyiceberg", catalog, table: "orders", sql });
+  const byPyiceberg = () => readers.query({ engine: "pyiceberg", catalog, table: "orders", sql });
   assert.deepEqual(await byPyiceberg(), [[sent, sent]]);
 
   await samsa("tables", "rebuild", "orders", "--yes", "--url", own);

@@ -29,8 +29,8 @@ test("a topic is written as a table while the active controller is Apache Kafka"
   context.after(() => removeSetup(joining));
   const controller = await startBroker("apache-kafka", founder);
   context.after(() => controller.kill());
-  const place = join(joining.directory, "tables");
-  const broker = await startBroker("samsa", joining, { "samsa.tables.location": place });
+  const location = join(joining.directory, "tables");
+  const broker = await startBroker("samsa", joining, { "samsa.tables.location": location });
   context.after(() => broker.kill());
   const [command, args] = samsaCommand([
     "topics",
@@ -50,5 +50,5 @@ test("a topic is written as a table while the active controller is Apache Kafka"
   await broker.daemon.said(/The catalog of the tables is ready/);
   await using readers = openReaders();
   const sql = "SELECT count(*)::INT, sum(n)::INT FROM samsa.kafka.orders";
-  assert.deepEqual(await readers.ask({ engine: "duckdb", catalog: `http://127.0.0.1:${port}`, sql }), [[10, 55]]);
+  assert.deepEqual(await readers.query({ engine: "duckdb", catalog: `http://127.0.0.1:${port}`, sql }), [[10, 55]]);
 });

@@ -50,9 +50,9 @@ export class TableFixture implements AsyncDisposable {
     const store = process.env.SAMSA_TABLE_STORE === "bucket" ? await S3Server.start() : undefined;
     Object.assign(process.env, store?.environment);
     const [port = 0] = await freePorts(1);
-    const place = new TableFixture(await setUpNode(), store, port, settings);
-    await place.startBroker();
-    return place;
+    const fixture = new TableFixture(await setUpNode(), store, port, settings);
+    await fixture.startBroker();
+    return fixture;
   }
 
   get broker(): RunningBroker {

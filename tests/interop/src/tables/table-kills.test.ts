@@ -45,8 +45,8 @@ function startLoad(kafka: Kafka): { end(): Promise<number> } {
 }
 
 test(`each record is exactly one table row after ${kills} kills`, { timeout: 1_200_000 }, async () => {
-  await using place = await TableFixture.open({ "samsa.tables.commit.interval.ms": "200" });
-  const { store, kafka, catalog } = place;
+  await using fixture = await TableFixture.open({ "samsa.tables.commit.interval.ms": "200" });
+  const { store, kafka, catalog } = fixture;
   await kafka.admin().topics.create([{ name: "orders", partitions, configs: { "samsa.table.name": "orders" } }]);
   const latest = { "samsa.table.name": "customers", "samsa.table.latest": "true" };
   await kafka.admin().topics.create([{ name: "customers", partitions, configs: latest }]);
@@ -57,50 +57,50 @@ test(`each record is exactly one table row after ${kills} kills`, { timeout: 1_2
     await sleep(500 + Math.random() * 2500);
     const victim = victims[kill % victims.length] ?? "writer";
     if (victim === "broker") {
-      await place.broker.kill();
-      await place.startBroker();
+      await fixture.broker.kill();
+      await fixture.startBroker();
     } else if (victim === "store") {
       await store?.kill();
       await sleep(Math.random() * 3000);
       await store?.start();
     } else {
-      process.kill(await place.writer(), "SIGKILL");
+      process.kill(await fixture.writer(), "SIGKILL");
     }
     killed[victim]++;
   }
   const sent = await load.end();
   console.log(`${sent} records, kills: ${JSON.stringify(killed)}`);
-  const places = Array.from({ length: partitions }, (_, partition) => ({ topic: "orders", partition }));
-  const ends = await kafka.admin().records.offsets(places, "latest");
+  const targets = Array.from({ length: partitions }, (_, partition) => ({ topic: "orders", partition }));
+  const ends = await kafka.admin().records.offsets(targets, "latest");
   const expected = ends.map(({ partition, offset }) => [partition, offset, offset, offset]);
   await using readers = openReaders();
   const sql = `SELECT kafka_partition, count(*), count(DISTINCT kafka_offset), max(kafka_offset) + 1
     FROM samsa.kafka.orders GROUP BY 1 ORDER BY 1`;
-  const ask = () => readers.ask({ engine: "duckdb", catalog, sql });
+  const sum = () => readers.query({ engine: "duckdb", catalog, sql });
   const endMs = Date.now() + 60_000;
   // A killed writer is started again after a pause, and a reader gets what is there after some seconds.
-  while (JSON.stringify(await ask().catch(String)) !== JSON.stringify(expected) && Date.now() < endMs) await sleep(500);
-  assert.deepEqual(await ask(), expected);
+  while (JSON.stringify(await sum().catch(String)) !== JSON.stringify(expected) && Date.now() < endMs) await sleep(500);
+  assert.deepEqual(await sum(), expected);
   const lastOfEach = [[customers, customers, customers * sent - (customers * (customers - 1)) / 2]];
   const counts = "SELECT count(*)::INT, count(DISTINCT kafka_key)::INT, sum(n)::INT";
-  const askLatest = () => readers.ask({ engine: "duckdb", catalog, sql: `${counts} FROM samsa.kafka.customers` });
-  while (JSON.stringify(await askLatest().catch(String)) !== JSON.stringify(lastOfEach) && Date.now() < endMs)
+  const queryLatest = () => readers.query({ engine: "duckdb", catalog, sql: `${counts} FROM samsa.kafka.customers` });
+  while (JSON.stringify(await queryLatest().catch(String)) !== JSON.stringify(lastOfEach) && Date.now() < endMs)
     await sleep(500);
-  assert.deepEqual(await askLatest(), lastOfEach);
+  assert.deepEqual(await queryLatest(), lastOfEach);
   const byPyiceberg = { engine: "pyiceberg", catalog, table: "customers", sql: `${counts} FROM iceberg` } as const;
-  assert.deepEqual(await readers.ask(byPyiceberg), lastOfEach);
+  assert.deepEqual(await readers.query(byPyiceberg), lastOfEach);
   const distinct = "SELECT count(DISTINCT n) FROM iceberg";
-  assert.deepEqual(await readers.ask({ engine: "pyiceberg", catalog, table: "orders", sql: distinct }), [[sent]]);
+  assert.deepEqual(await readers.query({ engine: "pyiceberg", catalog, table: "orders", sql: distinct }), [[sent]]);
 });
 
 test("the Iceberg catalog starts listening as soon as another process releases its port", async () => {
-  await using place = await TableFixture.open();
+  await using fixture = await TableFixture.open();
   const holder = createServer()
-    .listen(Number(new URL(place.catalog).port), "127.0.0.1")
+    .listen(Number(new URL(fixture.catalog).port), "127.0.0.1")
     .unref();
-  await place.kafka.admin().topics.create([{ name: "orders", configs: { "samsa.table.name": "orders" } }]);
-  await place.broker.daemon.said(/The catalog of the tables cannot listen on port/);
+  await fixture.kafka.admin().topics.create([{ name: "orders", configs: { "samsa.table.name": "orders" } }]);
+  await fixture.broker.daemon.said(/The catalog of the tables cannot listen on port/);
   holder.close();
-  await place.broker.daemon.said(/The catalog of the tables is ready/);
-  assert.equal((await place.shown("orders")).rows, 0);
+  await fixture.broker.daemon.said(/The catalog of the tables is ready/);
+  assert.equal((await fixture.shown("orders")).rows, 0);
 });

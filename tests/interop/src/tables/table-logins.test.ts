@@ -25,9 +25,9 @@ test("query engines authenticate to the catalog with a user's name and password"
     },
   });
   context.after(() => removeSetup(setup));
-  const place = join(setup.directory, "tables");
+  const location = join(setup.directory, "tables");
   const broker = await startBroker("samsa", setup, {
-    "samsa.tables.location": place,
+    "samsa.tables.location": location,
     "samsa.tables.port": String(port),
   });
   context.after(() => broker.kill());
@@ -43,12 +43,12 @@ test("query engines authenticate to the catalog with a user's name and password"
   const catalog = `http://127.0.0.1:${port}`;
   const byDuckdb = `CLIENT_ID 'mia', CLIENT_SECRET 'secret', OAUTH2_SERVER_URI '${catalog}/v1/oauth/tokens'`;
   await using readers = openReaders();
-  const ask = (table: string) =>
-    readers.ask({ engine: "duckdb", catalog, access: byDuckdb, sql: `SELECT n FROM samsa.kafka.${table}` });
-  assert.deepEqual(await ask("orders"), [[1]]);
-  await assert.rejects(ask("salaries"), /has no permission to READ|does not exist/);
+  const query = (table: string) =>
+    readers.query({ engine: "duckdb", catalog, access: byDuckdb, sql: `SELECT n FROM samsa.kafka.${table}` });
+  assert.deepEqual(await query("orders"), [[1]]);
+  await assert.rejects(query("salaries"), /has no permission to READ|does not exist/);
   const byPyiceberg = (credential: string) =>
-    readers.ask({
+    readers.query({
       engine: "pyiceberg",
       catalog,
       table: "orders",

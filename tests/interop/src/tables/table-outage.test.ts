@@ -7,18 +7,18 @@ import { TableFixture } from "./table-fixture.ts";
 test("during an object store outage, the table's status reports when the disk will be full", {
   timeout: 240_000,
 }, async () => {
-  await using place = await TableFixture.open({ "samsa.tables.commit.interval.ms": "200" });
-  const { store, broker, kafka } = place;
+  await using fixture = await TableFixture.open({ "samsa.tables.commit.interval.ms": "200" });
+  const { store, broker, kafka } = fixture;
   assert(store !== undefined, "needs SAMSA_TABLE_STORE=bucket");
-  await place.topics("create", "orders", "--table");
+  await fixture.topics("create", "orders", "--table");
   await store.kill();
   const producer = kafka.producer();
   const forecast = /Retention waits for .*: the disk of \S+ is full in \d+ \w+/;
-  while (!forecast.test(broker.daemon.output()) || !forecast.test(await place.tables())) {
+  while (!forecast.test(broker.daemon.output()) || !forecast.test(await fixture.tables())) {
     await producer.send("orders", { value: Buffer.alloc(500_000) });
     await sleep(50);
   }
   await store.start();
-  while ((await place.shown("orders")).lag !== 0);
-  assert.doesNotMatch(await place.tables(), forecast);
+  while ((await fixture.shown("orders")).lag !== 0);
+  assert.doesNotMatch(await fixture.tables(), forecast);
 });

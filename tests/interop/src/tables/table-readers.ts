@@ -21,7 +21,7 @@ export interface TableQuery {
 
 export interface TableReaders<Question = TableQuery> extends AsyncDisposable {
   /** Returns the rows. Rejects with the reader's error. */
-  ask(question: Question): Promise<readonly (readonly unknown[])[]>;
+  query(question: Question): Promise<readonly (readonly unknown[])[]>;
 }
 
 const programs = join(import.meta.dirname, "..", "..", "clients");
@@ -45,7 +45,7 @@ function openProgram<Question>(python: string, args: readonly string[]): TableRe
   });
   ended.catch(() => {});
   return {
-    async ask(question) {
+    async query(question) {
       stdin.write(`${JSON.stringify(question)}\n`);
       const [line] = (await Promise.race([once(lines, "line"), ended])) as [string];
       const { rows, error } = JSON.parse(line) as { readonly rows: unknown[][]; readonly error?: string };

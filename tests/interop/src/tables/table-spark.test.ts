@@ -7,36 +7,36 @@ import { freePorts } from "../targets.ts";
 import { TableFixture, type TableSummary } from "./table-fixture.ts";
 import { openReaders, openSpark, type TableReaders } from "./table-readers.ts";
 
-let place: TableFixture;
+let fixture: TableFixture;
 let readers: TableReaders;
 let sparkProgram: ReturnType<typeof openSpark>;
 let registry: Registry;
 
 before(async () => {
   const [registryPort = 0] = await freePorts(1);
-  place = await TableFixture.open({ "samsa.registry.port": String(registryPort) });
+  fixture = await TableFixture.open({ "samsa.registry.port": String(registryPort) });
   registry = new Registry({ url: `http://127.0.0.1:${registryPort}` });
   readers = openReaders();
-  sparkProgram = openSpark(place.catalog);
+  sparkProgram = openSpark(fixture.catalog);
 });
 
 after(async () => {
   await sparkProgram?.[Symbol.asyncDispose]();
   await readers?.[Symbol.asyncDispose]();
-  await place?.[Symbol.asyncDispose]();
+  await fixture?.[Symbol.asyncDispose]();
 });
 
-const spark = (sql: string) => sparkProgram.ask({ sql });
-const duckdb = (sql: string) => readers.ask({ engine: "duckdb", catalog: place.catalog, sql });
+const spark = (sql: string) => sparkProgram.query({ sql });
+const duckdb = (sql: string) => readers.query({ engine: "duckdb", catalog: fixture.catalog, sql });
 
 async function untilShown(table: string, holds: (shown: TableSummary) => boolean): Promise<void> {
-  for (const endMs = Date.now() + 60_000; !holds(await place.shown(table)); await sleep(200))
-    assert(Date.now() < endMs, `${await place.tables(table)}\n${place.broker.daemon.output().slice(-3000)}`);
+  for (const endMs = Date.now() + 60_000; !holds(await fixture.shown(table)); await sleep(200))
+    assert(Date.now() < endMs, `${await fixture.tables(table)}\n${fixture.broker.daemon.output().slice(-3000)}`);
 }
 
 test("Spark reads the columns of JSON records, including the record that was just acknowledged", async () => {
-  await place.topics("create", "events", "--table");
-  const producer = place.kafka.producer();
+  await fixture.topics("create", "events", "--table");
+  const producer = fixture.kafka.producer();
   const first = '{"user name":"mia","a.b":1,"Ærø":true,"rate":0.5,"id":9007199254740993,"tags":["x"]}';
   await producer.send("events", { key: "k", value: first, headers: { trace: "1" }, timestamp: 1_700_000_000_123 });
   const columns = "`user name`, `a.b`, `Ærø`, rate, string(id), tags, kafka_key, kafka_headers, kafka_unfit";
@@ -62,22 +62,22 @@ test("Spark reads an Iceberg table with the column types of the topic's schema",
       { name: "count", type: "int" },
     ],
   });
-  await place.topics("create", "sales", "--table");
+  await fixture.topics("create", "sales", "--table");
   const bytes = Buffer.from([0xff, 0x85]);
   const sale = { price: bytes, sum: bytes, day: 20_000, sold: 1_700_000_000_123_456, raw: bytes, count: 3 };
-  await place.kafka.producer({ value }).send("sales", { value: sale });
+  await fixture.kafka.producer({ value }).send("sales", { value: sale });
   assert.deepEqual(await spark("SELECT price, sum, day, unix_micros(sold), hex(raw), count FROM samsa.kafka.sales"), [
     ["-1.23", "-12.3", "2024-10-04", 1_700_000_000_123_456, "FF85", 3],
   ]);
 });
 
 test("a table of latest rows stays correct when Spark compacts its files", async () => {
-  await place.topics("create", "customers", "--table", "--latest");
-  const producer = place.kafka.producer();
+  await fixture.topics("create", "customers", "--table", "--latest");
+  const producer = fixture.kafka.producer();
   const all = "SELECT kafka_key, n FROM samsa.kafka.customers ORDER BY n";
   for (let n = 1; n <= 30; n++) {
     await producer.send("customers", { key: `c${n % 3}`, value: JSON.stringify({ n }) });
-    await place.commit("customers");
+    await fixture.commit("customers");
     if (n % 10 !== 8) continue;
     const expected = [n - 2, n - 1, n].map((each) => [`c${each % 3}`, each]);
     assert.deepEqual(await spark(all), expected);
@@ -88,8 +88,8 @@ test("a table of latest rows stays correct when Spark compacts its files", async
 });
 
 test("table writes continue after Spark deletes rows, and renames, adds and drops columns", async () => {
-  await place.topics("create", "visits", "--table");
-  const producer = place.kafka.producer();
+  await fixture.topics("create", "visits", "--table");
+  const producer = fixture.kafka.producer();
   const send = (n: number) => producer.send("visits", { value: JSON.stringify({ n, page: "home", agent: "curl" }) });
   for (let n = 1; n <= 4; n++) await send(n);
   await spark("DELETE FROM samsa.kafka.visits WHERE n = 2");
@@ -99,7 +99,7 @@ test("table writes continue after Spark deletes rows, and renames, adds and drop
   await spark("UPDATE samsa.kafka.visits SET score = 0.5, labels = array('a', 'b') WHERE n = 1");
   for (let n = 5; n <= 24; n++) {
     await send(n);
-    await place.commit("visits");
+    await fixture.commit("visits");
   }
   await untilShown("visits", ({ files, lag }) => files <= 4 && lag === 0);
   const counts = "SELECT count(*), count(first_page), count(page), count(agent), sum(score) FROM samsa.kafka.visits";
@@ -112,13 +112,13 @@ test("1,440 commits are merged into a few files, while Spark compacts the same t
   timeout: 1_200_000,
 }, async () => {
   const [commits, recordsEach] = [1440, 200];
-  await place.topics("create", "orders", "--table", "--partitions", "3");
-  const producer = place.kafka.producer();
+  await fixture.topics("create", "orders", "--table", "--partitions", "3");
+  const producer = fixture.kafka.producer();
   let sent = 0;
   const write = async () => {
     const values = Array.from({ length: recordsEach }, () => JSON.stringify({ id: `O-${++sent}`, cents: sent }));
     await Promise.all(values.map((value) => producer.send("orders", { value })));
-    await place.commit("orders");
+    await fixture.commit("orders");
   };
   const merges = { done: 0, lost: 0 };
   const merge = async () => {
@@ -145,7 +145,7 @@ test("1,440 commits are merged into a few files, while Spark compacts the same t
   assert(merges.done > 0, JSON.stringify(merges));
   await spark("CALL samsa.system.expire_snapshots('kafka.orders', older_than => now(), retain_last => 5)");
   await untilShown("orders", ({ files }) => files <= 6);
-  console.log(`Spark's merges: ${JSON.stringify(merges)}; files: ${(await place.shown("orders")).files}`);
+  console.log(`Spark's merges: ${JSON.stringify(merges)}; files: ${(await fixture.shown("orders")).files}`);
   const counts = "SELECT count(*), count(DISTINCT id), sum(cents) FROM samsa.kafka.orders";
   const expected = [[sent, sent, (sent * (sent + 1)) / 2]];
   assert.deepEqual([await spark(counts), await duckdb(counts)], [expected, expected]);

@@ -15,14 +15,14 @@ import { TableFixture } from "./table-fixture.ts";
 import { openReaders, type TableReaders } from "./table-readers.ts";
 
 const engines = ["duckdb", "pyiceberg"] as const;
-let place: TableFixture;
+let fixture: TableFixture;
 let readers: TableReaders;
 let registry: string;
 let ksql: string;
 
 before(async () => {
   const [port = 0, sqlPort = 0] = await freePorts(2);
-  place = await TableFixture.open({ "samsa.registry.port": String(port), "samsa.sql.port": String(sqlPort) });
+  fixture = await TableFixture.open({ "samsa.registry.port": String(port), "samsa.sql.port": String(sqlPort) });
   ksql = `http://127.0.0.1:${sqlPort}/ksql`;
   registry = `http://127.0.0.1:${port}`;
   readers = openReaders();
@@ -30,7 +30,7 @@ before(async () => {
 
 after(async () => {
   await readers?.[Symbol.asyncDispose]();
-  await place?.[Symbol.asyncDispose]();
+  await fixture?.[Symbol.asyncDispose]();
 });
 
 type Row = Record<string, Value>;
@@ -48,7 +48,7 @@ function rowsOf(type: StructType, results: readonly unknown[]): Row[] {
 async function read(engine: (typeof engines)[number], table: string, type: StructType, order: string): Promise<Row[]> {
   const cells = type.fields.map((field) => cellSql("duckdb", field.type, `"${field.name}"`));
   const sql = `SELECT json_array(${cells.join()}) FROM ${engine === "duckdb" ? `samsa.kafka."${table}"` : "iceberg"} ORDER BY ${order}`;
-  const results = await readers.ask({ engine, catalog: place.catalog, table, sql });
+  const results = await readers.query({ engine, catalog: fixture.catalog, table, sql });
   return rowsOf(
     type,
     results.map(([json]) => JSON.parse(String(json))),
@@ -68,7 +68,7 @@ function isReserved(type: Type, cell: unknown): boolean {
 for (const format of testedRecordFormats)
   test(`DuckDB and pyiceberg read extreme ${format} values of each type unchanged, also after a file merge`, async () => {
     const topic = `extremes-${format.toLowerCase()}`;
-    await place.topics("create", topic, "--table", "--partitions", "1");
+    await fixture.topics("create", topic, "--table", "--partitions", "1");
     let subjects = 0;
     const all = await createBoundaryValueRecords(format, topic, async ({ schemaType, schema }) => {
       const request = {
@@ -80,10 +80,10 @@ for (const format of testedRecordFormats)
       return ((await response.json()) as { readonly id: number }).id;
     });
     const records = all.filter(({ type, cell }) => !isReserved(type, cell));
-    const producer = place.kafka.producer();
+    const producer = fixture.kafka.producer();
     for (const part of Map.groupBy(records, (_, index) => Math.floor((4 * index) / records.length)).values()) {
       await Promise.all(part.map(({ value, headers }) => producer.send(topic, { value, headers })));
-      await place.commit(topic);
+      await fixture.commit(topic);
     }
     const fields = [...new Map(records.map(({ name, type }) => [name, { name, type }])).values()];
     const expected = records.map(({ name, cell }) => (cell instanceof UnconvertibleValue ? {} : { [name]: cell }));
@@ -93,24 +93,24 @@ for (const format of testedRecordFormats)
     };
     await check();
     const state = async () =>
-      (await (await fetch(`${place.catalog}/samsa/topics/${topic}`)).json()) as { files: number; unfitRows: number };
+      (await (await fetch(`${fixture.catalog}/samsa/topics/${topic}`)).json()) as { files: number; unfitRows: number };
     await eventuallyEquals(async () => (await state()).files, 1);
     await check();
     assert.equal((await state()).unfitRows, records.filter(({ cell }) => cell instanceof UnconvertibleValue).length);
   });
 
 test("--columns declares the types of JSON fields, and --replace-table applies them to a table that exists", async () => {
-  await place.topics("create", "visits", "--table");
-  await place.kafka.producer().send("visits", { value: '{"at":"1970-01-01T00:00:01Z","home":{"city":"Oslo"}}' });
-  await place.commit("visits");
+  await fixture.topics("create", "visits", "--table");
+  await fixture.kafka.producer().send("visits", { value: '{"at":"1970-01-01T00:00:01Z","home":{"city":"Oslo"}}' });
+  await fixture.commit("visits");
   const listed = "at timestamptz, home struct<city string>";
   await assert.rejects(
-    place.topics("alter", "visits", "--table", "--columns", "at moment"),
+    fixture.topics("alter", "visits", "--table", "--columns", "at moment"),
     /--columns is invalid: Expected a type/,
   );
-  await place.topics("alter", "visits", "--table", "--columns", listed);
-  assert.match(await place.tables("visits"), /do not have the types of --columns: at, home/);
-  await place.topics("alter", "visits", "--table", "--replace-table");
+  await fixture.topics("alter", "visits", "--table", "--columns", listed);
+  assert.match(await fixture.tables("visits"), /do not have the types of --columns: at, home/);
+  await fixture.topics("alter", "visits", "--table", "--replace-table");
   for (const engine of engines)
     assert.deepEqual(await read(engine, "visits", parseColumnList(listed), "kafka_offset"), [
       { at: 1e6, home: ["Oslo"] },
@@ -125,9 +125,9 @@ test("Iceberg tables of SQL query results have the keys as columns, in JSON and 
   const request = { method: "POST", headers: { "content-type": "application/json" } };
   const response = await fetch(ksql, { ...request, body: JSON.stringify({ ksql: statements }) });
   assert(response.ok, await response.text());
-  for (const topic of ["CITIES", "SHOPS"]) await place.topics("alter", topic, "--table", "--latest");
+  for (const topic of ["CITIES", "SHOPS"]) await fixture.topics("alter", topic, "--table", "--latest");
   for (const price of ["12.30", "0.05"])
-    await place.kafka.producer().send("sales", { value: `{"city":"Oslo","shop":7,"price":${price}}` });
+    await fixture.kafka.producer().send("sales", { value: `{"city":"Oslo","shop":7,"price":${price}}` });
   const rows = (table: string, listed: string) => read("duckdb", table, parseColumnList(listed), "1").catch(String);
   await eventuallyEquals(() => rows("CITIES", "CITY string, TOTAL decimal(38,2)"), [{ CITY: "Oslo", TOTAL: 1235n }]);
   await eventuallyEquals(
@@ -135,7 +135,7 @@ test("Iceberg tables of SQL query results have the keys as columns, in JSON and 
     [{ CITY: "Oslo", SHOP: 7, TOTAL: 1235n }],
   );
   assert.deepEqual(
-    (await place.shown("SHOPS")).columns.slice(0, 3).map(({ type }) => type),
+    (await fixture.shown("SHOPS")).columns.slice(0, 3).map(({ type }) => type),
     ["string", "long", "decimal(10, 2)"],
   );
 });
@@ -196,7 +196,7 @@ const columns: readonly (readonly [string, string, string, string, string?])[] =
 test("a PostgreSQL table with all column types is equal in DuckDB and pyiceberg after inserts, updates and deletions", async (context) => {
   const server = await PostgresServer.start();
   const sql = server.connect("postgres");
-  const worker = await startSamsaWorker(place.setup);
+  const worker = await startSamsaWorker(fixture.setup);
   context.after(async () => {
     await worker.daemon.end("SIGKILL");
     await sql.end({ timeout: 0 });
@@ -212,16 +212,16 @@ test("a PostgreSQL table with all column types is equal in DuckDB and pyiceberg 
   await worker.ask("PUT", "/connectors/shop/config", { "connector.class": "postgresql", url: server.url("postgres") });
   const topic = "shop.public.orders";
   await eventuallyEquals(
-    async () => (await place.kafka.admin().topics.list()).some(({ name }) => name === topic),
+    async () => (await fixture.kafka.admin().topics.list()).some(({ name }) => name === topic),
     true,
   );
-  await place.topics("alter", topic, "--table", "--latest");
-  await eventuallyEquals(async () => (await place.commit(topic).then(() => place.shown(topic))).rows, 2);
+  await fixture.topics("alter", topic, "--table", "--latest");
+  await eventuallyEquals(async () => (await fixture.commit(topic).then(() => fixture.shown(topic))).rows, 2);
   const types = [["id", "long"], ["large", "string"], ...columns.map((column, at) => [`c${at}`, column[3]])] as [
     string,
     string,
   ][];
-  const shown = (await place.shown(topic)).columns.filter(({ name }) => !name.startsWith("kafka_"));
+  const shown = (await fixture.shown(topic)).columns.filter(({ name }) => !name.startsWith("kafka_"));
   assert.deepEqual(
     shown.map(({ name, type }) => [name, type]),
     types,
@@ -253,5 +253,5 @@ test("a PostgreSQL table with all column types is equal in DuckDB and pyiceberg 
     await eventuallyEquals(() => read("duckdb", topic, row, "id"), expected);
     assert.deepEqual(await read("pyiceberg", topic, row, "id"), expected);
   }
-  assert.equal((await place.shown(topic)).unfitRows, 0);
+  assert.equal((await fixture.shown(topic)).unfitRows, 0);
 });

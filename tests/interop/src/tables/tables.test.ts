@@ -8,7 +8,7 @@ import { freePorts } from "../targets.ts";
 import { TableFixture } from "./table-fixture.ts";
 import { openReaders, type TableReaders } from "./table-readers.ts";
 
-let place: TableFixture;
+let fixture: TableFixture;
 let catalog: string;
 let readers: TableReaders;
 let kafka: Kafka;
@@ -16,46 +16,46 @@ let registry: Registry;
 
 before(async () => {
   const [registryPort = 0] = await freePorts(1);
-  place = await TableFixture.open({
+  fixture = await TableFixture.open({
     "samsa.tables.commit.interval.ms": "1000",
     "samsa.registry.port": String(registryPort),
   });
-  ({ catalog, kafka } = place);
+  ({ catalog, kafka } = fixture);
   registry = new Registry({ url: `http://127.0.0.1:${registryPort}` });
   readers = openReaders();
 });
 
 after(async () => {
   await readers?.[Symbol.asyncDispose]();
-  await place?.[Symbol.asyncDispose]();
+  await fixture?.[Symbol.asyncDispose]();
 });
 
 test("each SELECT on an Iceberg table includes the record that was acknowledged just before it", async () => {
-  assert.match(await place.topics("create", "orders", "--table", "--partitions", "3"), /The table orders/);
+  assert.match(await fixture.topics("create", "orders", "--table", "--partitions", "3"), /The table orders/);
   const producer = kafka.producer();
   for (let cents = 1; cents <= 20; cents++) {
     await producer.send("orders", { key: String(cents), value: JSON.stringify({ city: "Oslo", cents }) });
     const sql = "SELECT city, count(*), max(cents) FROM samsa.kafka.orders GROUP BY city";
-    assert.deepEqual(await readers.ask({ engine: "duckdb", catalog, sql }), [["Oslo", cents, cents]]);
+    assert.deepEqual(await readers.query({ engine: "duckdb", catalog, sql }), [["Oslo", cents, cents]]);
   }
   const sql = "SELECT count(*), sum(cents) FROM iceberg";
-  const folder = `${place.location}/orders`;
+  const folder = `${fixture.location}/orders`;
   for (const way of [{ catalog, table: "orders" }, { folder }])
-    assert.deepEqual(await readers.ask({ engine: "pyiceberg", ...way, sql }), [[20, 210]]);
-  assert.deepEqual(await readers.ask({ engine: "duckdb", folder, sql }), [[20, 210]]);
+    assert.deepEqual(await readers.query({ engine: "pyiceberg", ...way, sql }), [[20, 210]]);
+  assert.deepEqual(await readers.query({ engine: "duckdb", folder, sql }), [[20, 210]]);
   // The column was one of whole numbers.
   await producer.send("orders", { value: '{"cents":0.5}' });
   const total = "SELECT sum(cents) FROM samsa.kafka.orders";
-  assert.deepEqual(await readers.ask({ engine: "duckdb", catalog, sql: total }), [[210.5]]);
-  assert.deepEqual(await readers.ask({ engine: "pyiceberg", catalog, table: "orders", sql }), [[21, 210.5]]);
-  const [table] = JSON.parse(await place.tables("--json"));
+  assert.deepEqual(await readers.query({ engine: "duckdb", catalog, sql: total }), [[210.5]]);
+  assert.deepEqual(await readers.query({ engine: "pyiceberg", catalog, table: "orders", sql }), [[21, 210.5]]);
+  const [table] = JSON.parse(await fixture.tables("--json"));
   assert.deepEqual([table.name, table.rows, table.lag, table.unfitRows], ["orders", 21, 0, 0]);
 });
 
 test("a time travel query returns no record written after its snapshot, and pyiceberg lists the table's files", async () => {
-  await place.topics("create", "history", "--table");
+  await fixture.topics("create", "history", "--table");
   const count = (at = "") =>
-    readers.ask({ engine: "duckdb", catalog, sql: `SELECT count(*)::INT FROM samsa.kafka.history ${at}` });
+    readers.query({ engine: "duckdb", catalog, sql: `SELECT count(*)::INT FROM samsa.kafka.history ${at}` });
   await kafka.producer().send("history", { value: '{"n":1}' });
   assert.deepEqual(await count(), [[1]]);
   const betweenMs = Date.now();
@@ -67,7 +67,7 @@ test("a time travel query returns no record written after its snapshot, and pyic
   for (const endMs = Date.now() + 60_000; String(await earlier()) !== "1" && Date.now() < endMs; ) await sleep(500);
   assert.deepEqual(await earlier(), [[1]]);
   const sql = 'SELECT sum("data_file.record_count")::INT FROM iceberg';
-  assert.deepEqual(await readers.ask({ engine: "pyiceberg", catalog, table: "history", entries: true, sql }), [[2]]);
+  assert.deepEqual(await readers.query({ engine: "pyiceberg", catalog, table: "history", entries: true, sql }), [[2]]);
 });
 
 /** Names that need quotes, types, and what does not fit. */
@@ -79,11 +79,11 @@ const events = [
 ];
 
 test("an Iceberg table has a typed column for each JSON field, and values of other types go to the column kafka_unfit", async () => {
-  await place.topics("create", "web.events-1");
+  await fixture.topics("create", "web.events-1");
   const producer = kafka.producer();
   const [first, ...others] = events;
   await producer.send("web.events-1", { value: first ?? null, headers: { trace: "1" } });
-  await place.topics("alter", "web.events-1", "--table", "--table-name", "events");
+  await fixture.topics("alter", "web.events-1", "--table", "--table-name", "events");
   for (const value of others) await producer.send("web.events-1", { key: "k", value });
   const sql = (table: string) =>
     `SELECT "user name", "a.b", "Ærø", rate, id::VARCHAR, tags, new, kafka_offset, kafka_key, kafka_headers, kafka_unfit FROM ${table} ORDER BY kafka_offset`;
@@ -93,11 +93,11 @@ test("an Iceberg table has a typed column for each JSON field, and values of oth
     [null, null, null, null, null, null, null, 2, "k", null, '"not json"'],
     [null, null, null, null, null, null, null, 3, "k", null, null],
   ];
-  const byDuckdb = await readers.ask({ engine: "duckdb", catalog, sql: sql("samsa.kafka.events") });
+  const byDuckdb = await readers.query({ engine: "duckdb", catalog, sql: sql("samsa.kafka.events") });
   assert.deepEqual(byDuckdb, expected);
-  const byPyiceberg = await readers.ask({ engine: "pyiceberg", catalog, table: "events", sql: sql("iceberg") });
+  const byPyiceberg = await readers.query({ engine: "pyiceberg", catalog, table: "events", sql: sql("iceberg") });
   assert.deepEqual(byPyiceberg, expected);
-  assert.match(await place.tables("events"), /events +web\.events-1 +4 +2 /);
+  assert.match(await fixture.tables("events"), /events +web\.events-1 +4 +2 /);
 });
 
 test("a topic's schema determines the Iceberg column types, also of decimals and times", async () => {
@@ -113,29 +113,32 @@ test("a topic's schema determines the Iceberg column types, also of decimals and
       { name: "raw", type: "bytes" },
     ],
   });
-  await place.topics("create", "sales", "--table");
+  await fixture.topics("create", "sales", "--table");
   const bytes = Buffer.from([0xff, 0x85]);
   const sale = { price: bytes, sum: bytes, day: 20_000, opens: 3_600_000, sold: 1_700_000_000_123_456, raw: bytes };
   await kafka.producer({ value }).send("sales", { value: sale });
   const sql = (table: string) =>
     `SELECT price::VARCHAR, sum::VARCHAR, day::VARCHAR, opens::VARCHAR, epoch_us(sold), hex(raw) FROM ${table}`;
   const expected = [["-1.23", "-12.3", "2024-10-04", "01:00:00", 1_700_000_000_123_456, "FF85"]];
-  assert.deepEqual(await readers.ask({ engine: "duckdb", catalog, sql: sql("samsa.kafka.sales") }), expected);
-  assert.deepEqual(await readers.ask({ engine: "pyiceberg", catalog, table: "sales", sql: sql("iceberg") }), expected);
+  assert.deepEqual(await readers.query({ engine: "duckdb", catalog, sql: sql("samsa.kafka.sales") }), expected);
+  assert.deepEqual(
+    await readers.query({ engine: "pyiceberg", catalog, table: "sales", sql: sql("iceberg") }),
+    expected,
+  );
 });
 
 test("a table with --latest has exactly the newest row of each key, also when files are merged", async () => {
-  const created = await place.topics("create", "customers", "--table", "--latest", "--partitions", "2");
+  const created = await fixture.topics("create", "customers", "--table", "--latest", "--partitions", "2");
   assert.match(created, /The table customers/);
   const producer = kafka.producer();
   const latest = new Map<string, string>();
   const columns = "kafka_key, city, visits::INT";
   const expected = () => [...latest].sort().map(([key, value]) => [key, ...Object.values(JSON.parse(value) as object)]);
   const byDuckdb = () =>
-    readers.ask({ engine: "duckdb", catalog, sql: `SELECT ${columns} FROM samsa.kafka.customers ORDER BY 1` });
+    readers.query({ engine: "duckdb", catalog, sql: `SELECT ${columns} FROM samsa.kafka.customers ORDER BY 1` });
   const byPyiceberg = () => {
     const sql = `SELECT ${columns} FROM iceberg ORDER BY 1`;
-    return readers.ask({ engine: "pyiceberg", catalog, table: "customers", sql });
+    return readers.query({ engine: "pyiceberg", catalog, table: "customers", sql });
   };
   for (let visits = 1; visits <= 40; visits++) {
     const key = `c${(visits * 7) % 9}`;
@@ -146,7 +149,7 @@ test("a table with --latest has exactly the newest row of each key, also when fi
     assert.deepEqual(await byDuckdb(), expected());
     if (visits % 5 === 0) assert.deepEqual(await byPyiceberg(), expected());
   }
-  const state = () => place.shown("customers");
+  const state = () => fixture.shown("customers");
   for (const endMs = Date.now() + 60_000; (await state()).files > 20 && Date.now() < endMs; ) await sleep(200);
   const { files, rows, isLatest } = await state();
   assert(files <= 20);
@@ -156,37 +159,37 @@ test("a table with --latest has exactly the newest row of each key, also when fi
 });
 
 test("a table with a row for each record can be converted to a table of latest rows", async () => {
-  await place.topics("create", "members", "--table");
+  await fixture.topics("create", "members", "--table");
   const producer = kafka.producer();
   for (let n = 1; n <= 6; n++) await producer.send("members", { key: `m${n % 2}`, value: JSON.stringify({ n }) });
-  const ask = () =>
-    readers.ask({ engine: "duckdb", catalog, sql: "SELECT n::INT FROM samsa.kafka.members ORDER BY 1" });
-  assert.equal((await ask()).length, 6);
-  await place.topics("alter", "members", "--table", "--latest");
-  assert.equal((await ask()).length, 6);
-  await place.topics("alter", "members", "--table", "--latest", "--replace-table");
-  assert.deepEqual(await ask(), [[5], [6]]);
+  const query = () =>
+    readers.query({ engine: "duckdb", catalog, sql: "SELECT n::INT FROM samsa.kafka.members ORDER BY 1" });
+  assert.equal((await query()).length, 6);
+  await fixture.topics("alter", "members", "--table", "--latest");
+  assert.equal((await query()).length, 6);
+  await fixture.topics("alter", "members", "--table", "--latest", "--replace-table");
+  assert.deepEqual(await query(), [[5], [6]]);
 });
 
 test("rows that DuckDB deletes stay deleted when files are merged", async () => {
-  await place.topics("create", "visits", "--table");
+  await fixture.topics("create", "visits", "--table");
   const producer = kafka.producer();
-  const ask = (sql: string) => readers.ask({ engine: "duckdb", catalog, sql });
+  const query = (sql: string) => readers.query({ engine: "duckdb", catalog, sql });
   const all = "SELECT count(*)::INT, sum(n)::INT FROM samsa.kafka.visits";
-  const files = async () => (await place.shown("visits")).files;
+  const files = async () => (await fixture.shown("visits")).files;
   let sum = 0;
   for (let n = 1; n <= 18; n++) {
     await producer.send("visits", { value: JSON.stringify({ n }) });
     if (n === 9) {
-      await ask("DELETE FROM samsa.kafka.visits WHERE n = 7");
+      await query("DELETE FROM samsa.kafka.visits WHERE n = 7");
       sum -= 7;
     }
     sum += n;
-    assert.deepEqual(await ask(all), [[n < 9 ? n : n - 1, sum]]);
+    assert.deepEqual(await query(all), [[n < 9 ? n : n - 1, sum]]);
   }
   for (const endMs = Date.now() + 60_000; (await files()) > 5 && Date.now() < endMs; ) await sleep(200);
   assert((await files()) <= 5);
-  assert.deepEqual(await ask(all), [[17, sum]]);
+  assert.deepEqual(await query(all), [[17, sum]]);
   const sql = "SELECT count(*)::INT, sum(n)::INT FROM iceberg";
-  assert.deepEqual(await readers.ask({ engine: "pyiceberg", catalog, table: "visits", sql }), [[17, sum]]);
+  assert.deepEqual(await readers.query({ engine: "pyiceberg", catalog, table: "visits", sql }), [[17, sum]]);
 });

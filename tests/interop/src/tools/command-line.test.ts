@@ -48,10 +48,10 @@ async function json<Value>(call: string): Promise<Value> {
 
 /** All calls must succeed. */
 async function kafka(...calls: string[]): Promise<string[]> {
-  const answers = await runTools(calls, setup);
-  return answers.map((answer, index) => {
-    assert(answer.endsWith("exit 0\n"), `${calls[index]}\n${answer}`);
-    return answer.slice(0, -"exit 0\n".length);
+  const outputs = await runTools(calls, setup);
+  return outputs.map((output, index) => {
+    assert(output.endsWith("exit 0\n"), `${calls[index]}\n${output}`);
+    return output.slice(0, -"exit 0\n".length);
   });
 }
 
@@ -108,8 +108,8 @@ test("Samsa's and Kafka's commands report the same offsets, settings and sizes",
     "kafka-log-dirs --describe --topic-list ours",
   );
   const latest = await json<{ topic: string; partition: number; offset: number }[]>("offsets --time latest");
-  const places = latest.map(({ topic, partition, offset }) => `${topic}:${partition}:${offset}`);
-  assert.deepEqual(lines(offsets).sort(), places.sort());
+  const specs = latest.map(({ topic, partition, offset }) => `${topic}:${partition}:${offset}`);
+  assert.deepEqual(lines(offsets).sort(), specs.sort());
   const own = await json<{ name: string; value: string }[]>("configs --describe --topic ours");
   const theirs = [...configs.matchAll(/^(\S+=\S+) sensitive=/gm)].map(([, setting]) => setting);
   assert.deepEqual(theirs.sort(), own.map(({ name, value }) => `${name}=${value}`).sort());
@@ -134,12 +134,12 @@ test("Samsa's and Kafka's commands describe groups and reset their offsets ident
     ...views.map((view) => `--describe --group billing ${view}`),
     ...goals.map((goal) => `--reset-offsets --group billing --topic ours --dry-run ${goal}`),
   ];
-  const answers = await kafka(...calls.map((call) => `kafka-consumer-groups ${call}`));
+  const outputs = await kafka(...calls.map((call) => `kafka-consumer-groups ${call}`));
   for (const [index, call] of calls.entries()) {
     const ours = normalizeToolOutput(
       withoutWaiting(await samsa(`groups ${call}`)).replaceAll(setup.bootstrap, "BROKER"),
     );
-    const table = lines(answers[index] ?? "").filter((line) => /^(GROUP|billing) /.test(line));
+    const table = lines(outputs[index] ?? "").filter((line) => /^(GROUP|billing) /.test(line));
     assert.deepEqual(lines(ours).sort(), table.sort(), call);
   }
   await samsa("groups --reset-offsets --group billing --topic ours --to-latest --execute");
@@ -150,16 +150,16 @@ test("Samsa's and Kafka's commands describe groups and reset their offsets ident
 /** Calls the command by the name of Kafka's script, as in the container image. */
 async function underKafkasName(call: string): Promise<string> {
   const [name = "", ...args] = call.split(" ");
-  const place = mkdtempSync(join(tmpdir(), "samsa-kafka-names-"));
+  const folder = mkdtempSync(join(tmpdir(), "samsa-kafka-names-"));
   try {
-    symlinkSync(kafkaScript, join(place, `${name}.sh`));
+    symlinkSync(kafkaScript, join(folder, `${name}.sh`));
     const [command, all] = samsaCommand([]);
-    writeFileSync(join(place, "samsa"), `#!/bin/sh\nexec '${[command, ...all].join("' '")}' "$@"\n`, { mode: 0o755 });
-    const env = { PATH: `${place}:${process.env.PATH}` };
-    const { stdout } = await run(join(place, `${name}.sh`), ["--bootstrap-server", setup.bootstrap, ...args], { env });
+    writeFileSync(join(folder, "samsa"), `#!/bin/sh\nexec '${[command, ...all].join("' '")}' "$@"\n`, { mode: 0o755 });
+    const env = { PATH: `${folder}:${process.env.PATH}` };
+    const { stdout } = await run(join(folder, `${name}.sh`), ["--bootstrap-server", setup.bootstrap, ...args], { env });
     return normalizeToolOutput(stdout.toString().replaceAll(setup.bootstrap, "BROKER"));
   } finally {
-    rmSync(place, { recursive: true });
+    rmSync(folder, { recursive: true });
   }
 }
 

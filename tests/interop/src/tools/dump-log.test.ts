@@ -137,13 +137,13 @@ async function isCleaned(setup: NodeSetup): Promise<void> {
   }
 }
 
-interface Said {
+interface Output {
   readonly exitCode: number;
   readonly lines: readonly string[];
   readonly complaints: readonly string[];
 }
 
-async function dump(tool: "samsa" | "kafka", args: readonly string[]): Promise<Said> {
+async function dump(tool: "samsa" | "kafka", args: readonly string[]): Promise<Output> {
   const options = { exitCodes: [0, 1], timeoutMs: 300_000, env: { LC_ALL: "C.UTF-8" } };
   const [command, all] = samsaCommand(["dump-log", ...args]);
   const result =
@@ -172,7 +172,7 @@ function byFile(complaints: readonly string[]): string[] {
 }
 
 /** Runs both tools on the same files and returns their output. */
-async function compare(files: readonly string[], options: readonly string[]): Promise<Said> {
+async function compare(files: readonly string[], options: readonly string[]): Promise<Output> {
   assert(files.length > 0, "files to dump");
   const args = ["--files", files.join(","), ...options];
   const [ours, theirs] = await Promise.all([dump("samsa", args), dump("kafka", args)]);

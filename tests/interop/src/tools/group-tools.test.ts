@@ -108,8 +108,8 @@ test("Kafka's tools manage streams groups, their tasks and their offsets", async
     const subtopologies = [{ subtopologyId: "0", sourceTopics: [topic], stateChangelogTopics: [store] }];
     // Kafka cannot describe endpoints of a group whose source topics are missing.
     const userEndpoint = topic === "orders" ? { host: memberId, port: 80 } : null;
-    const place = { userEndpoint, clientTags: [{ key: "zone", value: "a" }] };
-    return new StreamsMember(connection, { groupId, memberId }, { topology: { epoch: 0, subtopologies }, ...place });
+    const instance = { userEndpoint, clientTags: [{ key: "zone", value: "a" }] };
+    return new StreamsMember(connection, { groupId, memberId }, { topology: { epoch: 0, subtopologies }, ...instance });
   };
   const running = ["first", "second"].map((memberId) => member("running", memberId));
   await settleTasks(running, 2);

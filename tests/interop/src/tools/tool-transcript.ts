@@ -44,14 +44,14 @@ export interface TranscriptOptions {
 export async function followTranscript(path: string, options: TranscriptOptions): Promise<void> {
   const recorded = readFileSync(path, "utf8");
   const calls = recorded.split("\n").filter((line) => line.startsWith(callMark));
-  const answers = await runTools(
+  const outputs = await runTools(
     calls.map((call) => call.slice(callMark.length)),
     options,
   );
   const [head = ""] = recorded.split(/^\$ /m, 1);
-  const told = head + calls.map((call, index) => `${call}\n${answers[index]}`).join("\n");
-  if (process.env.SAMSA_RECORD === "1" && options.broker === "apache-kafka") writeFileSync(path, told);
-  assert.equal(told, readFileSync(path, "utf8"));
+  const transcript = head + calls.map((call, index) => `${call}\n${outputs[index]}`).join("\n");
+  if (process.env.SAMSA_RECORD === "1" && options.broker === "apache-kafka") writeFileSync(path, transcript);
+  assert.equal(transcript, readFileSync(path, "utf8"));
 }
 
 /** The output of each call, with the exit code in the last line. */
@@ -65,14 +65,14 @@ export async function runTools(
   });
   const [command, args] = javaClient("Tools", []);
   const { stdout, stderr } = await run(command, args, { input: `${lines.join("\n")}\n`, timeoutMs: 300_000 });
-  const answers = [...stdout.toString().matchAll(/([^\0]*)\0(exit \d+\n)/g)];
-  assert.equal(answers.length, calls.length, stderr);
-  return answers.map(([, said = "", exit = ""]) => normalizeToolOutput(said.replaceAll(bootstrap, "BROKER")) + exit);
+  const outputs = [...stdout.toString().matchAll(/([^\0]*)\0(exit \d+\n)/g)];
+  assert.equal(outputs.length, calls.length, stderr);
+  return outputs.map(([, text = "", exit = ""]) => normalizeToolOutput(text.replaceAll(bootstrap, "BROKER")) + exit);
 }
 
 /** Replaces values that change between runs. */
-export function normalizeToolOutput(said: string): string {
-  const lines = said
+export function normalizeToolOutput(output: string): string {
+  const lines = output
     .replace(/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, "<uuid>")
     .replace(/\b1[6-9]\d{11}\b/g, "<time>")
     .replace(outOfBounds, "must be <within bounds>")

@@ -1,7 +1,7 @@
 /**
  * Programs that copy a topic into another one, partition by partition, and commit what they read in the same
  * transaction. Each is given BOOTSTRAP GROUP SOURCE TARGET TRANSACTIONAL_ID RECORDS_MAX, copies at most that many
- * records at once, ends when anything fails, and says, a line each, how far a transaction is: `begun`, `sent` (its
+ * records at once, ends when anything fails, and prints, a line each, how far a transaction is: `begun`, `sent` (its
  * records are there), `committed`.
  */
 import assert from "node:assert/strict";

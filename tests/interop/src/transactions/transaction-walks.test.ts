@@ -1,9 +1,9 @@
 /**
  * Random walks through a transactional id: producers of old and new clients begin, go on, add partitions, write, commit
- * and abort, each as who it is or as one that was there before. After each step the answer and the transaction are what
- * they are at Apache Kafka.
+ * and abort, each as who it is or as one that was there before. After each step the response and the transaction are
+ * what they are at Apache Kafka.
  *
- * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` says how many.
+ * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` specifies how many.
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -78,17 +78,17 @@ after(async () => {
 });
 
 /** Retries while the error is temporary. */
-async function ask<Request, Response>(
+async function send<Request, Response>(
   { connection }: Side,
   [request, response]: readonly [MessageCodec<Request>, MessageCodec<Response>],
   version: number,
   message: Encodable<Request>,
-  codeOf: (answer: Response) => number | undefined,
+  codeOf: (response: Response) => number | undefined,
 ): Promise<Response & Heard> {
   for (;;) {
-    const answer = decodeMessage(response, version, await connection.request(request, version, message));
-    const error = errorByCode(codeOf(answer) ?? -1).name;
-    if (!passing.has(error)) return { ...answer, error };
+    const reply = decodeMessage(response, version, await connection.request(request, version, message));
+    const error = errorByCode(codeOf(reply) ?? -1).name;
+    if (!passing.has(error)) return { ...reply, error };
     await sleep(pauseMs);
   }
 }
@@ -97,7 +97,7 @@ const none: Producer = { producerId: -1, producerEpoch: -1 };
 
 class Walk {
   readonly #id: string;
-  readonly #told: string[] = [];
+  readonly #steps: string[] = [];
   /** For each broker, all producers with their epochs, the newest last. */
   readonly #known: Producer[][] = [
     [
@@ -119,7 +119,7 @@ class Walk {
     for (let step = 0; step < stepsPerWalk; step++) {
       await this.#step();
       const [ours, theirs] = await Promise.all(sides.map((side) => this.#describe(side)));
-      assert.deepEqual(ours, theirs, this.#told.join("\n"));
+      assert.deepEqual(ours, theirs, this.#steps.join("\n"));
     }
   }
 
@@ -144,7 +144,7 @@ class Walk {
     await this.#all(`begin/${version}`, who, async (side, producer) => {
       const message = { transactionalId: this.#id, transactionTimeoutMs: 60_000, ...producer };
       const codecs = [initProducerIdRequest, initProducerIdResponse] as const;
-      return producerOf(await ask(side, codecs, version, message, ({ errorCode }) => errorCode));
+      return producerOf(await send(side, codecs, version, message, ({ errorCode }) => errorCode));
     });
   }
 
@@ -162,7 +162,7 @@ class Walk {
             }
           : { transactions: [{ transactionalId: this.#id, ...producer, verifyOnly, topics }] };
       const codecs = [addPartitionsToTxnRequest, addPartitionsToTxnResponse] as const;
-      return ask(side, codecs, version, message, ({ resultsByTopicV3AndBelow, resultsByTransaction }) => {
+      return send(side, codecs, version, message, ({ resultsByTopicV3AndBelow, resultsByTransaction }) => {
         const [result] = version <= 3 ? resultsByTopicV3AndBelow : (resultsByTransaction[0]?.topicResults ?? []);
         // If some partitions are not in the transaction, their error is the result.
         return Math.max(...(result?.resultsByPartition ?? []).map((each) => each.partitionErrorCode));
@@ -184,7 +184,7 @@ class Walk {
       const topicData = [{ name: topic, partitionData: [{ index, records }] }];
       const message = { transactionalId: this.#id, acks: -1, timeoutMs: 5000, topicData };
       const codecs = [produceRequest, produceResponse] as const;
-      return ask(side, codecs, version, message, (answer) => answer.responses[0]?.partitionResponses[0]?.errorCode);
+      return send(side, codecs, version, message, (each) => each.responses[0]?.partitionResponses[0]?.errorCode);
     });
     if (error === "NONE") this.#sequences.set(key, baseSequence + 1);
   }
@@ -194,8 +194,8 @@ class Walk {
     const committed = this.#chance(2);
     await this.#all(`end/${version} ${committed}`, this.#someone(), async (side, producer) => {
       const message = { transactionalId: this.#id, ...producer, committed };
-      const answer = await ask(side, [endTxnRequest, endTxnResponse], version, message, ({ errorCode }) => errorCode);
-      return producerOf(answer);
+      const ended = await send(side, [endTxnRequest, endTxnResponse], version, message, ({ errorCode }) => errorCode);
+      return producerOf(ended);
     });
   }
 
@@ -203,14 +203,14 @@ class Walk {
   async #all(
     what: string,
     who: number | undefined,
-    askOne: (side: Side, producer: Producer) => Promise<Heard>,
+    send: (side: Side, producer: Producer) => Promise<Heard>,
   ): Promise<Heard> {
     const heard = await Promise.all(
-      sides.map((side, at) => askOne(side, who === undefined ? none : (this.#known[who]?.[at] ?? none))),
+      sides.map((side, at) => send(side, who === undefined ? none : (this.#known[who]?.[at] ?? none))),
     );
     const epochs = heard.map(({ error, producer }) => ({ error, epoch: producer?.producerEpoch }));
-    this.#told.push(`${what} as ${who} -> ${JSON.stringify(epochs)}`);
-    assert.deepEqual(epochs[0], epochs[1], this.#told.join("\n"));
+    this.#steps.push(`${what} as ${who} -> ${JSON.stringify(epochs)}`);
+    assert.deepEqual(epochs[0], epochs[1], this.#steps.join("\n"));
     const producers = heard.flatMap(({ producer }) => producer ?? []);
     if (producers.length > 0) this.#known.push(producers);
     return { error: heard[0]?.error ?? "UNKNOWN_SERVER_ERROR" };
@@ -220,7 +220,7 @@ class Walk {
     const codecs = [describeTransactionsRequest, describeTransactionsResponse] as const;
     for (;;) {
       const message = { transactionalIds: [this.#id] };
-      const { transactionStates } = await ask(side, codecs, 0, message, (each) => each.transactionStates[0]?.errorCode);
+      const { transactionStates } = await send(side, codecs, 0, message, (all) => all.transactionStates[0]?.errorCode);
       const [state] = transactionStates;
       if (state?.transactionState.startsWith("Prepare") === true) {
         await sleep(pauseMs);

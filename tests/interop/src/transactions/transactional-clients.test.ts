@@ -49,11 +49,11 @@ async function committedOffset(group: string, topic: string): Promise<number> {
   const topics = [{ name: topic, partitionIndexes: [0] }];
   for (;;) {
     const body = await connection.request(offsetFetchRequest, 7, { groupId: group, topics, requireStable: true });
-    const answer = decodeMessage(offsetFetchResponse, 7, body).topics[0]?.partitions[0];
-    if (answer?.errorCode === errorCode.UNSTABLE_OFFSET_COMMIT) continue;
+    const response = decodeMessage(offsetFetchResponse, 7, body).topics[0]?.partitions[0];
+    if (response?.errorCode === errorCode.UNSTABLE_OFFSET_COMMIT) continue;
     connection.close();
-    assert.equal(answer?.errorCode, 0);
-    return Number(answer?.committedOffset);
+    assert.equal(response?.errorCode, 0);
+    return Number(response?.committedOffset);
   }
 }
 

@@ -218,7 +218,7 @@ async function codecs(connection: RawConnection): Promise<string[]> {
 }
 
 test("a late or duplicate marker ends only its own transaction (KIP-1228), and markers are not compressed", async () => {
-  const answers: unknown[] = [];
+  const responses: unknown[] = [];
   for (const kind of ["apache-kafka", "samsa"] as const) {
     const setup = await setUpNode({ formatBy: kind, properties: unverifiedTransactions });
     setups.push(setup);
@@ -232,10 +232,10 @@ test("a late or duplicate marker ends only its own transaction (KIP-1228), and m
     await sendAt(connection, 6);
     errors.push(await endAt(connection, 6, 2), await endAt(connection, 5, 1));
     errors.push(await endAt(connection, 6, 1), await endAt(connection, 7, 2), await endAt(connection, 6, 2));
-    answers.push([errors, await codecs(connection)]);
+    responses.push([errors, await codecs(connection)]);
     connection.close();
     await broker.stop();
     running.pop();
   }
-  assert.deepEqual(answers[1], answers[0]);
+  assert.deepEqual(responses[1], responses[0]);
 });

@@ -1,9 +1,9 @@
 /**
  * Producers with transactions in every client that has them, driven step by step. Each program is given BOOTSTRAP and
- * told a step a line, PRODUCER being any name:
+ * given a step a line, PRODUCER being any name:
  *   open PRODUCER TRANSACTIONAL_ID TIMEOUT_MS, begin PRODUCER, send PRODUCER TOPIC PARTITION VALUE, offset PRODUCER
  *   GROUP TOPIC PARTITION OFFSET, commit PRODUCER, abort PRODUCER
- * It answers each with `done`, or with `refused` and the reason.
+ * It responds to each with `done`, or with `refused` and the reason.
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";
@@ -24,19 +24,19 @@ export type TransactorClient = keyof typeof transactorClients;
 
 export class TransactionalProducerProcess {
   readonly #daemon: Daemon;
-  readonly #answers: AsyncIterator<string>;
+  readonly #lines: AsyncIterator<string>;
 
   constructor(client: TransactorClient, bootstrap: string) {
     const [command, args] = transactorClients[client](bootstrap);
     this.#daemon = startDaemon(command, args, { keepsInput: true });
     assert(this.#daemon.process.stdout !== null);
-    this.#answers = createInterface({ input: this.#daemon.process.stdout })[Symbol.asyncIterator]();
+    this.#lines = createInterface({ input: this.#daemon.process.stdout })[Symbol.asyncIterator]();
   }
 
   /** Returns the program's response. */
   async try(...step: readonly (string | number)[]): Promise<string> {
     this.#daemon.process.stdin?.write(`${step.join(" ")}\n`);
-    const { value } = await this.#answers.next();
+    const { value } = await this.#lines.next();
     assert(typeof value === "string", `it ended at ${step.join(" ")}:\n${this.#daemon.output()}`);
     return value;
   }

@@ -11,7 +11,7 @@ import { type Daemon, run, startDaemon } from "../processes.ts";
 import { createTopics } from "../requests/admin.ts";
 import { freePorts, javaClient, kafkaTool, removeSetup, setUpNode, startBroker } from "../targets.ts";
 
-const patienceMs = 90_000;
+const timeoutMs = 90_000;
 const clients = join(import.meta.dirname, "..", "..", "clients");
 
 test("a Java and a librdkafka consumer push exactly the subscribed metrics", async () => {
@@ -31,8 +31,8 @@ test("a Java and a librdkafka consumer push exactly the subscribed metrics", asy
     const page = () => fetch(`http://127.0.0.1:${port}/metrics/clients`).then((response) => response.text());
     let text = await page();
     for (
-      const endMs = Date.now() + patienceMs;
-      !tells(text, "apache-kafka-java") || !tells(text, "confluent-kafka-python");
+      const endMs = Date.now() + timeoutMs;
+      !isReported(text, "apache-kafka-java") || !isReported(text, "confluent-kafka-python");
     ) {
       assert(
         Date.now() < endMs,
@@ -56,4 +56,4 @@ test("a Java and a librdkafka consumer push exactly the subscribed metrics", asy
   }
 });
 
-const tells = (text: string, software: string): boolean => text.includes(`client_software_name="${software}`);
+const isReported = (text: string, software: string): boolean => text.includes(`client_software_name="${software}`);

@@ -13,7 +13,7 @@ import { type Daemon, run, startDaemon } from "../processes.ts";
 import { freePorts, type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker } from "../targets.ts";
 
 const pollMs = 250;
-const patienceMs = 120_000;
+const timeoutMs = 120_000;
 
 interface Node {
   readonly setup: NodeSetup;
@@ -77,29 +77,29 @@ after(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-async function ask<Data>(path: string): Promise<Data> {
+async function get<Data>(path: string): Promise<Data> {
   const response = await fetch(`${address}/api/v1/${path}`);
   return ((await response.json()) as { readonly data: Data }).data;
 }
 
 /** The values of an expression, one for each set of labels. */
 async function valuesOf(expression: string): Promise<number[]> {
-  const { result } = await ask<{ result: { value: [number, string] }[] }>(
+  const { result } = await get<{ result: { value: [number, string] }[] }>(
     `query?query=${encodeURIComponent(expression)}`,
   );
   return result.map(({ value }) => Number(value[1]));
 }
 
 async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  const endMs = Date.now() + patienceMs;
+  const endMs = Date.now() + timeoutMs;
   while (!(await isSo())) {
-    assert(Date.now() < endMs, `${what}: not within ${patienceMs} ms`);
+    assert(Date.now() < endMs, `${what}: not within ${timeoutMs} ms`);
     await sleep(pollMs);
   }
 }
 
 async function firing(): Promise<ReadonlySet<string>> {
-  const { alerts: all } = await ask<{ alerts: { labels: { alertname: string }; state: string }[] }>("alerts");
+  const { alerts: all } = await get<{ alerts: { labels: { alertname: string }; state: string }[] }>("alerts");
   return new Set(all.filter(({ state }) => state === "firing").map(({ labels }) => labels.alertname));
 }
 

@@ -58,7 +58,7 @@ export function runClientScenario(seed: number, options: { readonly logger?: Log
 
 interface Sent {
   readonly value: string;
-  readonly place: string;
+  readonly position: string;
 }
 
 class ClientScenario {
@@ -109,7 +109,7 @@ class ClientScenario {
 
   #kafka(host: string): Kafka {
     const { host: name, port } = this.#node.address;
-    const link = { host, isKnown: false, asked: () => {} };
+    const link = { host, isKnown: false, onRequest: () => {} };
     const world = refusingWorld(this.#simulation.world(host), this.#refusals, link);
     return new Kafka({
       brokers: `${name}:${port}`,
@@ -168,7 +168,7 @@ class ClientScenario {
       const value = `#${number}`;
       settling.push(
         producer.send(topic, { key: `key ${number % 10}`, value }).then(
-          ({ partition, offset }) => void this.#acknowledged.push({ value, place: `${partition}@${offset}` }),
+          ({ partition, offset }) => void this.#acknowledged.push({ value, position: `${partition}@${offset}` }),
           () => void this.#refused.add(value),
         ),
       );
@@ -216,15 +216,15 @@ class ClientScenario {
     }
   }
 
-  #see(place: string, value: string): void {
+  #see(position: string, value: string): void {
     this.#count++;
-    const values = this.#seen.get(place) ?? new Set();
-    this.#seen.set(place, values);
+    const values = this.#seen.get(position) ?? new Set();
+    this.#seen.set(position, values);
     values.add(value);
   }
 
   #missing(): number {
-    return this.#acknowledged.filter(({ place }) => !this.#seen.has(place)).length;
+    return this.#acknowledged.filter(({ position }) => !this.#seen.has(position)).length;
   }
 
   #isEverythingRead(): boolean {
@@ -233,7 +233,7 @@ class ClientScenario {
 
   async #disturb(): Promise<void> {
     const { random } = this.#director;
-    const kinds = [() => this.#killNode(), () => this.#restartNode(), () => this.#cutOff(), () => this.#answerHalf()];
+    const kinds = [() => this.#killNode(), () => this.#restartNode(), () => this.#cutOff(), () => this.#respondHalf()];
     const disturbances = kinds.flatMap((kind) => [kind, kind]);
     while (disturbances.length > 0) {
       await this.#sleep(50 + random.integer(900_000) / 1000);
@@ -244,7 +244,7 @@ class ClientScenario {
   }
 
   /** The node processes a request, but the response is an error or late. */
-  #answerHalf(): void {
+  #respondHalf(): void {
     const { random } = this.#director;
     const draw = <Item>(items: readonly Item[]): Item => items[random.integer(items.length)] as Item;
     const item = `${topic}-${random.integer(partitions)}`;
@@ -303,9 +303,9 @@ class ClientScenario {
       if (log.size >= ends) break;
     }
     await kafka.close();
-    for (const { value, place } of this.#acknowledged)
-      assert.equal(log.get(place), value, `acknowledged is there: ${value}`);
-    for (const [place, values] of this.#seen)
-      assert.deepEqual([...values], [log.get(place)], `what was read at ${place}`);
+    for (const { value, position } of this.#acknowledged)
+      assert.equal(log.get(position), value, `acknowledged is there: ${value}`);
+    for (const [position, values] of this.#seen)
+      assert.deepEqual([...values], [log.get(position)], `what was read at ${position}`);
   }
 }

@@ -58,14 +58,14 @@ test("while the group and transaction coordinators are unavailable, client calls
   scene.play(async () => {
     await scene.createTopic("unfound", 2);
     const kafka = scene.connect();
-    const ask = kafka.cluster.send.bind(kafka.cluster);
+    const send = kafka.cluster.send.bind(kafka.cluster);
     let isFound = false;
-    kafka.cluster.send = async (...asked) => {
-      const answer = await ask(...asked);
-      if (asked[1].request.name !== "FindCoordinatorRequest" || isFound) return answer;
-      const { coordinators } = answer as { coordinators: object[] };
+    kafka.cluster.send = async (...args) => {
+      const response = await send(...args);
+      if (args[1].request.name !== "FindCoordinatorRequest" || isFound) return response;
+      const { coordinators } = response as { coordinators: object[] };
       for (const each of coordinators) Object.assign(each, { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE });
-      return answer;
+      return response;
     };
     const readers = (["classic", "consumer"] as const).map((protocol) =>
       follow(
@@ -209,12 +209,12 @@ test("a producer that is not authorized for InitProducerId fails each call at on
   scene.play(async () => {
     await scene.createTopic("forbidden", 0);
     const kafka = scene.connect();
-    const ask = kafka.cluster.send.bind(kafka.cluster);
-    kafka.cluster.send = async (...asked) => {
-      const answer = await ask(...asked);
-      if (asked[1].request.name === "InitProducerIdRequest")
-        Object.assign(answer as object, { errorCode: errorCode.CLUSTER_AUTHORIZATION_FAILED });
-      return answer;
+    const send = kafka.cluster.send.bind(kafka.cluster);
+    kafka.cluster.send = async (...args) => {
+      const response = await send(...args);
+      if (args[1].request.name === "InitProducerIdRequest")
+        Object.assign(response as object, { errorCode: errorCode.CLUSTER_AUTHORIZATION_FAILED });
+      return response;
     };
     const plain = kafka.producer();
     const transactional = kafka.producer({ transactionalId: "forbidden" });

@@ -26,28 +26,28 @@ interface Troubles {
   /** The index of the partition that is refused, in every topic. */
   refused: number;
   /** Changes the next fetch response, or throws instead. */
-  fetched: ((answer: FetchResponse) => void) | undefined;
+  fetched: ((response: FetchResponse) => void) | undefined;
 }
 
 function troubled({ cluster }: Kafka): Troubles {
   const troubles: Troubles = { isMetadataLost: false, refused: -1, fetched: undefined };
-  const ask = cluster.send.bind(cluster) as (...asked: Parameters<typeof cluster.send>) => Promise<unknown>;
-  cluster.send = (async (...asked) => {
-    const { name } = asked[1].request;
+  const send = cluster.send.bind(cluster) as (...args: Parameters<typeof cluster.send>) => Promise<unknown>;
+  cluster.send = (async (...args) => {
+    const { name } = args[1].request;
     if (name === "MetadataRequest" && troubles.isMetadataLost) {
       await sleep(2000);
       throw lost("metadata");
     }
-    const answer = await ask(...asked);
-    if (name !== "FetchRequest") return answer;
-    const fetch = answer as FetchResponse;
+    const response = await send(...args);
+    if (name !== "FetchRequest") return response;
+    const fetch = response as FetchResponse;
     for (const { partitions } of fetch.responses)
       for (const data of partitions)
         if (data.partitionIndex === troubles.refused) data.errorCode = errorCode.KAFKA_STORAGE_ERROR;
     const { fetched } = troubles;
     troubles.fetched = undefined;
     fetched?.(fetch);
-    return answer;
+    return response;
   }) as typeof cluster.send;
   return troubles;
 }
@@ -78,9 +78,9 @@ async function play(seed: number, protocol: "classic" | "consumer"): Promise<voi
         await producer.send(topic, { value, partition });
       }
   };
-  const isRead = (isWanted = (_value: string): boolean => true) => {
+  const isRead = (matches = (_value: string): boolean => true) => {
     const seen = new Set(read);
-    return written.every((value) => seen.has(value) || !isWanted(value));
+    return written.every((value) => seen.has(value) || !matches(value));
   };
   const create = async (topic: string): Promise<void> => {
     await scene.createTopic(topic, 0, { partitions });
@@ -139,9 +139,9 @@ async function play(seed: number, protocol: "classic" | "consumer"): Promise<voi
     () =>
       still(async () => {
         for (let count = 0; count < 5; count++) {
-          troubles.fetched = (answer) => {
+          troubles.fetched = (response) => {
             if (random.integer(2) === 0) throw lost("a fetch");
-            Object.assign(answer, { errorCode: sessionCodes[random.integer(3)], sessionId: 0, responses: [] });
+            Object.assign(response, { errorCode: sessionCodes[random.integer(3)], sessionId: 0, responses: [] });
           };
           await write();
           await until("a lost session holds up nobody", isRead, 3000);

@@ -21,15 +21,15 @@ test("OffsetFetch is retried after a stale member epoch", () =>
     await scene.createTopic("epochs", 3);
     await scene.kafka.admin().groups.alterOffsets("epochs", [{ topic: "epochs", partition: 0, offset: 1 }]);
     const refused = scene.connect();
-    const ask = refused.cluster.send.bind(refused.cluster);
+    const send = refused.cluster.send.bind(refused.cluster);
     let refusals = 3;
-    refused.cluster.send = async (...asked) => {
-      const answer = await ask(...asked);
-      if (asked[1].request.name !== "OffsetFetchRequest" || refusals === 0) return answer;
+    refused.cluster.send = async (...args) => {
+      const response = await send(...args);
+      if (args[1].request.name !== "OffsetFetchRequest" || refusals === 0) return response;
       refusals--;
-      const { groups } = answer as { groups: { errorCode: number; topics: unknown[] }[] };
+      const { groups } = response as { groups: { errorCode: number; topics: unknown[] }[] };
       for (const group of groups) Object.assign(group, { errorCode: errorCode.STALE_MEMBER_EPOCH, topics: [] });
-      return answer;
+      return response;
     };
     const { read, over } = follow(
       refused.consumer({ group: "epochs", protocol: "consumer", topics: "epochs", value: text }),
@@ -116,16 +116,16 @@ test("a record of a deleted topic is not committed for a new topic with the same
 test("a seek stays in effect when the partition is paused and resumed afterwards", () =>
   scene.play(async () => {
     await scene.createTopic("sought", 6);
-    const place = { topic: "sought", partition: 0 };
+    const target = { topic: "sought", partition: 0 };
     const consumer = scene.kafka.consumer({ topics: "sought", from: "earliest", value: text });
     const read: string[] = [];
     for await (const { value } of consumer) {
       read.push(value);
       if (read.length === 4) break;
       if (read.length !== 2) continue;
-      await consumer.seek({ ...place, offset: 4 });
-      consumer.pause([place]);
-      void sleep(2000).then(() => consumer.resume([place]));
+      await consumer.seek({ ...target, offset: 4 });
+      consumer.pause([target]);
+      void sleep(2000).then(() => consumer.resume([target]));
     }
     assert.deepEqual(read, ["0", "1", "4", "5"]);
     await consumer.close();
@@ -285,13 +285,13 @@ for (let seed = 1; seed <= seeds; seed++) {
       const over = (async () => {
         for await (const { partition, offset, value } of consumer) {
           read.add(value.trimEnd());
-          const place = { topic, partition };
+          const target = { topic, partition };
           if (random.integer(3) === 0) await sleep(random.integer(40));
           if (random.integer(15) === 0) {
-            consumer.pause([place]);
-            void sleep(random.integer(300)).then(() => consumer.resume([place]));
+            consumer.pause([target]);
+            void sleep(random.integer(300)).then(() => consumer.resume([target]));
           }
-          if (random.integer(40) === 0) await consumer.seek({ ...place, offset: Math.max(0, offset - 3) });
+          if (random.integer(40) === 0) await consumer.seek({ ...target, offset: Math.max(0, offset - 3) });
         }
       })();
       const producer = scene.kafka.producer({ value: text });

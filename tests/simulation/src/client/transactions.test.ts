@@ -1,6 +1,6 @@
 /**
  * Transactions with refused requests, or with responses that are lost after the work was done. In every case readers
- * see what the caller was told, and the next transaction contains only its own records.
+ * see the outcome that the caller got, and the next transaction contains only its own records.
  */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
@@ -69,18 +69,18 @@ const cases = {
 /** Applies the case's fault to the client's requests of one API. */
 function disturb(kafka: Kafka, { api, fate, times = 1 }: Case): () => void {
   const { cluster } = kafka;
-  const ask = cluster.send.bind(cluster);
+  const send = cluster.send.bind(cluster);
   let left = times;
-  cluster.send = async (target, asked, messageOf, options) => {
-    if (asked.request.name !== `${api}Request` || left === 0) return ask(target, asked, messageOf, options);
+  cluster.send = async (target, sent, messageOf, options) => {
+    if (sent.request.name !== `${api}Request` || left === 0) return send(target, sent, messageOf, options);
     left--;
-    if (fate === "answer lost") await ask(target, asked, messageOf, options);
+    if (fate === "answer lost") await send(target, sent, messageOf, options);
     if (fate === "answer lost" || fate === "request lost") throw new KafkaError("CONNECTION_FAILED", fate);
     // Throws before the client reads the response, which has the same effect as an error code in it.
     throw KafkaError.ofCode(errorCode[fate], api);
   };
   return () => {
-    cluster.send = ask;
+    cluster.send = send;
   };
 }
 

@@ -36,7 +36,7 @@ export async function write(
       producer.send(topic, { value, partition: number % partitions }).then(
         ({ partition, offset }) => {
           // For a duplicate, the broker may no longer know the original offset.
-          if (offset >= 0) written.acknowledged.push({ value, place: `${partition}@${offset}` });
+          if (offset >= 0) written.acknowledged.push({ value, position: `${partition}@${offset}` });
         },
         () => void written.refused++,
       ),

@@ -34,7 +34,7 @@ const strikes = 8;
 const partitions = 3;
 const looksEveryMs = 50;
 /** How long the operator waits for a leader before an unclean election. */
-const patienceMs = 20_000;
+const timeoutMs = 20_000;
 /** The time to complete everything after the last fault. */
 const peaceMsMax = 120_000;
 /** The largest error of the nodes' clocks. */
@@ -169,7 +169,7 @@ class ClusterScenario {
 
   /** Offsets of acknowledged records that no consumer has read yet. */
   get #unseen(): string[] {
-    return this.#written.acknowledged.map(({ place }) => place).filter((place) => !this.#seen.has(place));
+    return this.#written.acknowledged.map(({ position }) => position).filter((position) => !this.#seen.has(position));
   }
 
   async #within(what: string, work: Promise<unknown>, state = (): string => ""): Promise<void> {
@@ -254,7 +254,7 @@ class ClusterScenario {
       return partitions.every(({ leader }) => leader !== noLeader);
     };
     const startedMs = this.#simulation.nowMs;
-    while (!isLed() && this.#simulation.nowMs - startedMs < patienceMs) await sleep({ world: this.#director }, 100);
+    while (!isLed() && this.#simulation.nowMs - startedMs < timeoutMs) await sleep({ world: this.#director }, 100);
     if (isLed()) return;
     this.#elections++;
     await kafka.admin().partitions.electLeaders(null, { election: "unclean" });

@@ -120,7 +120,7 @@ class CombinationsScenario {
     await producer.close();
   }
 
-  /** The old table stays as it is, and says why, until it is replaced. */
+  /** The old table stays as it is, and reports why, until it is replaced. */
   async #recreate(): Promise<void> {
     const lake = this.#lake;
     const isStopped = this.#features.recreation === "stopped";

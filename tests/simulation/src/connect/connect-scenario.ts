@@ -1,6 +1,6 @@
 /**
  * Three Connect workers share the tasks of a source and a sink. One after the other is killed, frozen, disconnected from
- * all brokers or from a single one, or stopped, and brokers restart. Meanwhile, the work of the source is divided anew.
+ * all brokers or from a single one, or stopped, and brokers restart. Meanwhile, the work of the source is rebalanced.
  *
  * Invariants: while a worker is away, all tasks continue at the others, and if it misses a single broker, those of the
  * others continue; each record arrives once and in order; in the end
@@ -234,7 +234,7 @@ class ConnectScenario {
       const all = this.#sourceTasks + sinkTasks;
       return isEven && shares.flat().length === all && new Set(shares.flat()).size === all;
     };
-    const isSaid = (): boolean =>
+    const isReported = (): boolean =>
       workers.every((worker) =>
         workers.every(({ storage, group }) =>
           tasksOf(worker).every((name) => {
@@ -248,6 +248,6 @@ class ConnectScenario {
           }),
         ),
       );
-    await this.#until("each task has one worker", () => isShared() && isSaid());
+    await this.#until("each task has one worker", () => isShared() && isReported());
   }
 }

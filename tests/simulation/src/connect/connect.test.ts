@@ -8,10 +8,10 @@ import { test } from "node:test";
 import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { runConnectScenario } from "./connect-scenario.ts";
 
-/** A worker is frozen while the work is divided anew, and a broker restarts. */
-const usual = [7];
+/** A worker is frozen while the work is rebalanced, and a broker restarts. */
+const defaults = [7];
 
-for (const seed of chosenSeeds(usual)) {
+for (const seed of chosenSeeds(defaults)) {
   test(`seed ${seed}: while a worker is down, its tasks move to other workers, and each record arrives once`, async () => {
     try {
       const first = await runConnectScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});

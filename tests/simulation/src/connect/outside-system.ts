@@ -57,10 +57,10 @@ export class OutsideSystem {
           }),
         write: (records) => {
           for (const { originalTopic, partition, offset, value } of records) {
-            const place = `${originalTopic}-${partition}`;
+            const key = `${originalTopic}-${partition}`;
             // A worker that was frozen may write again what another one has written since.
-            if (offset < (this.#offsets.get(place) ?? 0)) continue;
-            this.#offsets.set(place, offset + 1);
+            if (offset < (this.#offsets.get(key) ?? 0)) continue;
+            this.#offsets.set(key, offset + 1);
             const [part = "", count] = String(value.value).split(" ");
             this.written.set(part, [...(this.written.get(part) ?? []), Number(count)]);
           }

@@ -65,7 +65,7 @@ export class SimulatedWorker {
     return worker;
   }
 
-  /** A frozen worker answers nobody. */
+  /** A frozen worker sends no responses. */
   get isLeader(): boolean {
     return !this.#isFrozen && this.#worker?.group.leader === "self";
   }

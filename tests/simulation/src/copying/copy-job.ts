@@ -26,7 +26,7 @@ export interface CopyJobOptions {
   /** Whether to abort a transaction that could be committed. */
   readonly drawAbort: () => boolean;
   /** Whether the response to the end of a transaction is lost, so that the job does not know the result. */
-  readonly drawLostAnswer: () => boolean;
+  readonly drawLostResponse: () => boolean;
   readonly isOver: () => boolean;
 }
 
@@ -91,7 +91,7 @@ export class CopyJob {
     await this.#write(partition, values);
     await this.#commitOffset(partition, position + values.length);
     await this.#end(!isAborted);
-    if (this.#options.drawLostAnswer()) throw new NoResponseError("the answer to EndTxn got lost");
+    if (this.#options.drawLostResponse()) throw new NoResponseError("the answer to EndTxn got lost");
     if (isAborted) this.transactions.aborted++;
     else {
       this.transactions.committed++;
@@ -120,10 +120,10 @@ export class CopyJob {
 
   #read(partition: number, position: number): Promise<string[]> {
     const { client, input } = this.#options;
-    const asked = { partition, fetchOffset: position, partitionMaxBytes: fetchBytesMax };
+    const requested = { partition, fetchOffset: position, partitionMaxBytes: fetchBytesMax };
     return client.request(
       copyApis.fetch,
-      () => ({ maxWaitMs: 0, minBytes: 0, sessionEpoch: -1, topics: [{ topic: input, partitions: [asked] }] }),
+      () => ({ maxWaitMs: 0, minBytes: 0, sessionEpoch: -1, topics: [{ topic: input, partitions: [requested] }] }),
       ({ responses }) => {
         const data = responses[0]?.partitions[0];
         assertNoError("Fetch", data?.errorCode);

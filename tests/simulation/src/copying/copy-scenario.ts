@@ -146,7 +146,7 @@ class CopyScenario {
     for (const name of [input, output]) {
       await administrator.createForSure({ name, partitions, configs: [], isSecond: false });
     }
-    this.#topicId = administrator.answered.get(input) ?? "";
+    this.#topicId = administrator.confirmed.get(input) ?? "";
     for (const keyType of [0, 1]) {
       await this.#persist(() =>
         client.request(
@@ -191,7 +191,7 @@ class CopyScenario {
       input,
       output,
       drawAbort: () => random.integer(8) === 0,
-      drawLostAnswer: () => random.integer(30) === 0,
+      drawLostResponse: () => random.integer(30) === 0,
       isOver: () => this.#isOver,
     });
     const done = this.#pending.watch(`job ${number}`, job.run(), client.name);

@@ -9,9 +9,9 @@ import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { runCopyScenario } from "./copy-scenario.ts";
 
 /** One seed for each protocol and transaction version. */
-const usual = [1, 2, 3, 4];
+const defaults = [1, 2, 3, 4];
 
-for (const seed of chosenSeeds(usual)) {
+for (const seed of chosenSeeds(defaults)) {
   test(`seed ${seed}: a transactional copy writes each record once and in order, and the run is deterministic`, async () => {
     try {
       const first = await runCopyScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});

@@ -95,8 +95,8 @@ export class ClassicMembership implements Membership {
 /** An assignment has one byte for each partition. */
 function assignInTurn(members: readonly string[], partitions: number) {
   const sorted = members.toSorted();
-  return sorted.map((memberId, place) => {
-    const owned = Array.from({ length: partitions }, (_, index) => index).filter((i) => i % sorted.length === place);
+  return sorted.map((memberId, at) => {
+    const owned = Array.from({ length: partitions }, (_, index) => index).filter((i) => i % sorted.length === at);
     return { memberId, assignment: Buffer.from(owned) };
   });
 }

@@ -166,9 +166,9 @@ simulated("a diskless node accepts neither another broker nor another voter", as
   await assert.rejects(nodes.startOtherBroker(), /rejected the registration of broker 2/);
 });
 
-/** What clients have been told and shown. */
+/** The records that were acknowledged or fetched. */
 class Clients {
-  readonly told = new Map(["orders", "loose", "stock"].map((topic) => [topic, new Map<number, string>()]));
+  readonly produced = new Map(["orders", "loose", "stock"].map((topic) => [topic, new Map<number, string>()]));
   readonly committed: string[] = [];
   latest = 0;
   groupOffset = 0;
@@ -214,9 +214,9 @@ class Clients {
   }
 
   #note(topic: string, offset: number, value: string): void {
-    const told = this.told.get(topic)!;
-    assert.equal(told.get(offset) ?? value, value, `offset ${offset} of ${topic} was used twice`);
-    told.set(offset, value);
+    const produced = this.produced.get(topic)!;
+    assert.equal(produced.get(offset) ?? value, value, `offset ${offset} of ${topic} was used twice`);
+    produced.set(offset, value);
   }
 
   async #follow(topic: string): Promise<void> {
@@ -276,16 +276,16 @@ async function runSeed(nodes: DisklessNodes): Promise<void> {
 
   for (const topic of ["orders", "loose"]) {
     const values = await readAll(kafka, topic);
-    for (const [offset, value] of clients.told.get(topic)!)
+    for (const [offset, value] of clients.produced.get(topic)!)
       if (value !== "end") assert.equal(values.get(offset), value, `offset ${offset} of ${topic}`);
-    if (topic === "orders") assert.equal(values.size, clients.told.get(topic)?.size);
+    if (topic === "orders") assert.equal(values.size, clients.produced.get(topic)?.size);
   }
   const stock = await readAll(kafka, "stock");
-  for (const [offset, value] of [...clients.told.get("stock")!].slice(-5)) assert.equal(stock.get(offset), value);
+  for (const [offset, value] of [...clients.produced.get("stock")!].slice(-5)) assert.equal(stock.get(offset), value);
   assert.deepEqual([...(await readAll(kafka, "payments")).values()], clients.committed);
   assert.equal((await kafka.admin().groups.offsets("billing"))[0]?.offset, clients.groupOffset);
   assert(
-    clients.committed.length > 4 && stock.size < clients.told.get("stock")!.size,
+    clients.committed.length > 4 && stock.size < clients.produced.get("stock")!.size,
     "transactions and compaction ran",
   );
   assert((await offsetAt(kafka, "orders", "earliest-local")) > 0, "copied segments have left the directory");

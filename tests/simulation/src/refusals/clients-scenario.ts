@@ -70,7 +70,7 @@ async function play(
     partitionApis: ["PRODUCE", "PRODUCE", "FETCH", "FETCH", "LIST_OFFSETS", "METADATA", "ADD_PARTITIONS_TO_TXN"],
     transactionalIds: [transactions.id, "producers"],
     brokers: hostsOf(stage),
-    answers: [
+    responses: [
       "PRODUCE",
       "PRODUCE",
       "PRODUCE",

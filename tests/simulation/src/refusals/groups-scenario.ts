@@ -103,7 +103,7 @@ class RefusedGroups {
       groups: [group],
       groupApis: ["JOIN_GROUP", "SYNC_GROUP", "HEARTBEAT", "CONSUMER_GROUP_HEARTBEAT", "OFFSET_COMMIT"],
       brokers: hostsOf(stage),
-      answers: ["FETCH", "OFFSET_COMMIT", "OFFSET_FETCH", "JOIN_GROUP", "SYNC_GROUP", "CONSUMER_GROUP_HEARTBEAT"],
+      responses: ["FETCH", "OFFSET_COMMIT", "OFFSET_FETCH", "JOIN_GROUP", "SYNC_GROUP", "CONSUMER_GROUP_HEARTBEAT"],
     } as const;
     const pauseMs = 50 + random.integer(1000);
     for (let count = 0; count < troubles; count++) {
@@ -144,8 +144,8 @@ class RefusedGroups {
       sessionTimeoutMs: 3000,
       rebalanceTimeoutMs: 3000,
       commitIntervalMs: 200,
-      onAssigned: (places) => stage.logger.info(`${host} begins ${places.map(({ partition }) => partition)}`),
-      onRevoked: (places) => stage.logger.info(`${host} ends ${places.map(({ partition }) => partition)}`),
+      onAssigned: (partitions) => stage.logger.info(`${host} begins ${partitions.map(({ partition }) => partition)}`),
+      onRevoked: (partitions) => stage.logger.info(`${host} ends ${partitions.map(({ partition }) => partition)}`),
     });
     this.#closeAtTheEnd(() => void stage.watch(`close of ${host}`, consumer.close()));
     for (let isClosed = false; !isClosed; ) {

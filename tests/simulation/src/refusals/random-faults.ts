@@ -19,7 +19,7 @@ export interface FaultTargets {
   /** The brokers' hosts. */
   readonly brokers: readonly string[];
   /** APIs whose responses can be lost or late. */
-  readonly answers: readonly RefusableName[];
+  readonly responses: readonly RefusableName[];
   /** Whether records may be refused permanently. */
   readonly mayFail?: boolean;
 }
@@ -67,7 +67,7 @@ const ofTransactions: readonly RefusableName[] = [
 
 export function injectRandomFault(refusals: Refusals, random: Random, targets: FaultTargets): void {
   const one = <Item>(items: readonly Item[]): Item => items[random.integer(items.length)] as Item;
-  const { groups = [], groupApis = [], transactionalIds = [], answers, brokers, partitionApis } = targets;
+  const { groups = [], groupApis = [], transactionalIds = [], responses, brokers, partitionApis } = targets;
   const item = one(targets.partitions);
   const forMs = random.integer(3) === 0 ? 500 + random.integer(5000) : 10 + random.integer(500);
   const times = random.integer(2) === 0 ? 1 + random.integer(3) : Number.POSITIVE_INFINITY;
@@ -93,13 +93,13 @@ export function injectRandomFault(refusals: Refusals, random: Random, targets: F
   const refuseLogin = (): void => {
     // Clients only log in with a new connection.
     refusals.refuseLogins(1);
-    refusals.endanger(one(answers), "lost");
+    refusals.endanger(one(responses), "lost");
   };
   const troubles = [
     ...[refusePartition, refusePartition, refusePartition, loseLeader, refuseDoneWork, refuseLogin],
-    () => refusals.endanger(one(answers), "lost"),
-    () => refusals.endanger(one(answers), { lateMs: 100 + random.integer(5000) }),
-    () => refusals.endanger(one(answers), { throttledMs: 100 + random.integer(5000) }),
+    () => refusals.endanger(one(responses), "lost"),
+    () => refusals.endanger(one(responses), { lateMs: 100 + random.integer(5000) }),
+    () => refusals.endanger(one(responses), { throttledMs: 100 + random.integer(5000) }),
     () => refusals.hang(one(brokers), 2 * forMs),
     ...(targets.mayFail === true ? [refuseRecords] : []),
     ...(groups.length > 0 ? [refuseGroup] : []),

@@ -11,7 +11,7 @@ const partitions = 6;
 
 interface Acknowledged {
   readonly value: string;
-  readonly place: string;
+  readonly position: string;
   readonly atMs: number;
 }
 
@@ -49,15 +49,15 @@ export class RecordsUnderFaults {
     const settling: Promise<void>[] = [];
     for (let number = 0; !this.isOver; number++) {
       const partition = random.integer(partitions);
-      const place = `${topic}-${partition}`;
+      const position = `${topic}-${partition}`;
       const value = `${partition}#${number}`;
       const sentMs = stage.nowMs;
-      const settled = (): void => stage.inTime(`the record ${value}`, [place, "producers"], sentMs);
+      const settled = (): void => stage.inTime(`the record ${value}`, [position, "producers"], sentMs);
       settling.push(
         producer.send(topic, { value, partition }).then(
           ({ offset }) => {
             settled();
-            this.acknowledged.push({ value, place: `${partition}@${offset}`, atMs: stage.nowMs });
+            this.acknowledged.push({ value, position: `${partition}@${offset}`, atMs: stage.nowMs });
           },
           (error: unknown) => {
             settled();
@@ -112,9 +112,9 @@ export class RecordsUnderFaults {
       last.set(partition, number);
       log.set(`${partition}@${offset}`, value);
     }
-    for (const { value, place, atMs } of this.acknowledged) {
-      stage.holds(log.get(place) === value, `acknowledged is there: ${value}`);
-      const [partition] = place.split("@");
+    for (const { value, position, atMs } of this.acknowledged) {
+      stage.holds(log.get(position) === value, `acknowledged is there: ${value}`);
+      const [partition] = position.split("@");
       const readMs = this.#readAt.get(value) ?? Number.POSITIVE_INFINITY;
       stage.inTime(`reading ${value}`, [`${topic}-${partition}`], atMs, readMs);
     }

@@ -62,8 +62,8 @@ export interface RefusableApi {
   readonly response: MessageCodec<object>;
   /** Omitted if single partitions cannot be refused. */
   readonly partitions?: {
-    readonly asked: PartitionFields;
-    readonly answered: Required<PartitionFields> & { readonly error: string };
+    readonly request: PartitionFields;
+    readonly response: Required<PartitionFields> & { readonly error: string };
     /** The response fields of a refused partition apart from its error. */
     readonly nothing?: Fields;
   };
@@ -77,7 +77,7 @@ const errorCodeAlone = (_request: Fields, errorCode: number): Fields => ({ error
 const group = ({ groupId }: Fields) => groupId;
 const transaction = ({ transactionalId }: Fields) => transactionalId;
 const byIndex = { topics: "topics", partitions: "partitions", index: "partitionIndex" };
-const inAnswer = { ...byIndex, error: "errorCode" };
+const inResponse = { ...byIndex, error: "errorCode" };
 
 const table = {
   API_VERSIONS: { request: apiVersionsRequest, response: apiVersionsResponse },
@@ -88,8 +88,8 @@ const table = {
     request: produceRequest,
     response: produceResponse,
     partitions: {
-      asked: { topics: "topicData", partitions: "partitionData", index: "index" },
-      answered: { topics: "responses", partitions: "partitionResponses", index: "index", error: "errorCode" },
+      request: { topics: "topicData", partitions: "partitionData", index: "index" },
+      response: { topics: "responses", partitions: "partitionResponses", index: "index", error: "errorCode" },
       nothing: { baseOffset: -1 },
     },
   },
@@ -97,39 +97,39 @@ const table = {
     request: fetchRequest,
     response: fetchResponse,
     partitions: {
-      asked: { topics: "topics", partitions: "partitions", index: "partition" },
-      answered: { topics: "responses", partitions: "partitions", index: "partitionIndex", error: "errorCode" },
+      request: { topics: "topics", partitions: "partitions", index: "partition" },
+      response: { topics: "responses", partitions: "partitions", index: "partitionIndex", error: "errorCode" },
       nothing: { highWatermark: -1, lastStableOffset: -1, abortedTransactions: null, records: Buffer.alloc(0) },
     },
   },
   LIST_OFFSETS: {
     request: listOffsetsRequest,
     response: listOffsetsResponse,
-    partitions: { asked: byIndex, answered: inAnswer, nothing: { timestamp: -1, offset: -1 } },
+    partitions: { request: byIndex, response: inResponse, nothing: { timestamp: -1, offset: -1 } },
   },
   DELETE_RECORDS: {
     request: deleteRecordsRequest,
     response: deleteRecordsResponse,
-    partitions: { asked: byIndex, answered: inAnswer, nothing: { lowWatermark: -1 } },
+    partitions: { request: byIndex, response: inResponse, nothing: { lowWatermark: -1 } },
   },
   OFFSET_COMMIT: {
     request: offsetCommitRequest,
     response: offsetCommitResponse,
-    partitions: { asked: byIndex, answered: inAnswer },
+    partitions: { request: byIndex, response: inResponse },
     owner: group,
   },
   TXN_OFFSET_COMMIT: {
     request: txnOffsetCommitRequest,
     response: txnOffsetCommitResponse,
-    partitions: { asked: byIndex, answered: inAnswer },
+    partitions: { request: byIndex, response: inResponse },
     owner: group,
   },
   ADD_PARTITIONS_TO_TXN: {
     request: addPartitionsToTxnRequest,
     response: addPartitionsToTxnResponse,
     partitions: {
-      asked: { topics: "v3AndBelowTopics", partitions: "partitions" },
-      answered: {
+      request: { topics: "v3AndBelowTopics", partitions: "partitions" },
+      response: {
         topics: "resultsByTopicV3AndBelow",
         partitions: "resultsByPartition",
         index: "partitionIndex",

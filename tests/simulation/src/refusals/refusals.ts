@@ -24,8 +24,8 @@ export interface Refusal {
 }
 
 /**
- * What happens to a response. `throttledMs`: it says that the client is throttled, and the broker does not read from
- * the connection for that time.
+ * What happens to a response. `throttledMs`: it indicates that the client is throttled, and the broker does not read
+ * from the connection for that time.
  */
 export type ResponseFault = "given" | "lost" | { readonly lateMs: number } | { readonly throttledMs: number };
 
@@ -42,7 +42,7 @@ interface Active extends Refusal {
   timesLeft: number;
 }
 
-interface AnswerInDanger {
+interface ResponseAtRisk {
   readonly api: RefusableName;
   readonly fate: ResponseFault;
 }
@@ -56,7 +56,7 @@ export class Refusals {
   readonly #now: () => number;
   readonly #logger: Logger;
   #active: Active[] = [];
-  readonly #answers: AnswerInDanger[] = [];
+  readonly #responses: ResponseAtRisk[] = [];
   readonly #hung = new Map<string, number>();
   #loginsToRefuse = 0;
 
@@ -75,7 +75,7 @@ export class Refusals {
 
   /** Applies `fate` to the next response of this API. */
   endanger(api: RefusableName, fate: ResponseFault): void {
-    this.#answers.push({ api, fate });
+    this.#responses.push({ api, fate });
   }
 
   /** The broker keeps its connections open, but does not respond. */
@@ -93,12 +93,12 @@ export class Refusals {
   end(): void {
     for (const { trouble } of this.#active) trouble.untilMs = Math.min(trouble.untilMs, this.#now());
     this.#active = [];
-    this.#answers.length = 0;
+    this.#responses.length = 0;
     this.#loginsToRefuse = 0;
   }
 
   /** Returns the error code, or NONE if the item is not refused. */
-  judge(api: RefusableName, item: unknown, isAfterWork = false): number {
+  decide(api: RefusableName, item: unknown, isAfterWork = false): number {
     const nowMs = this.#now();
     this.#active = this.#active.filter(({ untilMs, timesLeft }) => untilMs > nowMs && timesLeft > 0);
     const refusal = this.#active.find(
@@ -112,9 +112,9 @@ export class Refusals {
   }
 
   fateOf(api: RefusableName, host: string): ResponseFault {
-    const index = this.#answers.findIndex((each) => each.api === api);
+    const index = this.#responses.findIndex((each) => each.api === api);
     if (index < 0) return "given";
-    const [drawn] = this.#answers.splice(index, 1);
+    const [drawn] = this.#responses.splice(index, 1);
     const fate = drawn?.fate ?? "given";
     if (fate !== "given") {
       const [what, forMs] =

@@ -26,9 +26,9 @@ interface Exchange {
   readonly version: number;
   readonly correlationId: number;
   /** Adds the refused parts to the response. */
-  readonly amend: ((answer: Fields) => void) | undefined;
+  readonly amend: ((response: Fields) => void) | undefined;
   isAtBroker: boolean;
-  answer: Buffer | undefined;
+  response: Buffer | undefined;
   dueMs: number;
 }
 
@@ -37,7 +37,7 @@ export interface LinkClient {
   readonly host: string;
   /** Whether one of its logins has succeeded. */
   isKnown: boolean;
-  readonly asked: (name: RefusableName) => void;
+  readonly onRequest: (name: RefusableName) => void;
 }
 
 export interface LinkOptions {
@@ -49,13 +49,13 @@ export interface LinkOptions {
 
 const readBytes = 65_536;
 /** The delay of a response that does not come from a broker. */
-const ownAnswerMs = 0.5;
+const ownResponseMs = 0.5;
 
 export class RefusingLink implements Connection, ConnectionOwner {
   readonly #options: LinkOptions;
   readonly #client: ConnectionOwner;
   readonly #requests = new FrameSplitter();
-  readonly #answers = new FrameSplitter();
+  readonly #responses = new FrameSplitter();
   readonly #scratch = Buffer.alloc(readBytes);
   readonly #exchanges: Exchange[] = [];
   #connection: Connection | undefined;
@@ -145,38 +145,38 @@ export class RefusingLink implements Connection, ConnectionOwner {
     const content = contentOf(frame);
     const { apiKey, apiVersion: version, correlationId, clientId, bodyStart } = decodeRequestHeader(content);
     const known = refusableApi(apiKey);
-    const exchange = { name: known?.name, api: known?.api, version, correlationId, answer: undefined, dueMs: 0 };
+    const exchange = { name: known?.name, api: known?.api, version, correlationId, response: undefined, dueMs: 0 };
     if (known === undefined) {
       this.#exchanges.push({ ...exchange, amend: undefined, isAtBroker: true });
       return frame;
     }
     const { name, api } = known;
     const { refusals, broker, client } = this.#options;
-    client.asked(name);
+    client.onRequest(name);
     const fields = api.request.decode(new Reader(content, bodyStart), version) as Fields;
     const own = injectedResponse(refusals, { name, api, fields, broker, client });
     if (own !== undefined) {
       this.#exchanges.push({ ...exchange, amend: undefined, isAtBroker: false });
-      this.#answerWith(this.#exchanges.at(-1) as Exchange, own, ownAnswerMs);
+      this.#respondWith(this.#exchanges.at(-1) as Exchange, own, ownResponseMs);
       return undefined;
     }
     const refused = removeRefusedPartitions(refusals, { name, api, fields });
-    const isAnswered = name !== "PRODUCE" || fields.acks !== 0;
+    const hasResponse = name !== "PRODUCE" || fields.acks !== 0;
     const { isAll = false, isChanged = false, amend } = refused ?? {};
-    if (isAnswered) this.#exchanges.push({ ...exchange, amend, isAtBroker: !isAll });
+    if (hasResponse) this.#exchanges.push({ ...exchange, amend, isAtBroker: !isAll });
     if (isAll) {
-      const answer: Fields = {};
-      amend?.(answer);
-      if (isAnswered) this.#answerWith(this.#exchanges.at(-1) as Exchange, answer, ownAnswerMs);
+      const response: Fields = {};
+      amend?.(response);
+      if (hasResponse) this.#respondWith(this.#exchanges.at(-1) as Exchange, response, ownResponseMs);
       return undefined;
     }
     return isChanged ? Buffer.concat(encodeRequestFrame(api.request, version, correlationId, clientId, fields)) : frame;
   }
 
-  #answerWith(exchange: Exchange, fields: Fields, inMs: number): void {
+  #respondWith(exchange: Exchange, fields: Fields, inMs: number): void {
     const { api, version, correlationId } = exchange;
     if (api === undefined) return;
-    exchange.answer = Buffer.concat(encodeResponseFrame(api.response, version, correlationId, fields));
+    exchange.response = Buffer.concat(encodeResponseFrame(api.response, version, correlationId, fields));
     exchange.dueMs = this.#options.world.clock.monotonicMs() + Math.max(inMs, this.#hungMs);
   }
 
@@ -189,7 +189,7 @@ export class RefusingLink implements Connection, ConnectionOwner {
   }
 
   received(length: number): void {
-    for (const frame of this.#answers.take(Buffer.from(this.#scratch.subarray(0, length)))) this.#answered(frame);
+    for (const frame of this.#responses.take(Buffer.from(this.#scratch.subarray(0, length)))) this.#onResponse(frame);
     this.#give();
   }
 
@@ -203,12 +203,12 @@ export class RefusingLink implements Connection, ConnectionOwner {
     this.#client.closed(error);
   }
 
-  #answered(frame: Buffer): void {
-    const exchange = this.#exchanges.find(({ isAtBroker, answer }) => isAtBroker && answer === undefined);
+  #onResponse(frame: Buffer): void {
+    const exchange = this.#exchanges.find(({ isAtBroker, response }) => isAtBroker && response === undefined);
     if (exchange === undefined || this.#isClosed) return;
     const { refusals, broker, world } = this.#options;
     const { name, api, version, amend } = exchange;
-    exchange.answer = frame;
+    exchange.response = frame;
     if (name === undefined || api === undefined) return;
     const content = contentOf(frame);
     const { bodyStart } = decodeResponseHeader(api.response, version, content);
@@ -216,7 +216,7 @@ export class RefusingLink implements Connection, ConnectionOwner {
     if (!isUnknownVersion) {
       const fields = api.response.decode(new Reader(content, bodyStart), version) as Fields;
       amend?.(fields);
-      if (rewriteResponse(refusals, name, fields) || amend !== undefined) this.#answerWith(exchange, fields, 0);
+      if (rewriteResponse(refusals, name, fields) || amend !== undefined) this.#respondWith(exchange, fields, 0);
     }
     const fate = refusals.fateOf(name, broker);
     if (fate === "lost") this.#lose();
@@ -226,12 +226,12 @@ export class RefusingLink implements Connection, ConnectionOwner {
   }
 
   #throttle(exchange: Exchange, forMs: number): void {
-    const { api, version, answer } = exchange;
-    if (api === undefined || answer === undefined) return;
-    const content = contentOf(answer);
+    const { api, version, response } = exchange;
+    if (api === undefined || response === undefined) return;
+    const content = contentOf(response);
     const { bodyStart } = decodeResponseHeader(api.response, version, content);
     const fields = api.response.decode(new Reader(content, bodyStart), version) as Fields;
-    this.#answerWith(exchange, { ...fields, throttleTimeMs: Math.ceil(forMs) }, 0);
+    this.#respondWith(exchange, { ...fields, throttleTimeMs: Math.ceil(forMs) }, 0);
     this.#throttledUntilMs = this.#options.world.clock.monotonicMs() + forMs;
   }
 
@@ -248,7 +248,7 @@ export class RefusingLink implements Connection, ConnectionOwner {
     const { clock } = this.#options.world;
     this.#timer?.cancel();
     const [next] = this.#exchanges;
-    if (next?.answer === undefined || this.#isClosed || this.#isPaused) return;
+    if (next?.response === undefined || this.#isClosed || this.#isPaused) return;
     this.#timer = clock.setTimer(Math.max(0, next.dueMs - clock.monotonicMs()), () => this.#give());
   }
 
@@ -265,9 +265,9 @@ export class RefusingLink implements Connection, ConnectionOwner {
         continue;
       }
       const [next] = this.#exchanges;
-      if (next?.answer === undefined || next.dueMs > this.#options.world.clock.monotonicMs()) break;
+      if (next?.response === undefined || next.dueMs > this.#options.world.clock.monotonicMs()) break;
       this.#exchanges.shift();
-      this.#arrived = next.answer;
+      this.#arrived = next.response;
     }
     this.#isGiving = false;
     this.#giveSoon();

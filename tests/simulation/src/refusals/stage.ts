@@ -49,7 +49,7 @@ export class FaultInjectionCluster {
   readonly #pending = new PendingPromises();
   /** The violated invariants. */
   readonly #faults: string[] = [];
-  readonly #asked = new Map<string, number[]>();
+  readonly #requestTimes = new Map<string, number[]>();
 
   constructor(seed: number, logger: Logger, more: Readonly<Record<string, string>> = {}) {
     this.logger = this.#withTime(logger, "director");
@@ -124,12 +124,12 @@ export class FaultInjectionCluster {
 
   refusingWorld(host: string): World {
     const times: number[] = [];
-    this.#asked.set(host, times);
-    const asked = (name: RefusableName): void => {
+    this.#requestTimes.set(host, times);
+    const onRequest = (name: RefusableName): void => {
       this.logger.debug(`${host} asks ${name}`);
       if (questions.has(name)) times.push(this.nowMs);
     };
-    return refusingWorld(this.simulation.world(host), this.refusals, { host, isKnown: false, asked });
+    return refusingWorld(this.simulation.world(host), this.refusals, { host, isKnown: false, onRequest });
   }
 
   #kafka(world: World, options: Partial<KafkaOptions>): Kafka {
@@ -148,8 +148,8 @@ export class FaultInjectionCluster {
 
   /** `topics`: name → number of partitions. */
   async createTopics(kafka: Kafka, topics: Readonly<Record<string, number>>): Promise<void> {
-    const wanted = Object.entries(topics).map(([name, partitions]) => ({ name, partitions, replicationFactor: 1 }));
-    for (const { error } of await kafka.admin().topics.create(wanted)) assert.equal(error, undefined);
+    const requested = Object.entries(topics).map(([name, partitions]) => ({ name, partitions, replicationFactor: 1 }));
+    for (const { error } of await kafka.admin().topics.create(requested)) assert.equal(error, undefined);
     for (const name of Object.keys(topics)) {
       const { partitions } = await kafka.cluster.topic(name, new Deadline(this.director.clock, 10_000));
       for (const { partition, leader } of partitions)
@@ -172,7 +172,7 @@ export class FaultInjectionCluster {
 
   /** Checks the number of metadata requests of each client. */
   #questionsAreFew(): void {
-    for (const [host, times] of this.#asked) {
+    for (const [host, times] of this.#requestTimes) {
       let most = 0;
       let from = 0;
       for (const [index, atMs] of times.entries()) {

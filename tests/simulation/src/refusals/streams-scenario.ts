@@ -96,7 +96,7 @@ async function disturb(stage: FaultInjectionCluster): Promise<void> {
     groupApis: ["STREAMS_GROUP_HEARTBEAT", "OFFSET_COMMIT", "TXN_OFFSET_COMMIT"],
     transactionalIds: ["producers", `${applicationId}-*`],
     brokers: hostsOf(stage),
-    answers: ["PRODUCE", "FETCH", "STREAMS_GROUP_HEARTBEAT", "TXN_OFFSET_COMMIT", "END_TXN", "OFFSET_FETCH"],
+    responses: ["PRODUCE", "FETCH", "STREAMS_GROUP_HEARTBEAT", "TXN_OFFSET_COMMIT", "END_TXN", "OFFSET_FETCH"],
   } as const;
   const pauseMs = 50 + random.integer(800);
   for (let count = 0; count < troubles; count++) {

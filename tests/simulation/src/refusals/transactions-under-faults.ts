@@ -81,13 +81,13 @@ export class TransactionsUnderFaults {
   }
 
   async compare(observer: Kafka): Promise<void> {
-    const places = new Map<string, number[]>();
+    const partitionsOf = new Map<string, number[]>();
     for (const { partition, value } of await readWholeTopic(observer, topic))
-      places.set(value.toString(), [...(places.get(value.toString()) ?? []), partition]);
+      partitionsOf.set(value.toString(), [...(partitionsOf.get(value.toString()) ?? []), partition]);
     const stage = this.#stage;
     const whole = Array.from({ length: partitions }, (_, partition) => partition).join();
     for (const [name, end] of this.#ends) {
-      const found = places.get(name)?.toSorted().join() ?? "";
+      const found = partitionsOf.get(name)?.toSorted().join() ?? "";
       if (end === "committed") stage.holds(found === whole, `committed once and whole: ${name} is in ${found}`);
       else if (end === "aborted") stage.holds(found === "", `aborted is not there: ${name} is in ${found}`);
       else stage.holds(found === "" || found === whole, `whole or not at all: ${name} is in ${found}`);

@@ -91,9 +91,9 @@ async function everythingIsCommitted(kafka: Kafka): Promise<void> {
   const committed = await kafka.admin().groups.offsets(applicationId);
   for (const topic of [topics.events, topics.names, topics.repartition]) {
     for (const { partition, offset } of await readWholeTopic(kafka, topic)) {
-      const place = committed.find((each) => each.topic === topic && each.partition === partition);
-      if (place?.error !== undefined) throw place.error;
-      assert((place?.offset ?? 0) > offset, `what was processed is committed: ${topic}-${partition}@${offset}`);
+      const position = committed.find((each) => each.topic === topic && each.partition === partition);
+      if (position?.error !== undefined) throw position.error;
+      assert((position?.offset ?? 0) > offset, `what was processed is committed: ${topic}-${partition}@${offset}`);
     }
   }
 }

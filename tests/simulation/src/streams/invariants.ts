@@ -36,7 +36,7 @@ export function assertCopiedOnce(copies: readonly ReadRecord[], expected: Expect
 
 export function assertWindowsClosedOnce(windows: readonly ReadRecord[]): void {
   const keys = windows.map(({ key }) => key);
-  const again = keys.filter((key, place) => keys.indexOf(key) !== place);
+  const again = keys.filter((key, index) => keys.indexOf(key) !== index);
   assert.deepEqual(again, [], "each window is emitted once, when it closes");
   assert(keys.length > 0, "windows close");
 }

@@ -18,8 +18,8 @@ export interface ReadRecord {
 export async function readWholeTopic(kafka: Kafka, topic: string): Promise<ReadRecord[]> {
   const { clock } = kafka.cluster.world;
   const { partitions } = await kafka.cluster.topic(topic, new Deadline(clock, learnMsMax));
-  const places = partitions.map(({ partition }) => ({ topic, partition }));
-  const starts = await kafka.admin().records.offsets(places, "earliest");
+  const targets = partitions.map(({ partition }) => ({ topic, partition }));
+  const starts = await kafka.admin().records.offsets(targets, "earliest");
   const records: ReadRecord[] = [];
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const states: ConsumedPartitionState[] = [];
@@ -45,7 +45,7 @@ export async function readWholeTopic(kafka: Kafka, topic: string): Promise<ReadR
   const look = (): void => {
     const late = states.filter((state) => !isAtEnd(state));
     if (late.length === 0) resolve();
-    else if (clock.monotonicMs() > untilMs) reject(new Error(`${topic} is read to its end: ${late.map(placeOf)}`));
+    else if (clock.monotonicMs() > untilMs) reject(new Error(`${topic} is read to its end: ${late.map(positionOf)}`));
     else clock.setTimer(looksEveryMs, look);
   };
   look();
@@ -70,6 +70,6 @@ function isAtEnd({ hasReady, fetchOffset = 0, lastStableOffset, highWatermark }:
   return !hasReady && highWatermark >= 0 && lastStableOffset === highWatermark && fetchOffset >= highWatermark;
 }
 
-function placeOf({ name, fetchOffset, lastStableOffset, highWatermark }: ConsumedPartitionState): string {
+function positionOf({ name, fetchOffset, lastStableOffset, highWatermark }: ConsumedPartitionState): string {
   return `${name} is at ${fetchOffset}, the last stable offset at ${lastStableOffset} of ${highWatermark}`;
 }

@@ -78,7 +78,7 @@ export class SimulatedInstance {
    * Call this when no other instance is running, so that this one has all rows. Each query returns the last total, or
    * an error because the rows are still being restored. Resolves when all totals are available.
    */
-  async answers(totals: ReadonlyMap<string, number>): Promise<void> {
+  async verifyQueries(totals: ReadonlyMap<string, number>): Promise<void> {
     const application = await this.#running;
     assert(application !== undefined);
     const view: View<string, number> = { store: totalsStore };

@@ -124,12 +124,12 @@ class StreamsScenario {
   async #run(): Promise<void> {
     await this.#cluster.start();
     const kafka = this.#client("administrator");
-    const wanted = Object.entries(partitionsOf).map(([name, partitions]) => ({
+    const requested = Object.entries(partitionsOf).map(([name, partitions]) => ({
       name,
       partitions,
       replicationFactor: 3,
     }));
-    for (const { error } of await kafka.admin().topics.create(wanted)) assert.equal(error, undefined);
+    for (const { error } of await kafka.admin().topics.create(requested)) assert.equal(error, undefined);
     for (const instance of this.#instances) instance.start();
     const writing = writeEvents(this.#client("producer"), this.#director, { events, pauseMsMax: 200 });
     await this.#strike();
@@ -155,7 +155,7 @@ class StreamsScenario {
     await this.#sleep(2 * Number(settings["group.streams.session.timeout.ms"]));
     instance.disk.loseAll();
     instance.start();
-    await instance.answers(totals);
+    await instance.verifyQueries(totals);
     await instance.close();
   }
 

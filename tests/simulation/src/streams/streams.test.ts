@@ -9,9 +9,9 @@ import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { runStreamsScenario } from "./streams-scenario.ts";
 
 /** One seed for each guarantee. */
-const usual = [1, 4];
+const defaults = [1, 4];
 
-for (const seed of chosenSeeds(usual)) {
+for (const seed of chosenSeeds(defaults)) {
   test(`seed ${seed}: a streams application counts every record, and the run is deterministic`, async () => {
     try {
       const first = await runStreamsScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});

@@ -1,4 +1,4 @@
-/** An object store that refuses requests, forgets answers, answers late, and carries out writes that have timed out. */
+/** An object store that refuses requests, loses or delays responses, and carries out writes that have timed out. */
 import { type Clock, type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { type BucketFault, SimulatedBucket, type Simulation } from "@samsa/env/simulated";
 

@@ -37,7 +37,7 @@ export class SimulatedWriter {
     return this.#running.tables;
   }
 
-  /** Must be called after each start of the node. While the node is down, the writer keeps what it was told last. */
+  /** Must be called after each start of the node. While the node is down, the writer keeps its last known state. */
   followNode(): void {
     this.#cluster.tablesOf(this.#nodeId).follow((topics) => {
       this.#topics = topics;

@@ -67,7 +67,7 @@ class TablesScenario {
     };
     await Promise.all([disturbed(), this.#sendOrders(), this.#sendCustomers(), this.#readMeanwhile()]);
     this.#store.oneOf = 0;
-    // No reader asks for the last records.
+    // No reader requests the last records.
     await this.#until("the tables catch up", async () => (await this.#missing()) === undefined);
     await this.#until("retention deletes what the table has", () => this.#isRetained());
     // A late request delays its writer, whose readers then get what is there.

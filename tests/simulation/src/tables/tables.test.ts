@@ -1,5 +1,5 @@
 /**
- * Tables while leaders change and the store forgets answers.
+ * Tables while leaders change and the store loses responses.
  *   npm run simulate -- 100 --of tables    more seeds
  */
 import assert from "node:assert/strict";

@@ -1,6 +1,6 @@
 /**
  * A cluster whose topics are copied to a bucket with troubles: one object among many is refused, late, cut short, or its
- * answer is lost. The ledger has what the leaders have acknowledged and still have.
+ * response is lost. The ledger has what the leaders have acknowledged and still have.
  */
 import assert from "node:assert/strict";
 import { SimulatedCluster } from "@samsa/broker/simulated";
@@ -113,7 +113,7 @@ export class TieredCluster {
   async checkOne(topic: string, partition: number): Promise<void> {
     const ledger = this.ledgerOf(topic, partition);
     const read: string[] = [];
-    const place = `${topic}-${partition}`;
+    const key = `${topic}-${partition}`;
     const reading = (async (): Promise<void> => {
       const from = { partitions: [{ topic, partition, offset: 0 }], value: text } as const;
       for await (const { value } of this.kafka.consumer(from)) {
@@ -126,7 +126,7 @@ export class TieredCluster {
       before = read.length;
       await Promise.race([reading, this.sleep(waitMsMax)]);
     }
-    assert.deepEqual(read, ledger, `${place}: ${read.length} of ${ledger.length} records`);
+    assert.deepEqual(read, ledger, `${key}: ${read.length} of ${ledger.length} records`);
   }
 
   async tieredEnd(topic: string, partition: number): Promise<number> {

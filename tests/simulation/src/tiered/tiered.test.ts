@@ -13,7 +13,7 @@ const rounds = 3;
 
 /**
  * In each round the two replicas of the wild topic lead in turn, and the second one lacks records. It writes at least one
- * record, whose offset says what was lost.
+ * record, whose offset shows what was lost.
  */
 async function play(simulation: Simulation): Promise<void> {
   const t = new TieredCluster(simulation);

@@ -2,7 +2,7 @@
  * AlterReplicaLogDirs (key 34): moves replicas of this broker to other log directories, while they are in use
  * (KIP-113). Versions 1 and 2; 2: flexible.
  *
- * The response says that the move has begun; DescribeLogDirs shows its progress. Naming the directory that has the
+ * The response shows that the move has begun; DescribeLogDirs shows its progress. Naming the directory that has the
  * replica already cancels a move. For a partition that is not here, the directory is remembered, and the partition is
  * created there later.
  */

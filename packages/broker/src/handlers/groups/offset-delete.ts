@@ -19,7 +19,7 @@ export const offsetDeleteHandler = defineHandler({
   async handle(exchange, services) {
     const { request, connection } = exchange;
     const { known, refused } = validateOffsetTopics(request.topics, services, { connection, usesTopicIds: false });
-    // Runs even if no topic is left: the response must say if the group does not exist.
+    // Runs even if no topic is left: the response must report if the group does not exist.
     const requested = { ...request, topics: known };
     const { errorCode: error, topics } = await services.groups.runNamed(
       request.groupId,

@@ -2,7 +2,7 @@
  * DescribeTopicPartitions (key 75): topics page by page, with eligible leader replicas (KIP-966). Version 0.
  *
  * Topics are sorted by name; a page ends at the smaller of the request's limit and `max.request.partition.size.limit`
- * partitions, and a cursor says where the next one begins.
+ * partitions, and a cursor indicates where the next one begins.
  */
 import type { MetadataImage, TopicImage } from "@samsa/metadata/image";
 import { errorCode, zeroUuid } from "@samsa/protocol";

@@ -2,7 +2,7 @@
  * Logins with OAUTHBEARER (RFC 7628): the client sends a token that an authorization server has issued.
  *
  * Apache Kafka reports an invalid token in a login message, which the client has to respond to before it gets an error.
- * Here the error comes at once: some clients mistake that message for a success.
+ * Here the error comes at once: some clients treat that message as a success.
  */
 import { checkAuthorizationId, LoginRefusedError, type SaslConversation } from "../conversation.ts";
 import type { TokenValidator } from "./token-claims.ts";

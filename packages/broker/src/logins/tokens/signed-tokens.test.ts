@@ -65,22 +65,22 @@ async function provider() {
     newKey,
     nowSeconds,
     sign,
-    judge: async (token: string, by: SignedTokenValidationConfig = check) => checks.checkBy(by)(token),
+    validate: async (token: string, by: SignedTokenValidationConfig = check) => checks.checkBy(by)(token),
     wait: (forMs: number) => simulation.run({ forMs, eventsMax: 10_000 }),
     close: () => checks.close(),
   };
 }
 
 test("a signed OAUTHBEARER token is accepted while it is valid, and each invalid token is rejected with a reason", async () => {
-  const { newKey, sign, judge, nowSeconds, close } = await provider();
+  const { newKey, sign, validate, nowSeconds, close } = await provider();
   const { privateKey, publicKey } = await newKey("one");
   const unknownKey = await generateKeyPair("RS256");
-  assert.deepEqual(await judge(await sign(privateKey, { kid: "one", exp: nowSeconds() + 5 })), {
+  assert.deepEqual(await validate(await sign(privateKey, { kid: "one", exp: nowSeconds() + 5 })), {
     user: "shop",
     endsMs: (nowSeconds() + 5) * 1000,
   });
   // By the provider's clock the token may be valid a little longer.
-  const { endsMs } = await judge(await sign(privateKey, { kid: "one", exp: nowSeconds() - 10 }));
+  const { endsMs } = await validate(await sign(privateKey, { kid: "one", exp: nowSeconds() - 10 }));
   assert.equal(endsMs, (nowSeconds() + 20) * 1000);
   const wrong = [
     [{ exp: nowSeconds() - 31 }, /has expired/],
@@ -94,12 +94,12 @@ test("a signed OAUTHBEARER token is accepted while it is valid, and each invalid
     [{ scope: [7] }, /scope that is not a string/],
   ] as const;
   for (const [claims, reason] of wrong)
-    await assert.rejects(judge(await sign(privateKey, { kid: "one", ...claims })), reason);
-  await assert.rejects(judge(await sign(unknownKey.privateKey, { kid: "one" })), /has an invalid signature/);
-  await assert.rejects(judge("no token"), /cannot be parsed/);
+    await assert.rejects(validate(await sign(privateKey, { kid: "one", ...claims })), reason);
+  await assert.rejects(validate(await sign(unknownKey.privateKey, { kid: "one" })), /has an invalid signature/);
+  await assert.rejects(validate("no token"), /cannot be parsed/);
   const parts = (await sign(privateKey, { kid: "one" })).split(".");
   const header = (fields: object) => Buffer.from(JSON.stringify({ kid: "one", ...fields })).toString("base64url");
-  await assert.rejects(judge(`${header({ alg: "none" })}.${parts[1]}.`), /the token/);
+  await assert.rejects(validate(`${header({ alg: "none" })}.${parts[1]}.`), /the token/);
   // Uses the public key as the secret of another algorithm.
   const message = `${header({ alg: "HS256" })}.${parts[1]}`;
   for (const secret of [
@@ -107,45 +107,45 @@ test("a signed OAUTHBEARER token is accepted while it is valid, and each invalid
     createPublicKey(await exportSPKI(publicKey)).export({ type: "spki", format: "der" }),
   ])
     await assert.rejects(
-      judge(`${message}.${createHmac("sha256", secret).update(message).digest("base64url")}`),
+      validate(`${message}.${createHmac("sha256", secret).update(message).digest("base64url")}`),
       /algorithm/,
     );
   close();
 });
 
 test("an OAUTHBEARER token with an audience is rejected if no expected audience is configured", async () => {
-  const { newKey, sign, judge, close } = await provider();
+  const { newKey, sign, validate, close } = await provider();
   const { privateKey } = await newKey("one");
   const open = { ...check, audiences: [], issuer: undefined };
   assert.deepEqual([tokenSettingsWarnings(check).length, tokenSettingsWarnings(open).length], [0, 2]);
-  await assert.rejects(judge(await sign(privateKey, {}), open), /another audience/);
-  assert.equal((await judge(await sign(privateKey, { aud: undefined, iss: "any" }), open)).user, "shop");
+  await assert.rejects(validate(await sign(privateKey, {}), open), /another audience/);
+  assert.equal((await validate(await sign(privateKey, { aud: undefined, iss: "any" }), open)).user, "shop");
   close();
 });
 
 test("an OAUTHBEARER token with an unknown key id causes a rate-limited reload of the JWKS", async () => {
-  const { newKey, sign, judge, state, wait, close } = await provider();
+  const { newKey, sign, validate, state, wait, close } = await provider();
   const old = await newKey("old");
-  await judge(await sign(old.privateKey, { kid: "old" }));
+  await validate(await sign(old.privateKey, { kid: "old" }));
   const { privateKey } = await newKey("new");
   const token = await sign(privateKey, { kid: "new" });
-  await assert.rejects(judge(token), /unknown key/);
+  await assert.rejects(validate(token), /unknown key/);
   assert.equal(state.reads, 1);
   await wait(jwksReloadIntervalMsMin);
-  assert.equal((await judge(token)).user, "shop");
+  assert.equal((await validate(token)).user, "shop");
   const unknown = await sign(privateKey, { kid: "other" });
-  await Promise.all([1, 2, 3].map(() => assert.rejects(judge(unknown), /unknown key/)));
+  await Promise.all([1, 2, 3].map(() => assert.rejects(validate(unknown), /unknown key/)));
   assert.equal(state.reads, 2);
   close();
 });
 
 test("cached signing keys stay in use while the JWKS endpoint is down, and the outage and the recovery are each logged once", async () => {
-  const { newKey, sign, judge, state, lines, wait, close } = await provider();
+  const { newKey, sign, validate, state, lines, wait, close } = await provider();
   const { privateKey } = await newKey("one");
-  await judge(await sign(privateKey, { kid: "one" }));
+  await validate(await sign(privateKey, { kid: "one" }));
   state.isAway = true;
   await wait(62_000);
-  assert.equal((await judge(await sign(privateKey, { kid: "one" }))).user, "shop");
+  assert.equal((await validate(await sign(privateKey, { kid: "one" }))).user, "shop");
   // After 100, 200, 400, 800 ms, and then each second.
   assert.equal(state.reads, 1 + 5);
   state.isAway = false;
@@ -158,12 +158,12 @@ test("cached signing keys stay in use while the JWKS endpoint is down, and the o
 });
 
 test("an OAUTHBEARER token without a key id is verified with any matching key of the JWKS", async () => {
-  const { newKey, sign, judge, close } = await provider();
+  const { newKey, sign, validate, close } = await provider();
   await newKey("");
   const { privateKey } = await newKey("");
   const curve = await newKey("", "ES256");
-  assert.equal((await judge(await sign(privateKey, {}))).user, "shop");
-  assert.equal((await judge(await sign(curve.privateKey, { alg: "ES256" }))).user, "shop");
-  await assert.rejects(judge(await sign((await generateKeyPair("RS256")).privateKey, {})), /invalid signature/);
+  assert.equal((await validate(await sign(privateKey, {}))).user, "shop");
+  assert.equal((await validate(await sign(curve.privateKey, { alg: "ES256" }))).user, "shop");
+  await assert.rejects(validate(await sign((await generateKeyPair("RS256")).privateKey, {})), /invalid signature/);
   close();
 });

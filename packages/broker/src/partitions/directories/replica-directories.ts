@@ -1,5 +1,5 @@
 /**
- * Reports to the controller in which of this node's log directories replicas are, where the metadata says otherwise
+ * Reports to the controller in which of this node's log directories replicas are, where the metadata differs
  * (AssignReplicasToDirs, KIP-858). When the node starts without one of its directories, it learns from this which logs
  * it must not create again in another one.
  *

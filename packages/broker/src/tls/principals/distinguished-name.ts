@@ -60,7 +60,7 @@ function escaped(text: string): string {
   return spaces(before.length) + written + spaces(after.length);
 }
 
-/** Formats an object identifier in its usual form: 1.2.840 … */
+/** Formats an object identifier in its dotted form: 1.2.840 … */
 function numbersOf(identifier: Buffer): string {
   const numbers: number[] = [];
   let number = 0;

@@ -27,7 +27,7 @@ import { type OffsetResetTarget, type PlannedOffset, planOffsetReset } from "./o
 
 /**
  * A group as the brokers list it. The type and the state are in Kafka's words, such as `Stable`; "" when the broker is
- * too old to say.
+ * too old to report it.
  */
 export interface ListedGroup {
   readonly groupId: string;

@@ -9,7 +9,7 @@ import { KafkaError } from "../../kafka-error.ts";
 import type { PasswordLogin, SaslConversation } from "./authenticator.ts";
 
 const nonceBytes = 24;
-/** A lower number of iterations is a mistake, or an attempt to guess the password from the client's proof. */
+/** A lower number of iterations is a misconfiguration, or an attempt to guess the password from the client's proof. */
 const iterationsMin = 4096;
 const iterationsMax = 10_000_000;
 /** "n,," in base64: there is no channel binding. */
@@ -75,7 +75,7 @@ export function startScramConversation({ mechanism, username, password, tokenAut
       case 1:
         return prove(received.toString("utf8"));
       default:
-        // The signature is valid once, so the time of the comparison tells nobody anything.
+        // The signature is valid once, so the time of the comparison reveals nothing.
         if (signature === undefined || attributesOf(received.toString("utf8")).v !== signature)
           throw failed("the broker's SCRAM server signature is invalid");
         return undefined;

@@ -1,6 +1,6 @@
 /**
- * Whatever happens to requests and answers, the broker reads exactly the partitions that are wanted, from where they are
- * wanted. The broker here is a model of Kafka's.
+ * Whatever happens to requests and responses, the broker reads exactly the partitions that are requested, from where
+ * they are requested. The broker here is a model of Kafka's.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -2,8 +2,8 @@
  * The fetch session with one broker (KIP-227). The broker remembers the partitions and positions of this consumer, so a
  * request lists only changes, and a response only new data.
  *
- * Invariant: the remembered state is that of all answered requests. After a lost or rejected request the next one lists
- * every partition and opens a new session.
+ * Invariant: the remembered state is that of all completed requests. After a lost or rejected request the next one
+ * lists every partition and opens a new session.
  */
 import { errorCode, nextSessionEpoch, zeroUuid } from "@samsa/protocol";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";

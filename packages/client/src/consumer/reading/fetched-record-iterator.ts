@@ -65,9 +65,9 @@ export class FetchedRecordIterator {
   }
 
   /** Returns undefined after the end, or if the caller no longer wants a record. */
-  async next(isUnwanted: () => boolean = () => false): Promise<RecordInProgress | undefined> {
+  async next(isCancelled: () => boolean = () => false): Promise<RecordInProgress | undefined> {
     for (;;) {
-      if (this.#isOver || isUnwanted()) return undefined;
+      if (this.#isOver || isCancelled()) return undefined;
       const failure = this.#failure;
       this.#failure = undefined;
       if (failure !== undefined) throw failure.error;

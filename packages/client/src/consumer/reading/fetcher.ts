@@ -41,7 +41,7 @@ const shortWaitMs = 500;
 interface FetchInFlight {
   /** The maximum size of the response. */
   readonly bytesMax: number;
-  /** Undefined if the fetch is answered soon. */
+  /** Undefined if the fetch completes soon. */
   readonly longWait: LongWait | undefined;
 }
 

@@ -147,7 +147,7 @@ export class StartPositionResolver {
     const { cluster, settings, newPartitions } = this.#options;
     const { isReadCommitted } = settings;
     return this.#send(states, async (deadline) => {
-      // A position that has left the log is reset as `from` says.
+      // A position that has left the log is reset as `from` specifies.
       const starting = states.filter((state) => state.seeks === 0 && this.#startsAtEnd(state));
       const created = await newPartitions?.among(starting, deadline);
       const noted: Reply[] = [];

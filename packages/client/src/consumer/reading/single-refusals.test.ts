@@ -1,5 +1,5 @@
 /**
- * One partition, topic or answer is refused. The others are read all the same. The refused one is tried again if that
+ * One partition, topic or response is refused. The others are read all the same. The refused one is tried again if that
  * can help; if not, the error ends only what it names.
  */
 import assert from "node:assert/strict";

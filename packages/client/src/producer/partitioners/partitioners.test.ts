@@ -49,17 +49,17 @@ test("the named partitioners map keys to the same partitions as the partitioners
     .split("\n")
     .map((line) => line.split(" "));
   assert.deepEqual(head, ["key", ...partitionerNames]);
-  for (const [hex = "", ...places] of lines) {
+  for (const [hex = "", ...expected] of lines) {
     const key = Buffer.from(hex, "hex");
     const choice = { topic: "keys", key, value: null, partitionCount: 97 };
     const ours = partitionerNames.map((name) => String(resolvePartitioner(name)?.(choice)));
-    assert.deepEqual(ours, places, hex);
+    assert.deepEqual(ours, expected, hex);
   }
-  const placeOf = (name: PartitionerName, key: string | null) =>
+  const partitionOf = (name: PartitionerName, key: string | null) =>
     resolvePartitioner(name)?.({ topic: "keys", key, value: null, partitionCount: 97 });
   assert.deepEqual(
-    partitionerNames.map((name) => placeOf(name, null)),
+    partitionerNames.map((name) => partitionOf(name, null)),
     [undefined, undefined, undefined, 0, undefined, undefined],
   );
-  assert.equal(placeOf("consistent_random", ""), undefined);
+  assert.equal(partitionOf("consistent_random", ""), undefined);
 });

@@ -74,7 +74,7 @@ export class RecordAccumulator {
       timeoutMs: Math.min(settings.deliveryTimeoutMs, topicTimeoutMs),
       found: (waiting) => {
         this.#waitsNoMore(waiting);
-        this.#place(waiting.record, waiting.delivery, waiting.sentMs);
+        this.#append(waiting.record, waiting.delivery, waiting.sentMs);
       },
       failed: (waiting, error) => this.#failWaiting(waiting, error),
     });
@@ -99,7 +99,7 @@ export class RecordAccumulator {
   add(record: EncodedRecord): Delivery {
     const delivery = new Delivery();
     if (!this.#unknown.isEmpty) this.#unknown.recheck();
-    this.#place(record, delivery, undefined);
+    this.#append(record, delivery, undefined);
     return delivery;
   }
 
@@ -119,7 +119,7 @@ export class RecordAccumulator {
     if (queue.open?.settings !== settings) queue.closeOpen();
     const batch = this.#batchFor(queue, bytesMax, undefined, settings);
     const delivery = new Delivery();
-    delivery.placed(batch, batch.count);
+    delivery.appended(batch, batch.count);
     batch.unitStarts?.add(batch.count);
     const before = batch.count === 0 ? 0 : batch.writer.sizeInBytes;
     for (const { timestamp, key, value, headers } of records) batch.add(timestamp, key, value, headers);
@@ -136,7 +136,7 @@ export class RecordAccumulator {
   /** Frees the memory of a batch that was acknowledged or has failed. */
   settled(batch: ProducerBatch): void {
     this.#count(batch, -batch.writer.sizeInBytes);
-    if (this.#crowded.size > 0) this.#placeWaiting();
+    if (this.#crowded.size > 0) this.#appendWaiting();
   }
 
   split(batch: ProducerBatch, parts: readonly ProducerBatch[]): void {
@@ -187,7 +187,7 @@ export class RecordAccumulator {
   }
 
   /** Undefined in `sentMs` stands for now. */
-  #place(record: EncodedRecord, delivery: Delivery, sentMs: number | undefined): void {
+  #append(record: EncodedRecord, delivery: Delivery, sentMs: number | undefined): void {
     const topic = this.#options.cluster.metadata.topics.get(record.topic);
     if (topic === undefined) {
       checkTopicName(record.topic);
@@ -248,14 +248,14 @@ export class RecordAccumulator {
     return leftBytes > 0 && bytes <= leftBytes;
   }
 
-  #placeWaiting(): void {
-    for (let hasPlaced = true; hasPlaced; ) {
-      hasPlaced = false;
+  #appendWaiting(): void {
+    for (let hasAppended = true; hasAppended; ) {
+      hasAppended = false;
       for (const queue of this.#crowded) {
         for (let turn = 0; turn < recordsInTurn && this.#hasRoom(queue); turn++) {
           const next = queue.line.shift();
           if (next === undefined) break;
-          hasPlaced = true;
+          hasAppended = true;
           this.#waitsNoMore(next);
           this.#put(queue, next.record, bytesMaxOf(next.record), next.delivery, next.sentMs);
         }
@@ -278,7 +278,7 @@ export class RecordAccumulator {
     const added = batch.writer.sizeInBytes - before;
     this.#bytes += added;
     queue.bytes += added;
-    delivery.placed(batch, index);
+    delivery.appended(batch, index);
     this.#options.filled(queue);
   }
 

@@ -115,7 +115,7 @@ export class MetadataWaiters {
       this.#options.failed(next, error);
   }
 
-  /** Returns false when the place was already removed. */
+  /** Returns false when the waiter was already removed. */
   #remove(destination: WaitingPartition): boolean {
     const key = keyOf(destination.topic, destination.partition);
     return this.#byPartition.get(key) === destination && this.#byPartition.delete(key);

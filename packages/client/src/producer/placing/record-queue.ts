@@ -9,7 +9,7 @@ export interface WaitingRecord {
   readonly sentMs: number;
 }
 
-/** After so many records have left, their places in the array are freed. */
+/** After so many records have left, their slots in the array are freed. */
 const leftMax = 1000;
 
 export class RecordQueue {

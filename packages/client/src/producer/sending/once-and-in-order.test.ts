@@ -1,8 +1,8 @@
 /**
- * An idempotent producer with brokers that lose requests and answers, read or answer too late, throttle, refuse batches
- * for a while or for good, also some that they have stored, and hand over their partitions. Every acknowledged record is
- * stored once, in order, and at the offset that was returned; no record is stored twice. `SAMSA_SEEDS=500` runs that
- * many seeds.
+ * An idempotent producer with brokers that lose requests and responses, read or respond too late, throttle, refuse
+ * batches for a while or for good, also some that they have stored, and hand over their partitions. Every acknowledged
+ * record is stored once, in order, and at the offset that was returned; no record is stored twice. `SAMSA_SEEDS=500`
+ * runs that many seeds.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -19,7 +19,7 @@ const records = 300;
 /** The largest size of a batch. Producers make larger ones, which have to be split. */
 const billsBytesMax = 120;
 const requestTimeoutMs = 2000;
-/** A leader answers so for records that are in its log when it is replaced or its followers are slow. */
+/** A leader responds so for records that are in its log when it is replaced or its followers are slow. */
 const afterAppend = [
   errorCode.NOT_LEADER_OR_FOLLOWER,
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -114,9 +114,9 @@ function compare(cluster: FakeCluster, outcomes: readonly Outcome[]): void {
   const indexes = new Map<string, string>();
   for (const { topic, index, log } of logs) {
     for (const [offset, value] of log.entries()) {
-      const place = `${topic}-${index}@${offset}`;
-      assert(!indexes.has(value) || value.startsWith("last"), `${value} is at ${indexes.get(value)} and at ${place}`);
-      indexes.set(value, place);
+      const label = `${topic}-${index}@${offset}`;
+      assert(!indexes.has(value) || value.startsWith("last"), `${value} is at ${indexes.get(value)} and at ${label}`);
+      indexes.set(value, label);
     }
     const numbers = log.filter((value) => value.startsWith("#")).map((value) => Number(value.slice(1)));
     assert.deepEqual(

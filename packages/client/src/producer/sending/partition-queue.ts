@@ -2,15 +2,15 @@
  * The batches for one partition: the one that is being filled, those that wait, and those that were sent, with the
  * sequence numbers by which a broker recognizes them.
  *
- * A broker stores the batches of an idempotent producer only in the order of their numbers. It answers a batch that it
- * already has as if it were new. So a batch keeps its numbers until it is known what has happened to it. When a batch
- * is lost for good, the batches after it can never be stored under their numbers, so they get new ones in the next
- * epoch. Each partition has an epoch of its own, so that no other partition has to wait.
+ * A broker stores the batches of an idempotent producer only in the order of their numbers. It acknowledges a batch
+ * that it already has as if it were new. So a batch keeps its numbers until it is known what has happened to it. When a
+ * batch is lost for good, the batches after it can never be stored under their numbers, so they get new ones in the
+ * next epoch. Each partition has an epoch of its own, so that no other partition has to wait.
  *
  * Invariants: batches leave in the order in which they were filled. A batch that has to be sent again goes before all
  * later ones, and nothing new leaves until everything that was under way has come back. New numbers are given only when
- * no broker can have stored a batch under its old ones. A batch leaves only if it is less than five places after the
- * oldest unanswered one: a broker remembers five batches, and would take an older one that comes again for a new one.
+ * no broker can have stored a batch under its old ones. A batch leaves only if it is less than five batches after the
+ * oldest pending one: a broker remembers five batches, and would take an older one that comes again for a new one.
  */
 import { RecordQueue } from "../placing/record-queue.ts";
 import { type ProducerIdentity, producerEpochMax } from "../producer-identity.ts";
@@ -89,7 +89,7 @@ export class PartitionQueue {
 
   /** Whether the producer needs an id before the next batch can leave. */
   get needsIdentity(): boolean {
-    return this.#identity?.isKnown === false && this.#isAnew(this.waiting[0]);
+    return this.#identity?.isKnown === false && this.#needsReset(this.waiting[0]);
   }
 
   /** Whether the next batch is too many positions after the oldest unacknowledged one. */
@@ -104,11 +104,11 @@ export class PartitionQueue {
    */
   get #awaitsResponses(): boolean {
     if (this.#identity === undefined || this.inFlight.length === 0) return false;
-    return !this.#isKnownToBroker || this.#isAnew(this.waiting[0]);
+    return !this.#isKnownToBroker || this.#needsReset(this.waiting[0]);
   }
 
   /** Whether the batch needs new sequence numbers, because it cannot continue those of the last one. */
-  #isAnew(batch: ProducerBatch | undefined): boolean {
+  #needsReset(batch: ProducerBatch | undefined): boolean {
     const order = batch?.order ?? this.#left;
     return order >= this.#restartsAt || (batch?.identity === undefined && this.#life !== this.#identity?.life);
   }
@@ -119,7 +119,7 @@ export class PartitionQueue {
     const [batch] = this.waiting;
     if (batch === undefined) return undefined;
     if (this.#identity !== undefined) {
-      if (this.#isAnew(batch)) this.#restart(this.#identity);
+      if (this.#needsReset(batch)) this.#restart(this.#identity);
       this.#number(batch);
     }
     this.waiting.shift();

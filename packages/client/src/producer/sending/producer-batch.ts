@@ -75,7 +75,7 @@ export class ProducerBatch {
   /** The batch's position in the order in which the partition's batches were sent; undefined if it was not sent yet. */
   order: number | undefined;
   attempts = 0;
-  /** True if a try has no response, or one that does not say whether the records are in the log. */
+  /** True if a try has no response, or one that does not show whether the records are in the log. */
   mayBeStored = false;
   /** The error that caused the current retry. */
   lastFailure: KafkaError | undefined;

@@ -16,7 +16,7 @@ export function splitBatchInHalf(batch: ProducerBatch): ProducerBatch[] {
   return split(batch, ({ writer }, recordBytes) => writer.sizeInBytes + recordBytes > bytesMax);
 }
 
-/** Splits the batch so that each record at one of these places has a part of its own. */
+/** Splits the batch so that each record at one of these indexes has a part of its own. */
 export function splitBatchAroundRecords(batch: ProducerBatch, indexes: ReadonlySet<number>): ProducerBatch[] {
   return split(batch, (_part, _bytes, index) => indexes.has(index) || indexes.has(index - 1));
 }

@@ -16,8 +16,8 @@ import { ScriptedBroker } from "../../testing/scripted-broker.ts";
 import { type AppendResult, FakePartition, parseReceivedBatch, type ReceivedBatch } from "./fake-partition.ts";
 
 /**
- * The fate of a batch. A number is the error code of its refusal; a list has the places of the records that are refused
- * as invalid. With `storedWithError` the batch is in the log, and its response is this error code.
+ * The fate of a batch. A number is the error code of its refusal; a list has the indexes of the records that are
+ * refused as invalid. With `storedWithError` the batch is in the log, and its response is this error code.
  */
 export type BatchFault =
   | "stored"
@@ -38,7 +38,7 @@ export interface RequestFault {
 export class FakeCluster {
   readonly topics = new Map<string, FakePartition[]>();
   readonly brokers: ScriptedBroker[];
-  /** Brokers that accept every request and answer none. */
+  /** Brokers that accept every request and respond to none. */
   readonly hanging = new Set<number>();
   /** Called for each batch before it is stored. */
   fault: (batch: ReceivedBatch) => BatchFault = () => "stored";

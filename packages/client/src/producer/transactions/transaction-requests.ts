@@ -32,7 +32,7 @@ const addPartitionsApi = {
 };
 const addOffsetsApi = { request: addOffsetsToTxnRequest, response: addOffsetsToTxnResponse };
 /**
- * With the next versions a producer says that it expects brokers to add partitions and to raise its epoch (KIP-890).
+ * With the next versions a producer signals that it expects brokers to add partitions and to raise its epoch (KIP-890).
  */
 const lastOldVersion = 4;
 const memberVersion = 3;
@@ -144,7 +144,7 @@ export class TransactionRequests {
             .filter(({ partitionErrorCode }) => partitionErrorCode !== errorCode.NONE)
             .map(({ partitionErrorCode }) => ({ name, code: partitionErrorCode })),
         );
-        // One rejected partition makes the broker reject the others too, with an error that says nothing about them.
+        // One rejected partition makes the broker reject the others too, with an error that is not about them.
         const failure = failures.find(({ code }) => code !== errorCode.OPERATION_NOT_ATTEMPTED) ?? failures[0];
         if (failure !== undefined) throw KafkaError.ofCode(failure.code, `adding ${failure.name} to the transaction`);
       },

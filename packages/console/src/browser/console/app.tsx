@@ -39,7 +39,7 @@ const QueryPage = lazyPage(async () => (await import("./pages/sql/queries.tsx"))
 const TablesPage = lazyPage(async () => (await import("./pages/table/tables-page.tsx")).TablesPage);
 const TablePage = lazyPage(async () => (await import("./pages/table/tables-page.tsx")).TablePage);
 
-const places = [
+const sections = [
   { path: "/", name: "Overview" },
   { path: "/flow", name: "Data flow" },
   { path: "/topics", name: "Topics" },
@@ -75,7 +75,7 @@ export function App({ userName, clusters }: AppProps) {
         </Link>
         {clusters !== null && <ClusterSelector clusters={clusters} />}
         <nav aria-label="Console">
-          {places.map(({ path, name }) => (
+          {sections.map(({ path, name }) => (
             <Link key={path} href={path} aria-current={isAt(location, path) ? "page" : undefined}>
               {name}
             </Link>

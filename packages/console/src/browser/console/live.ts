@@ -24,7 +24,7 @@ const reconnectMs = 1000;
 
 const noResponse = "The console's server does not respond. Retrying …";
 
-/** Returns why the WebSocket fails: if the server answers other requests, a proxy is blocking it. */
+/** Returns why the WebSocket fails: if the server responds to other requests, a proxy is blocking it. */
 async function reasonForSilence(): Promise<string> {
   const responses = await fetchCurrentUser().then(
     () => true,

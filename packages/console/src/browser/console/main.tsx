@@ -19,9 +19,9 @@ const queries = new QueryClient({
   defaultOptions: { queries: { retry: false, refetchOnWindowFocus: false, staleTime: 2000 } },
 });
 
-const place = document.getElementById("page");
-if (place !== null)
-  createRoot(place).render(
+const root = document.getElementById("page");
+if (root !== null)
+  createRoot(root).render(
     <StrictMode>
       <QueryClientProvider client={queries}>
         <Router base={basePath}>

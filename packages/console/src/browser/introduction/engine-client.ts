@@ -1,4 +1,4 @@
-/** The page's client of the engine. The worker answers requests in order. */
+/** The page's client of the engine. The worker responds to requests in order. */
 import type { SimulationRequest, SimulationResponse } from "../../engine/index.ts";
 import type { SimulationWorkerMessage } from "./engine-worker.ts";
 
@@ -17,19 +17,19 @@ export class SimulationWorkerClient {
 
   constructor() {
     this.#worker.addEventListener("message", ({ data }: MessageEvent<SimulationWorkerMessage>) => {
-      const asked = this.#waiting.shift();
-      if ("answer" in data) asked?.resolve(data.answer);
-      else asked?.reject(new Error(data.problem));
+      const request = this.#waiting.shift();
+      if ("answer" in data) request?.resolve(data.answer);
+      else request?.reject(new Error(data.problem));
     });
     this.#worker.addEventListener("error", () => {
-      for (const asked of this.#waiting.splice(0)) asked.reject(new Error("The engine could not be started."));
+      for (const request of this.#waiting.splice(0)) request.reject(new Error("The engine could not be started."));
     });
   }
 
-  ask(asked: SimulationRequest): Promise<SimulationResponse> {
+  send(request: SimulationRequest): Promise<SimulationResponse> {
     const response = Promise.withResolvers<SimulationResponse>();
     this.#waiting.push(response);
-    this.#worker.postMessage(asked);
+    this.#worker.postMessage(request);
     return response.promise;
   }
 

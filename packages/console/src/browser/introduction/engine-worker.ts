@@ -7,12 +7,12 @@ const session = new SimulationSession();
 let last: Promise<void> = Promise.resolve();
 
 self.addEventListener("message", ({ data }: MessageEvent<SimulationRequest>) => {
-  last = last.then(async () => self.postMessage(await answered(data)));
+  last = last.then(async () => self.postMessage(await respond(data)));
 });
 
-async function answered(asked: SimulationRequest): Promise<SimulationWorkerMessage> {
+async function respond(request: SimulationRequest): Promise<SimulationWorkerMessage> {
   try {
-    return { answer: await session.answer(asked) };
+    return { answer: await session.respond(request) };
   } catch (error) {
     return { problem: Error.isError(error) ? error.message : String(error) };
   }

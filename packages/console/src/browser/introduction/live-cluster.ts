@@ -11,22 +11,22 @@ const topic = "words";
 const group = "me";
 
 export class OwnClusterDemoElement extends HTMLElement {
-  readonly #answer = createElement("div", { className: "written", role: "status" });
+  readonly #result = createElement("div", { className: "written", role: "status" });
 
   connectedCallback(): void {
     if (isPageOpenedAsFile) return;
-    // The cluster is only asked when somebody reads this.
+    // The cluster is only queried when somebody reads this.
     this.closest("details")?.addEventListener("toggle", () => void this.#open(), { once: true });
   }
 
   async #open(): Promise<void> {
     try {
       const { bootstrapServers, isReadOnly } = await callApi("describeConsole", {});
-      // The page's own text stays until the cluster answers.
+      // The page's own text stays until the cluster responds.
       await callApi("describeCluster", {});
       this.replaceChildren(...(isReadOnly ? readOnly(bootstrapServers) : this.#form(bootstrapServers)));
     } catch (error) {
-      // The page's own text says how to start a cluster.
+      // The page's own text shows how to start a cluster.
       const reason = Error.isError(error) ? error.message : String(error);
       this.append(
         createElement("p", { role: "status" }, `The console of this page says: ${reason} `, link("/", "Open it")),
@@ -49,7 +49,7 @@ export class OwnClusterDemoElement extends HTMLElement {
         `This page comes from the console of a real cluster, at ${bootstrapServers}. Write your first record there. It goes into the topic “${topic}”, which is created if there is none.`,
       ),
       form,
-      this.#answer,
+      this.#result,
     ];
   }
 
@@ -61,7 +61,7 @@ export class OwnClusterDemoElement extends HTMLElement {
       const value = btoa(String.fromCharCode(...new TextEncoder().encode(word)));
       const { partition, offset } = await callApi("produceRecord", { topic, key: null, value, headers: [] });
       const command = `npx samsa consume ${topic} --group ${group} --from-beginning --bootstrap-server ${bootstrapServers}`;
-      this.#answer.replaceChildren(
+      this.#result.replaceChildren(
         createElement(
           "p",
           {},
@@ -84,7 +84,7 @@ export class OwnClusterDemoElement extends HTMLElement {
         ),
       );
     } catch (error) {
-      this.#answer.replaceChildren(error instanceof RefusedError ? error.message : String(error));
+      this.#result.replaceChildren(error instanceof RefusedError ? error.message : String(error));
     }
     write.disabled = false;
   }

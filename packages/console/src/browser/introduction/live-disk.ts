@@ -7,7 +7,7 @@ import { createButton, createElement } from "./element.ts";
 import { isPageOpenedAsFile } from "./engine-client.ts";
 
 export class DiskBenchmarkElement extends HTMLElement {
-  readonly #answer = createElement("div", { role: "status" });
+  readonly #result = createElement("div", { role: "status" });
 
   async connectedCallback(): Promise<void> {
     if (isPageOpenedAsFile || !(await callApi("canMeasureDisk", {}).catch(() => false))) return;
@@ -20,18 +20,18 @@ export class DiskBenchmarkElement extends HTMLElement {
         "Samsa writes a temporary file of 32 MB, reads it, and removes it. In order it takes large pieces at once, and at random one small block after the other. What is read is still in the machine’s memory, and even there the order counts.",
       ),
       measure,
-      this.#answer,
+      this.#result,
     );
     this.hidden = false;
   }
 
   async #measure(measure: HTMLButtonElement): Promise<void> {
     measure.disabled = true;
-    this.#answer.replaceChildren("Measuring …");
+    this.#result.replaceChildren("Measuring …");
     try {
-      this.#answer.replaceChildren(shown(await callApi("measureDisk", {})));
+      this.#result.replaceChildren(shown(await callApi("measureDisk", {})));
     } catch (error) {
-      this.#answer.replaceChildren(Error.isError(error) ? error.message : String(error));
+      this.#result.replaceChildren(Error.isError(error) ? error.message : String(error));
     }
     measure.disabled = false;
   }

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { layOutConsumerMarkerLabels } from "./cursor-labels.ts";
 
-const cursorAt = (name: string, place: number) => ({
-  place,
-  cursor: { id: name, name, offset: place, kind: 1 },
+const cursorAt = (name: string, x: number) => ({
+  x,
+  cursor: { id: name, name, offset: x, kind: 1 },
 });
 
 test("in the log view, consumer positions that are far apart each get their own label", () => {
@@ -41,9 +41,9 @@ test("in the log view, a consumer's label that overlaps the previous one is merg
 });
 
 test("a narrow log view labels consumers with their names only, without their lag", () => {
-  const noted = (name: string, place: number) => ({
-    place,
-    cursor: { ...cursorAt(name, place).cursor, note: "1,000,000 behind" },
+  const noted = (name: string, x: number) => ({
+    x,
+    cursor: { ...cursorAt(name, x).cursor, note: "1,000,000 behind" },
   });
   const labels = layOutConsumerMarkerLabels([noted("mailer", 60), noted("billing", 180)], 240);
   assert.deepEqual(

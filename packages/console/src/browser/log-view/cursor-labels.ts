@@ -4,7 +4,7 @@ import type { ConsumerOffsetMarker } from "./shown-log.ts";
 export interface ConsumerMarkerPosition {
   readonly cursor: ConsumerOffsetMarker;
   /** Pixels from the left edge of the log. */
-  readonly place: number;
+  readonly x: number;
 }
 
 export interface ConsumerMarkerLabel {
@@ -22,22 +22,22 @@ const namesMax = 2;
 
 /** Omits the notes if more labels fit without them. */
 export function layOutConsumerMarkerLabels(
-  places: readonly ConsumerMarkerPosition[],
+  markers: readonly ConsumerMarkerPosition[],
   width: number,
 ): ConsumerMarkerLabel[] {
-  const labels = joined(places, width);
-  if (labels.length === places.length) return labels;
+  const labels = joined(markers, width);
+  if (labels.length === markers.length) return labels;
   const short = joined(
-    places.map(({ cursor: { note: _, ...cursor }, place }) => ({ cursor, place })),
+    markers.map(({ cursor: { note: _, ...cursor }, x }) => ({ cursor, x })),
     width,
   );
   return short.length > labels.length ? short : labels;
 }
 
-function joined(places: readonly ConsumerMarkerPosition[], width: number): ConsumerMarkerLabel[] {
+function joined(markers: readonly ConsumerMarkerPosition[], width: number): ConsumerMarkerLabel[] {
   const groups: ConsumerMarkerPosition[][] = [];
-  for (const place of places.toSorted((a, b) => a.place - b.place)) {
-    let last = [place];
+  for (const marker of markers.toSorted((a, b) => a.x - b.x)) {
+    let last = [marker];
     for (let before = groups.at(-1); before !== undefined; before = groups.at(-1)) {
       if (rightOf(labelOf(before, width)) <= labelOf(last, width).left) break;
       groups.pop();
@@ -52,7 +52,7 @@ function labelOf(group: readonly ConsumerMarkerPosition[], width: number): Consu
   // Sorted by name, so a label does not change when one cursor overtakes another.
   const cursors = group.map(({ cursor }) => cursor).toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const text = textOf(cursors);
-  const middle = group.reduce((sum, { place }) => sum + place, 0) / group.length;
+  const middle = group.reduce((sum, { x }) => sum + x, 0) / group.length;
   const own = widthOf(text, cursors.length);
   return { cursors, text, left: Math.max(0, Math.min(middle - own / 2, width - own)) };
 }

@@ -87,7 +87,7 @@ class Strip {
         this.#context.globalAlpha = 1;
       }
       const text = cell?.text ?? (pixels >= textPixelsMin ? String(offset) : "");
-      this.#drawText(text, this.#place(offset) + pixels / 2, pixels - 4);
+      this.#drawText(text, this.#xOf(offset) + pixels / 2, pixels - 4);
     }
   }
 
@@ -95,11 +95,11 @@ class Strip {
     const context = this.#context;
     context.fillStyle = color;
     if (pixels < roundedPixelsMin) {
-      context.fillRect(this.#place(offset), 0, pixels - 1, this.#height);
+      context.fillRect(this.#xOf(offset), 0, pixels - 1, this.#height);
       return;
     }
     context.beginPath();
-    context.roundRect(this.#place(offset) + 1, 0, pixels - 2, this.#height, radius);
+    context.roundRect(this.#xOf(offset) + 1, 0, pixels - 2, this.#height, radius);
     context.fill();
   }
 
@@ -147,7 +147,7 @@ class Strip {
     this.#fill(Math.min(log.highWatermark, end), end, this.#palette.surface);
     this.#context.globalAlpha = 1;
     this.#context.fillStyle = this.#palette["log-edge"];
-    this.#context.fillRect(this.#place(log.highWatermark) - 1, 0, 2, this.#height);
+    this.#context.fillRect(this.#xOf(log.highWatermark) - 1, 0, 2, this.#height);
   }
 
   fadeWhatCameLater(): void {
@@ -161,8 +161,8 @@ class Strip {
   /** At least two pixels wide, so that a short log is visible beside long ones. */
   #fill(from: number, to: number, color: string, { gap = 0, top = 0 } = {}): void {
     if (to <= from) return;
-    const right = this.#place(to) - gap;
-    const left = Math.min(Math.max(0, this.#place(from)), right - 2);
+    const right = this.#xOf(to) - gap;
+    const left = Math.min(Math.max(0, this.#xOf(from)), right - 2);
     this.#context.fillStyle = color;
     this.#context.fillRect(left, top, Math.max(2, right - left), this.#height - top);
   }
@@ -177,7 +177,7 @@ class Strip {
     return firstVisibleOffset(this.#scale, { start: this.#drawn.log.start, end: this.#drawn.end });
   }
 
-  #place(offset: number): number {
+  #xOf(offset: number): number {
     return (offset - this.#first) * pixelsPerRecord(this.#scale);
   }
 }
@@ -190,8 +190,8 @@ function drawCursors(
   palette: LogViewPalette,
 ): void {
   for (const { offset, kind } of log.cursors ?? []) {
-    const place = offsetToX(Math.min(offset, end), scale, { start: log.start, end });
-    const left = box.left + Math.min(scale.width, Math.max(0, place));
+    const x = offsetToX(Math.min(offset, end), scale, { start: log.start, end });
+    const left = box.left + Math.min(scale.width, Math.max(0, x));
     context.fillStyle = palette.ink;
     context.fillRect(left - 1, box.top - 2, 2, box.height + 4);
     context.beginPath();

@@ -24,15 +24,15 @@ export function drawHoveredRecord(
 }
 
 export function timeMarkerX({ log, end }: LogAnimationFrame, scale: OffsetScale): number {
-  const place = offsetToX(log.moment ?? end, scale, { start: log.start, end });
-  return Math.min(scale.width, Math.max(0, place));
+  const x = offsetToX(log.moment ?? end, scale, { start: log.start, end });
+  return Math.min(scale.width, Math.max(0, x));
 }
 
 /** One line through all logs, at their offsets for the same time. */
-export function drawTimeMarker(context: CanvasRenderingContext2D, places: readonly DrawingArea[], color: string): void {
+export function drawTimeMarker(context: CanvasRenderingContext2D, areas: readonly DrawingArea[], color: string): void {
   context.strokeStyle = color;
-  for (const [at, { left, top, height }] of places.entries()) {
-    const before = places[at - 1];
+  for (const [at, { left, top, height }] of areas.entries()) {
+    const before = areas[at - 1];
     // Paler between the logs, where the cursor labels are.
     if (before !== undefined) drawLine(context, before.left, before.top + before.height, left, top, 0.35);
     drawLine(context, left, top, left, top + height, 1);

@@ -76,11 +76,11 @@ export class LogViewRow {
 
   placeLabels(scale: OffsetScale, end: number): void {
     const { start, cursors = [] } = this.#log;
-    const places = cursors.map((cursor) => ({
+    const markers = cursors.map((cursor) => ({
       cursor,
-      place: Math.min(scale.width, Math.max(0, offsetToX(Math.min(cursor.offset, end), scale, { start, end }))),
+      x: Math.min(scale.width, Math.max(0, offsetToX(Math.min(cursor.offset, end), scale, { start, end }))),
     }));
-    const labels = layOutConsumerMarkerLabels(places, scale.width);
+    const labels = layOutConsumerMarkerLabels(markers, scale.width);
     // Elements are only replaced if their texts change, so a label can be clicked while its log moves.
     const shown = JSON.stringify(labels.map(({ cursors: those, text }) => [text, those.map(({ id }) => id)]));
     if (shown !== this.#labelsShown) this.#labels.replaceChildren(...labels.map((label) => this.#labelOf(label)));

@@ -143,7 +143,7 @@ export class LogView {
     context.clearRect(0, 0, width, height);
     const drawn = rows.map((row) => row.drawnAt(nowMs, this.#moveMs));
     const scale = this.#scaleOf(rows, drawn);
-    const places: DrawingArea[] = [];
+    const areas: DrawingArea[] = [];
     for (const [at, row] of rows.entries()) {
       const log = drawn[at];
       const top = row.strip.offsetTop - scrollTop;
@@ -153,9 +153,9 @@ export class LogView {
       if (row.log.id === this.#pointed?.log.id)
         drawHoveredRecord(context, box, recordPixelRange(this.#pointed.offset, log, scale), this.#colors.palette.ink);
       if (rows.length <= labelledLogsMax) row.placeLabels(scale, log.end);
-      if (log.log.moment !== undefined) places.push({ ...box, left: box.left + timeMarkerX(log, scale) });
+      if (log.log.moment !== undefined) areas.push({ ...box, left: box.left + timeMarkerX(log, scale) });
     }
-    drawTimeMarker(context, places, this.#colors.palette["log-fresh"]);
+    drawTimeMarker(context, areas, this.#colors.palette["log-fresh"]);
   }
 
   #rowsInOrder(): LogViewRow[] {
@@ -215,8 +215,8 @@ export class LogView {
       rows.map((each) => each.drawnAt(nowMs, this.#moveMs)),
     );
     const { end } = row.drawnAt(nowMs, this.#moveMs);
-    const place = clientX - row.strip.getBoundingClientRect().left;
-    const offset = xToOffset(place, scale, { start: row.log.start, end });
+    const x = clientX - row.strip.getBoundingClientRect().left;
+    const offset = xToOffset(x, scale, { start: row.log.start, end });
     return offset === undefined ? undefined : { log: row.log, offset };
   }
 }

@@ -34,8 +34,8 @@ export function offsetToX(offset: number, scale: OffsetScale, ends: Ends): numbe
 }
 
 /** The offset at a distance from the left edge; undefined if the log has no record there. */
-export function xToOffset(place: number, scale: OffsetScale, ends: Ends): number | undefined {
-  const offset = Math.floor(firstVisibleOffset(scale, ends) + place / pixelsPerRecord(scale));
+export function xToOffset(x: number, scale: OffsetScale, ends: Ends): number | undefined {
+  const offset = Math.floor(firstVisibleOffset(scale, ends) + x / pixelsPerRecord(scale));
   return offset >= ends.start && offset < ends.end ? offset : undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Amounts as people write them. */
+/** Amounts as users write them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseDurationMs, parseSettingValue, parseSizeInBytes } from "./amounts.ts";

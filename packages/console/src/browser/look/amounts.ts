@@ -1,4 +1,4 @@
-/** Parses amounts as people write them: `14d`, `3 days`, `1 h 30 min`, `1 GB`. */
+/** Parses amounts as users write them: `14d`, `3 days`, `1 h 30 min`, `1 GB`. */
 const timeUnits: Readonly<Record<string, number>> = {
   ms: 1,
   s: 1000,

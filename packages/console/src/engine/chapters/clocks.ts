@@ -32,7 +32,7 @@ export const clocksChapter: TutorialChapter<ClocksChapterState> = {
     const [ada, ben] = [adasKafka.producer(), stage.client("ben").producer()];
     await adasKafka.admin().topics.create([{ name: topic, partitions: 1 }]);
     const [adasEar, bensEar] = ["ada", "ben"].map((host) => new ArithmeticConsumer(stage, { host, topic }));
-    let [said, benAheadMs] = [0, 0];
+    let [turn, benAheadMs] = [0, 0];
     let respondedAtMs = 0;
     /** A question has an earlier time than the answer before it. */
     let isTimeWrong = false;
@@ -43,13 +43,13 @@ export const clocksChapter: TutorialChapter<ClocksChapterState> = {
 
     /** Ben answers each question that he reads, and Ada continues when she has read the answer. */
     async function exchange(): Promise<void> {
-      const [question, response] = talks[said++ % talks.length] ?? talks[0];
+      const [question, response] = talks[turn++ % talks.length] ?? talks[0];
       if (clock.nowMs() < respondedAtMs) isTimeWrong = true;
-      const asked = await ada.send(topic, { key: "Ada", value: question });
-      await bensEar?.hasRead(asked.offset + 1);
+      const first = await ada.send(topic, { key: "Ada", value: question });
+      await bensEar?.hasRead(first.offset + 1);
       respondedAtMs = stage.simulation.world("ben").clock.nowMs();
-      const answered = await ben.send(topic, { key: "Ben", value: response });
-      await adasEar?.hasRead(answered.offset + 1);
+      const reply = await ben.send(topic, { key: "Ben", value: response });
+      await adasEar?.hasRead(reply.offset + 1);
     }
 
     async function talk(): Promise<void> {
@@ -68,7 +68,7 @@ export const clocksChapter: TutorialChapter<ClocksChapterState> = {
     async function setAhead(): Promise<void> {
       benAheadMs = hourMs;
       stage.simulation.skewClock("ben", benAheadMs);
-      await stage.tell("Ben’s clock is an hour ahead now. He does not notice, and the chat goes on.");
+      await stage.pause("Ben’s clock is an hour ahead now. He does not notice, and the chat goes on.");
       await exchange();
       await exchange();
       stage.finish("ahead", isTimeWrong ? "times" : "numbers");

@@ -88,7 +88,7 @@ export const consumersChapter: TutorialChapter<ConsumersChapterState> = {
     async function crash(): Promise<Order> {
       stage.simulation.kill("ada");
       [isAdaRunning, inHand] = [false, undefined];
-      await stage.tell("Ada’s computer has crashed. It does not know any more what she has made.");
+      await stage.pause("Ada’s computer has crashed. It does not know any more what she has made.");
       await stage.sleep(downMs);
       stage.simulation.restart("ada");
       isAdaRunning = true;
@@ -144,7 +144,7 @@ export const consumersChapter: TutorialChapter<ConsumersChapterState> = {
       stage.explain("Ada reads the next order, and makes it.");
       const order = await take();
       await make(order);
-      await stage.tell(`The ${order.value} is made. Ada is about to tell the broker.`);
+      await stage.pause(`The ${order.value} is made. Ada is about to tell the broker.`);
       await crash();
       if (made[order.offset] === 2) stage.finish("twice", "twice");
       stage.explain(
@@ -160,7 +160,7 @@ export const consumersChapter: TutorialChapter<ConsumersChapterState> = {
       stage.explain("Ada reads the next order. This time she tells the broker first, and cooks later.");
       const order = await take();
       await commit(order);
-      await stage.tell(`The broker has noted that the ${order.value} is made. Ada has only just begun.`);
+      await stage.pause(`The broker has noted that the ${order.value} is made. Ada has only just begun.`);
       await crash();
       if (made[order.offset] === 0) stage.finish("never", "never");
       stage.explain(

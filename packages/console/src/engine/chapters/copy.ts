@@ -126,9 +126,9 @@ export const copyChapter: TutorialChapter<CopyChapterState> = {
 
 const knowledgeOf = ({ value, next }: ArithmeticConsumer): ReplicatedState => ({ value, next });
 
-function explanationOf(next: number, start: number, value: number, wanted: number): string {
+function explanationOf(next: number, start: number, value: number, target: number): string {
   if (start === next) return `Both have V = ${value}, and both read every new entry from now on.`;
   return start > next
-    ? `The new system has never read entry ${next}. Its V is ${value} instead of ${wanted}, and there is no error.`
-    : `The copied V already included entry ${start}, so it counts twice. V is ${value} instead of ${wanted}.`;
+    ? `The new system has never read entry ${next}. Its V is ${value} instead of ${target}, and there is no error.`
+    : `The copied V already included entry ${start}, so it counts twice. V is ${value} instead of ${target}.`;
 }

@@ -7,10 +7,10 @@ import type { SimulationEnvironment } from "../stage.ts";
 import { type DiskHeadMovement, diskBlockCount, SpinningDisk } from "./spinning-disk.ts";
 
 const written = 50;
-const places = { ada: 12, log: 50, ben: 88 } as const;
+const positions = { ada: 12, log: 50, ben: 88 } as const;
 const fullPurse = 10;
 const payment = 5;
-/** From this ratio on, random places take much longer. */
+/** From this ratio on, random positions take much longer. */
 const muchLonger = 5;
 
 export interface DiskChapterState {
@@ -59,7 +59,7 @@ class Scene {
 
   get state(): DiskChapterState {
     const disk = this.#disk;
-    const { ada, ben, log } = places;
+    const { ada, ben, log } = positions;
     return {
       head: disk.head,
       written: [...this.#written],
@@ -139,17 +139,17 @@ class Scene {
     return this.#alone(async () => {
       const stage = this.#stage;
       await this.#fillPurses();
-      await stage.tell(`Ada and Ben have ${fullPurse} coins each. Each purse is a block of the disk.`);
+      await stage.pause(`Ada and Ben have ${fullPurse} coins each. Each purse is a block of the disk.`);
       const after = { ada: fullPurse - payment, ben: fullPurse + payment };
       if (isLogged) {
-        await this.#disk.keep(places.log, JSON.stringify(after));
-        await stage.tell("First, the program has written into a log what both purses will contain.");
+        await this.#disk.keep(positions.log, JSON.stringify(after));
+        await stage.pause("First, the program has written into a log what both purses will contain.");
       }
-      await this.#disk.keep(places.ada, String(after.ada));
-      await stage.tell(`${payment} coins have left Ada’s purse. The head is on its way to Ben’s.`);
+      await this.#disk.keep(positions.ada, String(after.ada));
+      await stage.pause(`${payment} coins have left Ada’s purse. The head is on its way to Ben’s.`);
       this.#disk.pullPlug();
       this.#isOn = false;
-      await stage.tell("The power fails before the second write.");
+      await stage.pause("The power fails before the second write.");
       this.#disk.start();
       this.#isOn = true;
       await this.#recover();
@@ -159,27 +159,27 @@ class Scene {
   async #fillPurses(): Promise<void> {
     this.#written = [];
     this.#stage.explain("Ada and Ben get their coins.");
-    await this.#disk.keep(places.log, "");
-    await this.#disk.keep(places.ada, String(fullPurse));
-    await this.#disk.keep(places.ben, String(fullPurse));
+    await this.#disk.keep(positions.log, "");
+    await this.#disk.keep(positions.ada, String(fullPurse));
+    await this.#disk.keep(positions.ben, String(fullPurse));
     this.#hasPurses = true;
   }
 
   /** Applies the update in the log, if there is one. */
   async #recover(): Promise<void> {
-    const meant = this.#disk.read(places.log);
+    const meant = this.#disk.read(positions.log);
     if (meant === "") {
-      const isWhole = Number(this.#disk.read(places.ada)) + Number(this.#disk.read(places.ben)) === 2 * fullPurse;
+      const isWhole = Number(this.#disk.read(positions.ada)) + Number(this.#disk.read(positions.ben)) === 2 * fullPurse;
       this.#stage.finish("half", isWhole ? "whole" : "gone");
       this.#stage.explain(
         `The power is back, and ${payment} coins are missing. Only the first write is on the disk, and nothing says that another should follow.`,
       );
       return;
     }
-    await this.#stage.tell("The power is back. The log still says what both purses should contain.");
+    await this.#stage.pause("The power is back. The log still says what both purses should contain.");
     const { ada, ben }: { ada: number; ben: number } = JSON.parse(meant);
-    await this.#disk.keep(places.ada, String(ada));
-    await this.#disk.keep(places.ben, String(ben));
+    await this.#disk.keep(positions.ada, String(ada));
+    await this.#disk.keep(positions.ben, String(ben));
     this.#stage.finish("logged");
     this.#stage.explain("So the program has written both purses again, as the log says. No coin is missing.");
   }

@@ -118,7 +118,7 @@ async function kill(stage: SimulationEnvironment, restaurant: ConsumerGroupScena
   const inHand = await restaurant.busy(ada);
   stage.simulation.kill("ada");
   restaurant.staff.delete("ada");
-  await stage.tell(`Ada’s computer has crashed while she was making the ${inHand.value}. Nobody has noticed yet.`);
+  await stage.pause(`Ada’s computer has crashed while she was making the ${inHand.value}. Nobody has noticed yet.`);
   stage.explain("The broker waits for a heartbeat: the message with which each member says that it is still there.");
   await stage.until(() => restaurant.makersOf(inHand).length > 0);
   const [heir = ""] = restaurant.makersOf(inHand);
@@ -149,15 +149,15 @@ async function freeze(
   const inHand = await restaurant.busy(ben);
   stage.simulation.freeze("ben");
   frozen.add("ben");
-  await stage.tell(`Ben’s computer freezes while he makes the ${inHand.value}, like a closed laptop.`);
+  await stage.pause(`Ben’s computer freezes while he makes the ${inHand.value}, like a closed laptop.`);
   stage.explain("The broker waits for a heartbeat from Ben.");
   await stage.until(() => restaurant.makersOf(inHand).length > 0);
   const [heir = ""] = restaurant.makersOf(inHand);
-  await stage.tell(`${names[heir]} got Ben’s partition, and has made the ${inHand.value}. Now Ben wakes up.`, givenUp);
+  await stage.pause(`${names[heir]} got Ben’s partition, and has made the ${inHand.value}. Now Ben wakes up.`, givenUp);
   stage.simulation.thaw("ben");
   frozen.delete("ben");
   await stage.until(() => restaurant.makersOf(inHand).length > 1);
-  await stage.tell(`Ben has finished his ${inHand.value}, too. Now it has been made twice.`);
+  await stage.pause(`Ben has finished his ${inHand.value}, too. Now it has been made twice.`);
   await stage.until(() => ben.refused.some(({ offset }) => offset === inHand.offset));
   stage.finish("freeze", restaurant.makersOf(inHand).length > 1 ? "twice" : "once");
   stage.explain(

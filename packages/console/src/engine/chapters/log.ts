@@ -21,7 +21,7 @@ const topic = "words";
 const file = `/data/${topic}-0/00000000000000000000.log`;
 /** The user completes the sentence. */
 const begun = ["once", "upon", "a"];
-const wantedValue = 7;
+const targetValue = 7;
 /** With these the order matters. */
 const orderedCommands = ["+2", "×3"];
 const downMs = 300;
@@ -56,7 +56,7 @@ export const logChapter: TutorialChapter<LogChapterState> = {
       const { offset } = await producer.send(topic, { value });
       await reader.hasRead(offset + 1);
       stage.finish("append");
-      if (reader.value === wantedValue) stage.finish("value");
+      if (reader.value === targetValue) stage.finish("value");
       stage.explain(
         parseArithmeticCommand(value) === undefined
           ? `“${value}” is entry ${offset} now, and will always have that number. The reader has received it, too.`
@@ -102,7 +102,7 @@ export const logChapter: TutorialChapter<LogChapterState> = {
       const before = reader.words.length;
       await Promise.all([writer.close(), reader.close()]);
       stage.cluster.kill(1);
-      await stage.tell("The broker has crashed. When it starts, it compares each entry with its checksum.");
+      await stage.pause("The broker has crashed. When it starts, it compares each entry with its checksum.");
       await stage.sleep(downMs);
       await stage.cluster.start([1]);
       isDamaged = false;
@@ -138,7 +138,7 @@ export const logChapter: TutorialChapter<LogChapterState> = {
         name,
         swapped.words.map((value) => ({ value })),
       );
-      copied = { topic: name, swapped: swapped.places, value: evaluateArithmeticCommands(swapped.words) };
+      copied = { topic: name, swapped: swapped.indexes, value: evaluateArithmeticCommands(swapped.words) };
       stage.finish("swap", copied.value === reader.value ? "same" : "other");
       stage.explain(`The same entries in another order give V = ${copied.value}, and not ${reader.value}.`, {
         code: { file: "packages/console/src/engine/value-commands.ts", name: "evaluateArithmeticCommands" },

@@ -54,7 +54,7 @@ class House {
   readonly #isOn = new Map<string, boolean>();
   readonly #seemsOn = new Map<string, boolean>();
   /** The partition of the last entry for each lamp. */
-  readonly #places = new Map<string, number>();
+  readonly #partitionOf = new Map<string, number>();
   #read: { readonly partition: number; readonly offset: number }[] = [];
   #producer;
   #partitions = partitionsAtFirst;
@@ -102,7 +102,7 @@ class House {
     this.#producer = client.producer();
     this.#partitions = partitionsAtFirst;
     this.#written = 0;
-    for (const known of [this.#isOn, this.#seemsOn, this.#places]) known.clear();
+    for (const known of [this.#isOn, this.#seemsOn, this.#partitionOf]) known.clear();
     await this.#create();
   }
 
@@ -111,19 +111,19 @@ class House {
     this.#isOn.set(lamp, isOn);
     this.#written++;
     const { partition } = await this.#producer.send(topic, { key: lamp, value: `${lamp} ${isOn ? "on" : "off"}` });
-    this.#places.set(lamp, partition);
+    this.#partitionOf.set(lamp, partition);
     return partition;
   }
 
   async switch(lamp: string): Promise<void> {
     if (!lamps.some((known) => known === lamp)) throw new Error("There is no such lamp.");
-    const before = this.#places.get(lamp);
+    const before = this.#partitionOf.get(lamp);
     // What the consumer knows is out of date.
     this.#read = [];
     this.#seemsOn.clear();
     this.#stage.explain(`You switch the ${lamp} lamp.`);
     const partition = await this.#send(lamp);
-    this.#places.set(lamp, partition);
+    this.#partitionOf.set(lamp, partition);
     if (before === partition) this.#stage.finish("same");
     const state = this.#isOn.get(lamp) === true ? "on" : "off";
     this.#stage.explain(
@@ -149,7 +149,7 @@ class House {
     this.#seemsOn.clear();
     const reader = this.#stage.client("reader");
     const { clock } = this.#stage.simulation.world("reader");
-    const wanted = this.#written;
+    const target = this.#written;
     for await (const { partition, offset, value } of reader.consumer({
       topics: topic,
       from: "earliest",
@@ -159,14 +159,14 @@ class House {
       this.#seemsOn.set(lamp, state === "on");
       this.#read.push({ partition, offset });
       await sleep(clock, readingMs);
-      if (this.#read.length >= wanted) break;
+      if (this.#read.length >= target) break;
     }
     await reader.close();
     this.#isReading = false;
-    this.#judge();
+    this.#check();
   }
 
-  #judge(): void {
+  #check(): void {
     const wrong = this.state.lamps.find(({ isOn, seemsOn }) => seemsOn !== undefined && seemsOn !== isOn);
     if (wrong === undefined && this.#partitions > partitionsAtFirst) {
       this.#stage.explain("Every lamp is right, but only by chance. Switch the hall lamp once more, and read again.");

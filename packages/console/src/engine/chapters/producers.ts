@@ -9,7 +9,7 @@ import { runActionsInSequence } from "../serialize-actions.ts";
 const topic = "orders";
 const menu = ["tea", "soup", "rice", "cake", "stew", "bread", "toast", "salad"];
 /** The producer's request timeout. */
-const patienceMs = 250;
+const timeoutMs = 250;
 /** How long the broker tries to send a response over the cut connection. */
 const lostMs = 150;
 
@@ -26,7 +26,7 @@ export const producersChapter: TutorialChapter<ProducersChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api }) => api === "Produce",
   async begin(stage) {
-    const you = stage.client("you", { requestTimeoutMs: patienceMs });
+    const you = stage.client("you", { requestTimeoutMs: timeoutMs });
     /** With acks=1 the producer is not idempotent, so its batches have no sequence numbers. */
     const plain = you.producer({ acks: 1 });
     const numbered = you.producer();
@@ -83,7 +83,7 @@ export const producersChapter: TutorialChapter<ProducersChapterState> = {
       const [before, value] = [end(), next()];
       stage.explain(`You order ${value}${isNumbered ? ", and the order has a number" : ""}.`);
       const sent = (isNumbered ? numbered : plain).send(topic, { value }).then(() => {});
-      await loseAnswer(value);
+      await dropResponse(value);
       await sent;
       const isDouble = end() - before > 1;
       if (isDouble) doubles.push(end() - 1);
@@ -99,16 +99,16 @@ export const producersChapter: TutorialChapter<ProducersChapterState> = {
       );
     }
 
-    async function loseAnswer(value: string): Promise<void> {
+    async function dropResponse(value: string): Promise<void> {
       const { network } = stage.simulation;
       const before = end();
       // Cuts the connection only after the request has arrived, because the producer may have to connect first.
       while (end() === before) await stage.sleep(1);
       isCut = true;
       network.partition("node-1", "you", { oneWay: true });
-      await stage.tell(`The broker has stored the order of ${value}. But its answer is lost on the way.`);
+      await stage.pause(`The broker has stored the order of ${value}. But its answer is lost on the way.`);
       stage.explain("You wait for an answer.");
-      await stage.sleep(patienceMs);
+      await stage.sleep(timeoutMs);
       network.heal("node-1", "you");
       isCut = false;
     }

@@ -11,7 +11,7 @@ import { ArithmeticConsumer } from "../value-reader.ts";
 const topic = "commands";
 const begun = ["+5", "×2", "−3", "×4", "−8", "+1", "×2", "−2"];
 /** V had this value only once. */
-const wantedValue = 28;
+const targetValue = 28;
 const ownCommands = ["+luck", "+clock"] as const;
 /** The luck command adds a random number up to this one. */
 const luckMax = 100;
@@ -51,12 +51,12 @@ export const replayChapter: TutorialChapter<ReplayChapterState> = {
       `Ada has applied the ${begun.length} commands in this log, one after the other. Her V is ${ada.value} now.`,
     );
 
-    async function look(place: string): Promise<void> {
-      const count = Number(place);
+    async function look(position: string): Promise<void> {
+      const count = Number(position);
       const value = ada.values[count];
       if (value === undefined) throw new Error("The log does not go that far.");
       lookedAt = count;
-      if (value === wantedValue) stage.finish("look");
+      if (value === targetValue) stage.finish("look");
       stage.explain(
         count === 0
           ? "Before the first entry V was 0."

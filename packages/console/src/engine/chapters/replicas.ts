@@ -146,7 +146,7 @@ class Scene {
       this.#stage.explain(`Broker ${id} is down. Less than a majority is left. Now write.`);
       return;
     }
-    await this.#stage.tell(`Broker ${id} is down. The others have not noticed yet.`);
+    await this.#stage.pause(`Broker ${id} is down. The others have not noticed yet.`);
     this.#stage.explain("The others wait for its heartbeat.");
     const next = await copies.nextLeaderOf(letters, id);
     this.#stage.explain(
@@ -179,16 +179,16 @@ class Scene {
     this.#muted = old;
     const brokers = `${simulatedHostName(old)}:${simulatedClientPort}`;
     await stage.client("you", { brokers }).producer({ acks: 1 }).send(letters, { value: "alone" });
-    await stage.tell(`Broker ${old} still believes that it leads. It has taken “alone”, which no other broker has.`);
+    await stage.pause(`Broker ${old} still believes that it leads. It has taken “alone”, which no other broker has.`);
     stage.explain("The others wait for its heartbeat.");
     const next = await this.#copies.nextLeaderOf(letters, old);
-    await stage.tell(
+    await stage.pause(
       `The others have made broker ${next} the leader. Now two brokers believe that they lead.`,
       election,
     );
     stage.explain("You write “together”. Your program has to find the new leader first.");
     await this.#copies.write(letters, "together");
-    await stage.tell(`All brokers except broker ${old} have “together”. Now the network is repaired.`);
+    await stage.pause(`All brokers except broker ${old} have “together”. Now the network is repaired.`);
     await this.#copies.heal();
     this.#muted = undefined;
     stage.finish("mute", this.#copies.has(letters, "alone") ? "copied" : "cut");
@@ -208,16 +208,16 @@ class Scene {
     stage.explain("First, all brokers start.");
     await copies.heal();
     this.#topic = sketches;
-    await stage.tell("This is another log. Only two of the brokers have a copy of it.");
+    await stage.pause("This is another log. Only two of the brokers have a copy of it.");
     const first = copies.leaderOf(sketches) ?? 1;
     const second = first === 1 ? 2 : 1;
     await copies.write(sketches, `sketch ${++this.#sketches}`);
     copies.kill(second);
     const lost = `sketch ${++this.#sketches}`;
-    await stage.tell(`Broker ${second} is down. You write “${lost}” meanwhile.`);
+    await stage.pause(`Broker ${second} is down. You write “${lost}” meanwhile.`);
     await copies.write(sketches, lost);
     copies.kill(first);
-    await stage.tell(`Only broker ${first} has “${lost}”, and now it is down, too. Broker ${second} starts again.`);
+    await stage.pause(`Only broker ${first} has “${lost}”, and now it is down, too. Broker ${second} starts again.`);
     await stage.cluster.start([second]);
     this.#lost = lost;
     stage.explain(

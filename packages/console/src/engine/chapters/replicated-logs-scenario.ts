@@ -2,8 +2,8 @@
 import { simulatedHostName } from "@samsa/broker/simulated";
 import type { SimulationEnvironment } from "../stage.ts";
 
-/** Longer than an election takes. Without an answer by then, no leader can be elected. */
-const answerMsMax = 4000;
+/** Longer than an election takes. Without a response by then, no leader can be elected. */
+const responseMsMax = 4000;
 
 export class ReplicatedLogsScenario {
   /** Words that are not acknowledged yet. */
@@ -45,7 +45,7 @@ export class ReplicatedLogsScenario {
   async write(topic: string, value: string): Promise<boolean> {
     this.waiting.add(value);
     const sent = Promise.resolve(this.#writer.send(topic, { value })).finally(() => this.waiting.delete(value));
-    return Promise.race([sent.then(() => true), this.#stage.sleep(answerMsMax).then(() => false)]);
+    return Promise.race([sent.then(() => true), this.#stage.sleep(responseMsMax).then(() => false)]);
   }
 
   /** Whether any broker has this text in its log of the topic. */

@@ -11,9 +11,9 @@ const dishes = ["soup", "salad", "rice", "pizza", "curry", "pie", "pasta", "stew
 const cookingMs = 600;
 const countingMs = 250;
 
-type Place = Pick<ConsumedOrder, "partition" | "offset">;
+type Position = Pick<ConsumedOrder, "partition" | "offset">;
 
-export interface FinishedOrder extends Place {
+export interface FinishedOrder extends Position {
   readonly host: string;
 }
 
@@ -67,7 +67,7 @@ export class ConsumerGroupScenario {
   }
 
   /** The cooks who have made this order: more than one if it was processed twice. */
-  makersOf({ partition, offset }: Place): string[] {
+  makersOf({ partition, offset }: Position): string[] {
     return this.finished
       .filter((done) => done.host !== secondGroupHostName && done.partition === partition && done.offset === offset)
       .map(({ host }) => host);

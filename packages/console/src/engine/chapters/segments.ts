@@ -105,10 +105,10 @@ async function write(stage: SimulationEnvironment, kept: LogRetentionScenario): 
 async function leave(stage: SimulationEnvironment, kept: LogRetentionScenario): Promise<void> {
   stage.explain("The reader reads an entry.");
   const last = await kept.readOne();
-  await stage.tell(`The reader has read entry ${last}, and goes on holiday. It will continue with entry ${last + 1}.`);
+  await stage.pause(`The reader has read entry ${last}, and goes on holiday. It will continue with entry ${last + 1}.`);
   stage.explain("You write one day after the other.");
   await kept.writeUnseen(daysAway);
-  await stage.tell(`${daysAway} days have passed. The reader comes back, and asks for entry ${last + 1}.`);
+  await stage.pause(`${daysAway} days have passed. The reader comes back, and asks for entry ${last + 1}.`);
   const found = await kept.readOne();
   stage.finish("leave", found === last + 1 ? "next" : "oldest");
   stage.explain(
@@ -121,7 +121,7 @@ async function leave(stage: SimulationEnvironment, kept: LogRetentionScenario): 
 }
 
 async function compact(stage: SimulationEnvironment, kept: LogRetentionScenario): Promise<void> {
-  await stage.tell("This is another log. It says who has moved where. Each person has a colour.");
+  await stage.pause("This is another log. It says who has moved where. Each person has a colour.");
   stage.explain("The broker looks for entries that are out of date.");
   await kept.compact();
   stage.finish("compact", "replaced");

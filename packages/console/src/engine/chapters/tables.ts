@@ -183,7 +183,7 @@ class Scene {
       throw new Error("The application is running. Let it crash first.");
     this.#isStarting = true;
     StreamToTableScenario.revive(this.#stage);
-    await this.#stage.tell("A new application starts. Its tables are empty, and it reads the logs from the broker.");
+    await this.#stage.pause("A new application starts. Its tables are empty, and it reads the logs from the broker.");
     this.#house = await StreamToTableScenario.open(this.#stage);
     this.#isStarting = false;
     await this.#isShown();

@@ -1,4 +1,4 @@
-/** Users and rules with a real node: they are added, asked about and removed. */
+/** Users and rules with a real node: they are added, queried and removed. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addRules } from "../operations/add-rules.ts";
@@ -39,16 +39,16 @@ test("the console's server adds, lists and removes a SCRAM user", async () => {
 
 test("the console's permission check names the ACL that allows or denies the operation", async () => {
   const { context } = running;
-  const ask = (principal: string) => explainAccess.handle(context, { ...orders, operation: "READ", principal });
-  assert.deepEqual(await ask("User:alice"), { isAllowed: false, because: "no-rule", rule: null, elsewhere: [] });
+  const explain = (principal: string) => explainAccess.handle(context, { ...orders, operation: "READ", principal });
+  assert.deepEqual(await explain("User:alice"), { isAllowed: false, because: "no-rule", rule: null, elsewhere: [] });
   const rule = { ...allowed, principal: "User:alice" };
   assert.deepEqual(await addRules.handle(context, { rules: [rule] }), []);
   assert.deepEqual(await listRules.handle(context, {}), [rule]);
-  assert.deepEqual(await ask("User:alice"), { isAllowed: true, because: "rule", rule, elsewhere: [] });
-  assert.equal((await ask("User:ben")).because, "no-rule-allows");
+  assert.deepEqual(await explain("User:alice"), { isAllowed: true, because: "rule", rule, elsewhere: [] });
+  assert.equal((await explain("User:ben")).because, "no-rule-allows");
   const denied = { ...rule, host: "10.0.0.1", permissionType: "DENY" } as const;
   assert.deepEqual(await addRules.handle(context, { rules: [denied] }), []);
-  assert.deepEqual((await ask("User:alice")).elsewhere, [{ host: "10.0.0.1", isAllowed: false, rule: denied }]);
+  assert.deepEqual((await explain("User:alice")).elsewhere, [{ host: "10.0.0.1", isAllowed: false, rule: denied }]);
   for (const each of [rule, denied]) assert.deepEqual(await removeRule.handle(context, { rule: each }), []);
   assert.deepEqual(await listRules.handle(context, {}), []);
 });

@@ -1,6 +1,6 @@
 /**
- * Whether everybody may do what no rule is about (`allow.everyone.if.no.acl.found`). Brokers only say that this key is
- * set, and not its value.
+ * Whether everybody may do what no rule is about (`allow.everyone.if.no.acl.found`). Brokers only report that this key
+ * is set, and not its value.
  */
 import { type Admin, KafkaError } from "@samsa/client";
 

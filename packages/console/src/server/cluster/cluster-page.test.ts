@@ -65,20 +65,20 @@ test("the cluster page finds and aborts a hanging transaction, but not a healthy
   await leaveTransactionOpen(node.port, "hung", Date.now() - hourMs);
   const { hanging, missing } = await findHangingTransactions.handle(context, {});
   assert.deepEqual(missing, []);
-  const place = { topic: "hung", partition: 0, startOffset: 0 };
+  const target = { topic: "hung", partition: 0, startOffset: 0 };
   assert.deepEqual(
     hanging.map(({ topic, partition, startOffset, producerId }) => ({ topic, partition, startOffset, producerId })),
-    [{ ...place, producerId: hangingProducerId }],
+    [{ ...target, producerId: hangingProducerId }],
   );
-  assert.deepEqual(await abortTransaction.handle(context, place), []);
+  assert.deepEqual(await abortTransaction.handle(context, target), []);
   assert.deepEqual((await findHangingTransactions.handle(context, {})).hanging, []);
-  assert.match((await abortTransaction.handle(context, place))[0]?.message ?? "", /any more/);
+  assert.match((await abortTransaction.handle(context, target))[0]?.message ?? "", /any more/);
 
   const producer = context.kafka.producer({ transactionalId: "slow" });
   await producer.transaction(async (transaction) => {
     const { offset } = await transaction.send("hung", { value: "in order", partition: 0, timestamp: 0 });
     assert.deepEqual((await findHangingTransactions.handle(context, {})).hanging, []);
-    const refused = await abortTransaction.handle(context, { ...place, startOffset: Number(offset) });
+    const refused = await abortTransaction.handle(context, { ...target, startOffset: Number(offset) });
     assert.match(refused[0]?.message ?? "", /is not hanging/);
   });
   await producer.close();

@@ -33,7 +33,7 @@ export async function isShareGroup(admin: Admin, groupId: string): Promise<boole
   return described?.error === undefined;
 }
 
-/** Whether the error says that there is no share group of that name. */
+/** Whether the error means that there is no share group of that name. */
 export function isShareGroupNotFoundError(error: unknown): boolean {
   const codes = ["GROUP_ID_NOT_FOUND", "UNSUPPORTED_VERSION", "INVALID_GROUP_ID"];
   return KafkaError.is(error) && codes.includes(error.code);

@@ -44,16 +44,16 @@ export async function fetchShareGroupPositions(
 ): Promise<GroupPosition[]> {
   const started = await admin.shareGroups.offsets(group);
   const known = new Set(started.map(nameOf));
-  const places = [...started, ...read.filter((each) => !known.has(nameOf(each)))];
-  const ends = await admin.records.offsets(places, "latest");
+  const partitions = [...started, ...read.filter((each) => !known.has(nameOf(each)))];
+  const ends = await admin.records.offsets(partitions, "latest");
   const endOf = new Map(ends.map((end) => [nameOf(end), end]));
   const startOf = new Map(started.map((each) => [nameOf(each), each]));
-  return places.map((place) => {
-    const [start, end] = [startOf.get(nameOf(place)), endOf.get(nameOf(place))];
+  return partitions.map((position) => {
+    const [start, end] = [startOf.get(nameOf(position)), endOf.get(nameOf(position))];
     const error = start?.error ?? end?.error;
     return {
-      topic: place.topic,
-      partition: place.partition,
+      topic: position.topic,
+      partition: position.partition,
       offset: start?.startOffset ?? null,
       endOffset: end?.offset ?? null,
       lag: start?.lag ?? null,

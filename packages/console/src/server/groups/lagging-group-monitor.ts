@@ -151,8 +151,8 @@ export class LaggingGroupMonitor {
 
   /** How long the next record of each group's worst partition has been waiting. */
   async #waitingMs(groups: readonly Watched[]): Promise<(number | null)[]> {
-    const places = groups.flatMap(({ next }) => next ?? []);
-    const responses = (await this.#admin.groups.waitingMs(places)).values();
+    const partitions = groups.flatMap(({ next }) => next ?? []);
+    const responses = (await this.#admin.groups.waitingMs(partitions)).values();
     return groups.map(({ next }) => (next === undefined ? null : (responses.next().value?.waitingMs ?? null)));
   }
 }

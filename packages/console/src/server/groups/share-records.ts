@@ -1,7 +1,7 @@
 /**
  * What became of the records of a share group, by partition. The share coordinator stores which records came back and
  * which were archived, and refuses that to users without the permission ClusterAction. Kafka stores nowhere which
- * records are acquired: only the partition's leader knows, and says it if it serves the page itself.
+ * records are acquired: only the partition's leader knows, and reports it if it serves the page itself.
  */
 import { KafkaError, type TopicPartition } from "@samsa/client";
 import type { Cluster, Deadline } from "@samsa/client/internals";
@@ -14,7 +14,7 @@ import { readShareGroupStateSummaryResponse } from "@samsa/protocol/messages/rea
 
 /** The counts of records from the group's start offset on. */
 export interface ShareRecordCounts {
-  /** Records that a member is working on; null if nobody can say. */
+  /** Records that a member is working on; null if that is unknown. */
   readonly acquired: number | null;
   /** Unfinished records that were delivered before, and came back. */
   readonly redelivered: number;
@@ -34,7 +34,7 @@ const shareCoordinator = 2;
 /** Kafka's values of `ShareRecordState`. */
 const recordState = { available: 0, archiving: 3, archived: 4 } as const;
 
-interface Asked extends TopicPartition {
+interface Target extends TopicPartition {
   readonly topicId: string;
 }
 
@@ -50,8 +50,8 @@ export async function fetchShareRecordCounts(
   const topics = new Map(
     await Promise.all(names.map(async (name) => [name, (await cluster.topic(name, deadline)).id] as const)),
   );
-  const requested = partitions.map((each): Asked => ({ ...each, topicId: topics.get(each.topic) ?? "" }));
-  const keyOf = ({ topicId, partition }: Asked): string => `${groupId}:${topicId}:${partition}`;
+  const requested = partitions.map((each): Target => ({ ...each, topicId: topics.get(each.topic) ?? "" }));
+  const keyOf = ({ topicId, partition }: Target): string => `${groupId}:${topicId}:${partition}`;
   const { coordinators } = await cluster.send(
     "any",
     coordinatorApi,
@@ -74,7 +74,7 @@ export async function fetchShareRecordCounts(
 async function recordsAt(
   cluster: Cluster,
   broker: number,
-  { groupId, stored }: { readonly groupId: string; readonly stored: readonly Asked[] },
+  { groupId, stored }: { readonly groupId: string; readonly stored: readonly Target[] },
   deadline: Deadline,
 ): Promise<(readonly [string, ShareRecordCounts])[]> {
   const byTopic = Map.groupBy(stored, ({ topicId }) => topicId);

@@ -18,7 +18,7 @@ export interface PartitionProgress extends GroupPosition {
   /** Null until there is enough data. */
   readonly rates: ConsumeAndProduceRates | null;
   readonly outlook: LagForecast | null;
-  /** Null for groups that are no share groups, and where the cluster does not say it. */
+  /** Null for groups that are no share groups, and where the cluster does not report it. */
   readonly shared: ShareRecordCounts | null;
 }
 
@@ -47,8 +47,8 @@ export const groupProgress = defineLiveFeed({
       const isShared = group.type === "share";
       const positions = await (isShared ? fetchShareGroupPositions : fetchGroupPositions)(admin, name, read);
       // Members of a share group finish records in any order, so its offset alone says little.
-      const progress = positions.map(({ lag, endOffset, ...place }) => ({
-        ...place,
+      const progress = positions.map(({ lag, endOffset, ...position }) => ({
+        ...position,
         offset: lag === null || endOffset === null ? null : endOffset - lag,
         endOffset,
       }));
@@ -59,15 +59,15 @@ export const groupProgress = defineLiveFeed({
       ]);
       const names = new Set(read.map(partitionName));
       const partitions = positions.map((position, index): PartitionProgress => {
-        const place = partitionName(position);
+        const rest = partitionName(position);
         const waits = waitingMs[index] ?? null;
         const known = rates.of(position);
         return {
           ...position,
           waitingMs: waits,
           rates: known,
-          outlook: position.lag === null ? null : outlookFor(names.has(place), position.lag, waits, known),
-          shared: shared?.get(place) ?? null,
+          outlook: position.lag === null ? null : outlookFor(names.has(rest), position.lag, waits, known),
+          shared: shared?.get(rest) ?? null,
         };
       });
       const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
@@ -100,7 +100,7 @@ function outlookFor(
   return isRead || lag === 0 ? forecastLag(lag, waitingMs, rates) : { kind: "unread" };
 }
 
-/** Returns undefined if the cluster does not say it, for example because the user may not ask for it. */
+/** Returns undefined if the cluster does not report it, for example because the user may not request it. */
 async function sharedRecords(
   { kafka, clock, inside }: ConsoleContext,
   group: string,

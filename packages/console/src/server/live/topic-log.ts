@@ -23,7 +23,7 @@ export interface PartitionLog extends PartitionOffsetBounds {
 }
 
 export interface TopicLog {
-  /** Why there is no new data: no broker answers. The other fields are from the last update. */
+  /** Why there is no new data: no broker responds. The other fields are from the last update. */
   readonly trouble?: string | undefined;
   readonly partitions: readonly PartitionLog[];
   readonly groups: TopicConsumerGroups;
@@ -74,7 +74,7 @@ export const topicLog = defineLiveFeed({
   },
 });
 
-/** The first step reports why no broker answers. */
+/** The first step reports why no broker responds. */
 function unlessResponded(error: unknown): boolean {
   if (!KafkaError.is(error)) throw error;
   return false;

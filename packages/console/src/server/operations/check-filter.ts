@@ -1,4 +1,4 @@
-/** Says what is wrong with a filter, and where, before a search begins. */
+/** Reports what is wrong with a filter, and where, before a search begins. */
 import { Type } from "typebox";
 import { defineApiOperation } from "../operation.ts";
 import { type FilterError, findFilterError } from "../search/record-filter.ts";

@@ -5,7 +5,7 @@ import { defineApiOperation } from "../operation.ts";
 export const describeConsole = defineApiOperation({
   access: "read",
   input: Type.Object({}),
-  /** Does not ask the cluster, which may be down. */
+  /** Does not query the cluster, which may be down. */
   async handle(context) {
     const { bootstrapServers, isReadOnly, userName = null, loginFile = null } = context;
     const { schemas, connect, tables, registry, sql } = context;

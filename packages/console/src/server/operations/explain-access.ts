@@ -7,7 +7,7 @@ import { aclOperationSchema, aclResourceSchema, principalSchema } from "../acces
 import { defineApiOperation } from "../operation.ts";
 
 export interface ExplainedAccess {
-  /** Null if that depends on a setting that the brokers do not say. */
+  /** Null if that depends on a setting that the brokers do not report. */
   readonly isAllowed: boolean | null;
   readonly because: "rule" | "no-rule-allows" | "no-rule" | "no-authorizer";
   readonly rule: AccessExplanation["rule"];

@@ -10,10 +10,10 @@ export const readRecord = defineApiOperation({
   input: Type.Object({ topic: Type.String(), ...partitionPositionSchema.properties }),
   /** Null if the record does not exist, or no longer exists. */
   needs: ({ topic }) => ({ topic: ["Read", topic] }),
-  async handle(context, place): Promise<RecordDto | null> {
-    const record = await findRecord(context, place);
+  async handle(context, location): Promise<RecordDto | null> {
+    const record = await findRecord(context, location);
     if (record === undefined) return null;
     await prefetchRecordSchemas(context, [record]);
-    return toRecordDto(place.partition, record, context.schemas);
+    return toRecordDto(location.partition, record, context.schemas);
   },
 });

@@ -30,13 +30,13 @@ export const readThroughput = defineApiOperation({
     const endMs = Math.floor(clock.nowMs() / stepMs) * stepMs;
     const times = Array.from({ length: steps + 1 }, (_, index) => endMs - (steps - index) * stepMs);
     const ends = await offsetsOf(admin, partitions, "latest");
-    const places: (readonly (number | undefined)[])[] = [];
-    for (const timeMs of times) places.push(await offsetsOf(admin, partitions, timeMs));
+    const positions: (readonly (number | undefined)[])[] = [];
+    for (const timeMs of times) positions.push(await offsetsOf(admin, partitions, timeMs));
     const written = times.slice(0, -1).map((fromMs, step): ThroughputSample => {
-      const [from, to] = [places[step] ?? [], places[step + 1] ?? []];
+      const [from, to] = [positions[step] ?? [], positions[step + 1] ?? []];
       const records = partitions.reduce((sum, _, index) => {
         const end = ends[index] ?? 0;
-        return sum + Math.max(0, placeOf(to[index], end) - placeOf(from[index], end));
+        return sum + Math.max(0, positionOf(to[index], end) - positionOf(from[index], end));
       }, 0);
       return { fromMs, records };
     });
@@ -45,7 +45,7 @@ export const readThroughput = defineApiOperation({
 });
 
 /** Without a record of that time, the position is the end of the log. */
-const placeOf = (offset: number | undefined, end: number): number =>
+const positionOf = (offset: number | undefined, end: number): number =>
   offset === undefined || offset < 0 ? end : offset;
 
 async function offsetsOf(

@@ -17,12 +17,12 @@ export const readTopicSizes = defineApiOperation({
     const missing = [...brokers, ...directories].flatMap(({ error }) =>
       error === undefined ? [] : [errorMessageOf(error)],
     );
-    const answered = new Set(brokers.flatMap(({ broker, error }) => (error === undefined ? [broker] : [])));
+    const responded = new Set(brokers.flatMap(({ broker, error }) => (error === undefined ? [broker] : [])));
     const absent = new Set<number>();
     const partial: string[] = [];
-    // A broker that is down is not asked at all, and its copies are in no sum.
+    // A broker that is down is not queried at all, and its copies are in no sum.
     for (const { name, partitions } of await admin.topics.list()) {
-      const missed = partitions.flatMap(({ replicas }) => replicas.filter((id) => !answered.has(id)));
+      const missed = partitions.flatMap(({ replicas }) => replicas.filter((id) => !responded.has(id)));
       for (const id of missed) absent.add(id);
       if (missed.length > 0) partial.push(name);
     }

@@ -4,7 +4,7 @@ import { createRecordOrigin, prepareDeserialization, type RawRecord } from "@sam
 import { messageOf } from "@samsa/env";
 import type { ConsoleContext, SchemaDecodedValue, SchemaReader } from "../context.ts";
 
-/** A registry that does not answer must not hold up the page. */
+/** A registry that does not respond must not hold up the page. */
 const timeoutMs = 2000;
 /** How long nobody waits for a registry that has not responded in time. */
 const pauseMs = 30_000;
@@ -58,7 +58,7 @@ export async function prefetchRecordSchemas(
 
 /** Lets a search continue without the schemas of keys and values that may be 64-bit integers. */
 export interface SchemalessNumberFallback {
-  /** Whether some were searched as bytes because the registry has failed. The user must be told. */
+  /** Whether some were searched as bytes because the registry has failed. The user must be warned. */
   isUsed: boolean;
 }
 

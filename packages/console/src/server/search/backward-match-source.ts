@@ -58,7 +58,7 @@ export class BackwardSearchMatchSource<Kept extends SearchMatch> {
   }
 
   /** Sends the next fetch. The last one is sent while the previous response is searched. */
-  ask(): void {
+  prefetch(): void {
     if (this.#coming !== undefined || this.left === 0) return;
     this.#coming = this.#readings.next();
     // The error is handled where the promise is awaited.
@@ -67,12 +67,12 @@ export class BackwardSearchMatchSource<Kept extends SearchMatch> {
 
   /** Searches the next response. New matches are ready at the end of a range. */
   async search(): Promise<void> {
-    this.ask();
+    this.prefetch();
     const next = await this.#coming;
     this.#coming = undefined;
     if (next === undefined || next.done) return;
     const { reading, from, end, isLast, low, time } = next.value;
-    this.ask();
+    this.prefetch();
     const { partition, query, turns, keep, countMax } = this.#options;
     if (reading !== undefined)
       await findMatchesInBatches(reading, { partition, from, end }, query, turns, (record) => {

@@ -58,13 +58,13 @@ export class ForwardSearchMatchSource implements RecordSource {
 
   async #searchNext(): Promise<void> {
     const { partition, end, query, turns } = this.#options;
-    this.#ask();
+    this.#prefetch();
     const reading = await this.#coming;
     this.#coming = undefined;
     const from = this.#searched;
     const isAtEnd = reading === undefined || reading.bytes.length === 0;
     this.#searched = isAtEnd ? end : Math.min(end, nextFetchOffset(reading.bytes, reading.from));
-    this.#ask();
+    this.#prefetch();
     this.#ready = [];
     this.#index = 0;
     if (!isAtEnd)
@@ -72,7 +72,7 @@ export class ForwardSearchMatchSource implements RecordSource {
     if (this.#ready.length === 0) this.position = this.#searched;
   }
 
-  #ask(): void {
+  #prefetch(): void {
     const { reader, partition, end, bytesMax } = this.#options;
     if (this.#coming !== undefined || this.#searched >= end) return;
     this.#coming = reader.read(partition, this.#searched, bytesMax);

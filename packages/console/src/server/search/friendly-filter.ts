@@ -1,5 +1,5 @@
 /**
- * Translates conditions as people write them to CEL: `total > 100 and city = Oslo` becomes
+ * Translates conditions as users write them to CEL: `total > 100 and city = Oslo` becomes
  * `json.total > 100 && json.city == "Oslo"`. CEL itself stays as it is, so both can be mixed.
  */
 import { type FilterToken, tokenizeFilter } from "./filter-tokens.ts";
@@ -12,8 +12,8 @@ export interface TextSpan {
 
 export interface CelFilterTranslation {
   readonly cel: string;
-  /** Converts a place in `cel` to the place in the original text. */
-  placeOf(place: TextSpan): TextSpan;
+  /** Converts a span in `cel` to the span in the original text. */
+  spanOf(span: TextSpan): TextSpan;
 }
 
 const plainName = /^[A-Za-z_]\w*$/;
@@ -97,23 +97,23 @@ function nameInCel(words: readonly FilterToken[], index: number): string {
 class Pieces implements CelFilterTranslation {
   cel = "";
   readonly #filter: string;
-  readonly #places: { readonly inCel: TextSpan; readonly inFilter: TextSpan }[] = [];
+  readonly #spans: { readonly inCel: TextSpan; readonly inFilter: TextSpan }[] = [];
 
   constructor(filter: string) {
     this.#filter = filter;
   }
 
   add(piece: string, start: number, end: number): void {
-    this.cel += this.#filter.slice(this.#places.at(-1)?.inFilter.end ?? 0, start);
-    this.#places.push({
+    this.cel += this.#filter.slice(this.#spans.at(-1)?.inFilter.end ?? 0, start);
+    this.#spans.push({
       inCel: { start: this.cel.length, end: this.cel.length + piece.length },
       inFilter: { start, end },
     });
     this.cel += piece;
   }
 
-  placeOf({ start, end }: TextSpan): TextSpan {
-    const touched = this.#places.filter(({ inCel }) => inCel.start < Math.max(end, start + 1) && inCel.end > start);
+  spanOf({ start, end }: TextSpan): TextSpan {
+    const touched = this.#spans.filter(({ inCel }) => inCel.start < Math.max(end, start + 1) && inCel.end > start);
     const length = this.#filter.length;
     return { start: touched[0]?.inFilter.start ?? length, end: touched.at(-1)?.inFilter.end ?? length };
   }

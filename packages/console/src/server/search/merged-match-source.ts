@@ -10,7 +10,7 @@ export class MergedSearchMatchSource<Kept extends SearchMatch> {
 
   constructor(partitions: readonly BackwardSearchMatchSource<Kept>[]) {
     this.#partitions = partitions;
-    for (const each of partitions) each.ask();
+    for (const each of partitions) each.prefetch();
   }
 
   /** The number of offsets before `positions`. */

@@ -28,7 +28,7 @@ export interface SearchQuery {
   readonly texts: readonly TextSearchQuery[];
   /** Finds the schemas of records, which are then searched as JSON. */
   readonly context: Pick<ConsoleContext, "schemas" | "clock"> | undefined;
-  /** Saving and copying have none, because they cannot say that matches may be missing. */
+  /** Saving and copying have none, because they cannot report that matches may be missing. */
   readonly numberFallback?: SchemalessNumberFallback;
   /** A further condition for records with all texts, in the form in which they are read. */
   readonly matches: ((partition: number, record: RawRecord) => boolean) | undefined;

@@ -65,7 +65,7 @@ test("the console's search filters accept a simple condition syntax besides CEL"
 });
 
 test("a syntax error in the console's search filter is reported with its position in the typed text", () => {
-  for (const [filter, place, reason] of [
+  for (const [filter, span, reason] of [
     ["total >", "", /missing at its end/],
     ["total > 100 city = Oslo", "city", /“and” or “or” is missing/],
     ["city = New York", "York", /needs quotes/],
@@ -79,7 +79,7 @@ test("a syntax error in the console's search filter is reported with its positio
     const validationError = findFilterError(filter);
     assert(validationError !== undefined, filter);
     assert.match(validationError.message, reason);
-    assert.equal(filter.slice(validationError.start, validationError.end), place, filter);
+    assert.equal(filter.slice(validationError.start, validationError.end), span, filter);
     assert.throws(() => compileRecordFilter(filter), { code: "BAD_VALUE" });
   }
   assert.equal(findFilterError("total > 100"), undefined);

@@ -1,5 +1,5 @@
 /**
- * Filters for records, as people write them (`total > 100 and city = Oslo`) or in CEL. Filters have no side effects and
+ * Filters for records, as users write them (`total > 100 and city = Oslo`) or in CEL. Filters have no side effects and
  * always terminate, and the page's input is never executed as code.
  *
  * Integers in JSON keep all their digits. A record does not match if it lacks a field that the filter uses.
@@ -59,9 +59,9 @@ export function findFilterError(filter: string): FilterError | undefined {
 function parse(filter: string): ParseResult | FilterError {
   const translated = translateFilterToCel(filter);
   const { cel } = translated;
-  const validationError = (message: string, place: TextSpan): FilterError => ({
+  const validationError = (message: string, span: TextSpan): FilterError => ({
     message,
-    ...translated.placeOf(place),
+    ...translated.spanOf(span),
   });
   try {
     const parsed = environment.parse(cel);

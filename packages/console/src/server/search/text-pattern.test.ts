@@ -43,7 +43,7 @@ test("a text search finds a random string both in plain text and JSON-escaped", 
   fc.assert(
     fc.property(text, text, fc.boolean(), (expected, before, matchCase) => {
       assert(isFound(expected, `${before}${expected}!`, matchCase));
-      assert(isFound(expected, JSON.stringify({ before, wanted: expected }), matchCase));
+      assert(isFound(expected, JSON.stringify({ before, expected }), matchCase));
       const pattern = compileTextPattern(expected, { matchCase });
       assert(pattern.bytesMax >= Buffer.byteLength(JSON.stringify(expected)) - 2);
     }),

@@ -26,7 +26,7 @@ after(async () => {
 
 const get = (url: string) => server.inject({ method: "GET", url, headers: { host: "localhost" } });
 const exported = (input: ExportInput) => get(`/export?${new URLSearchParams({ input: JSON.stringify(input) })}`);
-const ask = async (operation: string, input: object) => {
+const call = async (operation: string, input: object) => {
   const url = `/api/${operation}`;
   const headers = { host: "localhost", origin: "http://localhost" };
   return (await server.inject({ method: "POST", url, headers, payload: input })).json();
@@ -39,9 +39,9 @@ test("a 10 MB record is shown truncated, and can be downloaded in full", async (
     { name: "a", value: null },
     { name: "a", value: "AAH/" },
   ];
-  const { result: place } = await ask("produceRecord", { ...record, headers });
-  assert.deepEqual(place, { partition: 1, offset: 0 });
-  const { result: shown } = await ask("readRecord", { topic: "things", ...place });
+  const { result: location } = await call("produceRecord", { ...record, headers });
+  assert.deepEqual(location, { partition: 1, offset: 0 });
+  const { result: shown } = await call("readRecord", { topic: "things", ...location });
   assert.deepEqual([shown.value.size, Buffer.from(shown.value.base64, "base64").length], [10_000_000, 2048]);
   assert.deepEqual(shown.key, { base64: "", size: 0 });
   const whole = await get("/record/things/1/0/value");
@@ -52,13 +52,13 @@ test("a 10 MB record is shown truncated, and can be downloaded in full", async (
   assert.equal((await get("/record/things/1/0/key")).rawPayload.length, 0);
   for (const nothing of ["1/0/header/0", "1/0/header/2", "1/1/value", "1/0/other", "x/0/value", "1/1e3/value"])
     assert.equal((await get(`/record/things/${nothing}`)).statusCode, 404, nothing);
-  assert.equal((await ask("readRecord", { topic: "things", partition: 0, offset: 0 })).result, null);
+  assert.equal((await call("readRecord", { topic: "things", partition: 0, offset: 0 })).result, null);
 });
 
 test("the console refuses to produce invalid base64, or to produce to a missing topic", async () => {
-  const nowhere = await ask("produceRecord", { topic: "missing", key: null, value: null, headers: [] });
+  const nowhere = await call("produceRecord", { topic: "missing", key: null, value: null, headers: [] });
   assert.equal(nowhere.error.code, "UNKNOWN_TOPIC_OR_PARTITION");
-  const { error } = await ask("produceRecord", { topic: "things", key: null, value: "a b", headers: [] });
+  const { error } = await call("produceRecord", { topic: "things", key: null, value: "a b", headers: [] });
   assert.equal(error.code, "BAD_VALUE");
 });
 

@@ -1,6 +1,6 @@
 /**
  * Formats records as lines of JSON or CSV. Keys and values are the JSON that their schema makes of them, text if their
- * bytes are valid text, or base64; an additional field says which. Numbers keep all their digits.
+ * bytes are valid text, or base64; an additional field indicates which. Numbers keep all their digits.
  * What was decoded by a schema also keeps its bytes: a 64-bit integer, for example, can begin like a schema id.
  *
  * CSV: spreadsheets evaluate a cell that begins like a formula. Such cells are prefixed with an apostrophe, and so are

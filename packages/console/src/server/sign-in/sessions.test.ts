@@ -9,28 +9,28 @@ async function signedIn() {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("server");
   const login = new AbortController();
-  const visits = { open: 0 };
+  const connections = { open: 0 };
   const enter = async () => {
-    visits.open++;
+    connections.open++;
     const user = { name: "anna", kafka: new Kafka({ brokers: "127.0.0.1:1" }), ended: login.signal };
-    return { user, [Symbol.dispose]: () => void visits.open-- };
+    return { user, [Symbol.dispose]: () => void connections.open-- };
   };
   const sharedContext = { clock, bootstrapServers: "", inside: undefined, isReadOnly: false };
   const sessions = new SessionStore({ enter }, sharedContext);
   const secret = await sessions.signIn({ name: "anna", password: "secret" }, "127.0.0.1");
   const pass = (minutes: number) => simulation.run({ forMs: minutes * 60_000, eventsMax: 10_000 });
-  return { sessions, secret, pass, login, visits };
+  return { sessions, secret, pass, login, connections };
 }
 
 test("a console session ends half an hour after it was last used", async () => {
-  const { sessions, secret, pass, visits } = await signedIn();
+  const { sessions, secret, pass, connections } = await signedIn();
   await pass(25);
   assert.equal(sessions.of(secret)?.context.userName, "anna");
   await pass(25);
   assert(sessions.of(secret) !== undefined);
   await pass(31);
   assert.equal(sessions.of(secret), undefined);
-  assert.equal(visits.open, 0);
+  assert.equal(connections.open, 0);
 });
 
 test("a console session lasts twelve hours at most", async () => {
@@ -47,10 +47,10 @@ test("a console session ends when its Kafka login ends, or when the user signs o
   const session = first.sessions.of(first.secret);
   first.login.abort();
   assert(session?.ended.aborted);
-  assert.equal(first.visits.open, 0);
+  assert.equal(first.connections.open, 0);
   const second = await signedIn();
   second.sessions.end(second.secret);
   second.sessions.end("another");
   assert.equal(second.sessions.of(second.secret), undefined);
-  assert.equal(second.visits.open, 0);
+  assert.equal(second.connections.open, 0);
 });

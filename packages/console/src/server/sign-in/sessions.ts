@@ -43,7 +43,7 @@ export interface ConsoleSession {
 }
 
 interface OpenSession extends ConsoleSession {
-  readonly visit: UserConnection;
+  readonly connection: UserConnection;
   readonly ending: AbortController;
   readonly sinceMs: number;
   usedMs: number;
@@ -67,8 +67,8 @@ export class SessionStore {
 
   /** Returns the session's secret. */
   async signIn(credentials: Credentials, address: string): Promise<string> {
-    const visit = await this.#authenticator.enter(credentials, address);
-    const { kafka, name: userName, ended } = visit.user;
+    const connection = await this.#authenticator.enter(credentials, address);
+    const { kafka, name: userName, ended } = connection.user;
     const [oldest] = this.#sessions.keys();
     if (oldest !== undefined && this.#sessions.size >= sessionsMax) this.end(oldest);
     const secret = randomBytes(32).toString("base64url");
@@ -91,7 +91,7 @@ export class SessionStore {
         admin: kafka.admin({ brokerTimeoutMs }),
         userName,
       },
-      visit,
+      connection,
       ending,
       ended: ending.signal,
       sinceMs: nowMs,
@@ -114,7 +114,7 @@ export class SessionStore {
     const session = this.#sessions.get(secret);
     this.#sessions.delete(secret);
     session?.ending.abort();
-    session?.visit[Symbol.dispose]();
+    session?.connection[Symbol.dispose]();
   }
 
   #checkLater(secret: string): void {

@@ -16,7 +16,7 @@ class CurrentUser {
     this.#address = address;
   }
 
-  async ask(
+  async call(
     path: string,
     input: object = {},
   ): Promise<{ status: number; result: never; error: { code: string; message: string; cure?: string[] } }> {
@@ -32,7 +32,7 @@ class CurrentUser {
   }
 
   signIn(name: string, password: string): Promise<{ result: { refusal: string | null } }> {
-    return this.ask("signIn", { name, password });
+    return this.call("signIn", { name, password });
   }
 }
 
@@ -52,10 +52,10 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
   const [admin, anna, ben] = [new CurrentUser(address), new CurrentUser(address), new CurrentUser(address)];
 
   await context.test("the console shows nothing before the user signs in", async () => {
-    assert.equal((await anna.ask("listTopics")).error.code, "NOT_SIGNED_IN");
+    assert.equal((await anna.call("listTopics")).error.code, "NOT_SIGNED_IN");
     assert.equal((await fetch(`${address}/record/orders/0/0/value`)).status, 401);
     assert.equal((await fetch(`${address}/topics`)).status, 200, "the page itself is no secret");
-    assert.deepEqual((await anna.ask("visitor")).result, { signsIn: true, name: null, refusal: null, clusters: null });
+    assert.deepEqual((await anna.call("visitor")).result, { signsIn: true, name: null, refusal: null, clusters: null });
   });
 
   await context.test(
@@ -76,18 +76,18 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     ] as const)
       assert.equal((await user.signIn(name, users[name])).result.refusal, null);
     const namesFor = async (user: CurrentUser) => {
-      const { result } = await user.ask("listTopics");
+      const { result } = await user.call("listTopics");
       return (result as { name: string }[]).map(({ name }) => name).filter((name) => !name.startsWith("_"));
     };
     assert.deepEqual(await namesFor(admin), ["orders", "secrets"]);
     assert.deepEqual(await namesFor(ben), []);
-    assert.deepEqual((await anna.ask("visitor")).result, {
+    assert.deepEqual((await anna.call("visitor")).result, {
       ...{ signsIn: true, name: "anna", refusal: null, clusters: null },
     });
   });
 
   await context.test("the console's authorization error names the missing permission", async () => {
-    const [refusal] = (await anna.ask("deleteTopic", { topic: "orders" })).result as {
+    const [refusal] = (await anna.call("deleteTopic", { topic: "orders" })).result as {
       message: string;
       cure: string[];
     }[];
@@ -106,7 +106,7 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     "the console names the missing topic permission when it denies a produce or a schema request",
     async () => {
       const hintOf = async (path: string, input: object) =>
-        (await anna.ask(path, input)).error.cure?.slice(5).join(" ");
+        (await anna.call(path, input)).error.cure?.slice(5).join(" ");
       const record = { topic: "orders", key: null, value: "", headers: [] };
       assert.equal(await hintOf("produceRecord", record), "Write --topic orders");
       assert.equal(await hintOf("setCompatibility", { subject: "orders-key", level: "NONE" }), "Write --topic orders");
@@ -129,17 +129,17 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     "the data flow graph has no warning for groups that the user may list but not describe",
     async () => {
       await kafka.admin().groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 0 }]);
-      const { missing } = (await anna.ask("readDataFlow")).result;
+      const { missing } = (await anna.call("readDataFlow")).result;
       assert.deepEqual(missing, []);
     },
   );
 
   await context.test("a console session ends when its user signs out, and is not shared with other users", async () => {
     const { cookie } = anna;
-    await anna.ask("signOut");
+    await anna.call("signOut");
     assert.match(anna.cookie, /=$/);
     anna.cookie = cookie;
-    assert.equal((await anna.ask("listTopics")).status, 401);
-    assert.equal((await ben.ask("listTopics")).status, 200);
+    assert.equal((await anna.call("listTopics")).status, 401);
+    assert.equal((await ben.call("listTopics")).status, 200);
   });
 });

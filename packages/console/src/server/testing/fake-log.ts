@@ -1,5 +1,5 @@
 /**
- * For tests: partitions with known contents that answer like a broker. They have committed, aborted and open
+ * For tests: partitions with known contents that respond like a broker. They have committed, aborted and open
  * transactions, compacted records and batches, and deleted records at the start.
  */
 import { FetchedRecords } from "@samsa/client/internals";

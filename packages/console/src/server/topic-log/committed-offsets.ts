@@ -49,8 +49,8 @@ export async function fetchCommittedOffsets(
     const groups = groupIds.map((groupId) => ({ groupId, topics }));
     const several = { ...api, lowestVersion: severalGroupsVersion };
     const response = await cluster.send({ broker }, several, () => ({ groups }), { deadline });
-    const answered = response.groups.filter(({ errorCode }) => errorCode === 0);
-    return new Map(answered.map((group) => [group.groupId, offsetsOf(group.topics)]));
+    const succeeded = response.groups.filter(({ errorCode }) => errorCode === 0);
+    return new Map(succeeded.map((group) => [group.groupId, offsetsOf(group.topics)]));
   } catch (error) {
     if (!KafkaError.is(error) || error.code !== "UNSUPPORTED_VERSION") throw error;
   }

@@ -86,10 +86,10 @@ export class GroupTopicIndex {
       this.#listedMs = this.#nowMs;
     }
     const byBroker = Map.groupBy(this.#groups.values(), ({ broker }) => broker);
-    await Promise.all(Array.from(byBroker, ([broker, groups]) => this.#ask(broker, groups, deadline)));
+    await Promise.all(Array.from(byBroker, ([broker, groups]) => this.#fetch(broker, groups, deadline)));
   }
 
-  /** The groups of a broker that does not answer stay in the survey. */
+  /** The groups of a broker that does not respond stay in the survey. */
   async #list(deadline: Deadline): Promise<void> {
     await this.#cluster.refreshIfOld(deadline);
     const before = this.#groups;
@@ -111,7 +111,7 @@ export class GroupTopicIndex {
     this.#groups = new Map(lists.flat().map((group) => [group.groupId, group]));
   }
 
-  async #ask(broker: number, groups: readonly IndexedGroup[], deadline: Deadline): Promise<void> {
+  async #fetch(broker: number, groups: readonly IndexedGroup[], deadline: Deadline): Promise<void> {
     const dueMs = this.#nowMs - lookAgainMs;
     // Groups with members come first, since they are the most relevant.
     const isIdle = ({ state }: IndexedGroup): number => (state === "Empty" || state === "Dead" ? 1 : 0);

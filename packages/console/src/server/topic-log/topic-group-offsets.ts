@@ -56,10 +56,10 @@ export class TopicGroupOffsets {
     const requestedMs = ({ groupId }: IndexedGroup): number => this.#entries.get(groupId)?.requestedMs ?? 0;
     const next = readers.toSorted((a, b) => requestedMs(a) - requestedMs(b)).slice(0, groupsOfStepMax);
     const byBroker = Map.groupBy(next, ({ broker }) => broker);
-    await Promise.all(Array.from(byBroker, ([broker, groups]) => this.#ask(broker, groups, partitions, deadline)));
+    await Promise.all(Array.from(byBroker, ([broker, groups]) => this.#fetch(broker, groups, partitions, deadline)));
   }
 
-  async #ask(
+  async #fetch(
     broker: number,
     groups: readonly IndexedGroup[],
     partitions: readonly number[],

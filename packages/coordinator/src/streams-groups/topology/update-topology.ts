@@ -44,7 +44,7 @@ export function updateTopology(
   return { topology, configured, metadataHash: hash };
 }
 
-/** A member with an older topology can join, but gets a status that says so. */
+/** A member with an older topology can join, but gets a status that states so. */
 function topologyOf(
   { topology: present }: StreamsGroup,
   brought: StreamsGroupHeartbeatRequest["topology"],

@@ -52,7 +52,7 @@ export async function fetchTaskMetricsOfAllWorkers({
   return (name) => [...worker.counts(name), ...others.flatMap((other) => other[name]?.counts ?? [])];
 }
 
-/** How much each connector has done, and how far behind it is. Kafka Connect has no such answer. */
+/** How much each connector has done, and how far behind it is. Kafka Connect has no such endpoint. */
 export async function buildConnectorProgress(worker: Worker, name: string, counts: Counts) {
   const { config, tasks } = worker.connector(name);
   const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);

@@ -78,7 +78,7 @@ export function createConsoleConnectClient(
 
 function workerAt(service: ConnectRestClient, permissions: ConnectAuthorizer): ConnectWorker {
   const connectorTopics = new ConnectorTopics(service);
-  const permitted = async <Answer>(permission: ConnectPermission, run: () => Promise<Answer>): Promise<Answer> => {
+  const permitted = async <Result>(permission: ConnectPermission, run: () => Promise<Result>): Promise<Result> => {
     try {
       await permissions(permission);
       return await run();

@@ -21,7 +21,7 @@ type Statement = ReturnType<typeof parseStatements>[number];
 type SessionState = Parameters<SqlRestClient["execute"]>[1];
 
 interface Step {
-  /** Begins with spaces in the place of the statements before it, so that errors have their positions in the editor. */
+  /** Begins with spaces instead of the statements before it, so that errors have their positions in the editor. */
   readonly text: string;
   readonly statement: Statement;
   readonly properties: ReadonlyMap<string, string>;

@@ -12,15 +12,15 @@ import { authorizeSchemaRequest } from "../schema-request.ts";
 import { requireSchemaVersion } from "./versions.ts";
 
 export const serveCompatibilityRoutes: RegistryRouteRegistration = (route) => {
-  route("POST", "/compatibility/subjects/:subject/versions", async (call) => judge(call, undefined));
+  route("POST", "/compatibility/subjects/:subject/versions", async (call) => check(call, undefined));
   route("POST", "/compatibility/subjects/:subject/versions/:version", async (call) => {
     const version = parseSchemaVersion(call.param("version"));
-    return judge(call, { version });
+    return check(call, { version });
   });
 };
 
 /** Without `only`, the subject's level determines the versions to compare. */
-async function judge(call: RegistryRestRequest, only: { readonly version: number | undefined } | undefined) {
+async function check(call: RegistryRestRequest, only: { readonly version: number | undefined } | undefined) {
   const { subject, parts } = call;
   const request = await authorizeSchemaRequest(call, "DESCRIBE");
   const config = effectiveSubjectConfig(parts.state, subject);

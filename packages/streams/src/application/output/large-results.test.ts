@@ -24,9 +24,9 @@ async function runUntilDone(
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
   const options = { brokers: node.bootstrapServers, stateDirectory: directory, transactionTimeoutMs: 120_000 };
   await using _application = await run(builder, { ...options, applicationId: name, guarantee, logger });
-  const place = { topic: `${name}-out`, partition: 0 };
+  const partition = { topic: `${name}-out`, partition: 0 };
   const { records } = kafka.admin();
-  while (warnings.length === 0 && ((await records.offsets([place], "latest"))[0]?.offset ?? 0) < count)
+  while (warnings.length === 0 && ((await records.offsets([partition], "latest"))[0]?.offset ?? 0) < count)
     await setImmediate();
   return warnings;
 }

@@ -1,7 +1,7 @@
 /**
  * Finds results that their topics reject, for example because they are too large.
  *
- * A failed commit only says that there is one. So the records since the last commit are processed again, with each
+ * A failed commit only indicates that there is one. So the records since the last commit are processed again, with each
  * result in a batch of its own, which identifies the rejected one. Then they are processed once more, and the rejected
  * result is treated as a bad record.
  */

@@ -13,11 +13,11 @@ interface Decimal extends Term {
 
 const literals = ["1.5", "0.25", "10.00", "3.0", "0.001"];
 /** The type of the DECIMAL columns. */
-const usual = { precision: 12, scale: 3 };
+const defaults = { precision: 12, scale: 3 };
 
 export function randomDecimal(make: RandomExpressions, depth: number): Decimal {
   const { random } = make;
-  const column = (): Decimal => ({ ...make.leaf("DECIMAL(12, 3)"), ...usual });
+  const column = (): Decimal => ({ ...make.leaf("DECIMAL(12, 3)"), ...defaults });
   const next = depth + 1;
   if (make.isDeep(depth)) return random.chance(0.6) ? column() : literal(make);
   return random.pick<() => Decimal>([
@@ -35,7 +35,7 @@ export function randomDecimal(make: RandomExpressions, depth: number): Decimal {
         ["CEIL($1)", "ceil($1)"],
         ["ROUND($1, 1)", `${rules.round("$1 * 10")} / 10`],
       ] as const);
-      return { ...call(ksqldb, `(${postgres})::numeric(30, 3)`, [rules.roundable(column())]), ...usual };
+      return { ...call(ksqldb, `(${postgres})::numeric(30, 3)`, [rules.roundable(column())]), ...defaults };
     },
     () => {
       const value = random.chance(0.5) ? randomDecimal(make, next) : make.of("INT", next);
@@ -45,7 +45,7 @@ export function randomDecimal(make: RandomExpressions, depth: number): Decimal {
     },
     () => {
       const text = `${random.pick(["COALESCE", "GREATEST", "LEAST"])}($1, $2)`;
-      return { ...call(text, text, [column(), column()]), ...usual };
+      return { ...call(text, text, [column(), column()]), ...defaults };
     },
   ])();
 }
@@ -59,7 +59,7 @@ function literal({ random }: RandomExpressions): Decimal {
 
 /** Both arguments of IFNULL have the same type, because another one would change the number of decimal places. */
 function present(make: RandomExpressions): Decimal {
-  return { ...call("IFNULL($1, 1.500)", "COALESCE($1, 1.500)", [make.leaf("DECIMAL(12, 3)")]), ...usual };
+  return { ...call("IFNULL($1, 1.500)", "COALESCE($1, 1.500)", [make.leaf("DECIMAL(12, 3)")]), ...defaults };
 }
 
 function calculated(make: RandomExpressions, depth: number): Decimal {

@@ -7,7 +7,7 @@ import assert from "node:assert";
 export interface Acknowledged {
   readonly value: string;
   /** `partition@offset` */
-  readonly place: string;
+  readonly position: string;
 }
 
 /** `log`: `partition@offset` → value, read at the end of the run. */
@@ -16,17 +16,17 @@ export function acknowledgedIsKept(
   log: ReadonlyMap<string, string>,
   sent: ReadonlySet<string>,
 ): void {
-  for (const { value, place } of acknowledged)
-    assert.equal(log.get(place), value, `acknowledged is kept: ${value} at ${place}`);
-  const places = new Map<string, string>();
+  for (const { value, position } of acknowledged)
+    assert.equal(log.get(position), value, `acknowledged is kept: ${value} at ${position}`);
+  const positions = new Map<string, string>();
   const last = new Map<string, number>();
-  for (const [place, value] of log) {
-    assert(sent.has(value), `acknowledged is kept: nobody sent ${value}, which is at ${place}`);
-    const other = places.get(value);
-    assert(other === undefined, `acknowledged is kept: ${value} is there twice, at ${other} and ${place}`);
-    places.set(value, place);
+  for (const [position, value] of log) {
+    assert(sent.has(value), `acknowledged is kept: nobody sent ${value}, which is at ${position}`);
+    const other = positions.get(value);
+    assert(other === undefined, `acknowledged is kept: ${value} is there twice, at ${other} and ${position}`);
+    positions.set(value, position);
     const [producer = "", number] = value.split("#");
-    const order = `${producer} in ${place.split("@")[0]}`;
+    const order = `${producer} in ${position.split("@")[0]}`;
     assert(Number(number) > (last.get(order) ?? -1), `acknowledged is kept: ${value} is behind ${last.get(order)}`);
     last.set(order, Number(number));
   }

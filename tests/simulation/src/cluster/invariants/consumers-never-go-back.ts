@@ -11,18 +11,18 @@ export class SeenRecords {
     return this.#values.size;
   }
 
-  has(place: string): boolean {
-    return this.#values.has(place);
+  has(position: string): boolean {
+    return this.#values.has(position);
   }
 
-  seen(place: string, value: string): void {
-    const known = this.#values.get(place);
-    assert(known === undefined || known === value, `consumers never go back: ${place} was ${known}, is ${value}`);
-    this.#values.set(place, value);
+  seen(position: string, value: string): void {
+    const known = this.#values.get(position);
+    assert(known === undefined || known === value, `consumers never go back: ${position} was ${known}, is ${value}`);
+    this.#values.set(position, value);
   }
 
   compare(log: ReadonlyMap<string, string>): void {
-    for (const [place, value] of this.#values)
-      assert.equal(log.get(place), value, `consumers never go back: ${value} was read at ${place}`);
+    for (const [position, value] of this.#values)
+      assert.equal(log.get(position), value, `consumers never go back: ${value} was read at ${position}`);
   }
 }

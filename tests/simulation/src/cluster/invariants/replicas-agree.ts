@@ -9,8 +9,8 @@ export interface ReplicaContent {
 
 export function replicasAgree([first, ...others]: readonly ReplicaContent[]): void {
   for (const { nodeId, records } of others) {
-    for (const [place, value] of records)
-      assert.equal(value, first?.records.get(place), `replicas agree: ${place} on node ${nodeId} and ${first?.nodeId}`);
+    for (const [key, value] of records)
+      assert.equal(value, first?.records.get(key), `replicas agree: ${key} on node ${nodeId} and ${first?.nodeId}`);
     assert.equal(records.size, first?.records.size, `replicas agree: node ${nodeId} and ${first?.nodeId}`);
   }
 }

@@ -92,8 +92,8 @@ export class GroupMember {
   }
 
   /**
-   * Joins again, so that the leader assigns anew. The group only rebalances if this member is the leader or its metadata
-   * has changed.
+   * Joins again, so that the leader computes a new assignment. The group only rebalances if this member is the leader
+   * or its metadata has changed.
    */
   rejoin(): void {
     this.#mustJoin = true;
@@ -132,7 +132,7 @@ export class GroupMember {
   }
 
   async #recover(error: unknown): Promise<void> {
-    // The group waits for its members before it assigns anew.
+    // The group waits for its members before it computes a new assignment.
     if (KafkaError.is(error) && error.code === "REBALANCE_IN_PROGRESS") this.#options.lost();
     else this.#lose();
     if (!KafkaError.is(error) || (error.code !== "MEMBER_ID_REQUIRED" && !isRetriablePartitionError(error))) {

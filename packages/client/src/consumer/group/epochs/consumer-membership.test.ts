@@ -25,7 +25,7 @@ const assignment = { topicPartitions: [{ topicId: "id", partitions: [0, 1] }] };
 const response = { errorCode: 0, memberEpoch: 1, heartbeatIntervalMs: 1, assignment: null };
 
 test("after a lost heartbeat response, the next heartbeat reports the member's full state", async () => {
-  const said: Heartbeat["topicPartitions"][] = [];
+  const owned: Heartbeat["topicPartitions"][] = [];
   const isCompleteBatch: boolean[] = [];
   const received = Promise.withResolvers<void>();
   const responses = [{ ...response, assignment }, response, response, "lost", response];
@@ -37,7 +37,7 @@ test("after a lost heartbeat response, the next heartbeat reports the member's f
     },
     async send(_target: unknown, _api: unknown, messageOf: RequestBuilder<Heartbeat>) {
       const { topicPartitions, subscribedTopicNames, rebalanceTimeoutMs } = messageOf(1) as Heartbeat;
-      said.push(topicPartitions);
+      owned.push(topicPartitions);
       isCompleteBatch.push(subscribedTopicNames !== null && rebalanceTimeoutMs !== undefined);
       const next = responses.shift();
       if (responses.length === 0) received.resolve();
@@ -55,9 +55,9 @@ test("after a lost heartbeat response, the next heartbeat reports the member's f
   membership.start({ assigned() {}, revoked: async () => {}, lost() {}, failed: received.reject });
   await received.promise;
   await membership.leave(new Deadline(cluster.world.clock, 1000));
-  const reported = said.slice(0, 5).map((partitions) => partitions?.flatMap((each) => each.partitions));
+  const reported = owned.slice(0, 5).map((partitions) => partitions?.flatMap((each) => each.partitions));
   assert.deepEqual(reported, [[], [0, 1], undefined, undefined, [0, 1]]);
-  // Only a heartbeat with everything in it is answered with the assignment once more.
+  // Only a heartbeat with everything in it gets the assignment once more.
   assert.deepEqual(isCompleteBatch.slice(0, 5), [true, true, false, false, true]);
 });
 

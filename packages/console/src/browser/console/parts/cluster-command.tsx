@@ -11,7 +11,7 @@ export function useConsoleInfo(): UseQueryResult<ApiResult<"describeConsole">> {
 }
 
 interface ClusterCommandProps {
-  /** A whole command line without the options for the connection, in the place of `words`. */
+  /** A whole command line without the options for the connection, instead of `words`. */
   readonly line?: string;
   readonly words?: readonly string[];
   /** The line for the command's standard input. */
@@ -30,8 +30,8 @@ export function ClusterCommandSnippet({ line, words = [], input }: ClusterComman
   }
   // It works on files, and has no connection.
   if (line?.startsWith("samsa security ")) return <CommandSnippet line={line} words={[]} />;
-  const place = address === defaultAddress ? [] : ["--bootstrap-server", address];
+  const flags = address === defaultAddress ? [] : ["--bootstrap-server", address];
   const file = loginFile ?? (userName === null ? null : "client.properties");
   const login = file === null ? [] : ["--command-config", file];
-  return <CommandSnippet line={line} words={[...words, ...place, ...login]} {...(input !== undefined && { input })} />;
+  return <CommandSnippet line={line} words={[...words, ...flags, ...login]} {...(input !== undefined && { input })} />;
 }

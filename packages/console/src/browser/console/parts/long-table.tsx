@@ -101,10 +101,10 @@ export function VirtualizedTable<Row>({ label, rows, columns, keyOf, sort, sortB
 
 /** Memoized, so that scrolling does not render the cells again. */
 const Cells = memo(function Cells({ row, columns }: { row: never; columns: readonly TableColumn<never>[] }) {
-  return columns.map((column, place) => (
+  return columns.map((column, at) => (
     <div
       key={column.title}
-      role={place === 0 ? "rowheader" : "cell"}
+      role={at === 0 ? "rowheader" : "cell"}
       tabIndex={-1}
       data-title={column.title}
       className={column.isAmount ? "amount" : undefined}

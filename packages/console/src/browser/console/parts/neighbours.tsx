@@ -1,4 +1,4 @@
-/** One line about the place of a thing in the data flow: where its data comes from, and where it goes. */
+/** One line about the position of a thing in the data flow: where its data comes from, and where it goes. */
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import { formatCount } from "../../look/format.ts";

@@ -2,7 +2,7 @@
 import { type ReactNode, useEffect, useState } from "react";
 import { ClusterCommandSnippet, useConsoleInfo } from "./cluster-command.tsx";
 
-/** Brokers usually answer sooner. */
+/** Brokers usually respond sooner. */
 const longMs = 3000;
 
 export function LoadingNotice({ what }: { readonly what: string }) {

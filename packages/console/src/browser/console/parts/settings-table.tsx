@@ -140,7 +140,7 @@ interface ChangeSettingProps {
 function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
   const [value, setValue] = useState(setting.value ?? "");
   const [isInherited, setInherited] = useState(false);
-  // "14d" and "1 GB" are for people; the brokers only know numbers.
+  // "14d" and "1 GB" are for users; the brokers only know numbers.
   const requested = isInherited ? null : parseSettingValue(setting.name, value);
   const input = { ...resource, setting: setting.name, value: requested };
   return (

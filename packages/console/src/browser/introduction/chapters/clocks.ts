@@ -54,7 +54,7 @@ function map(figure: TutorialFigureControls<ClocksChapterState>): HTMLElement {
   const ada = createElement("span", { className: "value-card" });
   const ben = createElement("span", { className: "value-card" });
   const hosts = new HostDiagram({
-    places: {
+    hosts: {
       ada: { name: "Ada", x: 13, y: 68, content: ada },
       "node-1": { name: "Broker", x: 50, y: 68 },
       ben: { name: "Ben", x: 87, y: 68, content: ben },

@@ -26,7 +26,7 @@ function map(figure: TutorialFigureControls<ConsumersChapterState>): HTMLElement
   const [ada, dora] = [createElement("span"), createElement("span")];
   const [adasLag, dorasLag] = [createElement("span"), createElement("span")];
   const hosts = new HostDiagram({
-    places: {
+    hosts: {
       guests: { name: "Guests", x: 15, y: 60 },
       "node-1": { name: "Broker", x: 48, y: 60 },
       ada: { name: "Ada", x: 84, y: 35, content: createElement("div", { className: "doing" }, ada, adasLag) },

@@ -25,7 +25,7 @@ function map(figure: TutorialFigureControls<CopyChapterState>): HTMLElement {
   const old = createElement("output", { className: "value-card" });
   const fresh = createElement("output", { className: "value-card" });
   const hosts = new HostDiagram({
-    places: {
+    hosts: {
       you: { name: "You", x: 13, y: 60 },
       "node-1": { name: "Broker", x: 48, y: 60 },
       old: { name: "Old", x: 84, y: 35, content: old },

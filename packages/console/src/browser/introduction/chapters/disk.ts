@@ -10,7 +10,7 @@ export const diskFigure: TutorialFigureDefinition<DiskChapterState> = { idlePace
 
 const blocks = 100;
 /** The blocks that the payment uses. */
-const places = { ada: 12, log: 50, ben: 88 } as const;
+const positions = { ada: 12, log: 50, ben: 88 } as const;
 
 function scene(figure: TutorialFigureControls<DiskChapterState>): HTMLElement {
   return createElement("div", { className: "disk" }, platter(figure), purses(figure), times(figure));
@@ -20,17 +20,17 @@ function platter(figure: TutorialFigureControls<DiskChapterState>): HTMLElement 
   const cells = Array.from({ length: blocks }, () => createElement("span"));
   const head = createElement("div", { className: "writer" });
   head.append(drawBeetle());
-  const place = createElement("div", { className: "platter", ariaHidden: "true" }, ...cells, head);
+  const element = createElement("div", { className: "platter", ariaHidden: "true" }, ...cells, head);
   const power = createElement("p", { className: "caption quiet" });
   figure.whenShown(({ state }, nowMs) => {
-    const written = new Set(state.purses === undefined ? state.written : Object.values(places));
+    const written = new Set(state.purses === undefined ? state.written : Object.values(positions));
     cells.forEach((cell, block) => void cell.classList.toggle("written", written.has(block)));
-    place.classList.toggle("off", !state.isOn);
+    element.classList.toggle("off", !state.isOn);
     moveHead(head, state.head, nowMs);
     head.classList.toggle("held", !state.isOn);
     setText(power, state.isOn ? "A disk with a hundred blocks" : "A disk without power");
   });
-  return createElement("div", {}, power, place);
+  return createElement("div", {}, power, element);
 }
 
 function moveHead(head: HTMLElement, { from, to, leavesMs, arrivesMs }: DiskChapterState["head"], nowMs: number): void {
@@ -45,22 +45,22 @@ function moveHead(head: HTMLElement, { from, to, leavesMs, arrivesMs }: DiskChap
 function purses(figure: TutorialFigureControls<DiskChapterState>): HTMLElement {
   const names = { ada: "Ada", log: "Log", ben: "Ben" } as const;
   const labels = { ada: createElement("strong"), log: createElement("strong"), ben: createElement("strong") };
-  const cards = Object.entries(places).map(([name, block]) => {
-    const key = name as keyof typeof places;
+  const cards = Object.entries(positions).map(([name, block]) => {
+    const key = name as keyof typeof positions;
     const card = createElement("div", { className: "purse" }, createElement("span", {}, names[key]), labels[key]);
     card.style.left = `${block + 0.5}%`;
     return card;
   });
-  const place = createElement("div", { className: "purses" }, ...cards);
+  const element = createElement("div", { className: "purses" }, ...cards);
   figure.whenShown(({ state }) => {
-    place.classList.toggle("empty", state.purses === undefined);
+    element.classList.toggle("empty", state.purses === undefined);
     if (state.purses === undefined) return;
     const { ada, ben, log } = state.purses;
     setText(labels.ada, coins(ada));
     setText(labels.ben, coins(ben));
     setText(labels.log, log === "" ? "empty" : meant(log));
   });
-  return place;
+  return element;
 }
 
 const coins = (count: number): string => `${count} coins`;

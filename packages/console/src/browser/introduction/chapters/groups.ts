@@ -24,11 +24,11 @@ function scene(figure: TutorialFigureControls<GroupsChapterState>): HTMLElement 
 
 function map(figure: TutorialFigureControls<GroupsChapterState>): HTMLElement {
   const staff = Object.entries(names).map(([host, name], at) => {
-    const place = { name, x: 12.5 + 25 * at, y: 70, content: duty(figure, host) };
-    return [host, place] as const;
+    const position = { name, x: 12.5 + 25 * at, y: 70, content: duty(figure, host) };
+    return [host, position] as const;
   });
   const hosts = new HostDiagram({
-    places: {
+    hosts: {
       you: { name: "You", x: 12.5, y: 30 },
       "node-1": { name: "Broker", x: 50, y: 30 },
       ...Object.fromEntries(staff),

@@ -11,7 +11,7 @@ export const logFigure: TutorialFigureDefinition<LogChapterState> = { scene, tas
 function scene(figure: TutorialFigureControls<LogChapterState>): HTMLElement {
   const value = createElement("output", { className: "value-card" });
   const hosts = new HostDiagram({
-    places: {
+    hosts: {
       you: { name: "You", x: 13, y: 74 },
       "node-1": { name: "Broker", x: 50, y: 74 },
       reader: { name: "Reader", x: 87, y: 74, content: value },
@@ -48,13 +48,13 @@ function scene(figure: TutorialFigureControls<LogChapterState>): HTMLElement {
 }
 
 /** The copy with two swapped entries, if there is one. */
-function showCopy(figure: TutorialFigureControls<LogChapterState>, place: HTMLElement): void {
+function showCopy(figure: TutorialFigureControls<LogChapterState>, parent: HTMLElement): void {
   let swapped: readonly number[] = [];
   const log = new LogDiagram({ classOf: ({ offset }) => (swapped.includes(offset) ? "command swapped" : "") });
   const caption = createElement("p", { className: "caption quiet" });
-  place.append(caption, log.element);
+  parent.append(caption, log.element);
   figure.whenShown(({ state: { copied }, replicas }) => {
-    place.hidden = copied === undefined;
+    parent.hidden = copied === undefined;
     if (copied === undefined) return;
     swapped = copied.swapped;
     setText(caption, `The copy, with two entries swapped: V = ${copied.value}`);

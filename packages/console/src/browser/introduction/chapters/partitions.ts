@@ -12,7 +12,7 @@ const lamps: readonly string[] = ["bed", "desk", "hall", "kitchen"];
 
 function scene(figure: TutorialFigureControls<PartitionsChapterState>): HTMLElement {
   const hosts = new HostDiagram({
-    places: {
+    hosts: {
       you: { name: "You", x: 13, y: 74 },
       "node-1": { name: "Broker", x: 50, y: 74 },
       reader: { name: "Reader", x: 87, y: 74 },

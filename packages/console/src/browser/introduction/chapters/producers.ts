@@ -10,7 +10,7 @@ export const producersFigure: TutorialFigureDefinition<ProducersChapterState> = 
 
 function scene(figure: TutorialFigureControls<ProducersChapterState>): HTMLElement {
   const hosts = new HostDiagram({
-    places: { you: { name: "You", x: 15, y: 74 }, "node-1": { name: "Broker", x: 85, y: 74 } },
+    hosts: { you: { name: "You", x: 15, y: 74 }, "node-1": { name: "Broker", x: 85, y: 74 } },
     ways: [["you", "node-1"]],
   });
   let doubles: readonly number[] = [];

@@ -22,7 +22,7 @@ function map(figure: TutorialFigureControls<ReplayChapterState>): HTMLElement {
   const ada = createElement("output", { className: "value-card" });
   const ben = createElement("output", { className: "value-card" });
   const hosts = new HostDiagram({
-    places: {
+    hosts: {
       you: { name: "You", x: 13, y: 60 },
       "node-1": { name: "Broker", x: 48, y: 60 },
       ada: { name: "Ada", x: 86, y: 35, content: ada },

@@ -21,13 +21,13 @@ function scene(figure: TutorialFigureControls<ReplicasChapterState>): HTMLElemen
 }
 
 function map(figure: TutorialFigureControls<ReplicasChapterState>): HTMLElement {
-  const places = brokers.map((id, at) => {
-    const place = { x: columns.brokers, y: 10 + 20 * at, gate: columns.gate, name: `Broker ${id}` };
-    return [`node-${id}`, { ...place, content: copyOf(figure, id) }] as const;
+  const positions = brokers.map((id, at) => {
+    const position = { x: columns.brokers, y: 10 + 20 * at, gate: columns.gate, name: `Broker ${id}` };
+    return [`node-${id}`, { ...position, content: copyOf(figure, id) }] as const;
   });
   const hosts = new HostDiagram({
-    places: { you: { name: "You", x: columns.you, y: 50 }, ...Object.fromEntries(places) },
-    ways: places.flatMap(([host], at) => [["you", host] as const, [host, places[at + 1]?.[0] ?? host] as const]),
+    hosts: { you: { name: "You", x: columns.you, y: 50 }, ...Object.fromEntries(positions) },
+    ways: positions.flatMap(([host], at) => [["you", host] as const, [host, positions[at + 1]?.[0] ?? host] as const]),
   });
   figure.whenShown((frame, nowMs) => {
     hosts.show(frame, nowMs);

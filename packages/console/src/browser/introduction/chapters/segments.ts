@@ -16,7 +16,7 @@ const captions: Readonly<Record<string, string>> = {
 
 function scene(figure: TutorialFigureControls<SegmentsChapterState>): HTMLElement {
   const hosts = new HostDiagram({
-    places: {
+    hosts: {
       you: { name: "You", x: 13, y: 74 },
       "node-1": { name: "Broker", x: 50, y: 74 },
       reader: { name: "Reader", x: 87, y: 74 },

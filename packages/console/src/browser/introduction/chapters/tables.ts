@@ -47,7 +47,7 @@ function scene(figure: TutorialFigureControls<TablesChapterState>): HTMLElement 
 function map(figure: TutorialFigureControls<TablesChapterState>): HTMLElement {
   const state = createElement("span", { className: "role" });
   const hosts = new HostDiagram({
-    places: {
+    hosts: {
       you: { name: "You", x: 13, y: 70 },
       "node-1": { name: "Broker", x: 47, y: 70 },
       application: { name: "Application", x: 82, y: 70, content: state },

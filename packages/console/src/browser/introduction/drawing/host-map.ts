@@ -17,7 +17,7 @@ export interface HostPosition {
 
 export interface HostDiagramOptions {
   /** By the names of the hosts in the engine. */
-  readonly places: Readonly<Record<string, HostPosition>>;
+  readonly hosts: Readonly<Record<string, HostPosition>>;
   readonly ways: readonly (readonly [from: string, to: string])[];
   /** Labels for messages without records, by Kafka's name of the request. */
   readonly words?: Readonly<Record<string, string>>;
@@ -25,28 +25,28 @@ export interface HostDiagramOptions {
 
 export class HostDiagram {
   readonly element = createElement("div", { className: "hosts" });
-  readonly #places: Readonly<Record<string, HostPosition>>;
+  readonly #positions: Readonly<Record<string, HostPosition>>;
   readonly #words: Readonly<Record<string, string>>;
   readonly #hosts = new Map<string, HTMLElement>();
   readonly #cuts = new Set<string>();
   readonly #carriers = new Map<number, HTMLElement>();
 
-  constructor({ places, ways, words = {} }: HostDiagramOptions) {
-    this.#places = places;
+  constructor({ hosts, ways, words = {} }: HostDiagramOptions) {
+    this.#positions = hosts;
     this.#words = words;
-    this.element.append(drawWays(places, ways));
-    for (const [host, place] of Object.entries(places)) {
-      const { name, content } = place;
+    this.element.append(drawWays(hosts, ways));
+    for (const [host, position] of Object.entries(hosts)) {
+      const { name, content } = position;
       const made = createElement("div", { className: "host" }, createElement("span", { className: "host-name" }, name));
       if (content !== undefined) made.append(content);
-      put(made, place);
+      put(made, position);
       this.#hosts.set(host, made);
       this.element.append(made);
     }
   }
 
   show({ messages }: SimulationFrame<unknown>, nowMs: number): void {
-    const drawn = messages.filter(({ from, to }) => from !== to && from in this.#places && to in this.#places);
+    const drawn = messages.filter(({ from, to }) => from !== to && from in this.#positions && to in this.#positions);
     const ids = new Set(drawn.map(({ id }) => id));
     for (const [id, carrier] of this.#carriers) {
       if (ids.has(id)) continue;
@@ -68,7 +68,7 @@ export class HostDiagram {
   }
 
   #move(message: MessageSnapshot, nowMs: number): void {
-    const [from, to] = [this.#places[message.from], this.#places[message.to]];
+    const [from, to] = [this.#positions[message.from], this.#positions[message.to]];
     if (from === undefined || to === undefined) return;
     const carrier = this.#carriers.get(message.id) ?? this.#send(message, gateOf(to) < gateOf(from));
     carrier.classList.toggle("held", message.isHeld);
@@ -97,7 +97,7 @@ export class HostDiagram {
   }
 }
 
-function drawWays(places: HostDiagramOptions["places"], ways: HostDiagramOptions["ways"]): SVGElement {
+function drawWays(hosts: HostDiagramOptions["hosts"], ways: HostDiagramOptions["ways"]): SVGElement {
   const drawing = createSvgElement("svg", {
     viewBox: "0 0 100 100",
     preserveAspectRatio: "none",
@@ -115,10 +115,10 @@ function drawWays(places: HostDiagramOptions["places"], ways: HostDiagramOptions
       }),
     );
   for (const [from, to] of ways) {
-    const [start, end] = [places[from], places[to]];
+    const [start, end] = [hosts[from], hosts[to]];
     if (start !== undefined && end !== undefined) draw(gateOf(start), start.y, gateOf(end), end.y);
   }
-  for (const place of Object.values(places)) if (place.gate !== undefined) draw(place.gate, place.y, place.x, place.y);
+  for (const { gate, x, y } of Object.values(hosts)) if (gate !== undefined) draw(gate, y, x, y);
   return drawing;
 }
 

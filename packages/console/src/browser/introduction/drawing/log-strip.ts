@@ -1,6 +1,6 @@
 /**
- * A partition's log as a strip: each entry with its offset, and the place of the next one. The names of consumers are
- * above the entries that they read next.
+ * A partition's log as a strip: each entry with its offset, and the position of the next one. The names of consumers
+ * are above the entries that they read next.
  */
 import type { RecordSnapshot, ReplicaSnapshot } from "../../../engine/index.ts";
 import { createButton, createElement, setText } from "../element.ts";
@@ -22,7 +22,7 @@ export interface LogDiagramOptions {
 const edgePixels = 4;
 
 /** The next offset of each consumer, by name. Undefined if it is not reading. */
-type ReadersPlaces = Readonly<Record<string, number | undefined>>;
+type ReaderOffsets = Readonly<Record<string, number | undefined>>;
 
 interface Entry {
   readonly item: HTMLElement;
@@ -48,7 +48,7 @@ export class LogDiagram {
     }).observe(this.element);
   }
 
-  show(replica: Pick<ReplicaSnapshot, "records" | "logEndOffset"> | undefined, places: ReadersPlaces = {}): void {
+  show(replica: Pick<ReplicaSnapshot, "records" | "logEndOffset"> | undefined, readers: ReaderOffsets = {}): void {
     const { classOf = () => "", textOf = ({ value }) => value ?? "nothing", noteOf = () => "" } = this.#options;
     const looks = (replica?.records ?? [])
       .filter(({ isControl }) => !isControl)
@@ -59,7 +59,7 @@ export class LogDiagram {
         note: record.isDamaged ? "damaged" : noteOf(record),
       }));
     const end = replica?.logEndOffset ?? 0;
-    const shown = JSON.stringify([looks, end, places]);
+    const shown = JSON.stringify([looks, end, readers]);
     if (shown === this.#shown) return;
     this.#shown = shown;
     const offsets = new Set(looks.map(({ offset }) => offset));
@@ -74,9 +74,9 @@ export class LogDiagram {
       setText(entry.value, text);
       if (this.#options.choose !== undefined) entry.value.ariaLabel = `Entry ${offset}: ${text}`;
       setText(entry.note, note);
-      this.#showPlace(entry, offset, places);
+      this.#showReaders(entry, offset, readers);
     }
-    this.#showPlace(this.#next, end, places);
+    this.#showReaders(this.#next, end, readers);
   }
 
   #entry(offset: number): Entry {
@@ -92,13 +92,13 @@ export class LogDiagram {
     return entry;
   }
 
-  #showPlace(entry: Entry, offset: number, places: ReadersPlaces): void {
+  #showReaders(entry: Entry, offset: number, readerOffsets: ReaderOffsets): void {
     const { readers, offset: number } = entry;
     setText(number, String(offset));
     const { readers: known = [] } = this.#options;
     readers.hidden = known.length === 0;
     const here = known.flatMap((name, at) =>
-      places[name] === offset ? [createElement("span", { className: `reader reader-${at + 1}` }, name)] : [],
+      readerOffsets[name] === offset ? [createElement("span", { className: `reader reader-${at + 1}` }, name)] : [],
     );
     readers.replaceChildren(...here);
     this.#keepInside(entry);

@@ -19,8 +19,8 @@ export class SegmentFilesView {
     this.#options = options;
   }
 
-  /** `places` has the next offset of each consumer. */
-  show(replica: ReplicaSnapshot | undefined, places: Readonly<Record<string, number | undefined>> = {}): void {
+  /** `readers` has the next offset of each consumer. */
+  show(replica: ReplicaSnapshot | undefined, readers: Readonly<Record<string, number | undefined>> = {}): void {
     const segments = replica?.segments ?? [];
     for (const [baseOffset, { item }] of this.#files) {
       if (segments.some((segment) => segment.baseOffset === baseOffset)) continue;
@@ -33,7 +33,7 @@ export class SegmentFilesView {
       const { item, caption, log } = this.#file(segment.baseOffset);
       setText(caption, `${segment.baseOffset}.log,\n${segment.sizeInBytes} bytes`);
       item.classList.toggle("written-to", at === segments.length - 1);
-      log.show({ records, logEndOffset: replica?.logEndOffset ?? 0 }, places);
+      log.show({ records, logEndOffset: replica?.logEndOffset ?? 0 }, readers);
     }
   }
 

@@ -1,4 +1,4 @@
-/** What is happening, in words. In the middle of an action, the user tells when to go on. */
+/** What is happening, in words. In the middle of an action, the user decides when to go on. */
 import type { SimulationFrame } from "../../../engine/index.ts";
 import { createButton, createElement, setText } from "../element.ts";
 import type { SimulationPlayer } from "./player.ts";

@@ -1,4 +1,4 @@
-/** A question that the user answers before it happens. Afterwards it says whether the answer was right. */
+/** A question that the user answers before it happens. Afterwards it reports whether the answer was right. */
 import { createButton, createElement, setText } from "../element.ts";
 import type { QuizQuestion } from "./kind.ts";
 

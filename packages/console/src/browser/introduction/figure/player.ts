@@ -10,7 +10,7 @@ import { SimulationRecording } from "./recording.ts";
 const passedMsMax = 100;
 const framesOfTickMax = 100;
 /** Where nothing changes for longer, time passes faster and faster: twice as fast after each such step. */
-const patienceMs = 1500;
+const idleMs = 1500;
 const hurryStepMs = 500;
 const hurryMax = 32;
 /** With reduced motion, each frame is shown for this long. */
@@ -36,7 +36,7 @@ export class SimulationPlayer {
   readonly #options: SimulationPlayerOptions;
   readonly #engine = new SimulationWorkerClient();
   /** The number of pending requests to the engine. */
-  #asked = 0;
+  #pending = 0;
   #tickedAt = 0;
   /** How long the user has seen the same frame without a message. */
   #unchangedMs = 0;
@@ -53,9 +53,9 @@ export class SimulationPlayer {
     untilMs = actions.at(-1)?.atMs ?? 0,
   ): Promise<void> {
     this.seed = seed;
-    await this.#ask(async () => {
+    await this.#request(async () => {
       const { chapter } = this.#options;
-      this.course.begin(await this.#engine.ask({ call: "begin", chapter, seed, actions, untilMs }));
+      this.course.begin(await this.#engine.send({ call: "begin", chapter, seed, actions, untilMs }));
     });
   }
 
@@ -92,7 +92,7 @@ export class SimulationPlayer {
   async act(name: string, argument: string): Promise<void> {
     const { course } = this;
     if (!course.isAtEnd) await this.begin(this.seed, course.actionsSoFar, course.nowMs);
-    await this.#ask(async () => course.goOn(await this.#engine.ask({ call: "act", name, argument })));
+    await this.#request(async () => course.goOn(await this.#engine.send({ call: "act", name, argument })));
   }
 
   #tick(at: number): void {
@@ -100,7 +100,7 @@ export class SimulationPlayer {
     this.#timer = requestAnimationFrame((next) => this.#tick(next));
     if (this.#options.isMotionOff() && at - this.#tickedAt < stillMs) return;
     this.#tickedAt = at;
-    if (this.#asked === 0) void this.pass(passedMs);
+    if (this.#pending === 0) void this.pass(passedMs);
   }
 
   /** Advances what is shown, as after this much of the user's time. */
@@ -119,7 +119,7 @@ export class SimulationPlayer {
   }
 
   get #hurry(): number {
-    return Math.min(hurryMax, 2 ** Math.max(0, (this.#unchangedMs - patienceMs) / hurryStepMs));
+    return Math.min(hurryMax, 2 ** Math.max(0, (this.#unchangedMs - idleMs) / hurryStepMs));
   }
 
   /** Continues after an explanation. */
@@ -132,21 +132,21 @@ export class SimulationPlayer {
   /** Whether nothing happens until the user does something. */
   get isWaiting(): boolean {
     const { isAtEnd, isQuiet, isOver } = this.course;
-    return this.#asked === 0 && isAtEnd && (isQuiet || isOver);
+    return this.#pending === 0 && isAtEnd && (isQuiet || isOver);
   }
 
   async #advance(untilMs: number, framesMax: number): Promise<void> {
-    await this.#ask(async () => this.course.goOn(await this.#engine.ask({ call: "advance", untilMs, framesMax })));
+    await this.#request(async () => this.course.goOn(await this.#engine.send({ call: "advance", untilMs, framesMax })));
   }
 
-  async #ask(ask: () => Promise<void>): Promise<void> {
-    this.#asked++;
+  async #request(send: () => Promise<void>): Promise<void> {
+    this.#pending++;
     try {
-      await ask();
+      await send();
       this.#options.changed();
     } catch (error) {
       this.#options.failed(error);
     }
-    this.#asked--;
+    this.#pending--;
   }
 }

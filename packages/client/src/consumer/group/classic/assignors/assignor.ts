@@ -8,7 +8,7 @@ export interface AssignorMember {
   readonly id: string;
   readonly instanceId: string | null;
   readonly topics: readonly string[];
-  /** The partitions that the member had in its last generation, if it says so. */
+  /** The partitions that the member had in its last generation, if it reports them. */
   readonly owned: readonly TopicPartition[];
   readonly generation: number;
 }
@@ -24,7 +24,7 @@ export interface Assignor {
   ): ReadonlyMap<string, readonly TopicPartition[]>;
 }
 
-/** Static members are sorted by their instance id, so they keep their place when their member id changes. */
+/** Static members are sorted by their instance id, so they keep their position when their member id changes. */
 export function sortAssignorMembers(members: readonly AssignorMember[]): AssignorMember[] {
   const key = ({ instanceId, id }: AssignorMember): string => instanceId ?? id;
   return members.toSorted((a, b) => {

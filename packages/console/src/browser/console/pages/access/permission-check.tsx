@@ -118,7 +118,7 @@ function Decision({ requested, explained, allow }: DecisionProps) {
     "no-rule": "There is no ACL for it.",
     "no-authorizer": "The cluster has no authorizer, so all operations are allowed.",
   }[because];
-  const place =
+  const resource =
     resourceType === "CLUSTER" ? "cluster" : `${resourceType.toLowerCase().replaceAll("_", "-")}:${resourceName}`;
   return (
     <div className="decision" role="status">
@@ -142,7 +142,7 @@ function Decision({ requested, explained, allow }: DecisionProps) {
           Allow it
         </button>
       )}
-      <ClusterCommandSnippet words={["acls", "explain", principal, aclOperationArgument(operation), place]} />
+      <ClusterCommandSnippet words={["acls", "explain", principal, aclOperationArgument(operation), resource]} />
     </div>
   );
 }

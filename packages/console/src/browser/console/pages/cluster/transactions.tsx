@@ -144,11 +144,11 @@ interface EndTransactionProps {
 }
 
 function EndTransaction({ hanging: { topic, partition, startOffset }, done, close }: EndTransactionProps) {
-  const place = ["--topic", topic, "--partition", String(partition), "--start-offset", String(startOffset)];
+  const args = ["--topic", topic, "--partition", String(partition), "--start-offset", String(startOffset)];
   return (
     <ConfirmChangeDialog
       title={`Abort the transaction in ${topic} ${partition}?`}
-      command={["transactions", "abort", ...place]}
+      command={["transactions", "abort", ...args]}
       action="Abort the transaction"
       isDangerous
       change={() => callApi("abortTransaction", { topic, partition, startOffset })}

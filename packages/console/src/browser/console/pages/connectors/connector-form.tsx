@@ -1,4 +1,4 @@
-/** The form for a new connector, or for the settings of one. The worker says which settings there are, and checks them. */
+/** The form for a new connector, or for the settings of one. The worker lists the settings, and checks them. */
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { useLocation } from "wouter";
@@ -78,7 +78,7 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
     { name, plugin, values, others, kept: edited?.kept },
     settings,
   );
-  const mistakes = useMemo(() => new Map(checked.map((setting) => [setting.name, setting.mistakes])), [checked]);
+  const errors = useMemo(() => new Map(checked.map((setting) => [setting.name, setting.mistakes])), [checked]);
   const isFirst = ({ name, isRequired, isImportant, value }: ConnectorSetting): boolean =>
     isRequired || (isImportant && value === "") || start.values[name] !== undefined;
   const more = settings.filter((setting) => !isFirst(setting));
@@ -113,7 +113,7 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
           value={values[setting.name]}
           isMultiline={/[\r\n]/.test(start.values[setting.name] ?? "")}
           isKept={edited?.kept.includes(setting.name) === true}
-          mistakes={mistakes.get(setting.name) ?? []}
+          errors={errors.get(setting.name) ?? []}
           change={(value) => setValues((before) => withValue(before, setting.name, value))}
         />
       ))}
@@ -140,7 +140,7 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
         </LabelledField>
       )}
       {fieldsOf(settings.filter(isFirst))}
-      <details open={more.some((setting) => (mistakes.get(setting.name) ?? []).length > 0) || undefined}>
+      <details open={more.some((setting) => (errors.get(setting.name) ?? []).length > 0) || undefined}>
         <summary>More settings</summary>
         {[...new Set(more.map(({ group }) => group))].map((group) => (
           <section key={group} aria-label={group}>

@@ -1,4 +1,4 @@
-/** What the page says about connectors. */
+/** The page's texts for connectors. */
 import { formatBytes, formatCount, formatDuration } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
 

@@ -1,4 +1,4 @@
-/** The field for a setting of a connector, with its description and its mistakes. */
+/** The field for a setting of a connector, with its description and its validation errors. */
 import { useId, useState } from "react";
 import type { ApiResult } from "../../api.ts";
 import { LineEndPreservingTextArea } from "../../parts/exact-text-area.tsx";
@@ -16,17 +16,17 @@ interface SettingFieldProps {
   readonly isMultiline: boolean;
   /** The worker has a password, which the page does not know. */
   readonly isKept: boolean;
-  readonly mistakes: readonly string[];
+  readonly errors: readonly string[];
   readonly change: (value: string) => void;
 }
 
-export function SettingField({ setting, value, isMultiline, isKept, mistakes, change }: SettingFieldProps) {
+export function SettingField({ setting, value, isMultiline, isKept, errors, change }: SettingFieldProps) {
   const id = useId();
   const { name, documentation, isRequired, type } = setting;
   const valid = type === "BOOLEAN" ? ["true", "false"] : setting.values;
   // A list cannot show another stored value, such as a reference.
   const [hasList] = useState(valid.length > 0 && (value === undefined || valid.includes(value)));
-  const shared = { id, value: value ?? "", "aria-describedby": `${id}-about`, "aria-invalid": mistakes.length > 0 };
+  const shared = { id, value: value ?? "", "aria-describedby": `${id}-about`, "aria-invalid": errors.length > 0 };
   const field = {
     ...shared,
     className: "field",
@@ -60,7 +60,7 @@ export function SettingField({ setting, value, isMultiline, isKept, mistakes, ch
         {documentation}
       </p>
       {type === "PASSWORD" && <p className="quiet small">{passwordHint}</p>}
-      {mistakes.map((validationError) => (
+      {errors.map((validationError) => (
         <p key={validationError} className="mistake" role="alert">
           {validationError}
         </p>

@@ -36,7 +36,7 @@ export function DataFlowDiagram({ nodes, edges, matches }: FlowPictureProps) {
     [from, to].some((id) => byId.get(id)?.problem?.severity === "failure");
   const [along, across] = layout.isVertical ? (["y", "x"] as const) : (["x", "y"] as const);
   // The Tab key follows the flow.
-  const placed = nodes
+  const positioned = nodes
     .map((node) => ({ node, x: 0, y: 0, ...layout.nodes.get(node.id) }))
     .toSorted((a, b) => a[along] - b[along] || a[across] - b[across]);
   const { width, height } = layout;
@@ -78,7 +78,7 @@ export function DataFlowDiagram({ nodes, edges, matches }: FlowPictureProps) {
             </p>
           );
         })}
-        {placed.map(({ node, x, y }) => (
+        {positioned.map(({ node, x, y }) => (
           <Link
             key={node.id}
             href={flowNodePath(node)}

@@ -50,7 +50,7 @@ export function GroupAssignmentView({ name, state }: { readonly name: string; re
               <code className="quiet">{member.memberId}</code>
               <Copies member={member} />
             </div>
-            <Boxes places={member.partitions} lags={lags} most={most} />
+            <Boxes positions={member.partitions} lags={lags} most={most} />
           </li>
         ))}
         {members.length > membersMax && <li>… and {formatCount(members.length - membersMax)} more members.</li>}
@@ -62,7 +62,7 @@ export function GroupAssignmentView({ name, state }: { readonly name: string; re
                 {members.length === 0 ? "The group has no members." : "Not assigned to any member."}
               </span>
             </div>
-            <Boxes places={idle} lags={lags} most={most} />
+            <Boxes positions={idle} lags={lags} most={most} />
           </li>
         )}
       </ul>
@@ -80,13 +80,13 @@ function Copies({ member: { tasks } }: { readonly member: Member }) {
 }
 
 interface BoxesProps {
-  readonly places: readonly LogPosition[];
+  readonly positions: readonly LogPosition[];
   readonly lags: ReadonlyMap<string, number | null>;
   readonly most: number;
 }
 
-function Boxes({ places, lags, most }: BoxesProps) {
-  const shown = Map.groupBy(places.slice(0, boxesMax), ({ topic }) => topic);
+function Boxes({ positions, lags, most }: BoxesProps) {
+  const shown = Map.groupBy(positions.slice(0, boxesMax), ({ topic }) => topic);
   return (
     <div className="topics-of-member">
       {Array.from(shown, ([topic, partitions]) => (
@@ -95,18 +95,18 @@ function Boxes({ places, lags, most }: BoxesProps) {
           <ul className="boxes" aria-label={`Partitions of ${topic}`}>
             {partitions
               .toSorted((a, b) => a.partition - b.partition)
-              .map((place) => (
+              .map((position) => (
                 <Box
-                  key={place.partition}
-                  partition={place.partition}
-                  lag={lags.get(nameOf(place)) ?? null}
+                  key={position.partition}
+                  partition={position.partition}
+                  lag={lags.get(nameOf(position)) ?? null}
                   most={most}
                 />
               ))}
           </ul>
         </div>
       ))}
-      {places.length > boxesMax && <p className="quiet">… and {formatCount(places.length - boxesMax)} more.</p>}
+      {positions.length > boxesMax && <p className="quiet">… and {formatCount(positions.length - boxesMax)} more.</p>}
     </div>
   );
 }

@@ -41,7 +41,7 @@ export function DeleteGroupDialog({ name, state, done, close }: GroupDialogProps
   );
 }
 
-/** Says which offsets are deleted, and how many records the group has not read. */
+/** Shows which offsets are deleted, and how many records the group has not read. */
 function DeletedOffsets({ partitions }: Pick<GroupProgress, "partitions">) {
   const known = partitions.filter(({ offset }) => offset !== null);
   const topics = [...new Set(known.map(({ topic }) => topic))];
@@ -73,7 +73,7 @@ export function DeleteOffsetsDialog({
 }: GroupDialogProps & { readonly topics: readonly string[] }) {
   const [topic, setTopic] = useState(topics[0] ?? "");
   const deleted = state.partitions.filter((each) => each.topic === topic && each.offset !== null);
-  const places = deleted.map(({ partition }) => ({ topic, partition }));
+  const targets = deleted.map(({ partition }) => ({ topic, partition }));
   const reads = state.group?.members.some(({ partitions }) => partitions.some((each) => each.topic === topic)) ?? false;
   return (
     <ConfirmChangeDialog
@@ -81,8 +81,8 @@ export function DeleteOffsetsDialog({
       command={[groupCommandName(state), "delete-offsets", name, "--topic", topic]}
       action="Delete the offsets"
       isDangerous
-      isReady={places.length > 0}
-      change={() => callApi("deleteGroupOffsets", { group: name, partitions: places })}
+      isReady={targets.length > 0}
+      change={() => callApi("deleteGroupOffsets", { group: name, partitions: targets })}
       done={close}
       close={close}
     >

@@ -36,17 +36,17 @@ export function ResetOffsetsPage() {
   const [search] = useSearchParams();
   const way = search.get("to") ?? "earliest";
   const value = search.get("value") ?? "";
-  const places = search.get("topics") ?? "";
+  const selection = search.get("topics") ?? "";
   const { state } = useFeed("groupProgress", { group: name });
   const tool = groupCommandName(state ?? { group: null });
   const resetRequest = useMemo(
     () =>
       parseOffsetResetRequest(
         name,
-        { way: isOffsetResetMode(way) ? way : "earliest", value, places, tool },
+        { way: isOffsetResetMode(way) ? way : "earliest", value, selection, tool },
         Date.now(),
       ),
-    [name, way, value, places, tool],
+    [name, way, value, selection, tool],
   );
   return (
     <>
@@ -58,7 +58,7 @@ export function ResetOffsetsPage() {
           Back to the group
         </Link>
       </PageHeading>
-      <Choice way={isOffsetResetMode(way) ? way : "earliest"} value={value} places={places} />
+      <Choice way={isOffsetResetMode(way) ? way : "earliest"} value={value} selection={selection} />
       {typeof resetRequest === "string" ? (
         <p className="notice quiet">{resetRequest}</p>
       ) : (
@@ -71,7 +71,7 @@ export function ResetOffsetsPage() {
 interface ChoiceProps {
   readonly way: OffsetResetMode;
   readonly value: string;
-  readonly places: string;
+  readonly selection: string;
 }
 
 const valueTitles: Partial<Record<OffsetResetMode, string>> = {
@@ -81,7 +81,7 @@ const valueTitles: Partial<Record<OffsetResetMode, string>> = {
   duration: "How long ago",
 };
 
-function Choice({ way, value, places }: ChoiceProps) {
+function Choice({ way, value, selection }: ChoiceProps) {
   const [, changeSearch] = useSearchParams();
   const change = (changed: Record<string, string>) =>
     changeSearch((next) => {
@@ -126,7 +126,7 @@ function Choice({ way, value, places }: ChoiceProps) {
           <input
             className="field"
             placeholder="all that the group has read"
-            value={places}
+            value={selection}
             onChange={({ target }) => change({ topics: target.value })}
           />
         </LabelledField>

@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { type OffsetResetMode, parseOffsetResetRequest } from "./reset-request.ts";
 
 const nowMs = Date.parse("2026-12-31T12:00:00Z");
-const of = (way: OffsetResetMode, value = "", places = "") =>
-  parseOffsetResetRequest("billing", { way, value, places }, nowMs);
+const of = (way: OffsetResetMode, value = "", selection = "") =>
+  parseOffsetResetRequest("billing", { way, value, selection }, nowMs);
 
 test("the offset reset form builds the request and the equivalent CLI command for each kind of reset", () => {
   const expected: [OffsetResetMode, string, unknown, string][] = [

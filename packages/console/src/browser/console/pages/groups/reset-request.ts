@@ -34,7 +34,7 @@ export function isOffsetResetMode(text: string): text is OffsetResetMode {
 interface ResetForm {
   readonly way: OffsetResetMode;
   readonly value: string;
-  readonly places: string;
+  readonly selection: string;
   /** The `samsa` command for groups of this type. */
   readonly tool?: string;
 }
@@ -42,28 +42,28 @@ interface ResetForm {
 /** Returns a sentence if something is missing or invalid. */
 export function parseOffsetResetRequest(
   group: string,
-  { way, value, places, tool = "groups" }: ResetForm,
+  { way, value, selection, tool = "groups" }: ResetForm,
   nowMs: number,
 ): OffsetResetRequest | string {
-  const topics = topicsOf(places);
+  const topics = topicsOf(selection);
   if (typeof topics === "string") return topics;
   const found = goalOf(way, value.trim(), nowMs);
   if (typeof found === "string") return found;
   const [goal, words] = found;
   const whose =
-    places.trim() === ""
+    selection.trim() === ""
       ? ["--all-topics"]
-      : places
+      : selection
           .trim()
           .split(/\s+/)
-          .flatMap((place) => ["--topic", place]);
+          .flatMap((topic) => ["--topic", topic]);
   const command = [tool, "reset-offsets", group, ...(way === "list" ? [] : whose), ...words, "--execute"];
   return { goal, topics: way === "list" ? undefined : topics, command };
 }
 
 /** Parses `orders paid:0,2`. Returns undefined for all topics of the group, and a sentence if the text is invalid. */
-function topicsOf(places: string): Topics | undefined | string {
-  const texts = places.split(/\s+/).filter(Boolean);
+function topicsOf(selection: string): Topics | undefined | string {
+  const texts = selection.split(/\s+/).filter(Boolean);
   if (texts.length === 0) return undefined;
   const wrong = texts.find((text) => !/^[^:]+(:\d+(,\d+)*)?$/.test(text));
   if (wrong !== undefined) return `“${wrong}” names no topic or partitions. Write orders, or orders:0,2.`;

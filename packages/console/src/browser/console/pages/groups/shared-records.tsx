@@ -49,7 +49,7 @@ export function ShareGroupRecordStates({ partitions }: Pick<GroupProgress, "part
 interface AmountProps {
   readonly title: string;
   readonly about: string;
-  /** Null if the cluster does not say it. */
+  /** Null if the cluster does not report it. */
   readonly count: number | null;
 }
 

@@ -21,7 +21,7 @@ export function UndoOffsetReset({ name, tool, reset, done }: UndoResetProps) {
   const [isOpen, setOpen] = useState(false);
   const mayChange = useCanModifyCluster();
   const { atMs, offsets } = reset;
-  const known = offsets.flatMap(({ before, ...place }) => (before === null ? [] : [{ ...place, offset: before }]));
+  const known = offsets.flatMap(({ before, ...rest }) => (before === null ? [] : [{ ...rest, offset: before }]));
   const unknown = offsets.filter(({ before }) => before === null);
   if (!mayChange) return null;
   const undo = async (): Promise<readonly ErrorWithHint[]> => {

@@ -13,10 +13,10 @@ const minuteOf = (seconds: number): string =>
   new Date(seconds * 1000).toLocaleTimeString("en-GB", { hour: "2-digit", minute: "2-digit" });
 
 export default function ThroughputChart({ written, stepMs }: ThroughputProps) {
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const rates = useMemo(() => written.map(({ records }) => records / (stepMs / 1000)), [written, stepMs]);
   useEffect(() => {
-    const element = place.current;
+    const element = container.current;
     if (element === null) return;
     // The colours depend on the theme, so they are read again for each drawing.
     const style = getComputedStyle(element);
@@ -53,7 +53,7 @@ export default function ThroughputChart({ written, stepMs }: ThroughputProps) {
   return (
     <div
       className="chart"
-      ref={place}
+      ref={container}
       role="img"
       aria-label={`At most ${formatCount(most)} records a second, and ${formatCount(last)} at the end.`}
     />

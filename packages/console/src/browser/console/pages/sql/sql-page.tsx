@@ -69,7 +69,7 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
   const isRunning = result?.status === "running";
   const run = (): void => {
     const { selectionStart: from = 0, selectionEnd: to = 0 } = area.current ?? {};
-    // Spaces in the place of the text before the selection keep the positions of errors.
+    // Spaces instead of the text before the selection keep the positions of errors.
     const statements = from === to ? text : text.slice(0, from).replaceAll(/[^\n]/g, " ") + text.slice(from, to);
     // A second Ctrl+Enter must not repeat an INSERT that is on its way.
     if (statements.trim() === "" || (isRunning && result.columns === null)) return;

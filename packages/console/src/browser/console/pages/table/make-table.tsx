@@ -13,11 +13,11 @@ interface MakeTableProps {
 }
 
 export function CreateTableDialog({ topic, address, done, close }: MakeTableProps) {
-  const place = defaultAddress.test(address) ? [] : ["--tables-url", address];
+  const urlArgs = defaultAddress.test(address) ? [] : ["--tables-url", address];
   return (
     <ConfirmChangeDialog
       title={`Make ${topic} a table?`}
-      command={["topics", "alter", topic, "--table", ...place]}
+      command={["topics", "alter", topic, "--table", ...urlArgs]}
       action="Make it a table"
       change={() => callApi("changeSetting", { type: "topic", name: topic, setting: "samsa.table.name", value: topic })}
       done={done}

@@ -18,11 +18,11 @@ export interface QuerySnippet {
 const password = "PASSWORD";
 const rowsMax = 10;
 
-export function buildQuerySnippets(place: IcebergTableLocation): readonly QuerySnippet[] {
+export function buildQuerySnippets(location: IcebergTableLocation): readonly QuerySnippet[] {
   return [
-    { engine: "DuckDB", text: forDuckdb(place) },
-    { engine: "pandas", text: forPandas(place) },
-    { engine: "Spark", text: forSpark(place) },
+    { engine: "DuckDB", text: forDuckdb(location) },
+    { engine: "pandas", text: forPandas(location) },
+    { engine: "Spark", text: forSpark(location) },
   ];
 }
 

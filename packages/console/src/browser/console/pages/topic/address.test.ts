@@ -4,14 +4,14 @@ import { test } from "node:test";
 import { formatLogPosition, parseLogPosition, parsePartitionFilter, parseRecordLocation } from "./address.ts";
 
 test("a log position survives a round trip through the topic page's URL", () => {
-  const places = [
+  const positions = [
     "start",
     "end",
     { time: 5 },
     { offset: 12 },
     { partition: 3, offset: 9_007_199_254_740_991 },
   ] as const;
-  for (const place of places) assert.deepEqual(parseLogPosition(formatLogPosition(place)), place);
+  for (const position of positions) assert.deepEqual(parseLogPosition(formatLogPosition(position)), position);
   for (const text of [null, "", "nowhere", "time:", "offset:-1", "1:2:3"]) assert.equal(parseLogPosition(text), "end");
 });
 

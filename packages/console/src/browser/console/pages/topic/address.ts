@@ -12,10 +12,10 @@ export type TopicUrlParams = Readonly<
 >;
 
 /** For example `start`, `end`, `time:1766250000000`, `offset:12` or `3:12`, which is offset 12 of partition 3. */
-export function formatLogPosition(place: LogPosition): string {
-  if (typeof place === "string") return place;
-  if ("time" in place) return `time:${place.time}`;
-  return "partition" in place ? formatRecordLocation(place) : `offset:${place.offset}`;
+export function formatLogPosition(position: LogPosition): string {
+  if (typeof position === "string") return position;
+  if ("time" in position) return `time:${position.time}`;
+  return "partition" in position ? formatRecordLocation(position) : `offset:${position.offset}`;
 }
 
 export function parseLogPosition(text: string | null): LogPosition {
@@ -30,8 +30,8 @@ export function formatRecordLocation({ partition, offset }: RecordLocation): str
 }
 
 export function parseRecordLocation(text: string | null): RecordLocation | undefined {
-  const place = parseLogPosition(text);
-  return typeof place === "object" && "partition" in place ? place : undefined;
+  const position = parseLogPosition(text);
+  return typeof position === "object" && "partition" in position ? position : undefined;
 }
 
 /** Returns undefined for all partitions. */

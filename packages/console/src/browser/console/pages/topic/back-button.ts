@@ -12,7 +12,7 @@ export function planBrowserHistoryUpdate(parts: TopicUrlParams): BrowserHistoryU
   const current = new URLSearchParams(location.search);
   const opened = steps.find((step) => parts[step] && !current.has(step));
   if (opened !== undefined) return { isNew: true, state: opened };
-  // The next record, or another search, takes the place of the one before.
+  // The next record, or another search, replaces the one before.
   const isSameStep = steps.some((step) => parts[step] && history.state === step);
   return { isNew: false, state: isSameStep ? history.state : null };
 }

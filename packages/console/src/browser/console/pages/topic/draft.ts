@@ -76,7 +76,7 @@ export function draftPartToInput(
   return isOwnTopic && text === original.text ? stored : { json: text, original: stored };
 }
 
-/** Returns the mistake in a text that looks like JSON: it begins with an object or a list. */
+/** Returns the syntax error in a text that looks like JSON: it begins with an object or a list. */
 export function findDraftJsonError({ kind, text }: DraftKeyOrValue): JsonSyntaxError | undefined {
   const looksLikeJson = kind === "text" && /^\s*(?:\{|\[\s*(?:["{[\]\d-]|true|false|null))/u.test(text);
   return looksLikeJson || kind === "schema" ? findJsonError(text) : undefined;

@@ -5,9 +5,9 @@ import type { LogPosition } from "./records-in-view.ts";
 
 interface GoToFormProps {
   readonly at: LogPosition;
-  /** A search goes back to the place, from the newest message on. */
+  /** A search goes back to the position, from the newest message on. */
   readonly isSearch: boolean;
-  readonly goTo: (place: LogPosition) => void;
+  readonly goTo: (position: LogPosition) => void;
 }
 
 type Kind = "start" | "end" | "record" | "time" | "offset";
@@ -30,18 +30,18 @@ export function GoToPositionForm({ at, isSearch, goTo }: GoToFormProps) {
     else if (chosen === "offset") setText("");
     else if (chosen !== "record") goTo(chosen);
   };
-  const place = kind === "time" ? positionAtTime(text) : kind === "offset" ? positionAtOffset(text) : undefined;
+  const position = kind === "time" ? positionAtTime(text) : kind === "offset" ? positionAtOffset(text) : undefined;
   return (
     <form
       className="place-form"
       onSubmit={(event) => {
         event.preventDefault();
-        if (place !== undefined) goTo(place);
+        if (position !== undefined) goTo(position);
       }}
       onBlur={({ currentTarget, relatedTarget }) => {
         // A search that starts now uses what the field shows.
         const isLeft = !currentTarget.contains(relatedTarget);
-        if (isLeft && place !== undefined && text !== textOf(known)) goTo(place);
+        if (isLeft && position !== undefined && text !== textOf(known)) goTo(position);
       }}
     >
       <select
@@ -78,7 +78,7 @@ export function GoToPositionForm({ at, isSearch, goTo }: GoToFormProps) {
         />
       )}
       {(kind === "time" || kind === "offset") && (
-        <button type="submit" className="button" disabled={place === undefined}>
+        <button type="submit" className="button" disabled={position === undefined}>
           Go
         </button>
       )}
@@ -111,8 +111,8 @@ function positionAtTime(text: string): LogPosition | undefined {
 
 /** Parses `5,991`, or `3:5991` for an offset of partition 3. */
 function positionAtOffset(text: string): LogPosition | undefined {
-  const place = parseLogPosition(text.trim());
-  if (typeof place === "object" && "partition" in place) return place;
+  const position = parseLogPosition(text.trim());
+  if (typeof position === "object" && "partition" in position) return position;
   const digits = text.replaceAll(/[\s,.']/gu, "");
   return /^\d{1,16}$/u.test(digits) ? { offset: Number(digits) } : undefined;
 }

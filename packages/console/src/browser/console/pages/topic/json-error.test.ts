@@ -1,11 +1,11 @@
-/** A mistake is found where there is one, and exactly when `JSON.parse` finds one too. */
+/** A syntax error is found where there is one, and exactly when `JSON.parse` finds one too. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { findJsonError } from "./json-error.ts";
 
 test("a JSON syntax error is reported with its position and reason", () => {
-  for (const [text, place, reason] of [
+  for (const [text, position, reason] of [
     ['{"a": 1,\n  "b": 2 "c": 3}', "2:10", /comma/],
     ['{"a": 1', "1:8", /closing bracket/],
     ['{"a": 1}}', "1:9", /ends before/],
@@ -17,7 +17,7 @@ test("a JSON syntax error is reported with its position and reason", () => {
     ["[1, 2}", "1:6", /closing bracket/],
   ] as const) {
     const validationError = findJsonError(text);
-    assert.equal(`${validationError?.line}:${validationError?.column}`, place, text);
+    assert.equal(`${validationError?.line}:${validationError?.column}`, position, text);
     assert.match(validationError?.message ?? "", reason, text);
   }
 });

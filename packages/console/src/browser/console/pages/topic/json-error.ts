@@ -1,4 +1,4 @@
-/** Finds the first mistake in JSON. `JSON.parse` says where it is in some browsers only. */
+/** Finds the first syntax error in JSON. `JSON.parse` reports its position in some browsers only. */
 
 export interface JsonSyntaxError {
   readonly message: string;
@@ -34,11 +34,11 @@ export function findJsonError(text: string): JsonSyntaxError | undefined {
     space.lastIndex = at;
     space.test(text);
     at = space.lastIndex;
-    if (at === text.length) return expected === "end" ? undefined : mistakeAt(text, at, formatExpected[expected]);
+    if (at === text.length) return expected === "end" ? undefined : errorAt(text, at, formatExpected[expected]);
     word.lastIndex = at;
     const [found = ""] = word.exec(text) ?? [];
     const next: ReturnType<typeof after> = found === "" ? undefined : after(found, expected, open);
-    if (next === undefined) return mistakeAt(text, at, reasonAt(text, at, found, expected));
+    if (next === undefined) return errorAt(text, at, reasonAt(text, at, found, expected));
     expected = next === "value is over" ? afterValue() : next;
     at += found.length;
   }
@@ -71,7 +71,7 @@ function reasonAt(text: string, at: number, found: string, expected: Expected): 
   return formatExpected[expected];
 }
 
-function mistakeAt(text: string, at: number, message: string): JsonSyntaxError {
+function errorAt(text: string, at: number, message: string): JsonSyntaxError {
   const lines = text.slice(0, at).split("\n");
   return { message, at, line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
 }

@@ -133,11 +133,11 @@ function formatSurvey({ groups: { isWhole, known, total } }: TopicLog): string {
 /** Describes the record under the pointer, with its segment file if that is known. */
 function formatPointed({ partitions }: TopicLog, { partition, offset }: { partition: number; offset: number }): string {
   const log = partitions.find((each) => each.partition === partition);
-  const place = `Partition ${partition}, offset ${formatCount(offset)}`;
-  if (offset < (log?.stored?.localStart ?? 0)) return `${place}, only in remote storage. Choose it to read from here.`;
+  const label = `Partition ${partition}, offset ${formatCount(offset)}`;
+  if (offset < (log?.stored?.localStart ?? 0)) return `${label}, only in remote storage. Choose it to read from here.`;
   const segment = log?.segments?.findLast(({ baseOffset }) => baseOffset <= offset);
-  if (segment === undefined) return `${place}. Choose it to read from here.`;
+  if (segment === undefined) return `${label}. Choose it to read from here.`;
   const { baseOffset, sizeInBytes, largestTimestamp } = segment;
   const age = largestTimestamp < 0 ? "" : `, newest record ${formatDuration(Date.now() - largestTimestamp)} old`;
-  return `${place}, in the segment from ${formatCount(baseOffset)} on: ${formatBytes(sizeInBytes)}${age}. Choose it to read from here.`;
+  return `${label}, in the segment from ${formatCount(baseOffset)} on: ${formatBytes(sizeInBytes)}${age}. Choose it to read from here.`;
 }

@@ -34,7 +34,7 @@ export function TopicMessagesView({ topic, partitions, address, writeAgain }: Me
   const [isLive, setLive] = useState(true);
   const [isPointedAt, setPointedAt] = useState(false);
   const [selected, setSelected] = useState<RecordLocation>();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the text says when the set of partitions changes
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the text shows when the set of partitions changes
   const bounds = useMemo(() => boundsOf(partitions, address.partitions), [partitions, filter]);
   const history = useOffsetHistory(topic, partitions.length);
   // Rows neither move under the pointer, nor while somebody reads a record.
@@ -44,9 +44,9 @@ export function TopicMessagesView({ topic, partitions, address, writeAgain }: Me
   const record = useRecord(topic, opened, rows.records);
   const isGone = opened !== undefined && record === null;
   const open = useCallback(
-    (place: RecordDto): void => {
-      setSelected(place);
-      change({ record: formatRecordLocation(place) });
+    (position: RecordDto): void => {
+      setSelected(position);
+      change({ record: formatRecordLocation(position) });
     },
     [change],
   );
@@ -55,7 +55,7 @@ export function TopicMessagesView({ topic, partitions, address, writeAgain }: Me
     change(toSearchUrlParams(next));
   };
   const close = (): void => change({ record: undefined });
-  const select = (place: RecordDto): void => (opened === undefined ? setSelected(place) : open(place));
+  const select = (position: RecordDto): void => (opened === undefined ? setSelected(position) : open(position));
   const showNew = (): void => {
     setLive(true);
     goTo("end");
@@ -71,7 +71,7 @@ export function TopicMessagesView({ topic, partitions, address, writeAgain }: Me
         <GoToPositionForm
           at={at}
           isSearch={search !== undefined}
-          goTo={(place) => (search === undefined ? goTo(place) : change({ at: formatLogPosition(place) }))}
+          goTo={(position) => (search === undefined ? goTo(position) : change({ at: formatLogPosition(position) }))}
         />
         {partitions.length > 1 && (
           <label>
@@ -168,22 +168,22 @@ function boundsOf(
 /** The opened record, from the list if it is loaded, or else from the server; null if it does not exist. */
 function useRecord(
   topic: string,
-  place: RecordLocation | undefined,
+  position: RecordLocation | undefined,
   loaded: readonly RecordDto[],
 ): RecordDto | null | undefined {
-  const name = place && formatRecordLocation(place);
+  const name = position && formatRecordLocation(position);
   const { data } = useQuery({
     queryKey: ["record", topic, name],
-    enabled: place !== undefined,
+    enabled: position !== undefined,
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async () => {
       const known = loaded.find((record) => formatRecordLocation(record) === name);
-      if (known !== undefined || place === undefined) return known ?? null;
-      const { records } = await callApi("readRecords", { topic, from: [{ ...place }], direction: "newer", limit: 1 });
+      if (known !== undefined || position === undefined) return known ?? null;
+      const { records } = await callApi("readRecords", { topic, from: [position], direction: "newer", limit: 1 });
       return records.find((record) => formatRecordLocation(record) === name) ?? null;
     },
   });
-  return place === undefined ? undefined : data;
+  return position === undefined ? undefined : data;
 }
 
 /** When the page opens, the arrow keys already go through the messages. */

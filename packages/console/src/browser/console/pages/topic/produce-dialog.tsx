@@ -25,7 +25,7 @@ interface ProduceDialogProps {
   readonly draft?: RecordDraft | undefined;
   readonly close: () => void;
   /** Opens the record that was produced. */
-  readonly show: (place: RecordLocation) => void;
+  readonly show: (location: RecordLocation) => void;
 }
 
 export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDraft, close, show }: ProduceDialogProps) {
@@ -216,7 +216,7 @@ function Headers({ headers, change }: HeadersProps) {
             placeholder="Header"
             value={name}
             change={(text) => change(headers.with(at, { name: text, value }))}
-            // A line break that is typed into a name is a mistake.
+            // A line break that is typed into a name is an error.
             onKeyDown={(event) => event.key === "Enter" && event.preventDefault()}
           />
           {value.kind === "hex" && <span className="quiet small">Hex</span>}

@@ -1,6 +1,6 @@
 /**
  * The search field: a text, a key, or conditions such as `total > 100 and city = Oslo`. Conditions are recognised by
- * themselves, and a mistake in them is shown at its place.
+ * themselves, and an error in them is shown at its position.
  */
 import { type FormEvent, type KeyboardEvent, type RefObject, useState } from "react";
 import { type ApiResult, callApi } from "../../api.ts";
@@ -89,17 +89,17 @@ export function SearchForm({ search, input, find, goToList }: SearchFormProps) {
           onKeyDown={steer}
         />
       </form>
-      {validationError !== undefined && <FilterErrorNotice text={written} mistake={validationError} />}
+      {validationError !== undefined && <FilterErrorNotice text={written} error={validationError} />}
     </search>
   );
 }
 
 function FilterErrorNotice({
   text,
-  mistake: { start, end, message },
+  error: { start, end, message },
 }: {
   readonly text: string;
-  readonly mistake: FilterSyntaxError;
+  readonly error: FilterSyntaxError;
 }) {
   return (
     <p className="search-mistake" role="alert">

@@ -1,4 +1,4 @@
-/** Conditions on fields are told apart from a text to find. */
+/** Conditions on fields are distinguished from a text to find. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { looksLikeFieldFilter } from "./search-query.ts";

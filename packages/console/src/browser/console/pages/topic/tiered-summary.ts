@@ -1,4 +1,4 @@
-/** Says where the records of a tiered topic are, with sizes and times if they are known. */
+/** Shows where the records of a tiered topic are, with sizes and times if they are known. */
 import type { PartitionLog } from "../../../../server/live/topic-log.ts";
 import { formatBytes, formatDuration } from "../../../look/format.ts";
 import { formatRecordCount } from "./to-log-view-input.ts";

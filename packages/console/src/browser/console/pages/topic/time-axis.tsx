@@ -82,7 +82,7 @@ function Arrivals({ counts, share }: { readonly counts: readonly number[]; reado
         const height = count === 0 ? 0 : Math.max(0.05, count / most);
         const isLater = at + 0.5 > share * counts.length;
         return (
-          // biome-ignore lint/suspicious/noArrayIndexKey: a bar is its place
+          // biome-ignore lint/suspicious/noArrayIndexKey: a bar is its index
           <rect key={at} className={isLater ? "later" : ""} x={at + 0.06} width={0.88} y={1 - height} height={height} />
         );
       })}

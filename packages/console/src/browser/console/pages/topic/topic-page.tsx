@@ -92,10 +92,10 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           partitions={partitions.length}
           draft={draft}
           close={() => setDraft(undefined)}
-          show={(place) => {
+          show={(location) => {
             setDraft(undefined);
-            address.goTo(place);
-            address.change({ record: formatRecordLocation(place) });
+            address.goTo(location);
+            address.change({ record: formatRecordLocation(location) });
           }}
         />
       )}

@@ -23,10 +23,10 @@ const countMax = 1_000_000;
 export function useRecordSelection({ topic, partitions, address: { at, search } }: ChosenRecordsOptions) {
   const [newest, setNewest] = useState<number>();
   const [isWhole, setWhole] = useState(search === undefined);
-  const place = isWhole ? "start" : at;
+  const position = isWhole ? "start" : at;
   const { data: from, error } = useQuery({
-    queryKey: ["selection", topic, partitions, formatLogPosition(place)],
-    queryFn: () => searchStartPositions(topic, place, partitions),
+    queryKey: ["selection", topic, partitions, formatLogPosition(position)],
+    queryFn: () => searchStartPositions(topic, position, partitions),
   });
   const selection: RecordSelection | undefined = from && {
     topic,

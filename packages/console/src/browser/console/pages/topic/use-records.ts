@@ -21,8 +21,8 @@ interface RecordsOptions {
   readonly topic: string;
   readonly bounds: PartitionOffsetRanges;
   readonly history: readonly OffsetsAtTime[];
-  /** The list jumps to `at` whenever `visits` changes. */
-  readonly address: Pick<TopicUrlState, "at" | "visits">;
+  /** The list jumps to `at` whenever `navigations` changes. */
+  readonly address: Pick<TopicUrlState, "at" | "navigations">;
   readonly isLive: boolean;
 }
 
@@ -31,20 +31,20 @@ export function useRecords({ topic, bounds, history, address, isLive }: RecordsO
     () =>
       new RecordListModel({
         read: (from, direction, limit) => callApi("readRecords", { topic, from: [...from], direction, limit }),
-        find: (partitions, place) => callApi("findPositions", { topic, partitions: [...partitions], at: place }),
+        find: (partitions, position) => callApi("findPositions", { topic, partitions: [...partitions], at: position }),
       }),
     [topic],
   );
   const rows = useSyncExternalStore(view.subscribe, view.rows);
   const [isAtBottom, setAtBottom] = useState(true);
   const partitions = [...bounds.keys()].join();
-  const place = formatLogPosition(address.at);
+  const position = formatLogPosition(address.at);
 
   useEffect(() => view.grow(bounds), [view, bounds]);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the names of the place and the partitions say when they change
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the names change with the position and the partitions
   useEffect(() => {
     if (partitions !== "") void view.jump(address.at);
-  }, [view, partitions, place, address.visits]);
+  }, [view, partitions, position, address.navigations]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: each change of the bounds may bring new records
   useEffect(() => {
     if (isLive && isAtBottom) void view.follow();

@@ -17,7 +17,7 @@ export interface TopicUrlState {
   /** Where the list of messages starts. */
   readonly at: LogPosition;
   /** Counts navigations, including those to the same position. */
-  readonly visits: number;
+  readonly navigations: number;
   /** As written in the URL; undefined for all partitions. */
   readonly filter: string | undefined;
   readonly partitions: ReadonlySet<number> | undefined;
@@ -25,14 +25,14 @@ export interface TopicUrlState {
   readonly search: RecordSearch | undefined;
   /** Whether the log is shown as a picture. */
   readonly isLogOpen: boolean;
-  readonly goTo: (place: LogPosition) => void;
+  readonly goTo: (position: LogPosition) => void;
   /** Undefined and "" remove a parameter from the URL. */
   readonly change: (parts: TopicUrlParams) => void;
 }
 
 export function useTopicUrlState(): TopicUrlState {
   const [address, changeAddress] = useSearchParams();
-  const [visits, setVisits] = useState(0);
+  const [navigations, setNavigations] = useState(0);
   const opened = parseRecordLocation(address.get("record"));
   const [text, where] = [address.get("find"), address.get("in")];
   // A link to a record shows the list around it until the user navigates elsewhere.
@@ -50,15 +50,15 @@ export function useTopicUrlState(): TopicUrlState {
     [changeAddress],
   );
   const goTo = useCallback(
-    (place: LogPosition) => {
-      change({ at: formatLogPosition(place), find: undefined, in: undefined });
-      setVisits((before) => before + 1);
+    (position: LogPosition) => {
+      change({ at: formatLogPosition(position), find: undefined, in: undefined });
+      setNavigations((before) => before + 1);
     },
     [change],
   );
   return {
     at: address.has("at") ? parseLogPosition(address.get("at")) : linked,
-    visits,
+    navigations,
     filter: address.get("partitions") ?? undefined,
     partitions: parsePartitionFilter(address.get("partitions")),
     opened,

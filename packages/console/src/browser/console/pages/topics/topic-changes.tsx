@@ -42,7 +42,7 @@ export function AddPartitionsDialog({ topic, now, done, close }: TopicDialogProp
 }
 
 /** A longer list would push the rest out of the dialog. */
-const placesMax = 50;
+const argsMax = 50;
 
 export function EmptyTopicDialog({
   topic,
@@ -50,19 +50,19 @@ export function EmptyTopicDialog({
   done,
   close,
 }: TopicDialogProps & { readonly partitions: number }) {
-  const places = Array.from({ length: Math.min(partitions, placesMax) }, (_, partition) => `${topic}:${partition}:-1`);
+  const args = Array.from({ length: Math.min(partitions, argsMax) }, (_, partition) => `${topic}:${partition}:-1`);
   return (
     <NamedDialog
       topic={topic}
       title={`Empty ${topic}?`}
-      command={["delete-records", ...places]}
+      command={["delete-records", ...args]}
       action="Delete all its records"
       change={() => callApi("emptyTopic", { topic })}
       done={done}
       close={close}
     >
       All records that the topic has now are deleted permanently. The topic and its settings stay.
-      {partitions > placesMax && ` The command shows the first ${placesMax} partitions.`}
+      {partitions > argsMax && ` The command shows the first ${argsMax} partitions.`}
     </NamedDialog>
   );
 }
