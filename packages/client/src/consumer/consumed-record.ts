@@ -1,22 +1,29 @@
 /** A record as the application receives it from a consumer. */
-import type { RecordView } from "@samsa/protocol/records";
 import type { CommittableRecord, GroupIdentity, OriginatingConsumer } from "../offsets/group-identity.ts";
+import type { RawRecord } from "./reading/batches/raw-record.ts";
 import { ReceivedRecord, type ReceivedRecordFields } from "./received-record.ts";
 
 export class ConsumedRecord<Key, Value> extends ReceivedRecord<Key, Value> implements CommittableRecord {
   readonly #reader: OriginatingConsumer;
   readonly #topicId: string | undefined;
+  readonly #timestampType: "create" | "append";
 
   /** @internal */
   constructor(
     fields: ReceivedRecordFields<Key, Value>,
-    headers: RecordView | undefined,
+    { headers, timestampType }: RawRecord,
     reader: OriginatingConsumer,
     topicId: string | undefined,
   ) {
     super(fields, headers);
     this.#reader = reader;
     this.#topicId = topicId;
+    this.#timestampType = timestampType;
+  }
+
+  /** Whether the timestamp is from the producer, or from the broker when it appended the record. */
+  get timestampType(): "create" | "append" {
+    return this.#timestampType;
   }
 
   /** The id of the topic that the record was fetched from. Another topic may have its name by now. */

@@ -549,7 +549,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       const valueOrigin = createRecordOrigin(valueType as never, "value", headers);
       const value = decodeValue(valueType, raw.value, () => `the value ${where}`, valueOrigin);
       const fields = { topic, partition, offset, timestamp, key, value, leaderEpoch };
-      return new ConsumedRecord(fields, headers, this.#commits, taken.topicId);
+      return new ConsumedRecord(fields, raw, this.#commits, taken.topicId);
     } catch (error) {
       await this.#bad(taken, error);
       return undefined;

@@ -22,6 +22,12 @@ function printed(value: string | Buffer | null, valueType?: ValueTypeName, isOut
   return Buffer.from(format(recordOf(bytes(value)))).toString("latin1");
 }
 
+test("print.timestamp names the type of the timestamp, as Kafka's formatter does", () => {
+  const format = createRecordFormatter(new Map([["print.timestamp", "true"]]), { isOutputTty: false });
+  const lines = ["create", "append"].map((timestampType) => format({ ...recordOf(null), timestampType } as Record));
+  assert.equal(lines.join(""), "CreateTime:0\tnull\nLogAppendTime:0\tnull\n");
+});
+
 const inJson = (value: string | Buffer | null, valueType?: ValueTypeName, isOutputTty = false): unknown =>
   (
     JSON.parse(String(createJsonRecordFormatter({ isOutputTty, valueType })(recordOf(bytes(value))))) as {

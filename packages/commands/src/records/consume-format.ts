@@ -71,7 +71,11 @@ export function createRecordFormatter(
   };
   const named = (key: string) => Buffer.from(isOutputTty ? escapeControlCharacters(key) : key);
   const fields: readonly (readonly [FormatterKey, (record: Record) => Buffer])[] = [
-    ["print.timestamp", ({ timestamp }) => Buffer.from(`CreateTime:${timestamp}`)],
+    [
+      "print.timestamp",
+      ({ timestamp, timestampType }) =>
+        Buffer.from(`${timestampType === "append" ? "LogAppendTime" : "CreateTime"}:${timestamp}`),
+    ],
     ["print.partition", ({ partition }) => Buffer.from(`Partition:${partition}`)],
     ["print.offset", ({ offset }) => Buffer.from(`Offset:${offset}`)],
     ["print.epoch", ({ leaderEpoch }) => Buffer.from(`Epoch:${leaderEpoch}`)],
