@@ -23,7 +23,10 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
   } catch (thrown) {
     const error = unwrapSuppressedError(thrown);
     console.error(isUserFacingError(error) ? escapeControlsKeepingLines(error.message) : error);
-    process.exit(1);
+    process.exitCode = 1;
+    // Exiting discards the output that a slow reader has not taken yet.
+    await processTerminal.waitForDrain?.();
+    process.exit();
   }
 }
 

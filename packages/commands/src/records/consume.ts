@@ -3,7 +3,7 @@
  * Ctrl-C.
  */
 
-import type { ConsumedRecord, ConsumerOptions, Kafka } from "@samsa/client";
+import type { ConsumedRecord, Consumer, ConsumerOptions, Kafka, OffsetToCommit } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -220,7 +220,16 @@ async function printRecords(
   const end = () => void consumer.close();
   const ignoreNoMore = terminal.onInterrupt(end);
   // A member of a group must commit and leave, or its successor waits for its session and repeats its records.
-  const restoreTerminate = settings.group === undefined ? undefined : terminal.onTerminate?.(end);
+  const { group } = settings;
+  const restoreTerminate = group === undefined ? undefined : terminal.onTerminate?.(end);
+  let hasOutputFailed = false;
+  const restoreOutput =
+    group === undefined
+      ? undefined
+      : terminal.onOutputError?.(() => {
+          hasOutputFailed = true;
+        });
+  const firstOffsets = new Map<string, number>();
   let isOver = false;
   let drain: Promise<unknown> | undefined;
   const endInTime = () => {
@@ -235,6 +244,8 @@ async function printRecords(
   try {
     if (maxMessages === 0) return;
     for await (const record of consumer as AsyncIterable<ConsumedRecord<DecodedValue, DecodedValue>>) {
+      const name = `${record.topic}-${record.partition}`;
+      if (!firstOffsets.has(name)) firstOffsets.set(name, record.offset);
       terminal.write(format(record));
       if (isHintUseful && namesSchema(record.value)) {
         isHintUseful = false;
@@ -244,19 +255,37 @@ async function printRecords(
       drain = terminal.waitForDrain?.();
       if (drain !== undefined) await drain;
       drain = undefined;
+      if (hasOutputFailed && group !== undefined) {
+        await seekToCommitted(consumer, await kafka.admin().groups.offsets(group), firstOffsets);
+        break;
+      }
       timer?.refresh();
       if (++count === maxMessages) {
         // Commits the last record explicitly, because the loop ends before it counts as processed.
-        if (settings.group !== undefined) await consumer.commit(record);
+        if (group !== undefined) await consumer.commit(record);
         break;
       }
     }
   } finally {
     clearTimeout(timer);
     ignoreNoMore();
+    restoreOutput?.();
     await consumer.close().finally(restoreTerminate);
     if (isOver) await printUnreadable(terminal, kafka, settings);
     terminal.writeMessage(`Processed a total of ${count} messages`);
+  }
+}
+
+/** The records in a closed pipe were never read, so the commit on leaving must not include them. */
+async function seekToCommitted(
+  consumer: Consumer<DecodedValue, DecodedValue>,
+  committed: readonly OffsetToCommit[],
+  firstOffsets: ReadonlyMap<string, number>,
+): Promise<void> {
+  for (const { topic, partition } of consumer.assignment) {
+    const first = firstOffsets.get(`${topic}-${partition}`);
+    const last = committed.find((each) => each.topic === topic && each.partition === partition);
+    if (first !== undefined) await consumer.seek({ topic, partition, offset: Math.max(first, last?.offset ?? 0) });
   }
 }
 

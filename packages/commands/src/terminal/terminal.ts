@@ -1,5 +1,4 @@
 /** The input and output of a command: the process's own streams, or a test's. */
-import { once } from "node:events";
 import { fstatSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import type { WriteStream } from "node:tty";
@@ -18,7 +17,7 @@ export interface Terminal {
   /** The width of the output in characters. */
   readonly columns?: number | undefined;
   write(text: string | Uint8Array): void;
-  /** Resolves when the reader of the output has caught up. Returns undefined if it is not behind. */
+  /** Resolves when all output has left the process, or has failed. Returns undefined if none is waiting. */
   waitForDrain?(): Promise<unknown> | undefined;
   /** Writes a line to standard error, which scripts do not parse. */
   writeMessage(line: string): void;
@@ -28,6 +27,8 @@ export interface Terminal {
   onInterrupt(stop: () => void): () => void;
   /** The same for SIGTERM. The exit code remains that of the signal. */
   onTerminate?(stop: () => void): () => void;
+  /** The same if the output is closed or cannot be written. */
+  onOutputError?(stop: () => void): () => void;
 }
 
 export interface InteractiveTerminal {
@@ -35,10 +36,13 @@ export interface InteractiveTerminal {
   readonly screen: NodeJS.WritableStream & Partial<Pick<WriteStream, "columns">>;
 }
 
-/** If the reader closes the pipe, as `head` does, the process exits without an error. */
-function exitOnOutputError({ code, message }: NodeJS.ErrnoException): never {
+let stopCommand: (() => void) | undefined;
+
+/** If the reader closes the pipe, as `head` does, the command ends without an error. */
+function endOnOutputError({ code, message }: NodeJS.ErrnoException): void {
   if (code !== "EPIPE") processTerminal.writeError(`The output cannot be written: ${message}`);
-  process.exit();
+  if (stopCommand === undefined) process.exit();
+  stopCommand();
 }
 
 let isOutputFile: boolean | undefined;
@@ -64,17 +68,21 @@ export const processTerminal: Terminal = {
   },
   write(text) {
     const { stdout } = process;
-    if (stdout.listenerCount("error") === 0) stdout.on("error", exitOnOutputError);
+    if (stdout.listenerCount("error") === 0) stdout.on("error", endOnOutputError);
     isOutputFile ??= fstatSync(stdout.fd).isFile();
     try {
       // Node's stream ignores a write that a full disk has cut short.
       if (isOutputFile) writeFileSync(stdout.fd, text);
       else stdout.write(text);
     } catch (error) {
-      exitOnOutputError(error as Error);
+      endOnOutputError(error as Error);
     }
   },
-  waitForDrain: () => (process.stdout.writableNeedDrain ? once(process.stdout, "drain") : undefined),
+  waitForDrain() {
+    const { stdout } = process;
+    if (stdout.writableLength === 0 && stdout.errored === null) return undefined;
+    return new Promise((resolve) => stdout.write("", resolve));
+  },
   writeMessage: (line) => console.error(escapeControlsKeepingLines(line)),
   writeError(line) {
     console.error(escapeControlsKeepingLines(line));
@@ -91,5 +99,11 @@ export const processTerminal: Terminal = {
     };
     process.once("SIGTERM", terminate);
     return () => void process.off("SIGTERM", terminate);
+  },
+  onOutputError(stop) {
+    stopCommand = stop;
+    return () => {
+      stopCommand = undefined;
+    };
   },
 };

@@ -51,7 +51,7 @@ test("samsa consume waits for a slow reader, without committing ahead of it or r
   assert.equal((await text(consume.stdout)).length, 10_000_000);
 });
 
-test("samsa consume fails without a commit if its output file is full", {
+test("samsa consume fails without committing a record if its output file is full", {
   skip: !existsSync("/bin/sh"),
 }, async (context) => {
   await using node = await startNode({ properties: { "group.initial.rebalance.delay.ms": "0" } });
@@ -74,5 +74,37 @@ test("samsa consume fails without a commit if its output file is full", {
   const [stderr, [code]] = await Promise.all([text(consume.stderr), once(consume, "exit")]);
   assert.match(stderr, /The output cannot be written: EFBIG/);
   assert.equal(code, 1);
-  assert.deepEqual(await kafka.admin().groups.offsets("g"), []);
+  assert.partialDeepStrictEqual(await kafka.admin().groups.offsets("g"), [{ offset: 0 }]);
+});
+
+test("samsa consume delivers every committed record to a slow reader before it fails at a bad record", {
+  skip: !existsSync("/bin/sh"),
+}, async (context) => {
+  await using node = await startNode({ properties: { "group.initial.rebalance.delay.ms": "0" } });
+  await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
+  await kafka.admin().topics.create([{ name: "orders", partitions: 1 }]);
+  await kafka.producer().send("orders", [...Array(5000).fill({ value: "12345678" }), { value: "bad" }]);
+  const options = ["--group", "g", "--from-beginning", "--value", "int64", "--bootstrap-server", node.bootstrapServers];
+  // The reader starts with the first input. A pipe of the shell holds less than the 100 KB of output.
+  const piped = ["-c", 'exec 3<&0; "$@" | { read line <&3; wc -l; }', "sh", process.execPath];
+  const consume = spawn("/bin/sh", [...piped, main, "consume", "orders", ...options]);
+  context.after(() => consume.stdin.destroy());
+  await waitUntil(kafka, async () => ((await kafka.admin().groups.offsets("g"))[0]?.offset ?? 0) > 0);
+  consume.stdin.end();
+  assert.equal(Number(await text(consume.stdout)), 5000);
+});
+
+test("samsa consume leaves its group when its pipe is closed, without committing the unread records", async (context) => {
+  await using node = await startNode({ properties: { "group.initial.rebalance.delay.ms": "0" } });
+  await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
+  await kafka.admin().topics.create([{ name: "orders", partitions: 1 }]);
+  await kafka.producer().send("orders", Array(1000).fill({ value: "x".repeat(999) }));
+  const options = ["--group", "g", "--from-beginning", "--bootstrap-server", node.bootstrapServers];
+  const consume = spawn(process.execPath, [main, "consume", "orders", ...options]);
+  context.after(() => consume.kill("SIGKILL"));
+  await once(consume.stdout, "readable");
+  consume.stdout.destroy();
+  assert.deepEqual(await once(consume, "exit"), [0, null]);
+  assert.partialDeepStrictEqual(await kafka.admin().groups.describe(["g"]), [{ state: "Empty" }]);
+  assert.partialDeepStrictEqual(await kafka.admin().groups.offsets("g"), [{ offset: 0 }]);
 });
