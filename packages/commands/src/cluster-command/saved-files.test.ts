@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { readReassignmentFile } from "../reassignment/kafka-json.ts";
+import { createLineParser } from "../records/produce-lines.ts";
 import { readLines, stripBom } from "../terminal/lines.ts";
 import { clientOptionsFromFile } from "./client-properties.ts";
 
@@ -80,6 +81,11 @@ async function linesFrom(content: Buffer, chunkBytes: number): Promise<string[]>
 test("samsa produce refuses input with the byte-order mark of UTF-16 that is not valid UTF-16", async () => {
   for (const hex of ["fffe610000d86200", "fffe610062"])
     await assert.rejects(linesFrom(Buffer.from(hex, "hex"), 1000), /not valid UTF-16/);
+});
+
+test("samsa produce refuses the name of a header that is not valid UTF-8", () => {
+  const parse = createLineParser(new Map([["parse.headers", "true"]]));
+  assert.throws(() => parse(Buffer.from("K\xf6ln:1\tvalue", "latin1"), 1), /header of line 1 is not valid UTF-8/);
 });
 
 test("samsa produce strips the byte-order mark and carriage returns from lines, and keeps all other bytes", async () => {

@@ -22,6 +22,16 @@ export function decodeTextFile(content: Buffer, unmarked: "utf-8" | "latin1"): s
   return encoding === undefined ? content.toString(unmarked) : new TextDecoder(encoding).decode(content);
 }
 
+/** Whether `decodeTextFile` decodes the content as Unicode without replacing bytes by U+FFFD. */
+export function isValidText(content: Buffer): boolean {
+  try {
+    new TextDecoder(encodingFromBom(content) ?? utf16WithoutMark(content), { fatal: true }).decode(content);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /** Configuration files begin with an ASCII character, so exactly one of its two bytes in UTF-16 is zero. */
 function utf16WithoutMark([first, second]: Buffer): Encoding | undefined {
   if (first === undefined || second === undefined || (first === 0) === (second === 0)) return undefined;

@@ -54,8 +54,10 @@ export function createLineParser(properties: ReadonlyMap<string, string>): LineP
       .filter((header) => header !== "")
       .map((header) => {
         const [key, value] = cut(header, setting("headers.key.separator"), `A header of ${where}`);
+        const name = Buffer.from(key ?? header, "latin1");
+        if (!isUtf8(name)) throw new StartError(`The name of a header of ${where} is not valid UTF-8.`);
         return {
-          key: Buffer.from(key ?? header, "latin1").toString(),
+          key: name.toString(),
           value: key === undefined ? null : bytesOf(value),
         };
       });

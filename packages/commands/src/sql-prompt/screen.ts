@@ -1,5 +1,6 @@
 /** The output of the prompt: to a terminal or a pipe, as tables or as JSON, and also to the file of SPOOL. */
-import { closeSync, openSync, writeSync } from "node:fs";
+import { closeSync, openSync, writeFileSync } from "node:fs";
+import { messageOf } from "@samsa/env";
 import { escapeControlsKeepingLines } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -28,6 +29,11 @@ export class SqlPromptScreen {
     this.note(text);
   }
 
+  /** Resolves when the reader of the output has caught up, so that results do not pile up in memory. */
+  async waitForDrain(): Promise<void> {
+    await this.#terminal.waitForDrain?.();
+  }
+
   /** Whether hints for users are shown. */
   get isWatched(): boolean {
     return this.#terminal.isOutputTty && !this.isJson;
@@ -45,7 +51,12 @@ export class SqlPromptScreen {
 
   /** Writes only to the file of SPOOL, if there is one. */
   note(text: string): void {
-    if (this.#spool !== undefined) writeSync(this.#spool, text);
+    try {
+      if (this.#spool !== undefined) writeFileSync(this.#spool, text);
+    } catch (error) {
+      this.spoolTo(undefined);
+      this.#terminal.writeError(`The file of SPOOL is incomplete and was closed: ${messageOf(error)}`);
+    }
   }
 
   /** Also writes all further output to this file; undefined stops that. */

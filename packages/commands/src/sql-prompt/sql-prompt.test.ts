@@ -1,7 +1,7 @@
 /** `samsa sql` in pipes and on a terminal, with a fake server that responds like ksqlDB. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -240,4 +240,24 @@ test("pasted lines run one by one at the SQL prompt, and earlier input is recall
   await typing.until("sql> ");
   typing.press("exit\r");
   await typing.ended;
+});
+
+test("a SQL script is refused at a statement with invalid UTF-8, unless that is in a comment", async () => {
+  const script = Buffer.from("-- K\xf6ln\nSHOW STREAMS;\nINSERT INTO t VALUES ('--K\xf6ln');", "latin1");
+  const file = join(directory, "latin1.sql");
+  writeFileSync(file, script);
+  for (const args of [[], ["--file", file]]) {
+    const { output, stderr } = await callSqlCommand([server.address, ...args], script);
+    assert.match(output, /ORDERS/);
+    assert.match(stderr, /The statement in line 3 has a character that is not UTF-8/);
+  }
+  assert.match((await callSqlCommand([server.address], "SELECT '\ufffd';")).stderr, /what is SELECT/);
+  const comment = Buffer.from("SELECT /* K\xf6ln's */ 1;", "latin1");
+  assert.match((await callSqlCommand([server.address], comment)).stderr, /what is SELECT/);
+});
+
+test("SPOOL reports a full disk once, and the session continues", { skip: !existsSync("/dev/full") }, async () => {
+  const { output, stderr } = await callSqlCommand([server.address], "SPOOL '/dev/full'; SHOW STREAMS; SPOOL OFF;");
+  assert.match(stderr, /^The file of SPOOL is incomplete and was closed: ENOSPC.*$/);
+  assert.match(output, /ORDERS/);
 });

@@ -7,12 +7,12 @@ import { parseStatements } from "@samsa/sql/statements";
 import { substituteVariables } from "@samsa/sql/variables";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { isUserFacingError, StartError } from "../calling/start-error.ts";
-import { decodeTextFile } from "../properties/file-text.ts";
+import { decodeTextFile, isValidText } from "../properties/file-text.ts";
 import { formatKsqlEntityOrJson } from "./results/entity.ts";
 import { showQueryRows } from "./results/rows.ts";
 import type { SqlPromptScreen } from "./screen.ts";
 import { getJsonField, type SqlRestClient, type SqlSessionState } from "./sql-service.ts";
-import { type EnteredSqlStatement, SqlStatementSplitter } from "./statement-reader.ts";
+import { type EnteredSqlStatement, refuseReplacedCharacters, SqlStatementSplitter } from "./statement-reader.ts";
 
 /** The maximum depth of scripts that run scripts, which stops a script that runs itself. */
 const scriptDepthMax = 20;
@@ -60,10 +60,10 @@ export class SqlSession {
   async runFile(path: string, signal: AbortSignal): Promise<void> {
     if (this.#scriptDepth === scriptDepthMax)
       throw new StartError(`${path} was not run: scripts are nested more than ${scriptDepthMax} deep.`);
-    const script = decodeTextFile(readFileSync(resolveFromCallerDirectory(path)), "utf-8");
+    const content = readFileSync(resolveFromCallerDirectory(path));
     this.#scriptDepth++;
     try {
-      await this.runText(script, signal);
+      await this.runText(decodeTextFile(content, "utf-8"), signal, isValidText(content));
     } catch (error) {
       throw isUserFacingError(error) ? new StartError(`${path}: ${error.message}`) : error;
     } finally {
@@ -71,10 +71,12 @@ export class SqlSession {
     }
   }
 
-  async runText(text: string, signal: AbortSignal): Promise<void> {
+  /** `isValid`: whether the text was decoded without replacing bytes. */
+  async runText(text: string, signal: AbortSignal, isValid = true): Promise<void> {
     const reader = new SqlStatementSplitter();
     for (const statement of [...reader.add(`${text.replaceAll("\r\n", "\n")}\n`), ...reader.end()]) {
       if (signal.aborted) return;
+      if (!isValid) refuseReplacedCharacters(statement);
       await this.run(statement, signal);
     }
   }
@@ -145,8 +147,10 @@ export class SqlSession {
   }
 
   async #print(text: string, signal: AbortSignal): Promise<void> {
-    for await (const line of this.#service.print(text, this.state, signal))
+    for await (const line of this.#service.print(text, this.state, signal)) {
       this.#screen.write(this.#screen.isJson ? `${JSON.stringify(line)}\n` : `${line}\n`);
+      await this.#screen.waitForDrain();
+    }
   }
 
   async #execute(text: string, signal: AbortSignal): Promise<void> {

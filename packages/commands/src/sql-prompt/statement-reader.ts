@@ -24,6 +24,15 @@ export interface EnteredSqlStatement {
   readonly margin: string;
 }
 
+const quotedOrComment = /('[^']*'|"[^"]*"|`[^`]*`)|--[^\n]*|\/\*.*?\*\//gs;
+
+/** For input with invalid bytes, which were decoded as U+FFFD. Throws `StartError` unless they are in comments. */
+export function refuseReplacedCharacters({ text, margin }: EnteredSqlStatement): void {
+  if (!text.replace(quotedOrComment, "$1").includes("\ufffd")) return;
+  const line = margin.split("\n").length;
+  throw new StartError(`The statement in line ${line} has a character that is not UTF-8. Save the script as UTF-8.`);
+}
+
 export class SqlStatementSplitter {
   #text = "";
   /** The text before this position has been scanned. */

@@ -2,6 +2,7 @@
  * `samsa sql`: a prompt like ksqlDB's, for users and for scripts, which connects to a SQL server of Samsa or ksqlDB.
  */
 
+import { isUtf8 } from "node:buffer";
 import { type Command, Option } from "commander";
 import { collectRepeatedOption } from "../cluster-command/connection.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
@@ -10,7 +11,11 @@ import { runSqlPrompt } from "../sql-prompt/prompt.ts";
 import { SqlPromptScreen } from "../sql-prompt/screen.ts";
 import { SqlRestClient } from "../sql-prompt/sql-service.ts";
 import { SqlSession } from "../sql-prompt/sql-session.ts";
-import { SqlStatementSplitter } from "../sql-prompt/statement-reader.ts";
+import {
+  type EnteredSqlStatement,
+  refuseReplacedCharacters,
+  SqlStatementSplitter,
+} from "../sql-prompt/statement-reader.ts";
 import { readLines, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { defineCommand as defineTest } from "./sql-test.ts";
@@ -61,10 +66,17 @@ export function defineCommand(command: Command, terminal: Terminal): void {
 /** Runs each statement as soon as it is complete. */
 async function runLines(session: SqlSession, input: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
   const reader = new SqlStatementSplitter();
-  for await (const line of readLines(stripBom(input)))
+  let isValid = true;
+  const run = (statement: EnteredSqlStatement) => {
+    if (!isValid) refuseReplacedCharacters(statement);
+    return session.run(statement, signal);
+  };
+  for await (const line of readLines(stripBom(input))) {
+    isValid &&= isUtf8(line);
     for (const statement of reader.add(`${line}\n`)) {
-      await session.run(statement, signal);
+      await run(statement);
       if (signal.aborted) return;
     }
-  for (const statement of reader.end()) await session.run(statement, signal);
+  }
+  for (const statement of reader.end()) await run(statement);
 }

@@ -55,6 +55,7 @@ export async function showQueryRows(
       screen.write(text);
       text = "";
       if (isPush) showWarnings();
+      await screen.waitForDrain();
     }
   } finally {
     // Also shows the rows that arrived before an error or Ctrl-C.
