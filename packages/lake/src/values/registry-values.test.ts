@@ -233,6 +233,7 @@ test("a value goes to kafka_unfit if its JSON Schema gives a time unit or scale 
     ["list<decimal(9,2)>", { items: [price] }, ["AQ==", "12"]],
     ["map<string,decimal(9,2)>", { patternProperties: { "^a": price } }, { b: "12" }],
     ["list<timestamptz>", { items: [at, {}], additionalItems: false }, [2, 3]],
+    ["list<timestamptz>", { items: [at, { allOf: [{}] }], additionalItems: false }, [2, 3]],
     ["list<timestamptz>", { contains: at }, [2]],
     ["map<string,timestamptz>", { properties: { a: true }, additionalProperties: at }, { a: 2 }],
     ["struct<a timestamptz>", { allOf: [{ properties: { a: {} } }], unevaluatedProperties: at }, { a: 2 }],

@@ -15,6 +15,7 @@ type Candidates = ReadonlyMap<JsonSchemaObject, boolean>;
 type Candidate = readonly [schema: unknown, isCertain: boolean];
 
 const numberKinds = /^(u?int|float|decimal|numeric)/;
+const typingKeywords = /^(type|title)$|properties$|items$|^contains$/i;
 /** Stands for values without a unit or scale. */
 const anyScalar = { type: ["number", "string"] };
 const entriesOf = (value: unknown) => Object.entries(isJsonSchemaObject(value) ? value : {});
@@ -55,11 +56,19 @@ export class JsonEncodingFinder {
     return found;
   }
 
+  /** Whether the schema only refers to others that say nothing about the type or the members of a value. */
+  #hasOnlyUntypedParts(schema: unknown): boolean {
+    const parts = [...this.#withParts([[schema, true]]).keys()];
+    return parts.length > 1 && !parts.some((part) => Object.keys(part).some((key) => typingKeywords.test(key)));
+  }
+
   #nested(type: AnnotatedType, candidates: Candidates, listed: Type): AnnotatedType {
     const members = (select: (schema: JsonSchemaObject) => unknown[]) =>
-      [...candidates].flatMap(([schema, isCertain]) =>
-        select(schema).map((each, _, all): Candidate => [each, isCertain && all.length === 1]),
-      );
+      [...candidates].flatMap(([schema, isCertain]) => {
+        const all = select(schema);
+        if (all.length === 1) return [[all[0], isCertain] as const];
+        return all.map((each): Candidate => [this.#hasOnlyUntypedParts(each) ? anyScalar : each, false]);
+      });
     const ofProperty = (field: AnnotatedField, column: Type) => {
       const schemas = members((schema) => propertySchemas(schema, field.name));
       return this.withEncodings(field.type, schemas, column);

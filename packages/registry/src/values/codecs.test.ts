@@ -97,6 +97,13 @@ test("Avro values are resolved to the reader's schema, but never to a logical ty
   );
   assert.throws(() => resolved(named("Date"), 1, time("millis")), /days cannot be read as one in millis/);
   assert.equal(resolved(named("MicroTimestamp"), 1, time("micros")), '{"a":1}');
+  const price = (scale: string) => ({
+    type: "bytes",
+    "connect.name": "org.apache.kafka.connect.data.Decimal",
+    "connect.parameters": { scale },
+  });
+  assert.throws(() => resolved(price("2"), hex("01"), price("3")), /scale 2 cannot be read as .* scale 3/);
+  assert.equal(resolved(price("2"), hex("01"), decimal(2)), '{"a":"AQ=="}');
   const renamed = sourceOf("AVRO", record("R", { name: "b", aliases: ["a"], type: "long" }));
   assert.equal(read(avro("int"), hex("02"), renamed), '{"b":1}');
 });

@@ -56,9 +56,10 @@ function textOfBytes(bytes: unknown): string {
 /** Compatibility ignores logical types, but with another unit the same number is another value. */
 function unitOf(avro: Exclude<AvroType, AvroUnionType>): string | undefined {
   const { logicalType, scale } = avro.properties;
-  if (logicalType === "decimal") return `decimals with the scale ${JSON.stringify(scale ?? 0)}`;
-  // Debezium's times have only a Connect name.
+  // Debezium's times, and some decimals, have only a Connect name.
   const type = avroToAnnotatedType(avro);
+  if (logicalType === "decimal") return `decimals with the scale ${JSON.stringify(scale ?? 0)}`;
+  if (type.kind === "decimal") return `decimals with the scale ${type.scale}`;
   if ("encoding" in type && type.encoding === "text") return undefined;
   if ("digits" in type) return ["seconds", "millis", "micros", "nanos"][type.digits / 3];
   return type.kind === "date" ? "days" : undefined;
