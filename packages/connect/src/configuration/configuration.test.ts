@@ -9,6 +9,7 @@ import { type ConnectorConfiguration, readConnectorConfiguration } from "./conne
 import { withoutSecrets } from "./hidden-secrets.ts";
 import { checkDeadLetterTopicLoop, withCreationDefaults } from "./new-connectors.ts";
 import { PluginRegistry } from "./plugins.ts";
+import { readSettings } from "./read-settings.ts";
 
 const context = {
   plugins: new PluginRegistry(builtInConnectors("test"), "test"),
@@ -103,4 +104,16 @@ test("a new source with the outbox transform does not get snapshot.on.alter, whi
     const created = withCreationDefaults(config, undefined);
     assert.deepEqual([created["snapshot.on.alter"], created["include.unknown.datatypes"]], [undefined, "true"]);
   }
+});
+
+test("a setting with a list of valid values gets their spelling, whatever its case", () => {
+  const definitions = {
+    mode: { type: "string", values: ["initial", "Date"] },
+    operations: { type: "list", values: ["c", "d"] },
+  } as const;
+  const texts = { mode: "DATE", operations: "C,d" };
+  assert.deepEqual(readSettings(definitions, { written: texts, texts }), {
+    values: { mode: "Date", operations: ["c", "d"] },
+    errors: [],
+  });
 });

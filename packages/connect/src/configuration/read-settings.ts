@@ -56,15 +56,21 @@ interface ReadValue {
 
 function valueIn(text: string, shown: string, definition: SettingDefinition): ReadValue {
   const { type, values, min, max } = definition;
-  const read = readers[type](text.trim(), text);
+  let read = readers[type](text.trim(), text);
   if (read === undefined) return { wrong: `${shown} is not ${typeNames[type]}.` };
   if (values !== undefined) {
-    const requested: readonly unknown[] = Array.isArray(read) ? read : [read];
-    for (const each of requested) {
-      const found = values.some((valid) => valid.toLowerCase() === String(each).toLowerCase());
-      if (!found)
-        return { wrong: `${shown} is not one of ${values.join(", ")}.${formatDidYouMeanHint(String(each), values)}` };
+    const spelled: unknown[] = [];
+    for (const each of [read].flat()) {
+      const given = String(each);
+      const found = values.includes(given)
+        ? given
+        : values.find((valid) => valid.toLowerCase() === given.toLowerCase());
+      if (found === undefined)
+        return { wrong: `${shown} is not one of ${values.join(", ")}.${formatDidYouMeanHint(given, values)}` };
+      // Connectors compare the value with the spelling that they have declared.
+      spelled.push(typeof each === "string" ? found : each);
     }
+    read = Array.isArray(read) ? spelled : spelled[0];
   }
   if (typeof read === "number") {
     if (min !== undefined && read < min) return { wrong: `${shown} is less than ${min}.` };

@@ -24,7 +24,7 @@ export interface SettingDefinition<Type extends SettingType = SettingType> {
   readonly doc?: string;
   /** The heading in forms. */
   readonly group?: string;
-  /** The only valid values. */
+  /** The only valid values. Users may write them in any case; the connector gets this spelling. */
   readonly values?: readonly string[];
   readonly min?: number;
   readonly max?: number;
