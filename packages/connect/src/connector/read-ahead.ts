@@ -1,5 +1,5 @@
-/** Lets a sink read later records of a partition before they are delivered. */
-import type { SinkRecord } from "./index.ts";
+/** Lets a sink read later records of a partition before they are delivered, and what other tasks have done. */
+import type { PartitionOffset, SinkRecord } from "./index.ts";
 
 /** A part of the context of sinks that is not public. */
 export interface ReadAheadContext {
@@ -7,4 +7,6 @@ export interface ReadAheadContext {
   readAhead(record: SinkRecord, offsets: readonly number[]): Promise<SinkRecord[]>;
   /** Rejects if the task belongs to another worker by now. */
   confirmOwnership(): Promise<void>;
+  /** Returns the offsets of the sink's group, each with the `metadata` that `commitOffsets` got with it. */
+  committedOffsets(): Promise<readonly (PartitionOffset & { readonly metadata: string })[]>;
 }

@@ -51,6 +51,8 @@ interface Converted {
 const commitMs = 1000;
 /** How often new topics are looked for if `topics.regex` is set. */
 const topicsMs = 30_000;
+/** After a longer gap between batches the consumer's session may have ended, although the worker's has not. */
+const batchGapMsMax = 30_000;
 const deadLetterBytesMax = 2 ** 30;
 /** A batch for a sink ends with the record that reaches this size, after decompression. */
 export const sinkBatchBytesMax = 4 * 1024 * 1024;
@@ -66,6 +68,7 @@ export async function runSinkTask(
     commitOffsets: (offsets) => commitOffsets(context, consumer, offsets),
     readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
     confirmOwnership: () => context.confirmed().then(() => signal.throwIfAborted()),
+    committedOffsets: () => fetchCommittedOffsets(context),
   });
   const task: SinkTask = new SinkTask(context, sink, storage);
   const subscription = new Subscription(context);
@@ -86,7 +89,7 @@ export async function runSinkTask(
       const identified = partitions.map((each) => ({ ...each, topicId: topicIdOf(context, each.topic) }));
       const stored = (await sink.offsets?.(identified)) ?? [];
       for (const { topic, partition } of partitions) committed.delete(`${topic}-${partition}`);
-      for (const { topic, partition, offset } of stored.length === 0 ? [] : await kafka.admin().groups.offsets(group))
+      for (const { topic, partition, offset } of stored.length === 0 ? [] : await fetchCommittedOffsets(context))
         if (stored.some((each) => each.topic === topic && each.partition === partition))
           committed.set(`${topic}-${partition}`, offset);
       for (const each of stored) await consumer.seek(each);
@@ -153,6 +156,10 @@ async function commitOffsets(
     if (described === undefined || described.id === topicId) current.push(offset);
   }
   if (current.length > 0) await consumer.commitOffsets(current);
+}
+
+function fetchCommittedOffsets({ kafka, connectorName, configuration }: TaskContext) {
+  return kafka.admin().groups.offsets(sinkGroup(connectorName, configuration.framework));
 }
 
 function sinkGroup(connectorName: string, framework: TaskContext["configuration"]["framework"]): string {
@@ -250,11 +257,15 @@ class SinkTask {
   }
 
   async run(consumer: Consumer<Buffer | null, Buffer | null>): Promise<void> {
-    const { counts, configuration, progress } = this.#context;
+    const { counts, configuration, progress, kafka } = this.#context;
+    const { clock } = kafka.cluster.world;
+    let previousBatchMs = clock.monotonicMs();
     const recordsMax = configuration.framework["consumer.override.max.poll.records"];
     try {
       for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax })) {
         progress.working();
+        const sinceMs = previousBatchMs;
+        previousBatchMs = clock.monotonicMs();
         const converted: Converted[] = [];
         for (const consumed of batch) {
           const record = await this.#converted(consumed);
@@ -263,7 +274,13 @@ class SinkTask {
         // After a pause of the whole process, another worker may have written these records.
         await this.#context.confirmed();
         if (this.#context.signal.aborted) return;
-        await this.#write(converted).finally(() => this.#reportLateWrite(batch));
+        let isComplete = false;
+        try {
+          await this.#write(converted);
+          isComplete = true;
+        } finally {
+          await this.#reportLateWrite(batch, isComplete, clock.monotonicMs() - sinceMs > batchGapMsMax);
+        }
         progress.worked();
         counts.newestMs = batch.at(-1)?.timestamp;
       }
@@ -273,22 +290,22 @@ class SinkTask {
   }
 
   /** A worker that freezes during a write cannot take it back. Only sinks with their own offsets refuse such a write. */
-  async #reportLateWrite(batch: readonly Consumed[]): Promise<void> {
-    const { kafka, configuration, connectorName, confirmed, isHeld, progress } = this.#context;
+  async #reportLateWrite(batch: readonly Consumed[], isComplete: boolean, isAfterGap: boolean): Promise<void> {
+    const { kafka, configuration, confirmed, isHeld, progress } = this.#context;
     const [first, last] = [batch[0], batch.at(-1)];
-    if (isHeld() || !isRowSink(configuration) || this.#sink.offsets !== undefined || !first || !last) return;
-    await confirmed();
-    if (isHeld()) return;
+    if (!isRowSink(configuration) || this.#sink.offsets !== undefined || !first || !last) return;
+    if (!isHeld()) await confirmed();
     // The next owner needs this time to commit what it has written.
-    await sleep(kafka.cluster.world.clock, 2 * commitMs);
+    if (!isHeld()) await sleep(kafka.cluster.world.clock, 2 * commitMs);
+    else if (!isAfterGap) return;
     const { topic, partition } = last;
-    const committed = await kafka.admin().groups.offsets(sinkGroup(connectorName, configuration.framework));
-    if (
-      !committed.some((each) => each.topic === topic && each.partition === partition && each.offset > last.offset + 1)
-    )
+    // A part of a batch can undo the rest of it, for example with a truncate record.
+    const reached = isComplete ? last.offset + 1 : first.offset;
+    const committed = await fetchCommittedOffsets(this.#context);
+    if (!committed.some((each) => each.topic === topic && each.partition === partition && each.offset > reached))
       return;
     progress.problem(
-      `A worker was still writing the offsets ${first.offset} to ${last.offset} of ${topic}-${partition} when another one took over, so their rows may have earlier values in the target. Stop the connector, set this partition's offset to ${first.offset}, and resume it.`,
+      `A worker was still writing the offsets ${first.offset} to ${last.offset} of ${topic}-${partition} when another one took over, so rows may be missing or have earlier values in the target. Stop the connector, set this partition's offset to ${first.offset}, and resume it.`,
     );
   }
 

@@ -53,29 +53,36 @@ test("a sink discards the records that it fetched before its worker was removed 
   await worker.delete("waited");
 });
 
-test("a database sink's status warns if a stalled write completes after another worker has written later records", async () => {
-  const [writing, back] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-  const rows = sink({
-    config: rowSinkSettings,
-    write() {
-      writing.resolve();
-      return back.promise;
-    },
+for (const [name, what, committed] of [
+  ["late", "completes after another worker has written later records", 2],
+  ["partial", "fails after another worker has written the same records", 1],
+] as const)
+  test(`a database sink's status warns if a stalled write ${what}`, async () => {
+    const [writing, back] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    let writes = 0;
+    const rows = sink({
+      config: rowSinkSettings,
+      write() {
+        const isFirst = writes++ === 0;
+        writing.resolve();
+        return isFirst ? back.promise : undefined;
+      },
+    });
+    await using opened = await openTestWorker(node.bootstrapServers, { connectors: { rows } });
+    const { worker, kafka } = opened;
+    await kafka.producer().send(name, { key: "1", value: '{"id":1}' });
+    await worker.configure(name, { "connector.class": "rows", topics: name });
+    await writing.promise;
+    await kafka.producer().send(name, { key: "1", value: null });
+    await removeMembers(kafka, `connect-${name}`);
+    await kafka.admin().groups.alterOffsets(`connect-${name}`, [{ topic: name, partition: 0, offset: committed }]);
+    const { workers } = worker.group;
+    await removeMembers(kafka, "connect-cluster");
+    await waitUntil(kafka, () => worker.group.workers !== workers);
+    if (name === "late") back.resolve();
+    else back.reject(new Error("The connection is closed."));
+    const trace = (): string => worker.storage.statuses.tasks(name).get(0)?.trace ?? "";
+    await waitUntil(kafka, () => trace().includes("earlier values"));
+    assert.match(trace(), /offsets 0 to 0 of \w+-0 .* earlier values/);
+    await worker.delete(name);
   });
-  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { rows } });
-  const { worker, kafka } = opened;
-  await kafka.producer().send("late", { key: "1", value: '{"id":1}' });
-  await worker.configure("late", { "connector.class": "rows", topics: "late" });
-  await writing.promise;
-  await kafka.producer().send("late", { key: "1", value: null });
-  await removeMembers(kafka, "connect-late");
-  await kafka.admin().groups.alterOffsets("connect-late", [{ topic: "late", partition: 0, offset: 2 }]);
-  const { workers } = worker.group;
-  await removeMembers(kafka, "connect-cluster");
-  await waitUntil(kafka, () => worker.group.workers !== workers);
-  back.resolve();
-  const trace = (): string => worker.storage.statuses.tasks("late").get(0)?.trace ?? "";
-  await waitUntil(kafka, () => trace() !== "");
-  assert.match(trace(), /offsets 0 to 0 of late-0 .* earlier values/);
-  await worker.delete("late");
-});

@@ -221,3 +221,25 @@ test("S3 settings with .. as a path segment are rejected", async () => {
     await assert.rejects(worker.worker.configure("outside", wrong), /cannot have \.\. as a folder/);
   }
 });
+
+test("an S3 object that a former task still writes has the same records as the object that it replaces", async () => {
+  const store = new MemoryStore();
+  const put = store.put.bind(store);
+  let lateWrite: (() => Promise<void>) | undefined;
+  store.put = async (key, content) => {
+    if (lateWrite !== undefined || key.includes("/_topic-ids/")) return put(key, content);
+    lateWrite = () => put(key, content);
+    throw new ObjectStoreError("unavailable", "the request has timed out");
+  };
+  await using worker = await opened(store);
+  await write(worker, "slow", [0, 1]);
+  await worker.worker.configure("slow", { ...config, topics: "slow", "rotate.schedule.interval.ms": "0" });
+  await waitUntil(worker.kafka, () => lateWrite !== undefined);
+  await worker.worker.setTarget("slow", "PAUSED");
+  await worker.reaches("slow", "PAUSED", 0);
+  await write(worker, "slow", [2, 3]);
+  await worker.worker.setTarget("slow", "STARTED");
+  await waitUntil(worker.kafka, () => store.lines.length === 4);
+  await lateWrite?.();
+  assert.equal(store.lines.length, 4);
+});

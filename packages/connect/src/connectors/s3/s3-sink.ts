@@ -3,6 +3,9 @@
  *
  * Invariants: an object is named by its first offset, so a repeated write replaces it; the offset behind an object is
  * committed when the object is complete, and before the partition's next one is written. So every record is there once.
+ *
+ * A write can arrive late, for example from a frozen worker. So the object's end is committed with its first offset before
+ * it is written, and each repetition has the same records.
  */
 import { hasParentSegment, type ObjectStore, objectContentFromBytes } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
@@ -15,6 +18,7 @@ import {
   type SinkRecord,
   sink,
 } from "../../connector/index.ts";
+import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 import { type ObjectSourcePartition, type OpenedObjectStore, S3ObjectKeys } from "./object-names.ts";
 import { createS3ObjectFormat, type S3ObjectFormat } from "./object-rows.ts";
 import { s3SettingDefinitions, s3SettingRules } from "./settings.ts";
@@ -24,8 +28,11 @@ import { openSinkObjectStore, validateObjectStore } from "./store-location.ts";
 const waitingBytesMax = 256 * 1024 * 1024;
 /** How often objects are looked for whose time has come. */
 const lookMs = 1000;
+/** A repeated object waits this much longer for its last record, which compaction may have removed. */
+const repetitionMsMax = 60_000;
+const endMetadataPrefix = "object.end=";
 
-type Context = SinkContext<typeof s3SettingDefinitions>;
+type Context = SinkContext<typeof s3SettingDefinitions> & ReadAheadContext;
 
 interface OpenObject extends ObjectSourcePartition {
   readonly firstTimestampMs: number;
@@ -33,7 +40,11 @@ interface OpenObject extends ObjectSourcePartition {
   readonly rows: string[];
   sizeInBytes: number;
   nextOffset: number;
+  /** The `nextOffset` of an earlier write of this object. */
+  endOffset: number | undefined;
 }
+
+const lacksRecords = ({ nextOffset, endOffset = 0 }: OpenObject): boolean => nextOffset < endOffset;
 
 export const s3Sink: SinkConnector = sink({
   config: s3SettingDefinitions,
@@ -42,7 +53,7 @@ export const s3Sink: SinkConnector = sink({
   commitsOffsets: true,
   check: validateObjectStore,
   async open(context) {
-    return new S3Objects(context, await openSinkObjectStore(context));
+    return new S3Objects(context as Context, await openSinkObjectStore(context));
   },
 });
 
@@ -54,6 +65,8 @@ class S3Objects {
   readonly #objects = new Map<string, OpenObject>();
   /** The last record of each partition that is in an object, whether that is stored or not. */
   readonly #added = new Map<string, Pick<SinkRecord, "topicId" | "offset">>();
+  /** The object of each partition that its former owner has begun to write. */
+  readonly #begun = new Map<string, Pick<OpenObject, "firstOffset" | "endOffset">>();
   #waitingBytes = 0;
   #last: Promise<void> = Promise.resolve();
   /** The last attempt without further records has failed, which the status shows. */
@@ -77,6 +90,11 @@ class S3Objects {
   /** Whoever gets the partitions reads again what is not stored. */
   async offsets(partitions: readonly SinkPartition[]): Promise<readonly PartitionOffset[]> {
     this.onRevoked(partitions);
+    for (const { topic, partition, offset, metadata } of await this.#context.committedOffsets()) {
+      if (!metadata.startsWith(endMetadataPrefix)) continue;
+      const endOffset = Number(metadata.slice(endMetadataPrefix.length));
+      this.#begun.set(`${topic}-${partition}`, { firstOffset: offset, endOffset });
+    }
     return [];
   }
 
@@ -84,6 +102,7 @@ class S3Objects {
     for (const { topic, partition } of partitions) {
       this.#forget(`${topic}-${partition}`);
       this.#added.delete(`${topic}-${partition}`);
+      this.#begun.delete(`${topic}-${partition}`);
     }
   }
 
@@ -105,7 +124,9 @@ class S3Objects {
     while (!signal.aborted && !this.#isClosed) {
       await sleep(lookMs);
       const lateMs = clock.monotonicMs() - config["rotate.schedule.interval.ms"];
-      const due = [...this.#objects.values()].filter(({ sinceMs }) => sinceMs <= lateMs);
+      const due = [...this.#objects.values()].filter(
+        (each) => each.sinceMs + (lacksRecords(each) ? repetitionMsMax : 0) <= lateMs,
+      );
       let reason: string | undefined;
       for (const object of due) {
         await this.#inTurn(() => this.#finish(object)).catch((error: unknown) => {
@@ -145,13 +166,15 @@ class S3Objects {
     const row = this.#format.rowOf(record);
     const interval = config["rotate.interval.ms"];
     const isLate = object !== undefined && interval >= 0 && timestampMs - object.firstTimestampMs >= interval;
-    if (object !== undefined && (isLate || object.folder !== folder)) {
+    if (object !== undefined && (isLate || object.folder !== folder || offset >= (object.endOffset ?? Infinity))) {
       await this.#finish(object);
       object = undefined;
     }
+    const begun = this.#begun.get(name);
     object ??= {
       ...{ folder, topic, topicId, partition, firstOffset: offset, firstTimestampMs: timestampMs },
       ...{ sinceMs: clock.monotonicMs(), rows: [], sizeInBytes: 0, nextOffset: offset },
+      endOffset: begun?.firstOffset === offset ? begun.endOffset : undefined,
     };
     this.#objects.set(name, object);
     this.#added.set(name, { topicId, offset });
@@ -161,21 +184,24 @@ class S3Objects {
     this.#waitingBytes += row.length;
     if (object.rows.length >= config["flush.size"] || object.sizeInBytes >= config["flush.bytes"])
       await this.#finish(object);
-    else if (this.#waitingBytes > waitingBytesMax) await this.#finish(this.#largest(object));
+    else if (this.#waitingBytes > waitingBytesMax) await this.#finishLargest();
   }
 
-  #largest(object: OpenObject): OpenObject {
-    let largest = object;
-    for (const each of this.#objects.values()) if (each.sizeInBytes > largest.sizeInBytes) largest = each;
-    return largest;
+  async #finishLargest(): Promise<void> {
+    let largest: OpenObject | undefined;
+    for (const each of this.#objects.values())
+      if (!lacksRecords(each) && each.sizeInBytes > (largest?.sizeInBytes ?? 0)) largest = each;
+    if (largest !== undefined) await this.#finish(largest);
   }
 
   async #finish(object: OpenObject): Promise<void> {
     const { topic, topicId, partition, firstOffset, nextOffset } = object;
     // It was given up while it waited for its turn.
     if (this.#objects.get(`${topic}-${partition}`) !== object) return;
+    object.endOffset = nextOffset;
+    const begun = { topic, topicId, partition, offset: firstOffset, metadata: endMetadataPrefix + nextOffset };
     // Rejects if the partition belongs to another task by now, which may have written a longer object.
-    await this.#context.commitOffsets([{ topic, topicId, partition, offset: firstOffset }]);
+    await this.#context.commitOffsets([begun]);
     await this.#put(object);
     await this.#context.commitOffsets([{ topic, topicId, partition, offset: nextOffset }]);
     this.#forget(`${topic}-${partition}`);
