@@ -126,17 +126,20 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING shadowed.t has a truncate record .*\nWhen that/);
   },
 
-  async "the status names DDL whose result depends on the settings of its session"(services) {
+  async "the status names DDL whose result depends on its session or on a generated column"(services) {
     const generated =
       "CREATE TABLE g (id int PRIMARY KEY, third double AS (id / 3) STORED); INSERT INTO g (id) VALUES (1)";
-    const shop = await Shop.create(services, "stamped", keyed("t", 1) + generated);
+    const virtual = "CREATE TABLE v (id int PRIMARY KEY, a int DEFAULT 3, b int AS (DEFAULT(a)));";
+    const shop = await Shop.create(services, "stamped", keyed("t", 1) + virtual + generated);
     await shop.add();
     await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
     await shop.sql.query(`SET explicit_defaults_for_timestamp = OFF, div_precision_increment = 0;
-      ALTER TABLE t ADD at timestamp; ALTER TABLE g FORCE, ALGORITHM = COPY`);
+      ALTER TABLE v ALTER a SET DEFAULT 5; ALTER TABLE t ADD at timestamp; ALTER TABLE g FORCE, ALGORITHM = COPY`);
     const [[row]] = await shop.sql.query<RowDataPacket[]>("SELECT at IS NULL AS isNull, third FROM t, g");
     assert.deepEqual(row, { isNull: 0, third: 0 });
-    await shop.untilStatus(/^RUNNING A DDL statement .* rows of stamped.g .*\n.* rows of stamped.t /);
+    await shop.untilStatus(
+      /^RUNNING A DDL statement .* rows of stamped.g .*\n.* rows of stamped.t .*\n.* of stamped.v /,
+    );
   },
 
   async "the connector fails at a logged statement on a table whose name is a modifier"(services) {

@@ -140,14 +140,18 @@ export async function readCascadeTargetTables(
   return cascading;
 }
 
-/** A rebuild of the table computes such columns again, and the result can depend on the session, such as its time zone. */
-export async function hasStoredGeneratedColumn(
+/**
+ * Whether DDL can change the values of a generated column. A rebuild computes stored ones again, with the settings of its
+ * session, such as the time zone. A virtual one can read the default of another column.
+ */
+export async function hasUnstableGeneratedColumn(
   server: MysqlDatabase,
   { database, table }: TableName,
 ): Promise<boolean> {
   const found = await server.query(
     `SELECT 1 FROM information_schema.COLUMNS
-      WHERE ${ofTable} AND EXTRA LIKE '%STORED GENERATED%' AND GENERATION_EXPRESSION NOT IN ('ROW START', 'ROW END')`,
+      WHERE ${ofTable} AND GENERATION_EXPRESSION NOT IN ('ROW START', 'ROW END')
+      AND (EXTRA LIKE '%STORED GENERATED%' OR GENERATION_EXPRESSION LIKE '%default(%')`,
     [database, table],
   );
   return found.length > 0;

@@ -1,14 +1,15 @@
 /**
  * The actions of ALTER TABLE that keep all rows and stored values, whatever the settings of the session. Any other
  * action may change them. ENGINE is not listed, because the binlog does not say which engine the table had before.
+ * Nor is REORGANIZE PARTITION: it drops rows that are in no new list, and rows of a range whose bound is 2^63 or more.
  *
  * The patterns match an outline: words in upper case, `?` for a quoted name or text, and `#` for a part in parentheses.
  */
 
 /** With explicit_defaults_for_timestamp=OFF, a TIMESTAMP without NULL gives existing rows a value. */
 const nullableType =
-  "(TINY|SMALL|MEDIUM|BIG)?INT|INTEGER|BOOL|BOOLEAN|BIT|DECIMAL|NUMERIC|FLOAT|DOUBLE( PRECISION)?|DATE|TIME|DATETIME|YEAR|TIMESTAMP( #)? NULL|(VAR)?(CHAR|BINARY)|(TINY|MEDIUM|LONG)?(TEXT|BLOB)|ENUM|SET|JSON|UUID|INET[46]|VECTOR";
-const columnAttribute = String.raw`#|(DEFAULT )?NULL|UNSIGNED|UNIQUE|INVISIBLE|FIRST|(AFTER|COMMENT|CHARSET|CHARACTER SET|COLLATE) \S+`;
+  "(TINY|SMALL|MEDIUM|BIG)?INT|INTEGER|BOOL|BOOLEAN|BIT|DECIMAL|NUMERIC|REAL|FLOAT|DOUBLE( PRECISION)?|DATE|TIME|DATETIME|YEAR|TIMESTAMP( #)? NULL|(VAR)?(CHAR|BINARY)|(TINY|MEDIUM|LONG)?(TEXT|BLOB)|ENUM|SET|JSON|UUID|INET[46]|VECTOR|GEOMETRY|(MULTI)?(POINT|LINESTRING|POLYGON)";
+const columnAttribute = String.raw`#|(DEFAULT )?NULL|(UN)?SIGNED|ZEROFILL|BINARY|UNIQUE( KEY)?|CHECK|INVISIBLE|FIRST|(AFTER|COMMENT|CHARSET|CHARACTER SET|COLLATE) \S+`;
 const tableOption = String.raw`(DEFAULT )?(ALGORITHM|LOCK|COMMENT|AUTO_INCREMENT|ROW_FORMAT|KEY_BLOCK_SIZE|STATS_\w+|CHARSET|CHARACTER SET|COLLATE)( =)? [^\s=]+`;
 
 const harmlessActions = [
@@ -19,8 +20,6 @@ const harmlessActions = [
   String.raw`ALTER INDEX \S+ ((IN)?VISIBLE|(NOT )?IGNORED)`,
   String.raw`RENAME (INDEX|KEY) \S+ TO \S+`,
   String.raw`(ADD|COALESCE|ANALYZE|OPTIMIZE) PARTITION( IF NOT EXISTS| PARTITIONS)? \S+`,
-  // New ranges must cover the old ones. New lists need not, and the server drops the rows that are in none of them.
-  String.raw`REORGANIZE PARTITION \S+ INTO RANGES #`,
   `FORCE|REMOVE PARTITIONING|${tableOption}( ${tableOption})*`,
 ];
 const harmlessAction = new RegExp(`^(${harmlessActions.join("|")})$`);
@@ -32,8 +31,7 @@ export function hasOnlyHarmlessActions(words: readonly string[]): boolean {
   let outline = words
     .map((word) => word || "?")
     .join(" ")
-    .replace(/^(NOWAIT|WAIT \d+) /, "")
-    .replace(/ INTO (?=\( PARTITION \S+ VALUES LESS )/, " INTO RANGES ");
+    .replace(/^(NOWAIT|WAIT \d+) /, "");
   for (let earlier = ""; earlier !== outline; ) [earlier, outline] = [outline, outline.replaceAll(/\([^()]*\)/g, "#")];
   // MariaDB gives existing rows the default that the same statement sets for a new column.
   if (/\bADD /.test(outline) && outline.includes(" SET DEFAULT ")) return false;

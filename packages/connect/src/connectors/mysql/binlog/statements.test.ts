@@ -14,12 +14,13 @@ test("the usual actions of ALTER TABLE count as keeping all rows", () => {
   for (const actions of [
     "ADD a int, ADD COLUMN `b` varchar(5) CHARACTER SET utf8mb4 DEFAULT NULL COMMENT 'it''s, NOT NULL' AFTER a",
     "ADD at timestamp(3) NULL DEFAULT NULL, ADD e enum('a', 'b'), ADD d decimal(5, 2) unsigned, ALGORITHM=INSTANT",
+    "ADD a integer UNSIGNED NULL CHECK (a >= 0), ADD b char(36) BINARY UNIQUE KEY, ADD c real ZEROFILL, ADD p point",
     "ADD UNIQUE KEY `k` (a, b(3)) USING BTREE, ADD INDEX ((a + 1)), DROP INDEX i, RENAME KEY a TO b, LOCK = NONE",
     "DROP FOREIGN KEY `f`, ADD CONSTRAINT `_f` FOREIGN KEY (`a`) REFERENCES `shop`.`u` (`id`) ON DELETE RESTRICT",
     "NOWAIT DROP COLUMN IF EXISTS a, DROP b, ALTER c SET DEFAULT -1.5, ALTER COLUMN d DROP DEFAULT",
     "AUTO_INCREMENT=7 COMMENT 'a\\'b' DEFAULT CHARSET=utf8mb4 COLLATE utf8mb4_bin, ROW_FORMAT=DYNAMIC, FORCE",
     "ADD PARTITION (PARTITION p VALUES LESS THAN (TO_DAYS('2027-01-01')), PARTITION q VALUES LESS THAN MAXVALUE)",
-    "REORGANIZE PARTITION p, q INTO (PARTITION p VALUES LESS THAN (5), PARTITION q VALUES LESS THAN MAXVALUE)",
+    "OPTIMIZE PARTITION p, q",
     "DISABLE KEYS */",
   ])
     assert.deepEqual(changedTables(`ALTER /* tool */ TABLE t ${actions}`), [], actions);
@@ -33,6 +34,7 @@ test("any other action of ALTER TABLE counts as changing rows, also behind a har
     ...["ENGINE = InnoDB", "COMMENT 'a' ENGINE BLACKHOLE", "UNION = (a)", "SEQUENCE = 1", "DROP SYSTEM VERSIONING"],
     ...["DROP PARTITION p", "TRUNCATE PARTITION p, q", "REPAIR PARTITION p", "IMPORT TABLESPACE", "FUTURE ACTION"],
     "REORGANIZE PARTITION p INTO (PARTITION p VALUES IN (1))",
+    "REORGANIZE PARTITION p INTO (PARTITION p VALUES LESS THAN (5), PARTITION q VALUES LESS THAN MAXVALUE)",
     "ADD a int, ALTER a SET DEFAULT 5",
     // With NO_BACKSLASH_ESCAPES.
     String.raw`ADD INDEX (a) COMMENT 'C:\', MODIFY b tinyint COMMENT 'b'`,
@@ -45,10 +47,11 @@ test("statements that can change rows without row events name their tables", () 
   for (const [sql, ...tables] of [
     ["ALTER IGNORE TABLE t ADD UNIQUE (a)", "t"],
     ["ALTER TABLE t EXCHANGE PARTITION p WITH TABLE u", "t", "u"],
-    ["REPAIR TABLE t, shop.u", "t", "u"],
+    ["REPAIR TABLE t, shop.u QUICK USE_FRM", "t", "u"],
     ["CREATE OR REPLACE SEQUENCE t", "t"],
     ["OPTIMIZE TABLE t, u"],
     ["CREATE UNIQUE INDEX i ON t (a)"],
+    ["CREATE OR REPLACE SPATIAL REFERENCE SYSTEM 4120 NAME 'a'"],
   ] as const)
     assert.deepEqual(changedTables(sql), tables, sql);
 });

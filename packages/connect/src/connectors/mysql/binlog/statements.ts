@@ -51,7 +51,7 @@ const words = (text: string): ReadonlySet<string> => new Set(text.split(" "));
 const harmlessVerbs = words("BEGIN RELEASE REVOKE FLUSH INSTALL UNINSTALL");
 /** Creating, altering or dropping one of these changes no rows. */
 const harmlessObjects = words(
-  "DATABASE SCHEMA VIEW ALGORITHM SQL DEFINER TRIGGER PROCEDURE FUNCTION AGGREGATE PACKAGE EVENT USER ROLE SERVER SEQUENCE TEMPORARY INSTANCE TABLESPACE UNDO LOGFILE LIBRARY JSON",
+  "DATABASE SCHEMA VIEW ALGORITHM SQL DEFINER TRIGGER PROCEDURE FUNCTION AGGREGATE PACKAGE EVENT USER ROLE SERVER SEQUENCE TEMPORARY INSTANCE TABLESPACE UNDO LOGFILE LIBRARY JSON SPATIAL",
 );
 const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED IGNORE INTO");
 const indexWords = words("INDEX UNIQUE FULLTEXT SPATIAL VECTOR");
@@ -100,7 +100,7 @@ function statementOf(tokens: Tokens): BinlogStatement {
       return tokens.skipTable() ? renaming(tokens) : unknown;
     case "OPTIMIZE":
     case "REPAIR":
-      return tokens.skipTable() ? rebuilding(tokens.tablesUntil(";"), verb === "OPTIMIZE") : unknown;
+      return tokens.skipTable() ? rebuilding(tokens.tableList(), verb === "OPTIMIZE") : unknown;
     case "CREATE":
       return creation(tokens);
     case "ALTER":
@@ -289,6 +289,12 @@ class Tokens {
       return { database: this.#database, table: first };
     this.#take();
     return { database: first, table: this.text() };
+  }
+
+  tableList(): TableName[] {
+    const tables = [this.table()];
+    while (this.skip(",")) tables.push(this.table());
+    return tables;
   }
 
   /** Does not skip them. */

@@ -22,7 +22,7 @@ import type { BinlogTable } from "../binlog/table-map.ts";
 import {
   areCascadesInBinlog,
   fullTableName,
-  hasStoredGeneratedColumn,
+  hasUnstableGeneratedColumn,
   readCatalogColumns,
   readCatalogTables,
 } from "../catalog.ts";
@@ -310,7 +310,8 @@ export class BinlogChangeReader {
     const { database, status, droppedColumns, tables } = this.#reading;
     const name = fullTableName(table);
     if (hasCascade) await this.#addCascade(table);
-    if (!keepsRows) this.#redefined.set(name, table);
+    // With MariaDB's enforce_storage_engine, even OPTIMIZE changes the engine.
+    this.#redefined.set(name, table);
     // Such as a partition that has become a table.
     if (!tables.has(name)) this.haveTablesChanged = true;
     // A column that is added again is null, while copies keep its earlier values.
@@ -318,7 +319,7 @@ export class BinlogChangeReader {
     const readded = columns.ADD.filter((column) => dropped.delete(column));
     if (dropped.size > 0) droppedColumns.set(name, [...dropped]);
     else droppedColumns.delete(name);
-    if (keepsRows && readded.length === 0 && !(await hasStoredGeneratedColumn(database, table))) return;
+    if (keepsRows && readded.length === 0 && !(await hasUnstableGeneratedColumn(database, table))) return;
     status.addDifference(
       `A DDL statement may have added, changed or removed rows of ${name} without row events. Read the table again with samsa connect snapshot. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice.`,
     );
