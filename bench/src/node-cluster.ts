@@ -124,17 +124,17 @@ export class NodeCluster implements AsyncDisposable {
 
   async #until(what: string, isSo: () => Promise<boolean>): Promise<void> {
     const deadlineMs = performance.now() + waitMsMax;
-    let trouble: unknown;
+    let lastError: unknown;
     while (performance.now() < deadlineMs) {
       for (const { broker } of this.#nodes.values()) broker.assertRuns();
       try {
         if (await isSo()) return;
       } catch (error) {
-        trouble = error;
+        lastError = error;
       }
       await sleep(lookMs);
     }
-    throw new Error(`${what}: not within ${waitMsMax} ms`, { cause: trouble });
+    throw new Error(`${what}: not within ${waitMsMax} ms`, { cause: lastError });
   }
 
   /** The last node would wait for the others if it was stopped cleanly. */

@@ -337,7 +337,7 @@ class RaftDriver<T> implements RaftClient<T>, RaftReplicaContext {
     await this.#pipeline.idle();
     this.#take({ type: "resign" });
     await this.#queue.idle();
-    await this.#member?.farewell(resignationMsMax);
+    await this.#member?.awaitResignation(resignationMsMax);
     this.#deadline?.timer.cancel();
     this.#member?.close();
     await this.#queue.idle();

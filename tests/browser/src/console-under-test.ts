@@ -82,8 +82,8 @@ export async function openConsole({
   }
   const kafka = open.use(new Kafka({ brokers: bootstrap, ...(login && { sasl: login }) }));
   const browser = await launchBrowser();
-  const complaints: string[] = [];
-  open.defer(() => assert.deepEqual(complaints, [], "the pages complain of nothing"));
+  const errors: string[] = [];
+  open.defer(() => assert.deepEqual(errors, [], "the pages complain of nothing"));
   open.defer(() => browser.close());
   const address = `http://127.0.0.1:${port}`;
   // In a clone the first request builds the page, which may take longer than the browser's timeout.
@@ -97,23 +97,22 @@ export async function openConsole({
     browser,
     // The page reports missing permissions itself.
     openPage: (path, contextOptions) =>
-      openCheckedPage(browser, address + path, complaints, { expectsRefusals: login !== undefined, ...contextOptions }),
+      openCheckedPage(browser, address + path, errors, { expectsRefusals: login !== undefined, ...contextOptions }),
   };
 }
 
-/** Adds the page's uncaught and logged errors to `complaints`. */
+/** Adds the page's uncaught and logged errors to `errors`. */
 export async function openCheckedPage(
   browser: Browser,
   url: string,
-  complaints: string[],
+  errors: string[],
   { expectsRefusals = false, ...options }: PageOptions = {},
 ): Promise<Page> {
   const page = await browser.newPage(options);
-  page.on("pageerror", (error) => complaints.push(`${url}: ${error}`));
+  page.on("pageerror", (error) => errors.push(`${url}: ${error}`));
   page.on("console", (message) => {
     const isRefusal = expectsRefusals && /status of (403|422)/.test(message.text());
-    if (message.type() === "error" && !isRefusal)
-      complaints.push(`${url}: ${message.text()} (${message.location().url})`);
+    if (message.type() === "error" && !isRefusal) errors.push(`${url}: ${message.text()} (${message.location().url})`);
   });
   await page.goto(url);
   return page;

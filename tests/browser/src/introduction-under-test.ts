@@ -45,18 +45,18 @@ export async function openIntroduction(): Promise<IntroductionUnderTest> {
   open.defer(() => server.close());
   const address = `${await server.listen({ host: "127.0.0.1", port: 0 })}/introduction`;
   const browser = await launchBrowser();
-  const complaints: unknown[] = [];
-  open.defer(() => assert.deepEqual(complaints, [], "the pages complain of nothing"));
+  const errors: unknown[] = [];
+  open.defer(() => assert.deepEqual(errors, [], "the pages complain of nothing"));
   open.defer(() => browser.close());
   return {
     directory,
     async openPage(hash = "", { isRunning = false, ...options } = {}) {
       const page = await browser.newPage(options);
       if (!isRunning) await page.addInitScript("requestAnimationFrame = () => 0");
-      page.on("pageerror", (error) => complaints.push(error));
+      page.on("pageerror", (error) => errors.push(error));
       page.on("console", (message) => {
         const isExpected = message.location().url.endsWith("/api/describeCluster");
-        if (message.type() === "error" && !isExpected) complaints.push(message.text());
+        if (message.type() === "error" && !isExpected) errors.push(message.text());
       });
       await page.goto(new URL(hash, address).href);
       await page.waitForSelector(".scene", { timeout: 60_000 });

@@ -71,11 +71,11 @@ test("the introduction's simulation gives the same trace in Chromium and in Node
   const requested: SimulationRequest = { call: "begin", chapter: "log", seed: 7, actions, untilMs: 10_000 };
   const inNode = await new SimulationSession().respond(requested);
   const page = await introduction.openPage();
-  const inBrowser = await page.evaluate(async (question) => {
+  const inBrowser = await page.evaluate(async (request) => {
     const worker = new Worker("/introduction/engine.js");
     const { promise, resolve } = Promise.withResolvers<SimulationResponse>();
     worker.onmessage = ({ data }) => resolve(data.answer);
-    worker.postMessage(question);
+    worker.postMessage(request);
     return promise;
   }, requested);
   assert.equal(inBrowser.traceHash, inNode.traceHash);

@@ -49,15 +49,15 @@ async function openShop() {
   const address = `http://127.0.0.1:${ports[0]}`;
   // In a clone the first request builds the page.
   await fetch(address);
-  const complaints: string[] = [];
-  open.defer(() => assert.deepEqual(complaints, []));
+  const errors: string[] = [];
+  open.defer(() => assert.deepEqual(errors, []));
   const browser = await launchBrowser();
   open.defer(() => browser.close());
   return {
     kafka: open.use(new Kafka({ brokers: `127.0.0.1:${port}` })),
     registryUrl: `http://127.0.0.1:${ports[1]}`,
     sqlUrl: `http://127.0.0.1:${ports[3]}`,
-    openPage: (path: string) => openCheckedPage(browser, address + path, complaints),
+    openPage: (path: string) => openCheckedPage(browser, address + path, errors),
     psql: (statement: string) => run("psql", ["--no-psqlrc", "--dbname", urlOf("postgres"), "--command", statement]),
     stopRedis: () => run("redis-cli", ["-u", urlOf("redis"), "shutdown", "nosave"]),
   };

@@ -139,8 +139,8 @@ export class DiskModel {
     for (const { id, baseOffset } of found) {
       const isKnown = known.get(baseOffset)?.id === id;
       const batch = isKnown ? known.get(baseOffset) : this.#perhaps.get(id);
-      const isLawful = batch !== undefined && (isKnown || baseOffset >= knownEnd || ending === "power cut");
-      this.#holds("nothing invented", isLawful, () => `batch ${id} at ${baseOffset} after a ${ending}`);
+      const isValid = batch !== undefined && (isKnown || baseOffset >= knownEnd || ending === "power cut");
+      this.#holds("nothing invented", isValid, () => `batch ${id} at ${baseOffset} after a ${ending}`);
       if (batch !== undefined) this.#store(batch, baseOffset);
     }
     const isPrefix = found.length === 0 || this.endOffset === end;

@@ -21,7 +21,7 @@ export interface DiskRunContext {
   readonly checks: InvariantChecks;
   settle<T>(promise: Promise<T>): Promise<T>;
   /** Whether anything has failed on the disk since the store was opened. */
-  hasTrouble(): boolean;
+  hasFault(): boolean;
   /** Whether nothing but full disks has failed since the partition's directory was opened. */
   isOnline(partition: DiskPartition): boolean;
   nextBatchId(): number;
@@ -142,7 +142,7 @@ export class DiskPartition {
   /** After a failed batch the next one of the same producer is out of order. */
   #mayFail(producer: Producer, error: number): boolean {
     if (error === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return producer.again.length > 0;
-    return error === errorCode.KAFKA_STORAGE_ERROR && this.#around.hasTrouble();
+    return error === errorCode.KAFKA_STORAGE_ERROR && this.#around.hasFault();
   }
 
   /** Waits until all appends have completed. */
@@ -169,8 +169,8 @@ export class DiskPartition {
     const offset = start + random.integer(upTo - start);
     const result = await this.#read(offset, 1 + random.integer(5000), upTo);
     if (result.error !== 0) {
-      const isLawful = result.error === errorCode.KAFKA_STORAGE_ERROR && this.#around.hasTrouble();
-      checks.holds("failure has a cause", isLawful, () => `${this.name}: read: error ${result.error}`);
+      const isValid = result.error === errorCode.KAFKA_STORAGE_ERROR && this.#around.hasFault();
+      checks.holds("failure has a cause", isValid, () => `${this.name}: read: error ${result.error}`);
       return;
     }
     let index = model.indexAt(offset);
@@ -196,11 +196,7 @@ export class DiskPartition {
       new Promise<{ error: number; offset: number }>((resolve) => this.log.offsetForTimestamp(timestamp, resolve)),
     );
     if (found.error !== 0) {
-      checks.holds(
-        "failure has a cause",
-        this.#around.hasTrouble(),
-        () => `${this.name}: lookup: error ${found.error}`,
-      );
+      checks.holds("failure has a cause", this.#around.hasFault(), () => `${this.name}: lookup: error ${found.error}`);
       return;
     }
     // A written batch may be found before its append completes.
@@ -217,11 +213,7 @@ export class DiskPartition {
     const error = await this.#around.settle(new Promise((resolve) => this.log.flush(resolve)));
     if (error === undefined) this.model.flushedTo = Math.max(this.model.flushedTo, logEndOffset);
     else
-      this.#around.checks.holds(
-        "failure has a cause",
-        this.#around.hasTrouble(),
-        () => `${this.name}: flush: ${error}`,
-      );
+      this.#around.checks.holds("failure has a cause", this.#around.hasFault(), () => `${this.name}: flush: ${error}`);
   }
 
   /** Called right before a power failure. */
@@ -237,13 +229,13 @@ export class DiskPartition {
     const failure = await this.#around.settle(log.incrementLogStartOffset(offset).then(() => undefined, String));
     checks.holds(
       "failure has a cause",
-      failure === undefined || this.#around.hasTrouble(),
+      failure === undefined || this.#around.hasFault(),
       () => `${this.name}: ${failure}`,
     );
   }
 
   /** When the disk has space again and nothing fails, an append to an online directory succeeds. */
-  async appendOnMendedDisk(): Promise<void> {
+  async appendAfterRepair(): Promise<void> {
     const plain = this.#producers.find(({ producerId }) => producerId < 0);
     if (plain === undefined || !this.#around.isOnline(this)) return;
     const before = this.model.endOffset;
@@ -291,14 +283,14 @@ export class DiskPartition {
         producer.next = last.batch.first + last.batch.count;
         this.#append(producer, last.batch);
         await this.settleAppends();
-        this.#goesOn(producer.again.length === 0 || this.#around.hasTrouble(), producer, ending);
+        this.#goesOn(producer.again.length === 0 || this.#around.hasFault(), producer, ending);
       }
       producer.again = [];
     }
     for (const producer of this.#producers) {
       this.#append(producer, this.#make(producer));
       await this.settleAppends();
-      this.#goesOn(producer.again.length === 0 || this.#around.hasTrouble(), producer, ending);
+      this.#goesOn(producer.again.length === 0 || this.#around.hasFault(), producer, ending);
     }
   }
 

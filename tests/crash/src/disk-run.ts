@@ -98,7 +98,7 @@ class DiskRun implements DiskRunContext {
     );
   }
 
-  hasTrouble(): boolean {
+  hasFault(): boolean {
     return this.#faults > this.#faultsAtOpening;
   }
 
@@ -120,7 +120,7 @@ class DiskRun implements DiskRunContext {
       partition.opened(this.#openStore);
     }
     for (let step = 0; step < steps; step++) await this.#step();
-    this.#mend();
+    this.#repair();
     await this.#end("clean stop");
     await this.#end("clean stop");
   }
@@ -163,7 +163,7 @@ class DiskRun implements DiskRunContext {
     else if (chance < 71) await partition.raiseStart();
     else if (chance < 80) await this.simulation.run({ eventsMax, forMs: 1 + this.random.integer(60) });
     else if (chance < 90) this.#breakSomething();
-    else if (chance < 95) await this.#mendAndAppend();
+    else if (chance < 95) await this.#repairAndAppend();
     else await this.#end(this.#someEnding());
   }
 
@@ -212,7 +212,7 @@ class DiskRun implements DiskRunContext {
     this.#rules.add(files.fail({ operations: [operation], under: directory, times: 1, probability: 0.5 }));
   }
 
-  #mend(): void {
+  #repair(): void {
     for (const rule of this.#rules) rule.remove();
     this.#rules.clear();
     const files = this.simulation.files(host);
@@ -220,11 +220,11 @@ class DiskRun implements DiskRunContext {
     Object.assign(files.conditions, { slowProbability: 0 });
   }
 
-  async #mendAndAppend(): Promise<void> {
+  async #repairAndAppend(): Promise<void> {
     await this.#settleAppends();
-    this.#mend();
+    this.#repair();
     this.#directoriesFailAlone();
-    for (const partition of this.#partitions) await partition.appendOnMendedDisk();
+    for (const partition of this.#partitions) await partition.appendAfterRepair();
   }
 
   #directoriesFailAlone(): void {
@@ -243,7 +243,7 @@ class DiskRun implements DiskRunContext {
     this.endings[ending]++;
     this.#directoriesFailAlone();
     if (ending === "clean stop") await this.#stop();
-    this.#mend();
+    this.#repair();
     // A directory that could not be closed cleanly counts as killed, whatever happened to the other one.
     const cleanOnes = new Set<string>();
     for (const path of directories)
@@ -274,8 +274,8 @@ class DiskRun implements DiskRunContext {
     await this.#settleAppends();
     const hadFull = this.simulation.faultCounts["file-no-space"] > this.#fullAtOpening;
     await this.settle(this.#openStore.close());
-    this.#mend();
-    const isWhole = !hadFull && !this.hasTrouble();
+    this.#repair();
+    const isWhole = !hadFull && !this.hasFault();
     if (isWhole)
       this.checks.holds("buffers come back", this.#pool.outstanding === 0, () => `${this.#pool.outstanding}`);
     if (isWhole) for (const partition of this.#partitions) await partition.checkFiles(this.#world);

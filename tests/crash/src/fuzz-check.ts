@@ -87,12 +87,12 @@ async function readAll(connection: RawConnection, partition: Partition, mayBeCor
     if (errorCode !== 0 || records.length === 0) return;
     const before = next;
     for (let at = 0; at + 12 <= records.length && at + recordBatch.sizeInBytes(records, at) <= records.length; ) {
-      const isLawful = recordBatch.magic(records, at) === 2 && recordBatch.isCrcValid(records, at);
-      if (!isLawful && next >= mayBeCorruptBelow)
+      const isValid = recordBatch.magic(records, at) === 2 && recordBatch.isCrcValid(records, at);
+      if (!isValid && next >= mayBeCorruptBelow)
         throw new FuzzError(
           `${partition.topic}-${partition.partition}: batch at ${next} is served and its CRC does not match`,
         );
-      if (!isLawful) return;
+      if (!isValid) return;
       next = recordBatch.lastOffset(records, at) + 1;
       at += recordBatch.sizeInBytes(records, at);
     }

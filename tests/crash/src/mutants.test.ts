@@ -10,15 +10,15 @@ import { probes } from "./probes.ts";
 
 const rows: string[] = [];
 let recorder = "";
-let lawful = "";
+let original = "";
 
 before(async () => {
   recorder = await bundleFlightRecorder();
-  lawful = await bundleSamsa("samsa");
+  original = await bundleSamsa("samsa");
 });
 
 for (const [name, probe] of Object.entries(probes)) {
-  test(`the unmodified code passes the crash check: ${name}`, () => probe({ bundle: lawful, recorder }));
+  test(`the unmodified code passes the crash check: ${name}`, () => probe({ bundle: original, recorder }));
 }
 
 for (const { name, changes, caughtBy } of mutants) {

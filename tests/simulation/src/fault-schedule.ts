@@ -20,7 +20,7 @@ const crashesMax = 60;
 const repetitionsMax = 20;
 const diskBytes = 2 ** 40;
 const pageBytes = 4096;
-const fates: readonly UnsyncedDataOutcome[] = ["random", "random", "random", "lost", "kept"];
+const outcomes: readonly UnsyncedDataOutcome[] = ["random", "random", "random", "lost", "kept"];
 
 type Calls = "write" | "read" | "sync" | "other";
 const operations = {
@@ -124,7 +124,7 @@ export class FaultSchedule {
   #endByCrash(): void {
     const { simulation, node, workload } = this.#stage;
     workload.gate.close();
-    node.crash(fates[this.#integer(fates.length)] ?? "random");
+    node.crash(outcomes[this.#integer(outcomes.length)] ?? "random");
     for (const ledger of workload.partitions) ledger.cutPower();
     this.#syncFailuresSettled = simulation.faultCounts["file-sync-failed"];
   }
@@ -192,7 +192,7 @@ export class FaultSchedule {
 
   async #roughNetwork(): Promise<void> {
     const { conditions } = this.#stage.simulation.network;
-    const calm = { ...conditions };
+    const normal = { ...conditions };
     Object.assign(conditions, {
       delayProbability: 0.05,
       dropProbability: 0.01,
@@ -200,7 +200,7 @@ export class FaultSchedule {
       refuseProbability: 0.3,
     });
     await this.work({ min: 300, max: 2500 });
-    Object.assign(conditions, calm);
+    Object.assign(conditions, normal);
   }
 
   async #partition(): Promise<void> {

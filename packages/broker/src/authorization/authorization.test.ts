@@ -345,7 +345,7 @@ function errorsIn(value: unknown): string[] {
 /** Runs `body` with a node whose authorizer can be changed. */
 async function withAuthorizer(body: (node: TestNode, rule: { allows: Authorizer["allows"] }) => Promise<void>) {
   const rule: { allows: Authorizer["allows"] } = { allows: () => true };
-  const authorizer: Authorizer = { allows: (...question) => rule.allows(...question) };
+  const authorizer: Authorizer = { allows: (...args) => rule.allows(...args) };
   await withTestNode((node) => body(node, rule), { authorizer });
 }
 

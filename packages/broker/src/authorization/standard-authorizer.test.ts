@@ -44,9 +44,9 @@ const bugs: Readonly<Record<string, (acl: Acl, requested: AclOperation) => Acl |
 for (const [bug, taken] of Object.entries(bugs)) {
   test(`the comparison with Kafka's recorded ACL decisions fails for an authorizer in which ${bug}`, () => {
     const isShown = recorded.some(({ settings, acls, questions, answers: decisions = "" }) =>
-      questions.some((question, at) => {
-        const changed = acls.flatMap((acl) => taken(acl, question[3]) ?? []);
-        return formatAuthorizerDecisions({ settings, acls: changed, questions: [question] }) !== decisions[at];
+      questions.some((query, at) => {
+        const changed = acls.flatMap((acl) => taken(acl, query[3]) ?? []);
+        return formatAuthorizerDecisions({ settings, acls: changed, questions: [query] }) !== decisions[at];
       }),
     );
     assert(isShown);

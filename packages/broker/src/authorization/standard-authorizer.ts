@@ -63,15 +63,13 @@ export class StandardAuthorizer implements Authorizer {
     const user = `${principal.type}:${principal.name}`;
     if (this.#settings.superUsers.has(user)) return superUser;
     if (this.#index === undefined) return notReady;
-    const question = { principal: user, host: remoteAddress, operation, resourceType: type };
-    const decision = this.#decideByAcls(this.#index, question, name ?? nameOfAny);
-    return name === null && !decision.isAllowed && isAllowedOnAnyResource(this.#index, question)
-      ? allowedOnAny
-      : decision;
+    const query = { principal: user, host: remoteAddress, operation, resourceType: type };
+    const decision = this.#decideByAcls(this.#index, query, name ?? nameOfAny);
+    return name === null && !decision.isAllowed && isAllowedOnAnyResource(this.#index, query) ? allowedOnAny : decision;
   }
 
-  #decideByAcls(index: AclIndex, question: AclRequest, name: string): AuthorizationDecision {
-    const { isAllowed = this.#settings.allowsWithoutAcl, acl } = decideByAcls(index, question, name);
+  #decideByAcls(index: AclIndex, query: AclRequest, name: string): AuthorizationDecision {
+    const { isAllowed = this.#settings.allowsWithoutAcl, acl } = decideByAcls(index, query, name);
     if (acl !== undefined) return { isAllowed, rule: acl };
     return isAllowed ? defaultAllow : defaultDeny;
   }

@@ -16,7 +16,7 @@ export type FetchIsolation = "highWatermark" | "lastStableOffset" | "logEnd";
 
 /** The first version in which consumers can fetch from followers (KIP-392). */
 const anyReplicaVersion = 11;
-const nobody = -1;
+const noReplica = -1;
 /** The replica id with which a broker reads its own log while it moves it between directories. */
 const futureLocalReplica = -3;
 
@@ -62,7 +62,7 @@ export class FetchRequester {
 
   /** Returns the broker that the client should read from instead; -1 if it should stay here. */
   preferredReplica(partition: HostedPartition, offset: number): number {
-    if (this.#rack === undefined || !partition.isLeader) return nobody;
+    if (this.#rack === undefined || !partition.isLeader) return noReplica;
     return selectPreferredReadReplica(
       partition,
       { offset, rack: this.#rack, listenerName: this.#listenerName },

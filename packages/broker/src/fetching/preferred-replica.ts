@@ -7,7 +7,7 @@ import type { NodeServices } from "../handlers/node-services.ts";
 import type { HostedPartition } from "../partitions/partition.ts";
 
 const rackAwareSelector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
-const nobody = -1;
+const noReplica = -1;
 
 interface Reader {
   readonly offset: number;
@@ -21,14 +21,14 @@ export function selectPreferredReadReplica(
   { offset, rack, listenerName }: Reader,
   { configuration, partitions, config }: NodeServices,
 ): number {
-  if (configuration.current.stringOrNull("replica.selector.class") !== rackAwareSelector) return nobody;
+  if (configuration.current.stringOrNull("replica.selector.class") !== rackAwareSelector) return noReplica;
   const { cluster } = partitions.visible;
-  if (cluster.broker(config.nodeId)?.rack === rack) return nobody;
+  if (cluster.broker(config.nodeId)?.rack === rack) return noReplica;
   const near = partition.readersOf(offset).filter(({ id }) => {
     const broker = cluster.broker(id);
     const isReached = broker?.fenced === false && broker.endPoints.some(({ name }) => name === listenerName);
     return isReached && broker.rack === rack;
   });
   near.sort((a, b) => b.endOffset - a.endOffset || a.behindMs - b.behindMs || b.id - a.id);
-  return near[0]?.id ?? nobody;
+  return near[0]?.id ?? noReplica;
 }

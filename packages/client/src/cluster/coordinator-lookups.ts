@@ -6,7 +6,7 @@ import type { Clock } from "@samsa/env";
 import { KafkaError } from "../kafka-error.ts";
 
 /** The limit for each coordinator. */
-const questionsPerSecondMax = 4;
+const lookupsPerSecondMax = 4;
 
 interface Search {
   /** The times of the latest requests. */
@@ -28,7 +28,7 @@ export class CoordinatorLookups {
     const search = this.#searches.get(coordinator) ?? { sentMs: [], refusal: undefined };
     const { sentMs, refusal } = search;
     while ((sentMs[0] ?? nowMs) <= nowMs - 1000) sentMs.shift();
-    if (refusal !== undefined && sentMs.length >= questionsPerSecondMax) throw refusal;
+    if (refusal !== undefined && sentMs.length >= lookupsPerSecondMax) throw refusal;
     this.#searches.set(coordinator, search);
     sentMs.push(nowMs);
     try {

@@ -30,7 +30,7 @@ const requestsPerSecondMax = 8;
  */
 const pauseMs = { min: 125, max: 600 };
 /** If no request was needed for this long, the next problem starts with the shortest backoff. */
-const calmMs = 1000;
+const stableMs = 1000;
 /** Metadata that is not older than this counts as current. */
 const recentMs = 125;
 const missingTopicAgeMsMax = 1000;
@@ -130,7 +130,7 @@ export class MetadataSource {
   }
 
   async #refresh(): Promise<void> {
-    if (this.#nowMs - this.#refreshedMs > calmMs) this.#pause.succeeded();
+    if (this.#nowMs - this.#refreshedMs > stableMs) this.#pause.succeeded();
     if (!this.#hasNewTopics) await this.#pause.pause();
     try {
       await this.find();

@@ -183,11 +183,11 @@ export class BrokerConnection {
     const version = Math.min(theirs?.highest ?? -1, highestVersion);
     if (theirs === undefined || version < Math.max(theirs.lowest, lowestVersion)) {
       const name = request.name.replace(/Request$/, "");
-      const spoken =
+      const support =
         theirs === undefined ? "does not support it" : `supports versions ${theirs.lowest} to ${theirs.highest}`;
       throw new KafkaError(
         "UNSUPPORTED_VERSION",
-        `${name} cannot be sent to ${formatBrokerAddress(this.address)}, which ${spoken}`,
+        `${name} cannot be sent to ${formatBrokerAddress(this.address)}, which ${support}`,
       );
     }
     return version;

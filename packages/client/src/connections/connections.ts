@@ -97,9 +97,9 @@ export class ConnectionPool {
    * is replaced, and nobody waits any longer for the next attempt.
    */
   #doubt(): void {
-    this.#gatewayBackoff.hurry();
+    this.#gatewayBackoff.expedite();
     for (const [key, { backoff, connection }] of this.#entries) {
-      backoff.hurry();
+      backoff.expedite();
       connection?.doubt(key.startsWith("fetches of "));
     }
   }

@@ -392,7 +392,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       );
     this.#topics.change(topics);
     if (this.#isConnected) void this.#newPartitions?.takeSnapshot(this.#deadline({ signal: this.#ending.signal }));
-    this.#membership.hurry();
+    this.#membership.expedite();
   }
 
   /**

@@ -39,8 +39,8 @@ class LateMembership implements Membership {
       );
   }
 
-  hurry(): void {
-    this.#membership?.hurry();
+  expedite(): void {
+    this.#membership?.expedite();
   }
 
   abandon(): void {

@@ -41,10 +41,10 @@ export class RecordInProgress {
   }
 
   /** Only the first acknowledgement is effective. Returns whether this is it. */
-  settle(verdict: AcknowledgeAction): boolean {
+  settle(action: AcknowledgeAction): boolean {
     if (this.#isSettled) return false;
     this.#isSettled = true;
-    this.locked.settle(this.raw.offset, verdict);
+    this.locked.settle(this.raw.offset, action);
     return true;
   }
 }
@@ -94,9 +94,9 @@ export class LockedRecords {
     return [...this.#inHand.values()].filter(({ sinceMs }) => sinceMs <= timeMs);
   }
 
-  settle(offset: number, verdict: AcknowledgeAction): void {
+  settle(offset: number, action: AcknowledgeAction): void {
     this.#inHand.delete(offset);
-    this.#acknowledge({ first: offset, last: offset, type: acknowledgeTypeCodes[verdict] });
+    this.#acknowledge({ first: offset, last: offset, type: acknowledgeTypeCodes[action] });
   }
 
   /** Releases the records that were not delivered. */

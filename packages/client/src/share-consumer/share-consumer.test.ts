@@ -35,7 +35,7 @@ interface Play {
   readonly consumer: ShareConsumer<Buffer | null, string>;
   readonly sleep: (ms: number) => Promise<void>;
   /** The requests that the brokers received, in order, without fetches that contain nothing new. */
-  readonly heard: string[];
+  readonly received: string[];
   /** The offsets that `onRefused` was called with. */
   readonly refused: number[];
   /** What happens next in the cluster. */
@@ -60,7 +60,7 @@ async function play(
   const received: string[] = [];
   let nextOffset = 0;
 
-  const hear = (broker: number, what: string, { shareSessionEpoch, topics }: ShareAcknowledgeRequest): void => {
+  const receive = (broker: number, what: string, { shareSessionEpoch, topics }: ShareAcknowledgeRequest): void => {
     const batches = topics.flatMap(({ partitions }) => partitions.flatMap((each) => each.acknowledgementBatches));
     const acks = batches.map(
       (each) => `${words[each.acknowledgeTypes[0] ?? 0]} ${each.firstOffset}-${each.lastOffset}`,
@@ -75,7 +75,7 @@ async function play(
     return code;
   };
   const fetched = (broker: number, request: ShareFetchRequest) => {
-    hear(broker, "fetch", request as unknown as ShareAcknowledgeRequest);
+    receive(broker, "fetch", request as unknown as ShareAcknowledgeRequest);
     const sessionError = once("sessionError");
     if (sessionError !== 0) return { errorCode: sessionError };
     const led = cluster.leaders.indexOf(broker);
@@ -124,7 +124,7 @@ async function play(
       }))
       .on(shareFetchRequest, shareFetchResponse, (request) => fetched(broker, request))
       .on({ ...shareAcknowledgeRequest, highestVersion: acknowledgeVersion }, shareAcknowledgeResponse, (request) => {
-        hear(broker, "acknowledge", request);
+        receive(broker, "acknowledge", request);
         const partitions = [{ partitionIndex: 0, errorCode: once("acknowledgeError") }];
         return { errorCode: once("sessionError"), responses: [{ topicId, partitions }] };
       });
@@ -140,13 +140,13 @@ async function play(
       ...options,
     });
     const sleep = (ms: number) => new Promise<void>((resolve) => void world.clock.setTimer(ms, resolve));
-    await producerFixture({ consumer, sleep, heard: received, refused, cluster });
+    await producerFixture({ consumer, sleep, received, refused, cluster });
   };
   await simulation.settle(playing(), { eventsMax: 1_000_000 });
 }
 
 test("a share consumer sends acknowledgements with its next ShareFetch, or in a ShareAcknowledge after a delay", () =>
-  play(async ({ consumer, sleep, heard: received }) => {
+  play(async ({ consumer, sleep, received }) => {
     for await (const { value } of consumer) {
       if (value === "4") await sleep(200);
       if (value === "5") break;
@@ -161,7 +161,7 @@ test("a share consumer sends acknowledgements with its next ShareFetch, or in a 
   }));
 
 test("a share consumer resends acknowledgements that a broker failed to store", () =>
-  play(async ({ consumer, heard: received, refused, cluster }) => {
+  play(async ({ consumer, received, refused, cluster }) => {
     for await (const record of consumer) {
       cluster.acknowledgeError = errorCode.COORDINATOR_NOT_AVAILABLE;
       record.accept();
@@ -173,7 +173,7 @@ test("a share consumer resends acknowledgements that a broker failed to store", 
   }));
 
 test("a share consumer that loses its share session drops its acquired records and starts a new session at once", () =>
-  play(async ({ consumer, heard: received, refused, cluster }) => {
+  play(async ({ consumer, received, refused, cluster }) => {
     const seen: string[] = [];
     for await (const record of consumer) {
       seen.push(record.value);
@@ -187,7 +187,7 @@ test("a share consumer that loses its share session drops its acquired records a
   }));
 
 test("a share consumer fetches from the new leader after a leader change", () =>
-  play(async ({ consumer, heard: received, cluster }) => {
+  play(async ({ consumer, received, cluster }) => {
     const seen: string[] = [];
     for await (const { value } of consumer) {
       seen.push(value);
@@ -200,7 +200,7 @@ test("a share consumer fetches from the new leader after a leader change", () =>
 
 test("a share consumer in record_limit mode fetches from one broker at a time", () =>
   play(
-    async ({ consumer, heard: received }) => {
+    async ({ consumer, received }) => {
       const seen: string[] = [];
       for await (const { value } of consumer) if (seen.push(value) === 9) break;
       assert.deepEqual(received, ["0 fetch 0:", "1 fetch 0:", "0 fetch 1: accept 0-2"]);
@@ -210,7 +210,7 @@ test("a share consumer in record_limit mode fetches from one broker at a time", 
 
 test("a share consumer renews acquisition locks at half their timeout, until a record has been in progress too long", () =>
   play(
-    async ({ consumer, sleep, heard: received }) => {
+    async ({ consumer, sleep, received }) => {
       for await (const _ of consumer) {
         await sleep(2100);
         break;
@@ -224,7 +224,7 @@ test("a share consumer renews acquisition locks at half their timeout, until a r
   ));
 
 test("a share consumer that is not iterated releases prefetched records before their acquisition lock expires", () =>
-  play(async ({ consumer, sleep, heard: received }) => {
+  play(async ({ consumer, sleep, received }) => {
     for await (const _ of consumer) break;
     await sleep(lockMs);
     assert.deepEqual(received, ["0 fetch 0:", "0 acknowledge 1: release 0-0", "0 acknowledge 2: release 1-2"]);
@@ -232,7 +232,7 @@ test("a share consumer that is not iterated releases prefetched records before t
 
 test("if the broker cannot renew acquisition locks, a share consumer can acknowledge a record until its lock expires", () =>
   play(
-    async ({ consumer, sleep, heard: received, refused }) => {
+    async ({ consumer, sleep, received, refused }) => {
       for await (const { value } of consumer) {
         if (value === "0") await sleep(0.8 * lockMs);
         else await sleep(0.4 * lockMs);

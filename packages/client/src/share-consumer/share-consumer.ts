@@ -301,9 +301,9 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   }
 
   /** Called when the loop or the handler has finished with the record. */
-  #finish(taken: RecordInProgress, verdict: AcknowledgeAction): void {
+  #finish(taken: RecordInProgress, action: AcknowledgeAction): void {
     this.#inWork.delete(taken);
-    if (this.#context.settings.autoAccept) taken.settle(verdict);
+    if (this.#context.settings.autoAccept) taken.settle(action);
     if (this.#closing !== undefined) this.#wake();
   }
 

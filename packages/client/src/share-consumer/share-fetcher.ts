@@ -51,7 +51,7 @@ export class ShareFetcher {
   add(partitions: readonly PartitionWithTopicId[]): void {
     for (const partition of partitions) {
       this.#options.cluster.trackTopic(partition.topic);
-      const state = { ...partition, name: formatTopicPartition(partition), isTroubled: false, hasFailed: false };
+      const state = { ...partition, name: formatTopicPartition(partition), isLogged: false, hasFailed: false };
       this.#partitions.set(topicIdPartitionKey(partition), state);
     }
     this.#wake();
@@ -177,7 +177,7 @@ export class ShareFetcher {
     const state = this.#partitions.get(topicIdPartitionKey({ topicId, partition }));
     if (state === undefined) return;
     if (isRetriablePartitionError(error))
-      this.#refused.add(state, error.message, { isNews: error.code !== "NOT_LEADER_OR_FOLLOWER" });
+      this.#refused.add(state, error.message, { shouldLog: error.code !== "NOT_LEADER_OR_FOLLOWER" });
     else {
       state.hasFailed = true;
       this.#options.failed(error);

@@ -55,10 +55,10 @@ export interface ShareRequestContext {
  * The errors of acknowledgements, by partition; undefined where they were accepted. A partition that is missing was not
  * processed.
  */
-type Verdicts = ReadonlyMap<string, KafkaError | undefined>;
+type AckResults = ReadonlyMap<string, KafkaError | undefined>;
 
 export interface ShareAcknowledgeResult {
-  readonly errors: Verdicts;
+  readonly errors: AckResults;
   /** The duration of a lock; 0 if the broker does not report it. */
   readonly lockMs: number;
 }

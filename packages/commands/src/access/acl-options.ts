@@ -66,7 +66,7 @@ export function aclBindingsFromOptions(options: AclOptions): AclBinding[] {
     if (options.idempotent === true) throw new StartError("--idempotent requires --producer.");
     return rules(resources, (options.operation ?? ["ALL"]).map(parseAclOperation), options);
   }
-  refuseMisfits(options);
+  checkOptions(options);
   const roles = [
     ...(options.producer === true ? [producer(resources, options)] : []),
     ...(options.consumer === true ? [consumer(resources)] : []),
@@ -94,7 +94,7 @@ function consumer(resources: readonly AclResource[]): Granted[] {
   });
 }
 
-function refuseMisfits(options: AclOptions): void {
+function checkOptions(options: AclOptions): void {
   const role = options.producer === true ? "--producer" : "--consumer";
   if (options.operation !== undefined)
     throw new StartError(`${role} implies the operations; it cannot be combined with --operation.`);

@@ -35,11 +35,11 @@ export async function explainAcls(
       `${resourceType} does not support the operation ${operationName}; expected one of: ${aclOperationsByResourceType[resourceType].join(", ")}`,
     );
   const principal = parsePrincipal(user);
-  const question: AccessQuery = { ...resource, principal, operation, host: options.host };
+  const query: AccessQuery = { ...resource, principal, operation, host: options.host };
   const lists = await Promise.all(
-    aclResourcesForAccessQuery(question).map((each) => acls.list({ ...each, patternType: "MATCH" })),
+    aclResourcesForAccessQuery(query).map((each) => acls.list({ ...each, patternType: "MATCH" })),
   );
-  const decision = explainAccess(lists.flat(), question);
+  const decision = explainAccess(lists.flat(), query);
   const { elsewhere, ...fromHost } = decision;
   const action = `${operation} ${resourceType} ${resourceName}`;
   printResult(terminal, options, decision, () =>

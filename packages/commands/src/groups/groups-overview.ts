@@ -45,14 +45,14 @@ export async function showGroupsOverview(
   admin: Admin,
   options: GroupsOverviewOptions,
 ): Promise<void> {
-  const unheard: PartialResultError[] = [];
-  const listed = await admin.groups.list({ onMissing: (error) => void unheard.push({ error }) });
+  const missing: PartialResultError[] = [];
+  const listed = await admin.groups.list({ onMissing: (error) => void missing.push({ error }) });
   const groups = await counted(admin, listed);
   const isForUsers = terminal.isOutputTty && options.json !== true;
   const chosen = isForUsers ? groups.toSorted((one, other) => lagOf(other) - lagOf(one)) : groups;
   const isCut = isForUsers && options.allGroups !== true && groups.length > shownMax;
   const rows = await withWaits(admin, isCut ? chosen.slice(0, shownMax) : chosen);
-  printErrors(terminal, [...unheard, ...rows]);
+  printErrors(terminal, [...missing, ...rows]);
   const shown = () =>
     formatTable(rows, {
       GROUP: ({ groupId }) => groupId,
@@ -61,7 +61,7 @@ export async function showGroupsOverview(
       LAG: ({ lag }) => lag ?? unknownCellText,
       WAITING: (row) => cellTextOrUnknown(row, formatLagTime(row.waitingMs)),
     });
-  printResult(terminal, options, [...rows, ...unheard], () => (isCut ? `${shown()}${summary(groups)}` : shown()));
+  printResult(terminal, options, [...rows, ...missing], () => (isCut ? `${shown()}${summary(groups)}` : shown()));
 }
 
 /** Groups with unknown lag come first, because theirs may be the largest. */

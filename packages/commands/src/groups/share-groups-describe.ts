@@ -32,13 +32,13 @@ const dash = (value: number | null) => (value === null || value < 0 ? "-" : valu
 
 /** One line per group, with its total lag. */
 export async function showShareGroupsOverview(terminal: Terminal, admin: Admin, options: OutputOptions): Promise<void> {
-  const unheard: PartialResultError[] = [];
-  const groups = await admin.shareGroups.list({ onMissing: (error) => void unheard.push({ error }) });
+  const missing: PartialResultError[] = [];
+  const groups = await admin.shareGroups.list({ onMissing: (error) => void missing.push({ error }) });
   const rows = await Promise.all(
     groups.map(async (group) => ({ ...group, ...(await fetchShareGroupLag(admin, group.groupId)) })),
   );
-  printErrors(terminal, [...unheard, ...rows]);
-  printResult(terminal, options, [...rows, ...unheard], () =>
+  printErrors(terminal, [...missing, ...rows]);
+  printResult(terminal, options, [...rows, ...missing], () =>
     formatTable(rows, {
       GROUP: ({ groupId }) => groupId,
       STATE: ({ state }) => state,

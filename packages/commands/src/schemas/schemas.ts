@@ -197,8 +197,8 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
     const { version } = options;
     const what = version === undefined ? `all versions of ${subject}` : `version ${version} of ${subject}`;
     const isPermanent = options.permanent === true;
-    const question = `Delete ${what} permanently? Records with these schemas can no longer be decoded.`;
-    if (isPermanent && options.yes !== true && !(await promptForConfirmation(terminal, question)))
+    const prompt = `Delete ${what} permanently? Records with these schemas can no longer be decoded.`;
+    if (isPermanent && options.yes !== true && !(await promptForConfirmation(terminal, prompt)))
       throw new StartError(`Nothing was deleted. --yes deletes ${what} without confirmation.`);
     const path = version === undefined ? subjectPath(subject) : versionPath(subject, version);
     const exists = !isPermanent || (await hasValid(registry, subject, version));

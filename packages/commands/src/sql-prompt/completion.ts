@@ -26,7 +26,7 @@ const kindsBehind: ReadonlyMap<string, Kind> = new Map([
 ]);
 
 /** The statements that return the names, and their fields in the results. */
-const questions = [
+const lookups = [
   { ksql: "SHOW TOPICS;", list: "topics", kind: "topics", name: "name" },
   { ksql: "SHOW FUNCTIONS;", list: "functions", kind: "functions", name: "name" },
   { ksql: "SHOW QUERIES;", list: "queries", kind: "queries", name: "id" },
@@ -51,7 +51,7 @@ export async function fetchCompletionNames(
     topics: new Set(""),
     queries: new Set(""),
   };
-  const send = async ({ ksql, list, kind, name }: (typeof questions)[number]) => {
+  const send = async ({ ksql, list, kind, name }: (typeof lookups)[number]) => {
     for (const entity of await service.execute(ksql, state, AbortSignal.timeout(timeoutMs)))
       for (const each of itemsOf(entity, list)) {
         names[kind].add(printUnquotedJson(getJsonField(each, name) ?? ""));
@@ -59,7 +59,7 @@ export async function fetchCompletionNames(
           names.columns.add(printUnquotedJson(getJsonField(field, "name") ?? ""));
       }
   };
-  await Promise.allSettled(questions.map(send));
+  await Promise.allSettled(lookups.map(send));
   return names;
 }
 

@@ -21,7 +21,7 @@ interface Prompt {
 
 /** Resolves when the user exits. */
 export async function runSqlPrompt({ keyboard, service, session, screen }: Prompt): Promise<void> {
-  const { version, serviceId } = await service.greet();
+  const { version, serviceId } = await service.fetchInfo();
   screen.remark(`Connected to ${service.address}, version ${version}, service ${serviceId}. Type help for help.`);
   const history = new SqlHistory(sqlHistoryPath());
   let reader = new SqlStatementSplitter();

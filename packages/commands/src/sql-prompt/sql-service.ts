@@ -48,7 +48,7 @@ export class SqlRestClient {
   }
 
   /** Returns the server's version and service id, and checks the connection and the login. */
-  async greet(): Promise<{ readonly version: string; readonly serviceId: string }> {
+  async fetchInfo(): Promise<{ readonly version: string; readonly serviceId: string }> {
     const signal = AbortSignal.timeout(greetingTimeoutMs);
     const info = getJsonField(await this.#requestJson("info", undefined, signal), "KsqlServerInfo");
     if (info === undefined) throw new StartError(`${this.address} responds, but is not a SQL server.`);

@@ -58,8 +58,8 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       const { rows, topic, uuid, isRefused, problem } = tableCalled(name, await service.list());
       // The state has no rows of another topic's table.
       const content = uuid === null && isRefused ? problem : `The table ${name} has ${rows} rows.`;
-      const question = `${content} Only rows that are still in the topic ${topic} are restored. Rebuild it?`;
-      if (options.yes !== true && !(await promptForConfirmation(terminal, question)))
+      const prompt = `${content} Only rows that are still in the topic ${topic} are restored. Rebuild it?`;
+      if (options.yes !== true && !(await promptForConfirmation(terminal, prompt)))
         throw new StartError("Nothing was changed. --yes rebuilds the table without confirmation.");
       const rebuilt = await service.rebuild(topic);
       printResult(

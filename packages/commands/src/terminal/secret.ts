@@ -6,10 +6,10 @@ import { readLines } from "./lines.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Throws `StartError` if the input is empty. */
-export async function promptForSecret(terminal: Terminal, question: string): Promise<string> {
+export async function promptForSecret(terminal: Terminal, prompt: string): Promise<string> {
   const secret = await (terminal.keyboard === undefined
     ? firstLine(terminal)
-    : typed(terminal, question, terminal.keyboard.keys));
+    : typed(terminal, prompt, terminal.keyboard.keys));
   if (secret === "") throw new StartError("The password is empty.");
   return secret;
 }
@@ -19,8 +19,8 @@ async function firstLine(terminal: Terminal): Promise<string> {
   return "";
 }
 
-async function typed(terminal: Terminal, question: string, input: NodeJS.ReadableStream): Promise<string> {
-  terminal.writeMessage(question);
+async function typed(terminal: Terminal, prompt: string, input: NodeJS.ReadableStream): Promise<string> {
+  terminal.writeMessage(prompt);
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
   const lines = createInterface({ input, output: nowhere, terminal: true });
   try {

@@ -88,13 +88,13 @@ function isRequested(
   filters: DescribeTopicsFilters,
 ): boolean {
   const inSync = partition.inSyncReplicas.length;
-  const verdicts = [
+  const results = [
     filters.unavailablePartitions && partition.leader < 0,
     filters.underReplicatedPartitions && inSync < partition.replicas.length,
     filters.underMinIsrPartitions && inSync < minInSyncReplicas,
     filters.atMinIsrPartitions && inSync === minInSyncReplicas,
   ].filter((matches) => matches !== undefined);
-  return verdicts.length === 0 || verdicts.includes(true);
+  return results.length === 0 || results.includes(true);
 }
 
 function textOf({ name, id, partitions, configs }: TopicWithConfigs): string {

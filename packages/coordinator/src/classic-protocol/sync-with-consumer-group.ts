@@ -20,7 +20,7 @@ export function handleClassicSyncInConsumerGroup(
 ): SyncResponse {
   const member = findClassicProtocolMember(group, request);
   if (typeof member === "number") return { errorCode: member };
-  if (!speaks(member, request)) return { errorCode: errorCode.INCONSISTENT_GROUP_PROTOCOL };
+  if (!usesProtocol(member, request)) return { errorCode: errorCode.INCONSISTENT_GROUP_PROTOCOL };
   const name = { groupId: group.id, memberId: member.id };
   if (group.target.epoch > member.epoch && member.state !== consumerMemberState.unrevoked) {
     setFirstDeadline(state, "join", name, member.rebalanceTimeoutMs);
@@ -37,7 +37,7 @@ export function handleClassicSyncInConsumerGroup(
   };
 }
 
-function speaks({ classic }: ClassicProtocolMember, { protocolType, protocolName }: SyncGroupRequest): boolean {
+function usesProtocol({ classic }: ClassicProtocolMember, { protocolType, protocolName }: SyncGroupRequest): boolean {
   const isType = protocolType === null || protocolType === "consumer";
   return isType && (protocolName === null || protocolName === classic.supportedProtocols[0]?.name);
 }

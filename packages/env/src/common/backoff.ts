@@ -35,7 +35,7 @@ export class Backoff {
   }
 
   /** Ends the current pauses, so that the retries start now. */
-  hurry(): void {
+  expedite(): void {
     this.succeeded();
     for (const end of [...this.#pauses]) end();
   }

@@ -66,7 +66,7 @@ export class RunningConsumer {
       retry: options.session.retry,
       jobOf: (partition) => this.#jobOf(partition),
       progressed: () => this.#member?.fetcher.wake(),
-      doubted: () => this.#member?.membership.hurry(),
+      doubted: () => this.#member?.membership.expedite(),
       crashed: (error) => this.#fail(error),
     });
   }

@@ -71,7 +71,7 @@ class MoveFailure extends Error {
 export class ReplicaMove {
   readonly #options: ReplicaMoveOptions;
   /** `stops`: ends as soon as possible; `finishes`: completes the move without further delays. */
-  #hurry: "none" | "stops" | "finishes" = "none";
+  #urgency: "none" | "stops" | "finishes" = "none";
   /** The request reached the controller, so it may have assigned the replica to the target, whatever it responded. */
   #isAssigned = false;
   /** The controller has accepted the target directory. */
@@ -89,7 +89,7 @@ export class ReplicaMove {
 
   /** Resolves when the move has ended. With `finishes`, a move that the controller has accepted is completed first. */
   async stop(options: { readonly finishes?: boolean } = {}): Promise<ReplicaMoveOutcome> {
-    this.#hurry = options.finishes === true && this.#isAgreed ? "finishes" : "stops";
+    this.#urgency = options.finishes === true && this.#isAgreed ? "finishes" : "stops";
     this.hasten();
     return this.ended;
   }
@@ -178,12 +178,12 @@ export class ReplicaMove {
   }
 
   async #pause(): Promise<void> {
-    if (this.#hurry === "none") await this.#pauses.wait(retryMs);
-    if (this.#hurry !== "none") throw new MoveStopped();
+    if (this.#urgency === "none") await this.#pauses.wait(retryMs);
+    if (this.#urgency !== "none") throw new MoveStopped();
   }
 
   #checkStopped(): void {
-    if (this.#hurry === "stops") throw new MoveStopped();
+    if (this.#urgency === "stops") throw new MoveStopped();
   }
 
   async #handOver(): Promise<string> {
@@ -224,7 +224,7 @@ export class ReplicaMove {
       const bytes = await copyLimit.run(() => this.#copyPiece());
       if (bytes === undefined) return copied;
       copied += bytes;
-      const waitMs = this.#hurry === "none" ? reserve(bytes) : 0;
+      const waitMs = this.#urgency === "none" ? reserve(bytes) : 0;
       if (waitMs > 0) await this.#pauses.wait(waitMs);
     }
   }

@@ -38,14 +38,14 @@ const impliedBy: ReadonlyMap<number, readonly number[]> = new Map([
   [aclOperation.DESCRIBE_CONFIGS, [aclOperation.ALTER_CONFIGS]],
 ]);
 
-export function decideByAcls(index: AclIndex, question: AclRequest, resourceName: string): AclDecision {
-  const covering = index.covering(aclResourceType[question.resourceType], resourceName);
+export function decideByAcls(index: AclIndex, query: AclRequest, resourceName: string): AclDecision {
+  const covering = index.covering(aclResourceType[query.resourceType], resourceName);
   if (covering.length === 0) return { isAllowed: undefined, acl: undefined };
-  const operation = aclOperation[question.operation];
+  const operation = aclOperation[query.operation];
   let permission: Acl | undefined;
   for (const acls of covering) {
     for (const acl of acls) {
-      if (!isFor(acl, question)) continue;
+      if (!isFor(acl, query)) continue;
       if (acl.permissionType === aclPermissionType.DENY) {
         if (names(acl, operation)) return { isAllowed: false, acl };
       } else if (permission === undefined && (names(acl, operation) || implies(acl, operation))) permission = acl;
@@ -58,10 +58,10 @@ export function decideByAcls(index: AclIndex, question: AclRequest, resourceName
  * Whether the client may be allowed the operation on any resource of the type: an ALLOW exists that no DENY covers
  * completely. Implied operations do not count here.
  */
-export function isAllowedOnAnyResource(index: AclIndex, question: AclRequest): boolean {
-  const type = aclResourceType[question.resourceType];
-  const operation = aclOperation[question.operation];
-  const own = [...index.ofType(type)].filter((acl) => names(acl, operation) && isFor(acl, question));
+export function isAllowedOnAnyResource(index: AclIndex, query: AclRequest): boolean {
+  const type = aclResourceType[query.resourceType];
+  const operation = aclOperation[query.operation];
+  const own = [...index.ofType(type)].filter((acl) => names(acl, operation) && isFor(acl, query));
   const isDenied = (acl: Acl) => acl.permissionType === aclPermissionType.DENY;
   const namesOf = (patternType: number) =>
     new Set(own.filter((acl) => isDenied(acl) && acl.patternType === patternType).map((acl) => acl.resourceName));

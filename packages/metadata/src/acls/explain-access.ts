@@ -51,20 +51,20 @@ export function aclResourcesForAccessQuery({
 }
 
 /** `covering` has all ACLs that apply to these resources. */
-export function explainAccess(covering: readonly AclWithEnumNames[], question: AccessQuery): AccessExplanation {
-  const { principal, operation } = question;
+export function explainAccess(covering: readonly AclWithEnumNames[], query: AccessQuery): AccessExplanation {
+  const { principal, operation } = query;
   const byNumbers = new Map(covering.map((acl) => [aclFromNames(acl), acl]));
   const index = AclIndex.empty.withChanges({ added: byNumbers.keys() });
   const decide = (host: string): AccessDecision => {
-    const decisions = aclResourcesForAccessQuery(question).map(({ resourceType, resourceName }) =>
+    const decisions = aclResourcesForAccessQuery(query).map(({ resourceType, resourceName }) =>
       decideByAcls(index, { principal, host, operation, resourceType }, resourceName),
     );
     const decision = decisions.find(({ isAllowed }) => isAllowed === true) ?? decisions[0];
     const rule = decision?.acl === undefined ? null : (byNumbers.get(decision.acl) ?? null);
     return { host, isAllowed: decision?.isAllowed ?? null, rule };
   };
-  const decision = decide(normalizeHostAddress(question.host ?? aclWildcard));
-  const others = question.host === undefined ? new Set(covering.map(({ host }) => host)) : [];
+  const decision = decide(normalizeHostAddress(query.host ?? aclWildcard));
+  const others = query.host === undefined ? new Set(covering.map(({ host }) => host)) : [];
   return {
     ...decision,
     elsewhere: [...others].map(decide).filter(({ isAllowed }) => isAllowed !== decision.isAllowed),

@@ -128,8 +128,8 @@ function electLeader(
   const clean = replicas.find(mayLead);
   if (clean !== undefined) return { leader: clean, unclean: false };
   const [lastKnownLeader, ...others] = partition.lastKnownElr;
-  const nobodyElse = elrEnabled && elr.length === 0 && isr.length === 0;
-  if (nobodyElse && lastKnownLeader !== undefined && others.length === 0 && isAcceptableLeader(lastKnownLeader)) {
+  const hasNoOther = elrEnabled && elr.length === 0 && isr.length === 0;
+  if (hasNoOther && lastKnownLeader !== undefined && others.length === 0 && isAcceptableLeader(lastKnownLeader)) {
     return { leader: lastKnownLeader, unclean: true };
   }
   const any = election === "unclean" ? replicas.find(isAcceptableLeader) : undefined;

@@ -375,10 +375,10 @@ export class PeerRequestSender {
 
   #isAccepted(what: string, { id }: ReplicaKey, ...errors: readonly (number | undefined)[]): boolean {
     const error = errors.find((code) => code !== undefined && code !== errorCode.NONE);
-    const question = `${what} ${id}`;
-    const isNew = error !== this.#refused.get(question);
-    if (error === undefined) this.#refused.delete(question);
-    else this.#refused.set(question, error);
+    const key = `${what} ${id}`;
+    const isNew = error !== this.#refused.get(key);
+    if (error === undefined) this.#refused.delete(key);
+    else this.#refused.set(key, error);
     if (error === undefined) return true;
     const isOrdinary = error === errorCode.FENCED_LEADER_EPOCH || error === errorCode.UNKNOWN_LEADER_EPOCH;
     const { logger } = this.#options.replica.world;

@@ -87,7 +87,7 @@ export class QuorumMember implements QuorumRequestHandlers {
   }
 
   /** Resolves when all voters have acknowledged the resignation, or after `waitMsMax`. */
-  async farewell(waitMsMax: number): Promise<void> {
+  async awaitResignation(waitMsMax: number): Promise<void> {
     const { clock } = this.#replica.world;
     const unnotified = (): number => {
       const { role } = this.#replica.state;

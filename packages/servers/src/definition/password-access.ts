@@ -5,8 +5,8 @@ import { findListenerForUsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { type ServerDefinition, serverAddressKeys } from "./define-server.ts";
 
-/** `remedy`: what to do if the node has no listener for passwords. */
-export function passwordAccessRule(name: string, remedy: string): ServerDefinition["access"] {
+/** `hint`: what to do if the node has no listener for passwords. */
+export function passwordAccessRule(name: string, hint: string): ServerDefinition["access"] {
   return (config, { host, port }) => {
     const listener = findListenerForUsers(config, host);
     if (port < 0) return { listener, isHttps: false };
@@ -17,7 +17,7 @@ export function passwordAccessRule(name: string, remedy: string): ServerDefiniti
       readAuthorizerSettings(config.layers.fixed) !== undefined;
     if (listener === undefined || (isPrivileged && !listener.requiresLogin))
       throw new StartError(
-        `this server needs password logins, but the node only accepts certificates or tokens. Add a listener with PLAIN or SCRAM, or ${remedy}`,
+        `this server needs password logins, but the node only accepts certificates or tokens. Add a listener with PLAIN or SCRAM, or ${hint}`,
       );
     const isHttps = listener.requiresLogin && !isLoopback(host);
     if (isHttps && listener.withCertificate === undefined)

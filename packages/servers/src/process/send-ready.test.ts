@@ -20,7 +20,7 @@ test("sendReadyToParent does not fail if the parent process has exited", async (
   await once(child, "message");
   child.disconnect();
   child.stdin?.end();
-  const complaint = await child.stderr?.toArray();
+  const stderr = await child.stderr?.toArray();
   if (child.exitCode === null) await once(child, "exit");
-  assert.deepEqual([child.exitCode, complaint?.join("")], [7, ""]);
+  assert.deepEqual([child.exitCode, stderr?.join("")], [7, ""]);
 });

@@ -37,7 +37,7 @@ export interface NodeProcessSupervisorOptions {
 
 const pauseMs = { min: 1000, max: 30_000 };
 /** After this uptime the restart pauses start again from the shortest. */
-const calmMs = 60_000;
+const stableMs = 60_000;
 
 export class NodeProcessSupervisor {
   readonly #options: NodeProcessSupervisorOptions;
@@ -76,7 +76,7 @@ export class NodeProcessSupervisor {
       const ending = await this.#untilEnded(node);
       if (this.#isStopping) return;
       if (ending.code !== null && ending.isRetriable !== true && !this.#served.has(node)) return this.#giveUp(node);
-      if (clock.monotonicMs() - startedMs >= calmMs) restarts = 0;
+      if (clock.monotonicMs() - startedMs >= stableMs) restarts = 0;
       const nextPauseMs = backoffMs(pauseMs, restarts++);
       const how = ending.code === null ? `by ${ending.signal}` : `with exit code ${ending.code}`;
       logger.warn(`${nameOf(node)} exited ${how}; restarting it in ${nextPauseMs / 1000} s`);

@@ -25,7 +25,7 @@ export interface SqlServerLimits {
   /** The cluster's response time above which the service is reported as unhealthy. */
   readonly healthMs: number;
   /** How long a stopping server waits until its clients have been notified. */
-  readonly farewellMs: number;
+  readonly drainMs: number;
   /** The number of statements whose status is kept. */
   readonly outcomesMax: number;
 }
@@ -41,6 +41,6 @@ export const defaultSqlServerLimits: SqlServerLimits = {
   firstBytesMs: 60_000,
   catchUpMs: 5000,
   healthMs: 5000,
-  farewellMs: 1000,
+  drainMs: 1000,
   outcomesMax: 1000,
 };

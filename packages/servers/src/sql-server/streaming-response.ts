@@ -12,7 +12,7 @@ export class StreamingResponse {
   readonly ended: Promise<void>;
   readonly #response: Response;
   readonly #slowClientMs: number;
-  readonly #nobodyWaits = new AbortController();
+  readonly #abandoned = new AbortController();
   #unsentBytes = 0;
   /** Set while `send` waits for the client. */
   #goOn: (() => void) | undefined;
@@ -27,11 +27,11 @@ export class StreamingResponse {
 
   /** The reason of the abort is the last message that the client gets. */
   get signal(): AbortSignal {
-    return this.#nobodyWaits.signal;
+    return this.#abandoned.signal;
   }
 
   stop(reason: string): void {
-    this.#nobodyWaits.abort(new Error(reason));
+    this.#abandoned.abort(new Error(reason));
     this.#goOn?.();
   }
 

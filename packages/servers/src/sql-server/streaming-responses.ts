@@ -34,7 +34,7 @@ export class StreamingResponses {
   /** Resolves when the clients have been notified, or after a timeout. */
   async stopAll(reason: string): Promise<void> {
     for (const response of this.#running) response.stop(reason);
-    await resolvesWithin(this.#limits.farewellMs, Promise.all(Array.from(this.#running, ({ ended }) => ended)));
+    await resolvesWithin(this.#limits.drainMs, Promise.all(Array.from(this.#running, ({ ended }) => ended)));
   }
 }
 

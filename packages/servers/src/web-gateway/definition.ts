@@ -80,8 +80,8 @@ export const webGatewayServer = defineServer<WebGatewaySettings>({
         "no listener suits browser clients: they cannot use client certificates, and a node with ACLs accepts anonymous ones only from this machine. Add a listener with SASL",
       );
     const isHttps = listener.withCertificate !== undefined && !isLoopback(host) && !settings.isBehindProxy;
-    const remedy = `The node has no certificate. ${proxyKey}=true is for a proxy that does TLS, samsa.web.host=127.0.0.1 restricts the port to this machine`;
-    checkGatewayAccess(settings, { host, isHttps, requiresLogin: listener.requiresLogin, remedy });
+    const hint = `The node has no certificate. ${proxyKey}=true is for a proxy that does TLS, samsa.web.host=127.0.0.1 restricts the port to this machine`;
+    checkGatewayAccess(settings, { host, isHttps, requiresLogin: listener.requiresLogin, hint });
     return { listener, isHttps };
   },
   attach,
@@ -92,20 +92,20 @@ interface Exposure {
   readonly isHttps: boolean;
   readonly requiresLogin: boolean;
   /** How to encrypt passwords. */
-  readonly remedy: string;
+  readonly hint: string;
 }
 
 /** Throws `StartError` if every browser client would get access, or if passwords would be sent unencrypted. */
 export function checkGatewayAccess(
   { origins, isBehindProxy }: WebGatewaySettings,
-  { host, isHttps, requiresLogin, remedy }: Exposure,
+  { host, isHttps, requiresLogin, hint }: Exposure,
 ): void {
   if (origins.includes(anyOrigin) && !requiresLogin)
     throw new StartError(
       "The origin * would give every web page access to the cluster, which requires no login. Name the pages, such as https://shop.example.",
     );
   if (requiresLogin && !isHttps && !isBehindProxy && !isLoopback(host))
-    throw new StartError(`Passwords of users would be sent unencrypted. ${remedy}.`);
+    throw new StartError(`Passwords of users would be sent unencrypted. ${hint}.`);
 }
 
 function attach({ node, access, send }: SidecarHookContext<WebGatewaySettings>): SidecarNodeHooks {

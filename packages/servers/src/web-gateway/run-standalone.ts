@@ -17,7 +17,7 @@ import { openGateway } from "./open.ts";
 import type { WebGateway } from "./web-gateway.ts";
 
 const findMsMax = 5000;
-const remedy =
+const hint =
   "--https-config FILE has a certificate, --behind-proxy is for a proxy that does TLS, --host 127.0.0.1 restricts the gateway to this machine";
 
 /** Resolves when the gateway has stopped. Rejects if the cluster cannot be reached. */
@@ -43,7 +43,7 @@ export async function runStandaloneGateway(options: GatewayCommandOptions): Prom
   await using kafka = new Kafka({ clientId: "samsa-gateway", allowAutoTopicCreation: false, logger, ...own });
   await kafka.connect();
   const certificate = httpsConfig === undefined ? undefined : await loadCertificateFromProperties(httpsConfig, world);
-  checkGatewayAccess(settings, { host, isHttps: certificate !== undefined, requiresLogin, remedy });
+  checkGatewayAccess(settings, { host, isHttps: certificate !== undefined, requiresLogin, hint });
   if (!requiresLogin && !isLoopback(host))
     logger.warn("Other machines can use the cluster through the gateway, because it requires no login");
   const findBrokers = async () => {

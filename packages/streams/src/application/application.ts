@@ -291,7 +291,7 @@ export class Application implements AsyncDisposable {
   /** Stops all instances of the application, on all machines. Resolves when this one is closed. */
   async stopAll(): Promise<void> {
     this.#mustStopAll = true;
-    this.#group.hurry();
+    this.#group.expedite();
     await this.ended;
   }
 

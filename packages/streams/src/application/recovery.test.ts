@@ -61,7 +61,7 @@ test("the state store changes of an aborted transaction are rolled back", async 
   await send("failed-in", "a", "a", "b");
   const failing = await start("failed", counting("failed-in", "failed-out", "b"), { guarantee: "exactly-once" });
   await assert.rejects(failing.ended, /no b here/);
-  await using _mended = await start("failed", counting("failed-in", "failed-out"), { guarantee: "exactly-once" });
+  await using _fixed = await start("failed", counting("failed-in", "failed-out"), { guarantee: "exactly-once" });
   assert.deepEqual(Object.fromEntries(await countsUntil("failed-out", "b")), { a: 2, b: 1 });
 });
 
@@ -205,18 +205,18 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
     const builder = counting("back-in", "back-out");
     const options = { brokers, applicationId: `back-${guarantee}`, stateDirectory: directory, guarantee };
     const application = await run(builder, options);
-    const sendAndHear = async (word: string): Promise<number | undefined> => {
+    const sendAndRead = async (word: string): Promise<number | undefined> => {
       await client.producer().send("back-in", { key: word, value: word });
       await using consumer = client.consumer({ topics: "back-out", from: "earliest", key: text, value: int64 });
       const counts = new Map<string, number>();
       for await (const { key, value } of consumer) if (counts.set(key, value).has(word)) break;
       return counts.get("a");
     };
-    assert.equal(await sendAndHear("a"), 1);
+    assert.equal(await sendAndRead("a"), 1);
     await before.stop();
     await using _after = await startNode({ directory: dataDirectory, port });
     await client.producer().send("back-in", { key: "a", value: "a" });
-    assert.equal(await sendAndHear("b"), 2);
+    assert.equal(await sendAndRead("b"), 2);
     assert.equal(application.state, "running");
     await application.close();
   });

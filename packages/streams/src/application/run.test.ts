@@ -253,7 +253,7 @@ test("a step that throws stops a streams application with the reason, and its re
   await send("stopped-in", "a", "b", "c");
   await assert.rejects(application.ended, /KSTREAM-MAPVALUES-0000000001 failed at offset 1 of stopped-in-0: no b here/);
   assert.equal(application.state, "failed");
-  await using _mended = await start("stopped", failingOn("stopped", "nothing"));
+  await using _fixed = await start("stopped", failingOn("stopped", "nothing"));
   await expectCounts("stopped", { a: 1, b: 1, c: 1 });
 });
 

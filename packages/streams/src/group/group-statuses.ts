@@ -52,10 +52,10 @@ export class GroupStatusHandler {
     const text = JSON.stringify(statuses);
     if (text === this.#lastLogged) return;
     this.#lastLogged = text;
-    for (const status of statuses) this.#heardFirst(status);
+    for (const status of statuses) this.#onNewStatus(status);
   }
 
-  #heardFirst({ statusCode, statusDetail }: StreamsGroupStatus): void {
+  #onNewStatus({ statusCode, statusDetail }: StreamsGroupStatus): void {
     const { logger, applicationId, mustStop, failed } = this.#options;
     if (statusCode === groupStatus.shutdownApplication) {
       logger.warn("Another instance has requested a shutdown of the application");

@@ -24,11 +24,11 @@ import type { StreamsGroupStatus } from "./group-statuses.ts";
  * seconds a start would take three heartbeats: one for the internal topics, one for the assignment, and one to receive
  * it.
  */
-const hurriedMs = 200;
+const fastMs = 200;
 /**
  * After this many fast heartbeats the member uses the broker's interval, because there may be more members than tasks.
  */
-const hurriedResponsesMax = 50;
+const fastResponsesMax = 50;
 
 const api = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
 
@@ -60,7 +60,7 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
   let statuses: readonly StreamsGroupStatus[] = [];
   let hasTasks = false;
   let endpointsEpoch = -1;
-  let hurriedResponses = 0;
+  let fastResponses = 0;
   let isWaitingForClassicMembers = false;
   let wasGraphRefused = false;
   return new HeartbeatMembership({
@@ -97,12 +97,12 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
       }
       const assignment = assignmentOf(response);
       if (assignment !== null) hasTasks = assignment.length > 0;
-      const isHurried = (statuses.length > 0 || !hasTasks) && hurriedResponses++ < hurriedResponsesMax;
-      if (!isHurried && hasTasks) hurriedResponses = 0;
+      const isFast = (statuses.length > 0 || !hasTasks) && fastResponses++ < fastResponsesMax;
+      if (!isFast && hasTasks) fastResponses = 0;
       const { memberEpoch, heartbeatIntervalMs } = response;
       return {
         memberEpoch,
-        heartbeatIntervalMs: isHurried ? Math.min(hurriedMs, heartbeatIntervalMs) : heartbeatIntervalMs,
+        heartbeatIntervalMs: isFast ? Math.min(fastMs, heartbeatIntervalMs) : heartbeatIntervalMs,
         assignment: assignment && (async () => assignment),
       };
     },

@@ -24,7 +24,7 @@ export interface RecoveryMetadataWriterOptions extends ObjectStoreLocation {
 type NamedTopic = Pick<TopicManifest, "topic" | "topicId">;
 
 /** A node that stops does not wait longer for the store. */
-const goodbyeMsMax = 2000;
+const closeMsMax = 2000;
 
 export class RecoveryMetadataWriter {
   readonly #options: RecoveryMetadataWriterOptions;
@@ -61,7 +61,7 @@ export class RecoveryMetadataWriter {
     const { store, prefix, clock } = this.#options;
     const removed = removeBrokerLease(store, prefix, this.#options).catch(() => {});
     await new Promise<void>((resolve) => {
-      const late = clock.setTimer(goodbyeMsMax, resolve, { background: true });
+      const late = clock.setTimer(closeMsMax, resolve, { background: true });
       void removed.then(() => {
         late.cancel();
         resolve();

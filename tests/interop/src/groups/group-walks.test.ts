@@ -121,7 +121,7 @@ class Walk {
     this.#chooseId(name);
     const serverAssignor = this.#pick([null, null, "uniform", "range"]);
     const subscription = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: [...member.topics], serverAssignor };
-    this.#hear(member, await this.#all("join", member, (walker) => walker.beat(member, subscription, {})));
+    this.#receive(member, await this.#all("join", member, (walker) => walker.beat(member, subscription, {})));
   }
 
   async #consumerStep(member: Member): Promise<void> {
@@ -129,19 +129,19 @@ class Walk {
       this.#all(what, changed, (walker) => walker.beat(changed, message, owned));
     switch (this.#pick(["beat", "beat", "owns", "owns", "owns", "all", "reads", "leave", "away", "epoch"])) {
       case "beat":
-        return this.#hear(member, await beat("beat", member));
+        return this.#receive(member, await beat("beat", member));
       case "owns":
-        return this.#hear(member, await beat("owns", member, {}, member.owned));
+        return this.#receive(member, await beat("owns", member, {}, member.owned));
       case "all": {
         const subscription = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: [...member.topics] };
-        return this.#hear(member, await beat("all", member, subscription, member.owned));
+        return this.#receive(member, await beat("all", member, subscription, member.owned));
       }
       case "reads": {
         const changed = { ...member, topics: this.#someTopics() };
-        return this.#hear(changed, await beat("reads", changed, { subscribedTopicNames: [...changed.topics] }));
+        return this.#receive(changed, await beat("reads", changed, { subscribedTopicNames: [...changed.topics] }));
       }
       case "away":
-        if (member.instanceId === null) return this.#hear(member, await beat("owns", member, {}, member.owned));
+        if (member.instanceId === null) return this.#receive(member, await beat("owns", member, {}, member.owned));
         await beat("away", { ...member, epoch: -2 });
         this.#members.set(member.name, { ...member, isAway: true, owned: {} });
         return;
@@ -177,7 +177,7 @@ class Walk {
     const joined = await this.#all("classic join", member, (walker) => walker.join(member));
     if (joined.error !== "NONE") return;
     const current = { ...member, epoch: joined.epoch ?? 0 };
-    this.#hear(current, await this.#all("sync", current, (walker) => walker.sync(current)));
+    this.#receive(current, await this.#all("sync", current, (walker) => walker.sync(current)));
   }
 
   async #classicStep(member: Member): Promise<void> {
@@ -225,7 +225,7 @@ class Walk {
     );
     assert.deepEqual(synced[0], synced[1], this.#steps.join("\n"));
     for (const [index, member] of members.entries()) {
-      this.#hear({ ...member, epoch: joined[0]?.[index]?.epoch ?? 0 }, synced[0]?.[index] as MemberResponse);
+      this.#receive({ ...member, epoch: joined[0]?.[index]?.epoch ?? 0 }, synced[0]?.[index] as MemberResponse);
     }
   }
 
@@ -235,13 +235,13 @@ class Walk {
     member: Member,
     send: (walker: RandomWalkGroup) => Promise<MemberResponse>,
   ): Promise<MemberResponse> {
-    const heard = await Promise.all(walkers.map(send));
-    this.#steps.push(`${what} ${JSON.stringify(member)} -> ${JSON.stringify(heard[1])}`);
-    assert.deepEqual(heard[0], heard[1], this.#steps.join("\n"));
-    return heard[0] as MemberResponse;
+    const results = await Promise.all(walkers.map(send));
+    this.#steps.push(`${what} ${JSON.stringify(member)} -> ${JSON.stringify(results[1])}`);
+    assert.deepEqual(results[0], results[1], this.#steps.join("\n"));
+    return results[0] as MemberResponse;
   }
 
-  #hear(member: Member, { error, epoch, owned }: MemberResponse): void {
+  #receive(member: Member, { error, epoch, owned }: MemberResponse): void {
     if (error === "NONE") {
       this.#members.set(member.name, { ...member, epoch: epoch ?? member.epoch, owned: owned ?? member.owned });
     } else if (

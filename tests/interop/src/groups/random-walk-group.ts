@@ -138,8 +138,8 @@ export class RandomWalkGroup {
   /** Sends heartbeats until the member has partitions. */
   async beatUntilGiven(member: RandomWalkMember): Promise<MemberResponse> {
     for (;;) {
-      const heard = await this.beat(member, {});
-      if (heard.error !== "NONE" || heard.owned !== undefined) return heard;
+      const reply = await this.beat(member, {});
+      if (reply.error !== "NONE" || reply.owned !== undefined) return reply;
       await sleep(pauseMs);
     }
   }

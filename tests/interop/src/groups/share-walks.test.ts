@@ -133,12 +133,12 @@ class Walk {
 
   async #beat(memberId: string, memberEpoch: number, subscribedTopicNames: readonly string[] | null): Promise<void> {
     const request = { groupId: this.#groupId, memberId, memberEpoch, subscribedTopicNames };
-    const heard = await this.#both(JSON.stringify(request), async ({ connection, topics }) => {
+    const reply = await this.#both(JSON.stringify(request), async ({ connection, topics }) => {
       const response = await sendRequest(connection, heartbeat, request, refusals);
       return { ...response, assignment: response.assignment && byName(response.assignment.topicPartitions, topics) };
     });
-    if (heard.errorCode !== 0 || memberEpoch === -1) this.#epochs.delete(memberId);
-    else this.#epochs.set(memberId, heard.memberEpoch);
+    if (reply.errorCode !== 0 || memberEpoch === -1) this.#epochs.delete(memberId);
+    else this.#epochs.set(memberId, reply.memberEpoch);
   }
 
   async #describe(): Promise<void> {

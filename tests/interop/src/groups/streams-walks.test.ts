@@ -179,7 +179,7 @@ class Walk {
 
   async #beat(what: string, member: Member, message: object): Promise<void> {
     const { name, memberId, epoch } = member;
-    const heard = await this.#both(`${what} ${JSON.stringify(member)}`, async (connection) => {
+    const reply = await this.#both(`${what} ${JSON.stringify(member)}`, async (connection) => {
       const request = { groupId: this.#groupId, memberId, memberEpoch: epoch, ...message };
       const response = await sendRequest(connection, heartbeat, request, refusals);
       // The order of endpoints and their topics differs with each start of the JVM.
@@ -191,14 +191,14 @@ class Walk {
       // Kafka 4.3.1 does not set this field yet.
       return { ...response, taskOffsetIntervalMs: 0 };
     });
-    if (heard.errorCode !== 0) {
-      if (errorByCode(heard.errorCode).name !== "INVALID_REQUEST") this.#members.delete(name);
+    if (reply.errorCode !== 0) {
+      if (errorByCode(reply.errorCode).name !== "INVALID_REQUEST") this.#members.delete(name);
       return;
     }
-    const { activeTasks, standbyTasks, warmupTasks } = heard;
+    const { activeTasks, standbyTasks, warmupTasks } = reply;
     const isAssigned = activeTasks !== null && standbyTasks !== null && warmupTasks !== null;
     const owned = isAssigned ? { activeTasks, standbyTasks, warmupTasks } : member.owned;
-    this.#members.set(name, { ...member, epoch: heard.memberEpoch, owned });
+    this.#members.set(name, { ...member, epoch: reply.memberEpoch, owned });
   }
 
   /** Sometimes with an old epoch, or for partitions of other members. */

@@ -36,7 +36,7 @@ async function until(isSo: () => Promise<boolean>): Promise<void> {
 async function samsa(...args: string[]) {
   const [command, all] = samsaCommand([...args, "--bootstrap-server", node.addresses.PLAINTEXT]);
   const { stdout, stderr, exitCode } = await run(command, all, { exitCodes: [0, 1] });
-  return { output: stdout.toString(), complaint: String(stderr), exitCode };
+  return { output: stdout.toString(), stderr: String(stderr), exitCode };
 }
 
 /** Returns the error code of her request, or undefined if it succeeds. */
@@ -130,11 +130,11 @@ test("samsa configs alters quotas, with Kafka's options and with positional argu
   const changed = await samsa("configs", "--alter", ...shop, "--add-config", "consumer_byte_rate=1024");
   assert.deepEqual(changed, {
     output: "Updated the configuration of user zoe, client shop.\n",
-    complaint: "",
+    stderr: "",
     exitCode: 0,
   });
   const login = "SCRAM-SHA-256=[iterations=8192,password=secret],producer_byte_rate=2048";
-  assert.equal((await samsa("configs", "--alter", "--user", "zoe", "--add-config", login)).complaint, "");
+  assert.equal((await samsa("configs", "--alter", "--user", "zoe", "--add-config", login)).stderr, "");
   const described = async (...args: string[]) => (await samsa("configs", "describe", ...args)).output;
   await until(async () => (await described("user", "zoe")).includes("SCRAM"));
   assert.equal(
@@ -145,7 +145,7 @@ test("samsa configs alters quotas, with Kafka's options and with positional argu
   );
   assert.match(await described(...shop), /^user zoe, client shop +consumer_byte_rate +1024$/m);
   const taken = await samsa("configs", "alter", "user", "zoe", "--delete-config", "SCRAM-SHA-256,producer_byte_rate");
-  assert.equal(taken.complaint, "");
+  assert.equal(taken.stderr, "");
   await until(async () => (await described("user", "zoe")) === "");
   const refused = await samsa("configs", "alter", "ip", "not an address", "connection_creation_rate=1");
   assert.equal(refused.exitCode, 1);

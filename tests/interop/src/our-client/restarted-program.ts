@@ -8,7 +8,7 @@ import { type Daemon, startDaemon } from "../processes.ts";
 export class RestartedProgram {
   readonly #file: string;
   readonly #argumentsOf: (life: number) => readonly string[];
-  readonly #hear: (words: readonly string[]) => void;
+  readonly #onLine: (words: readonly string[]) => void;
   readonly #events = new EventEmitter();
   readonly #env: Readonly<Record<string, string>>;
   #lives = 0;
@@ -17,13 +17,13 @@ export class RestartedProgram {
   constructor(
     file: string,
     argumentsOf: (life: number) => readonly string[],
-    hear: (words: readonly string[]) => void,
+    onLine: (words: readonly string[]) => void,
     env: Readonly<Record<string, string>> = {},
   ) {
     this.#env = env;
     this.#file = file;
     this.#argumentsOf = argumentsOf;
-    this.#hear = hear;
+    this.#onLine = onLine;
     this.#daemon = this.#start();
   }
 
@@ -33,7 +33,7 @@ export class RestartedProgram {
     });
     assert(daemon.process.stdout !== null);
     createInterface({ input: daemon.process.stdout }).on("line", (line) => {
-      this.#hear(line.split(" "));
+      this.#onLine(line.split(" "));
       this.#events.emit("said");
     });
     daemon.process.once("close", () => this.#events.emit("said"));

@@ -968,7 +968,7 @@ const groupCases: readonly Case<unknown, unknown>[] = [
         first: join("one"),
         firstAgain: beat("one", 2),
         second: join("two", { serverAssignor: "range", rackId: "r" }),
-        firstHears: beat("one", 2),
+        firstReceives: beat("one", 2),
         firstLetsGo: beat("one", 2, owned(0)),
         firstMissedIt: beat("one", 2, owned(0)),
         secondGets: beat("two", 3),

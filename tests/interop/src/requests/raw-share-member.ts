@@ -35,10 +35,10 @@ export class ShareMember {
   async beat(): Promise<ShareGroupHeartbeatResponse> {
     const { topic, ...who } = this.#who;
     const message = { ...who, memberEpoch: this.epoch, subscribedTopicNames: [topic] };
-    const heard = await sendRequest(this.connection, heartbeat, message);
-    this.epoch = heard.memberEpoch;
-    this.reads = heard.assignment?.topicPartitions[0]?.partitions ?? [];
-    return heard;
+    const reply = await sendRequest(this.connection, heartbeat, message);
+    this.epoch = reply.memberEpoch;
+    this.reads = reply.assignment?.topicPartitions[0]?.partitions ?? [];
+    return reply;
   }
 
   /** Sends heartbeats until it has that many partitions. */

@@ -30,7 +30,7 @@ function arrange({ results }: Results): void {
 const unknownId = "QUFBQUFBQUFBQUFBQUFBQQ";
 
 /** The same requests for each API, valid and invalid ones. */
-function questions<Fields extends object>({ topicId }: BrokerUnderTest, groupId: string, fields: Fields) {
+function requests<Fields extends object>({ topicId }: BrokerUnderTest, groupId: string, fields: Fields) {
   const of = (partitions: object[], extra: object = {}) => ({ groupId, topics: [{ topicId, partitions }], ...extra });
   return {
     of,
@@ -51,7 +51,7 @@ const initialize = define({
   response: initializeShareGroupStateResponse,
   arrange,
   messages: (_version, side) => {
-    const { of, common } = questions(side, "states-0", { stateEpoch: 2, startOffset: 4 });
+    const { of, common } = requests(side, "states-0", { stateEpoch: 2, startOffset: 4 });
     const { otherGroup: _, ...fields } = common;
     return {
       ...fields,
@@ -71,7 +71,7 @@ const write = define({
       { firstOffset: 6, lastOffset: 9, deliveryState: 0, deliveryCount: 2 },
     ];
     const update = { stateEpoch: 2, leaderEpoch: 0, startOffset: 5, stateBatches };
-    const { of, common } = questions(side, `states-${version}`, update);
+    const { of, common } = requests(side, `states-${version}`, update);
     return {
       ...common,
       olderState: of([{ partition: 0, ...update, stateEpoch: 1 }]),
@@ -85,7 +85,7 @@ const read = define({
   response: readShareGroupStateResponse,
   arrange,
   messages: (_version, side) => {
-    const { of, common } = questions(side, "states-1", { leaderEpoch: 3 });
+    const { of, common } = requests(side, "states-1", { leaderEpoch: 3 });
     return {
       ...common,
       noLeader: of([{ partition: 0, leaderEpoch: -1 }]),
@@ -98,14 +98,14 @@ const readSummary = define({
   request: readShareGroupStateSummaryRequest,
   response: readShareGroupStateSummaryResponse,
   arrange,
-  messages: (version, side) => questions(side, `states-${version}`, { leaderEpoch: 0 }).common,
+  messages: (version, side) => requests(side, `states-${version}`, { leaderEpoch: 0 }).common,
 });
 
 const remove = define({
   request: deleteShareGroupStateRequest,
   response: deleteShareGroupStateResponse,
   arrange,
-  messages: (_version, side) => questions(side, "states-1", {}).common,
+  messages: (_version, side) => requests(side, "states-1", {}).common,
 });
 
 export const shareStateCases = [initialize, write, read, readSummary, remove];

@@ -46,15 +46,15 @@ export class StreamsMember {
 
   /** Sends a heartbeat with its tasks, and accepts the new assignment. */
   async beat(): Promise<StreamsGroupHeartbeatResponse> {
-    const heard = await sendRequest(this.connection, heartbeat, {
+    const reply = await sendRequest(this.connection, heartbeat, {
       ...{ groupId: this.groupId, memberId: this.memberId, memberEpoch: this.generation },
       ...(this.generation === 0 ? this.#join : {}),
       ...{ activeTasks: this.active, standbyTasks: this.standby, warmupTasks: [] },
     });
-    this.generation = heard.memberEpoch;
-    if (heard.activeTasks !== null) this.active = heard.activeTasks;
-    if (heard.standbyTasks !== null) this.standby = heard.standbyTasks;
-    return heard;
+    this.generation = reply.memberEpoch;
+    if (reply.activeTasks !== null) this.active = reply.activeTasks;
+    if (reply.standbyTasks !== null) this.standby = reply.standbyTasks;
+    return reply;
   }
 
   async leave(): Promise<void> {

@@ -33,17 +33,17 @@ test("a node with an expired certificate and a node with a wrong password do not
     // The broken node is a follower, never the leader.
     await kafka.admin().topics.create([{ name: "orders", assignments: [[1, 2, 3]] }]);
     const othersGoOn = async () => {
-      const complaints = () =>
+      const errors = () =>
         ids.map((id) =>
           cluster
             .output(id)
             .split("\n")
             .filter((line) => / (WARN|ERROR) /.test(line)),
         );
-      const before = complaints().map((lines) => lines.length);
+      const before = errors().map((lines) => lines.length);
       for (const endMs = performance.now() + observedMs; performance.now() < endMs; await pause(pauseMs))
         await kafka.producer().send("orders", { value: "1" });
-      const added = complaints().map((lines, at) => lines.slice(before[at]));
+      const added = errors().map((lines, at) => lines.slice(before[at]));
       context.diagnostic(`lines meanwhile: ${added.map((lines) => lines.length).join(", ")}`);
       for (const lines of added) assert(lines.length < linesMax, lines.join("\n"));
     };

@@ -44,7 +44,7 @@ export function* randomPermissions(
     permissionType: happens(denied) ? aclPermissionType.DENY : aclPermissionType.ALLOW,
   });
 
-  const question = (acls: readonly Acl[]): AuthorizationQuery => {
+  const query = (acls: readonly Acl[]): AuthorizationQuery => {
     // Most requests are about a resource with an ACL, because random ones would rarely match.
     const near = acls.length > 0 && happens(70) ? oneOf(acls) : undefined;
     const [type = "", ...name] = oneOf(users).split(":");
@@ -71,7 +71,7 @@ export function* randomPermissions(
         ...(happens(40) ? { "allow.everyone.if.no.acl.found": oneOf(["true", "TRUE ", "false", "yes"]) } : {}),
       },
       acls,
-      questions: Array.from({ length: questions }, () => question(acls)),
+      questions: Array.from({ length: questions }, () => query(acls)),
     };
   }
 }

@@ -20,7 +20,7 @@ const standingMin = 5000;
 const grownMbMax = 125;
 /** Clients must log in within 30 seconds (docs/security.md). The rest is for a busy machine. */
 const livesMsMax = 45_000;
-const calmMs = 10_000;
+const baselineMs = 10_000;
 const pauseMs = 5;
 /** Differences below this are one turn of the event loop. */
 const leastMs = 5;
@@ -70,7 +70,7 @@ test("thousands of unauthenticated connections use little memory, block no clien
       return { p99Ms, mostMb };
     };
     const calmly = () => {
-      const endMs = performance.now() + calmMs;
+      const endMs = performance.now() + baselineMs;
       return produceWhile(() => performance.now() < endMs);
     };
 

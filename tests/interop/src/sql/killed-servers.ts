@@ -31,10 +31,10 @@ export class KillableSqlServers {
     const servers = ports.map((port) => {
       const address = `127.0.0.1:${port}`;
       const args = ["--port", String(port), "--endpoint", address, "--state-directory", join(directory, String(port))];
-      const hear = (words: readonly string[]): void => {
+      const onLine = (words: readonly string[]): void => {
         if (words.join(" ").includes("The SQL server is ready")) server.isReady = true;
       };
-      const program = new RestartedProgram(file, () => [...command, ...args], hear);
+      const program = new RestartedProgram(file, () => [...command, ...args], onLine);
       const server: Server = { address, program, isReady: false };
       return server;
     });

@@ -26,12 +26,12 @@ test(`${queryCount} SQL queries write the same records as equivalent Kafka Strea
   const seed = chosenSeed();
   context.diagnostic(`SAMSA_SEED=${seed}`);
   const { random } = createSimulation({ seed }).world("queries");
-  const questions = Array.from({ length: queryCount }, () => `${JSON.stringify(randomReferenceCase(random))}\n`);
+  const queries = Array.from({ length: queryCount }, () => `${JSON.stringify(randomReferenceCase(random))}\n`);
   const libraries = [paths.streamsTestDriver, paths.kafkaLibs].map((directory) => join(directory, "*")).join(delimiter);
   const program = join(room, "tools", "RecordQueries.java");
   // Most of the time is the JVM's start, which is faster with only one compiler.
   const options = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", libraries, program];
-  const { stdout } = await run("java", options, { input: questions.join(""), timeoutMs });
+  const { stdout } = await run("java", options, { input: queries.join(""), timeoutMs });
   const lines = stdout.toString().trimEnd().split("\n");
   assert.equal(lines.length, queryCount);
   for (const line of lines) {

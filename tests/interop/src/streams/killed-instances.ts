@@ -37,10 +37,10 @@ export class KillableStreamsInstances {
       const clientId = `${applicationId}-${index}`;
       const stateDirectory = join(cluster.directory, clientId);
       const settings = { brokers: cluster.bootstrap, applicationId, clientId, stateDirectory, guarantee };
-      const hear = ([what, state]: readonly string[]): void => {
+      const onLine = ([what, state]: readonly string[]): void => {
         if (what === "state") instance.state = state;
       };
-      const program = new RestartedProgram(file, () => [JSON.stringify(settings satisfies InstanceSettings)], hear);
+      const program = new RestartedProgram(file, () => [JSON.stringify(settings satisfies InstanceSettings)], onLine);
       const instance: Instance = { clientId, program, state: undefined };
       return instance;
     });

@@ -19,9 +19,9 @@ export interface TableQuery {
   readonly access?: unknown;
 }
 
-export interface TableReaders<Question = TableQuery> extends AsyncDisposable {
+export interface TableReaders<Query = TableQuery> extends AsyncDisposable {
   /** Returns the rows. Rejects with the reader's error. */
-  query(question: Question): Promise<readonly (readonly unknown[])[]>;
+  query(query: Query): Promise<readonly (readonly unknown[])[]>;
 }
 
 const programs = join(import.meta.dirname, "..", "..", "clients");
@@ -35,7 +35,7 @@ export function openSpark(catalog: string): TableReaders<Pick<TableQuery, "sql">
   return openProgram(paths.sparkPython, [join(programs, "spark.py"), catalog, paths.sparkLibs]);
 }
 
-function openProgram<Question>(python: string, args: readonly string[]): TableReaders<Question> {
+function openProgram<Query>(python: string, args: readonly string[]): TableReaders<Query> {
   const daemon = startDaemon(python, args, { cwd: tmpdir(), keepsInput: true });
   const { stdin, stdout } = daemon.process;
   if (stdin === null || stdout === null) throw new Error("the readers have no input or output");
@@ -45,8 +45,8 @@ function openProgram<Question>(python: string, args: readonly string[]): TableRe
   });
   ended.catch(() => {});
   return {
-    async query(question) {
-      stdin.write(`${JSON.stringify(question)}\n`);
+    async query(query) {
+      stdin.write(`${JSON.stringify(query)}\n`);
       const [line] = (await Promise.race([once(lines, "line"), ended])) as [string];
       const { rows, error } = JSON.parse(line) as { readonly rows: unknown[][]; readonly error?: string };
       if (error !== undefined) throw new Error(error);

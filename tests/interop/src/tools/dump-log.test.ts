@@ -140,7 +140,7 @@ async function isCleaned(setup: NodeSetup): Promise<void> {
 interface Output {
   readonly exitCode: number;
   readonly lines: readonly string[];
-  readonly complaints: readonly string[];
+  readonly errors: readonly string[];
 }
 
 async function dump(tool: "samsa" | "kafka", args: readonly string[]): Promise<Output> {
@@ -154,14 +154,14 @@ async function dump(tool: "samsa" | "kafka", args: readonly string[]): Promise<O
   return {
     exitCode: result.exitCode,
     lines: split(result.stdout.toString()),
-    complaints: byFile(split(result.stderr)),
+    errors: byFile(split(result.stderr)),
   };
 }
 
 /** Sorts the errors by file, because Kafka's tool prints the files in random order. */
-function byFile(complaints: readonly string[]): string[] {
+function byFile(errors: readonly string[]): string[] {
   const blocks: string[][] = [];
-  for (const line of complaints) {
+  for (const line of errors) {
     if (/^( |Indexed offset)/.test(line)) blocks.at(-1)?.push(line);
     else blocks.push([line]);
   }
@@ -179,7 +179,7 @@ async function compare(files: readonly string[], options: readonly string[]): Pr
   for (const [index, line] of theirs.lines.entries())
     assert.equal(ours.lines[index], line, `line ${index + 1} of ${options.join(" ")} on ${basename(files[0] ?? "")} …`);
   assert.equal(ours.lines.length, theirs.lines.length);
-  assert.deepEqual(ours.complaints, theirs.complaints);
+  assert.deepEqual(ours.errors, theirs.errors);
   assert.equal(ours.exitCode, theirs.exitCode);
   return theirs;
 }
@@ -286,10 +286,10 @@ async function compareDamaged(setup: NodeSetup): Promise<void> {
   const begun = await compare([`${files}.log`], ["--max-bytes", "1000000000"]);
   assert(!begun.lines.some((line) => line.startsWith("Found ")));
   const indexed = await compare([`${files}.index`], []);
-  assert(indexed.complaints.some((line) => line.startsWith("Mismatches in")));
+  assert(indexed.errors.some((line) => line.startsWith("Mismatches in")));
   const timed = await compare([`${files}.timeindex`], ["--verify-index-only"]);
-  assert(timed.complaints.some((line) => line.startsWith("Found timestamp mismatch")));
-  assert(timed.complaints.some((line) => line.startsWith("The following indexed offsets are not found")));
+  assert(timed.errors.some((line) => line.startsWith("Found timestamp mismatch")));
+  assert(timed.errors.some((line) => line.startsWith("The following indexed offsets are not found")));
   const { exitCode, text } = await verify(dirname(files));
   assert.equal(exitCode, 1);
   for (const expected of [".log: position 0, offset 0: CRC does not match", ".index: position 8"])

@@ -10,14 +10,14 @@ import { kafkaTool } from "../targets.ts";
 const dumper = "org.apache.kafka.tools.DumpLogSegments";
 
 /** Errors of DumpLogSegments, which prints them and exits with code 0. */
-const complaint =
+const errorLine =
   /isvalid: false|invalid|mismatch|Found timestamp|out of order|Could not|not valid|corrupt|Exception|position: \d+ .*isvalid: false/i;
 
 async function dump(files: readonly string[], options: readonly string[]): Promise<string> {
   if (files.length === 0) return "";
   const result = await kafkaTool(dumper, ["--files", files.join(","), ...options], { timeoutMs: 300_000 });
   const text = result.stdout.toString() + result.stderr;
-  const bad = text.split("\n").find((line) => complaint.test(line.replace(/payload: .*/, "")));
+  const bad = text.split("\n").find((line) => errorLine.test(line.replace(/payload: .*/, "")));
   assert.equal(bad, undefined, `DumpLogSegments complains of ${files[0]} …`);
   return text;
 }

@@ -50,7 +50,7 @@ interface Side {
 }
 
 /** The comparable part of a response. */
-interface Heard {
+interface Result {
   readonly error: ErrorName;
   readonly producer?: Producer;
 }
@@ -84,7 +84,7 @@ async function send<Request, Response>(
   version: number,
   message: Encodable<Request>,
   codeOf: (response: Response) => number | undefined,
-): Promise<Response & Heard> {
+): Promise<Response & Result> {
   for (;;) {
     const reply = decodeMessage(response, version, await connection.request(request, version, message));
     const error = errorByCode(codeOf(reply) ?? -1).name;
@@ -203,17 +203,17 @@ class Walk {
   async #all(
     what: string,
     who: number | undefined,
-    send: (side: Side, producer: Producer) => Promise<Heard>,
-  ): Promise<Heard> {
-    const heard = await Promise.all(
+    send: (side: Side, producer: Producer) => Promise<Result>,
+  ): Promise<Result> {
+    const results = await Promise.all(
       sides.map((side, at) => send(side, who === undefined ? none : (this.#known[who]?.[at] ?? none))),
     );
-    const epochs = heard.map(({ error, producer }) => ({ error, epoch: producer?.producerEpoch }));
+    const epochs = results.map(({ error, producer }) => ({ error, epoch: producer?.producerEpoch }));
     this.#steps.push(`${what} as ${who} -> ${JSON.stringify(epochs)}`);
     assert.deepEqual(epochs[0], epochs[1], this.#steps.join("\n"));
-    const producers = heard.flatMap(({ producer }) => producer ?? []);
+    const producers = results.flatMap(({ producer }) => producer ?? []);
     if (producers.length > 0) this.#known.push(producers);
-    return { error: heard[0]?.error ?? "UNKNOWN_SERVER_ERROR" };
+    return { error: results[0]?.error ?? "UNKNOWN_SERVER_ERROR" };
   }
 
   async #describe(side: Side): Promise<unknown> {
@@ -259,7 +259,7 @@ function producerOf({
   error: ErrorName;
   producerId: unknown;
   producerEpoch: number;
-}): Heard {
+}): Result {
   return producerEpoch < 0 ? { error } : { error, producer: { producerId: Number(producerId), producerEpoch } };
 }
 

@@ -257,8 +257,8 @@ class ClientScenario {
       times: 3,
       isAfterWork: true,
     });
-    const fate = draw(["lost", { lateMs: random.integer(5000) }, { throttledMs: random.integer(5000) }] as const);
-    this.#refusals.endanger(draw(["PRODUCE", "PRODUCE", "FETCH", "OFFSET_COMMIT", "METADATA"] as const), fate);
+    const fault = draw(["lost", { lateMs: random.integer(5000) }, { throttledMs: random.integer(5000) }] as const);
+    this.#refusals.endanger(draw(["PRODUCE", "PRODUCE", "FETCH", "OFFSET_COMMIT", "METADATA"] as const), fault);
   }
 
   async #killNode(): Promise<void> {

@@ -35,12 +35,12 @@ test("the client reconnects without errors after the broker closes idle connecti
     await scene.createTopic("idle", 0);
     const kafka = scene.connect();
     const plain = kafka.producer();
-    const unheard = kafka.producer({ acks: 0 });
+    const unacked = kafka.producer({ acks: 0 });
     const transactional = kafka.producer({ transactionalId: "idle" });
     for (let round = 0; round < 2; round++) {
       const startedMs = simulation.nowMs;
       await plain.send("idle", { value: "plain" });
-      await unheard.send("idle", { value: "unheard" });
+      await unacked.send("idle", { value: "unheard" });
       await transactional.transaction((transaction) => transaction.send("idle", { value: "transactional" }));
       await kafka.admin().topics.list();
       assert(simulation.nowMs - startedMs < 200, `round ${round} took ${simulation.nowMs - startedMs} ms`);
@@ -156,9 +156,9 @@ test("while no broker is reachable, a client retries a few times a second, logs 
     await node.stop();
     node.kill();
     const sending = kafka.producer().send("away", { value: "waiting" });
-    const unheard = kafka.producer({ acks: 0, deliveryTimeoutMs: 5000 }).send("away", { value: "in vain" });
+    const unacked = kafka.producer({ acks: 0, deliveryTimeoutMs: 5000 }).send("away", { value: "in vain" });
     const awayMs = simulation.nowMs;
-    await assert.rejects(unheard, { code: "TIMED_OUT" });
+    await assert.rejects(unacked, { code: "TIMED_OUT" });
     await sleep(30_000);
     const perSecond = attemptsMs.filter((ms) => ms >= awayMs).length / 30;
     await node.start();

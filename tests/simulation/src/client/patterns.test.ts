@@ -21,7 +21,7 @@ before(() => scene.start());
 after(() => scene.stop());
 
 /** The faults between a client and its node. */
-interface Troubles {
+interface Faults {
   isMetadataLost: boolean;
   /** The index of the partition that is refused, in every topic. */
   refused: number;
@@ -29,12 +29,12 @@ interface Troubles {
   fetched: ((response: FetchResponse) => void) | undefined;
 }
 
-function troubled({ cluster }: Kafka): Troubles {
-  const troubles: Troubles = { isMetadataLost: false, refused: -1, fetched: undefined };
+function addFaults({ cluster }: Kafka): Faults {
+  const faults: Faults = { isMetadataLost: false, refused: -1, fetched: undefined };
   const send = cluster.send.bind(cluster) as (...args: Parameters<typeof cluster.send>) => Promise<unknown>;
   cluster.send = (async (...args) => {
     const { name } = args[1].request;
-    if (name === "MetadataRequest" && troubles.isMetadataLost) {
+    if (name === "MetadataRequest" && faults.isMetadataLost) {
       await sleep(2000);
       throw lost("metadata");
     }
@@ -43,13 +43,13 @@ function troubled({ cluster }: Kafka): Troubles {
     const fetch = response as FetchResponse;
     for (const { partitions } of fetch.responses)
       for (const data of partitions)
-        if (data.partitionIndex === troubles.refused) data.errorCode = errorCode.KAFKA_STORAGE_ERROR;
-    const { fetched } = troubles;
-    troubles.fetched = undefined;
+        if (data.partitionIndex === faults.refused) data.errorCode = errorCode.KAFKA_STORAGE_ERROR;
+    const { fetched } = faults;
+    faults.fetched = undefined;
     fetched?.(fetch);
     return response;
   }) as typeof cluster.send;
-  return troubles;
+  return faults;
 }
 
 function lost(what: string): KafkaError {
@@ -89,7 +89,7 @@ async function play(seed: number, protocol: "classic" | "consumer"): Promise<voi
   let changes = 0;
   const changed = () => void changes++;
   const kafka = scene.connect({ metadataAgeMsMax, logger: silentLogger });
-  const troubles = troubled(kafka);
+  const faults = addFaults(kafka);
   await create(`${prefix}-first`);
   const options = {
     group: prefix,
@@ -113,7 +113,7 @@ async function play(seed: number, protocol: "classic" | "consumer"): Promise<voi
     await work();
     assert.equal(changes, before, "the members keep their partitions");
   };
-  const fates: (() => Promise<void>)[] = [
+  const actions: (() => Promise<void>)[] = [
     () => create(`${prefix}-${topics.length}`),
     async () => {
       const topic = topics.splice(random.integer(topics.length), 1)[0] as string;
@@ -123,23 +123,23 @@ async function play(seed: number, protocol: "classic" | "consumer"): Promise<voi
     },
     () =>
       still(async () => {
-        troubles.isMetadataLost = true;
+        faults.isMetadataLost = true;
         await write();
         await sleep(3 * sessionTimeoutMs);
         assert(isRead(), "what is known is read without metadata");
-        troubles.isMetadataLost = false;
+        faults.isMetadataLost = false;
       }),
     () =>
       still(async () => {
-        troubles.refused = random.integer(partitions);
+        faults.refused = random.integer(partitions);
         await write();
-        await until("the others are read", () => isRead((value) => !value.includes(`-${troubles.refused}: `)), 2000);
-        troubles.refused = -1;
+        await until("the others are read", () => isRead((value) => !value.includes(`-${faults.refused}: `)), 2000);
+        faults.refused = -1;
       }),
     () =>
       still(async () => {
         for (let count = 0; count < 5; count++) {
-          troubles.fetched = (response) => {
+          faults.fetched = (response) => {
             if (random.integer(2) === 0) throw lost("a fetch");
             Object.assign(response, { errorCode: sessionCodes[random.integer(3)], sessionId: 0, responses: [] });
           };
@@ -149,7 +149,7 @@ async function play(seed: number, protocol: "classic" | "consumer"): Promise<voi
       }),
   ];
   for (let round = 0; round < rounds; round++) {
-    await fates[random.integer(fates.length)]?.();
+    await actions[random.integer(actions.length)]?.();
     await write();
     await until("all is read", isRead, 2 * metadataAgeMsMax + 6000);
   }

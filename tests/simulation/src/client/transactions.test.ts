@@ -15,7 +15,7 @@ type Lost = "request lost" | "answer lost";
 interface Case {
   readonly api: string;
   /** What happens to the request: it is refused with this error, or its response is lost. */
-  readonly fate: Lost | ErrorName;
+  readonly fault: Lost | ErrorName;
   /** How often this happens; once by default. */
   readonly times?: number;
   /** The error with which the transaction fails; if omitted, it is committed. */
@@ -41,14 +41,14 @@ const ofOldEpoch: readonly ErrorName[] = ["PRODUCER_FENCED", "INVALID_PRODUCER_E
 /** Requests that add partitions or offsets: whether the producer is fenced is only known when the transaction ends. */
 function casesOfAdding(api: string, refusal: ErrorName): Case[] {
   return [
-    ...passing.map((fate) => ({ api, fate })),
-    ...[...refusing, ...ofOldEpoch, refusal].map((fate) => ({ api, fate, times: forEver, fails: fate })),
+    ...passing.map((fault) => ({ api, fault })),
+    ...[...refusing, ...ofOldEpoch, refusal].map((fault) => ({ api, fault, times: forEver, fails: fault })),
   ];
 }
 
 const casesOfEnding: readonly Case[] = [
-  ...[...passing, "CONCURRENT_TRANSACTIONS" as const].map((fate) => ({ api: "EndTxn", fate })),
-  ...refusing.map((fate) => ({ api: "EndTxn", fate, fails: fate })),
+  ...[...passing, "CONCURRENT_TRANSACTIONS" as const].map((fault) => ({ api: "EndTxn", fault })),
+  ...refusing.map((fault) => ({ api: "EndTxn", fault, fails: fault })),
 ];
 
 /** The cases by the cluster's `transaction.version`. */
@@ -56,7 +56,7 @@ const cases = {
   2: [
     ...casesOfAdding("TxnOffsetCommit", "GROUP_AUTHORIZATION_FAILED"),
     ...casesOfEnding,
-    ...ofOldEpoch.map((fate): Case => ({ api: "EndTxn", fate, fails: "PRODUCER_FENCED", isFinal: true })),
+    ...ofOldEpoch.map((fault): Case => ({ api: "EndTxn", fault, fails: "PRODUCER_FENCED", isFinal: true })),
   ],
   1: [
     ...casesOfAdding("AddPartitionsToTxn", "TOPIC_AUTHORIZATION_FAILED"),
@@ -67,17 +67,17 @@ const cases = {
 };
 
 /** Applies the case's fault to the client's requests of one API. */
-function disturb(kafka: Kafka, { api, fate, times = 1 }: Case): () => void {
+function disturb(kafka: Kafka, { api, fault, times = 1 }: Case): () => void {
   const { cluster } = kafka;
   const send = cluster.send.bind(cluster);
   let left = times;
   cluster.send = async (target, sent, messageOf, options) => {
     if (sent.request.name !== `${api}Request` || left === 0) return send(target, sent, messageOf, options);
     left--;
-    if (fate === "answer lost") await send(target, sent, messageOf, options);
-    if (fate === "answer lost" || fate === "request lost") throw new KafkaError("CONNECTION_FAILED", fate);
+    if (fault === "answer lost") await send(target, sent, messageOf, options);
+    if (fault === "answer lost" || fault === "request lost") throw new KafkaError("CONNECTION_FAILED", fault);
     // Throws before the client reads the response, which has the same effect as an error code in it.
-    throw KafkaError.ofCode(errorCode[fate], api);
+    throw KafkaError.ofCode(errorCode[fault], api);
   };
   return () => {
     cluster.send = send;
@@ -192,17 +192,17 @@ for (const level of [2, 1] as const) {
     test("a transaction whose EndTxn response is lost is reported as committed if the broker has committed it", () =>
       play(
         (async () => {
-          const unheard = connect("client");
-          const producer = unheard.producer({
+          const client = connect("client");
+          const producer = client.producer({
             transactionalId: `unheard ${level}`,
             value: text,
             deliveryTimeoutMs: 1000,
           });
-          const calm = disturb(unheard, { api: "EndTxn", fate: "answer lost", times: forEver });
-          void sleep(1100).then(calm);
+          const restore = disturb(client, { api: "EndTxn", fault: "answer lost", times: forEver });
+          void sleep(1100).then(restore);
           assert.equal(await writeOnce(producer, "unheard"), "committed");
           assert.deepEqual(await newlyCommitted(), ["unheard"]);
-          await unheard.close();
+          await client.close();
         })(),
       ));
 
@@ -317,16 +317,16 @@ for (const level of [2, 1] as const) {
     test("a transaction begins soon after the markers of the previous transaction are written", () =>
       play(
         (async () => {
-          const hurried = connect("client");
-          const producer = hurried.producer({ transactionalId: `hurried ${level}`, value: text });
+          const retrying = connect("client");
+          const producer = retrying.producer({ transactionalId: `hurried ${level}`, value: text });
           await writeOnce(producer, "first");
           const api = level === 1 ? "AddPartitionsToTxn" : "EndTxn";
-          const calm = disturb(hurried, { api, fate: "CONCURRENT_TRANSACTIONS" });
+          const restore = disturb(retrying, { api, fault: "CONCURRENT_TRANSACTIONS" });
           const startedMs = simulation.nowMs;
           assert.equal(await writeOnce(producer, "second"), "committed");
           assert(simulation.nowMs - startedMs < 50, `it took ${simulation.nowMs - startedMs} ms`);
-          calm();
-          await hurried.close();
+          restore();
+          await retrying.close();
           assert.deepEqual(await newlyCommitted(), ["first", "second"]);
         })(),
       ));
@@ -349,7 +349,7 @@ async function compareOutcomes(all: readonly Case[]): Promise<void> {
   const disturbed = connect("disturbed client");
   const expected: string[] = [];
   for (const each of all) {
-    const what = `${each.api}: ${each.fate} of ${all.length}`;
+    const what = `${each.api}: ${each.fault} of ${all.length}`;
     const producer = disturbed.producer({ transactionalId: what, value: text });
     const write = async (number: number, outcome: Outcome): Promise<void> => {
       const writing = producer.transaction(async (transaction) => {
@@ -362,9 +362,9 @@ async function compareOutcomes(all: readonly Case[]): Promise<void> {
     };
     await write(1, "committed");
     const startedMs = simulation.nowMs;
-    const calm = disturb(disturbed, each);
+    const restore = disturb(disturbed, each);
     await write(2, each.fails ?? "committed");
-    calm();
+    restore();
     assert(simulation.nowMs - startedMs < 1000, `${what} took ${simulation.nowMs - startedMs} ms`);
     await write(3, each.isFinal === true ? "PRODUCER_FENCED" : "committed");
     // Acts as the producer that has taken over.

@@ -36,7 +36,7 @@ const looksEveryMs = 50;
 /** How long the operator waits for a leader before an unclean election. */
 const timeoutMs = 20_000;
 /** The time to complete everything after the last fault. */
-const peaceMsMax = 120_000;
+const recoveryMsMax = 120_000;
 /** The largest error of the nodes' clocks. */
 const clockErrorMsMax = 20_000;
 
@@ -179,7 +179,7 @@ class ClusterScenario {
     };
     work.then(settled, settled);
     const startedMs = this.#simulation.nowMs;
-    while (!isDone && this.#simulation.nowMs - startedMs < peaceMsMax) await sleep({ world: this.#director }, 100);
+    while (!isDone && this.#simulation.nowMs - startedMs < recoveryMsMax) await sleep({ world: this.#director }, 100);
     assert(isDone, `every request ends: ${what} took more than two minutes of peace; ${state()}`);
     await work;
   }
@@ -216,7 +216,7 @@ class ClusterScenario {
     const cluster = this.#cluster;
     const simulation = this.#simulation;
     const { conditions } = simulation.network;
-    const calm = { ...conditions };
+    const normal = { ...conditions };
     await injectFault(
       {
         world: this.#director,
@@ -235,7 +235,7 @@ class ClusterScenario {
         slow: () => Object.assign(conditions, slowNetwork),
         heal: () => {
           simulation.network.healAll();
-          Object.assign(conditions, calm);
+          Object.assign(conditions, normal);
         },
         isWhole: () => cluster.isWhole,
         electLeaders: () => this.#electLeaders(admin),

@@ -37,48 +37,48 @@ export interface NodeFaults {
 
 const wholeMsMax = 60_000;
 
-export async function injectFault(fates: NodeFaults, count: number): Promise<void> {
-  const { random } = fates.world;
+export async function injectFault(faults: NodeFaults, count: number): Promise<void> {
+  const { random } = faults.world;
   for (let index = 0; index < count; index++) {
-    await sleep(fates, 200 + random.integer(3000));
-    await one(fates);
+    await sleep(faults, 200 + random.integer(3000));
+    await one(faults);
   }
-  fates.heal();
+  faults.heal();
 }
 
-async function one(fates: NodeFaults): Promise<void> {
-  const { random } = fates.world;
-  const [first = 1, ...others] = shuffled(fates.nodes, random);
+async function one(faults: NodeFaults): Promise<void> {
+  const { random } = faults.world;
+  const [first = 1, ...others] = shuffled(faults.nodes, random);
   switch (random.integer(9)) {
     case 0:
     case 1: {
-      const away = [first, ...others].slice(0, 1 + random.integer(fates.awayMax));
-      for (const id of away) fates.kill(id);
-      await sleep(fates, random.integer(15_000));
-      await Promise.all(away.map((id) => fates.start(id)));
+      const away = [first, ...others].slice(0, 1 + random.integer(faults.awayMax));
+      for (const id of away) faults.kill(id);
+      await sleep(faults, random.integer(15_000));
+      await Promise.all(away.map((id) => faults.start(id)));
       return;
     }
     case 2:
-      await until(fates, () => fates.isWhole());
-      fates.losePower(first);
-      await sleep(fates, random.integer(5000));
-      return fates.start(first);
+      await until(faults, () => faults.isWhole());
+      faults.losePower(first);
+      await sleep(faults, random.integer(5000));
+      return faults.start(first);
     case 3:
-      await fates.stop(first);
-      return fates.start(first);
+      await faults.stop(first);
+      return faults.start(first);
     case 4:
       for (const other of others.slice(0, 1 + random.integer(others.length)))
-        fates.cut(first, other, random.integer(2) === 0);
-      await sleep(fates, random.integer(12_000));
-      return fates.heal();
+        faults.cut(first, other, random.integer(2) === 0);
+      await sleep(faults, random.integer(12_000));
+      return faults.heal();
     case 5:
-      fates.slow();
-      await sleep(fates, random.integer(5000));
-      return fates.heal();
+      faults.slow();
+      await sleep(faults, random.integer(5000));
+      return faults.heal();
     case 6:
-      return fates.reassign();
+      return faults.reassign();
     default:
-      return crashTogether(fates, [first, ...others]);
+      return crashTogether(faults, [first, ...others]);
   }
 }
 
@@ -88,30 +88,30 @@ const crashMsMax = 1500;
 const awayMsMax = 12_000;
 
 /** Both the crashes and the restarts are in random order. */
-async function crashTogether(fates: NodeFaults, nodes: readonly number[]): Promise<void> {
-  const { random } = fates.world;
-  await until(fates, () => fates.isWhole());
+async function crashTogether(faults: NodeFaults, nodes: readonly number[]): Promise<void> {
+  const { random } = faults.world;
+  await until(faults, () => faults.isWhole());
   const crashed = nodes.slice(0, 2 + random.integer(nodes.length - 1));
-  const unlucky = crashed.find((id) => fates.brokersAlone.includes(id));
+  const victim = crashed.find((id) => faults.brokersAlone.includes(id));
   // After a power failure no node is certain to have every record, and an older copy could be taken for the newest, as
   // in Kafka.
-  const disks = ["own", "empty", ...(fates.isDurable ? [] : ["older copy"])];
+  const disks = ["own", "empty", ...(faults.isDurable ? [] : ["older copy"])];
   const disk = disks[random.integer(disks.length)];
-  const restore = unlucky !== undefined && disk === "older copy" ? fates.copyDisk(unlucky) : undefined;
-  await sleep(fates, random.integer(2000));
+  const restore = victim !== undefined && disk === "older copy" ? faults.copyDisk(victim) : undefined;
+  await sleep(faults, random.integer(2000));
   for (const id of crashed) {
-    if (fates.isDurable) fates.losePower(id);
-    else fates.kill(id);
-    await sleep(fates, random.integer(crashMsMax / crashed.length));
+    if (faults.isDurable) faults.losePower(id);
+    else faults.kill(id);
+    await sleep(faults, random.integer(crashMsMax / crashed.length));
   }
-  if (unlucky !== undefined && disk === "empty") fates.loseDisk(unlucky);
+  if (victim !== undefined && disk === "empty") faults.loseDisk(victim);
   restore?.();
   const comeBack = async (id: number): Promise<void> => {
-    await sleep(fates, random.integer(awayMsMax));
-    await fates.start(id);
+    await sleep(faults, random.integer(awayMsMax));
+    await faults.start(id);
   };
   await Promise.all(crashed.map(comeBack));
-  await fates.electLeaders();
+  await faults.electLeaders();
 }
 
 export function shuffled(items: readonly number[], random: World["random"]): number[] {
@@ -124,11 +124,11 @@ export function sleep({ world }: Pick<NodeFaults, "world">, ms: number): Promise
 }
 
 /** Rejects if the condition does not become true in time. */
-export async function until(fates: Pick<NodeFaults, "world">, holds: () => boolean): Promise<void> {
-  const { clock } = fates.world;
+export async function until(faults: Pick<NodeFaults, "world">, holds: () => boolean): Promise<void> {
+  const { clock } = faults.world;
   const deadlineMs = clock.monotonicMs() + wholeMsMax;
   while (!holds()) {
     if (clock.monotonicMs() > deadlineMs) throw new Error("the cluster is not whole again within a minute");
-    await sleep(fates, 100);
+    await sleep(faults, 100);
   }
 }

@@ -78,11 +78,11 @@ class CombinationsScenario {
   /** Retention and compaction have the time to remove what the table does not have. */
   async #round(): Promise<void> {
     const lake = this.#lake;
-    const trouble = (["tables", "tables", "remote storage", "restart"] as const)[this.#random.integer(4)];
-    if (trouble === "tables") lake.tableStore.oneOf = 1;
-    if (trouble === "remote storage") lake.remoteStorage.faultOf = () => "unavailable";
+    const fault = (["tables", "tables", "remote storage", "restart"] as const)[this.#random.integer(4)];
+    if (fault === "tables") lake.tableStore.oneOf = 1;
+    if (fault === "remote storage") lake.remoteStorage.faultOf = () => "unavailable";
     const restarted = lake.cluster.ids[this.#random.integer(lake.cluster.ids.length)] ?? 1;
-    await Promise.all([this.#produce(), trouble === "restart" && lake.restart(restarted)]);
+    await Promise.all([this.#produce(), fault === "restart" && lake.restart(restarted)]);
     await lake.sleep(this.#random.integer(6000));
     lake.tableStore.oneOf = 0;
     lake.remoteStorage.faultOf = () => undefined;

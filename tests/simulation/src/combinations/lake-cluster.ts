@@ -123,11 +123,11 @@ export class LakeCluster {
   }
 
   rowsOf(table: string): Promise<Record<string, unknown>[]> {
-    return readTableRows(warehouseIn(this.tableStore.calm), table);
+    return readTableRows(warehouseIn(this.tableStore.real), table);
   }
 
   versionOf(table: string): ReturnType<FileMetadataStore["load"]> {
-    return new FileMetadataStore(warehouseIn(this.tableStore.calm), table).load();
+    return new FileMetadataStore(warehouseIn(this.tableStore.real), table).load();
   }
 
   async stop(): Promise<void> {

@@ -23,7 +23,7 @@ const sessionTimeoutMs = 4000;
 /** After the session has ended: the other workers stop nothing, and start the tasks of the lost one. */
 const movedMs = 6000;
 
-/** The fates that no other worker notices, except that one is missing. */
+/** The faults that no other worker notices, except that one is missing. */
 const awayAlone: ReadonlySet<string> = new Set(["killed", "stopped", "frozen", "without brokers"]);
 
 const settings = {
@@ -42,7 +42,7 @@ const settings = {
 export interface ConnectResult {
   readonly seed: number;
   readonly hash: string;
-  readonly fates: readonly string[];
+  readonly faults: readonly string[];
   readonly virtualMs: number;
   readonly records: number;
 }
@@ -59,7 +59,7 @@ class ConnectScenario {
   readonly #logger: Logger;
   readonly #system = new OutsideSystem();
   readonly #workers: readonly SimulatedWorker[];
-  readonly #fates: string[] = [];
+  readonly #faults: string[] = [];
   #sourceTasks = parts.length;
 
   constructor(seed: number, logger: Logger) {
@@ -94,7 +94,7 @@ class ConnectScenario {
     return {
       seed: this.#seed,
       hash: simulation.traceHash(),
-      fates: this.#fates,
+      faults: this.#faults,
       virtualMs: Math.floor(simulation.nowMs),
       records: [...this.#system.written.values()].flat().length,
     };
@@ -179,7 +179,7 @@ class ConnectScenario {
     const worker = this.#workers[random.integer(this.#workers.length)];
     const broker = this.#cluster.ids[random.integer(this.#cluster.ids.length)] ?? 1;
     assert(worker !== undefined);
-    const fates: readonly (readonly [name: string, begin: () => void | Promise<void>, end: () => unknown])[] = [
+    const faults: readonly (readonly [name: string, begin: () => void | Promise<void>, end: () => unknown])[] = [
       ["killed", () => worker.kill(), () => worker.start()],
       ["stopped", () => worker.close(), () => worker.start()],
       ["frozen", () => worker.freeze(), () => worker.thaw()],
@@ -191,9 +191,9 @@ class ConnectScenario {
       ],
       ["at a broker that restarts", () => this.#cluster.kill(broker), () => this.#cluster.start([broker])],
     ];
-    const [name = "", begin, end] = fates[random.integer(fates.length)] ?? [];
+    const [name = "", begin, end] = faults[random.integer(faults.length)] ?? [];
     const isDivided = awayAlone.has(name) && random.integer(2) === 0;
-    this.#fates.push(isDivided ? `${name}, and the work is divided anew` : name);
+    this.#faults.push(isDivided ? `${name}, and the work is divided anew` : name);
     this.#logger.info(`${worker.host} is ${name}`);
     await begin?.();
     if (isDivided) {
@@ -216,7 +216,7 @@ class ConnectScenario {
   async #waitingParts(worker: SimulatedWorker, broker: number): Promise<readonly string[]> {
     // Leaders and coordinators take a while to move to other brokers.
     if (!this.#cluster.isRunning(broker)) return [...this.#system.read.keys()];
-    if (!this.#fates.at(-1)?.startsWith("without node")) return [];
+    if (!this.#faults.at(-1)?.startsWith("without node")) return [];
     const tasks = (await worker.worker).group.tasksOf("counts");
     return parts.filter((_, index) => tasks.includes(index % this.#sourceTasks));
   }

@@ -14,7 +14,7 @@ import { FaultInjectionCluster, hostsOf } from "./stage.ts";
 import { TransactionsUnderFaults } from "./transactions-under-faults.ts";
 import { UnusualTopics } from "./unusual-topics.ts";
 
-const troubles = 40;
+const faultCount = 40;
 
 export interface RefusedClientsResult {
   readonly seed: number;
@@ -24,7 +24,7 @@ export interface RefusedClientsResult {
   readonly refused: number;
   readonly committed: number;
   readonly aborted: number;
-  readonly troubles: Readonly<Record<string, number>>;
+  readonly faults: Readonly<Record<string, number>>;
 }
 
 /** Rejects with the invariant that is violated. */
@@ -43,7 +43,7 @@ export async function runRefusedClients(
     acknowledged: records.acknowledged.length,
     refused: records.refused,
     ...transactions.counts,
-    troubles: Object.fromEntries(stage.refusals.counts),
+    faults: Object.fromEntries(stage.refusals.counts),
   };
 }
 
@@ -83,7 +83,7 @@ async function play(
     mayFail: true,
   };
   const pauseMs = 20 + random.integer(600);
-  for (let count = 0; count < troubles; count++) {
+  for (let count = 0; count < faultCount; count++) {
     await stage.sleep(random.integer(pauseMs));
     injectRandomFault(stage.refusals, random, targets);
   }

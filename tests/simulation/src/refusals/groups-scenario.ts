@@ -15,10 +15,10 @@ const topic = "orders";
 const group = "readers";
 const partitions = 6;
 const members = 3;
-const troubles = 25;
+const faultCount = 25;
 /** The time after the last fault until the assignment is stable. */
-const calmMs = 12_000;
-const peaceRecords = 60;
+const quietMs = 12_000;
+const finalRecords = 60;
 
 export interface RefusedGroupsResult {
   readonly seed: number;
@@ -27,7 +27,7 @@ export interface RefusedGroupsResult {
   readonly virtualMs: number;
   readonly written: number;
   readonly read: number;
-  readonly troubles: Readonly<Record<string, number>>;
+  readonly faults: Readonly<Record<string, number>>;
 }
 
 /** Rejects with the invariants that are violated. */
@@ -69,7 +69,7 @@ class RefusedGroups {
       virtualMs: Math.floor(stage.nowMs),
       written: this.#written.size,
       read: this.#reads,
-      troubles: Object.fromEntries(stage.refusals.counts),
+      faults: Object.fromEntries(stage.refusals.counts),
     };
   }
 
@@ -84,11 +84,11 @@ class RefusedGroups {
     const writing = this.#write(observer, () => this.#isOver);
     await this.#disturb();
     stage.logger.info("peace");
-    await stage.sleep(calmMs);
+    await stage.sleep(quietMs);
     this.#isOver = true;
     await writing;
     await this.#everythingIsRead();
-    await this.#peace(observer);
+    await this.#recover(observer);
     await Promise.all(reading);
     await observer.close();
     await stage.cluster.stopAll();
@@ -106,7 +106,7 @@ class RefusedGroups {
       responses: ["FETCH", "OFFSET_COMMIT", "OFFSET_FETCH", "JOIN_GROUP", "SYNC_GROUP", "CONSUMER_GROUP_HEARTBEAT"],
     } as const;
     const pauseMs = 50 + random.integer(1000);
-    for (let count = 0; count < troubles; count++) {
+    for (let count = 0; count < faultCount; count++) {
       await stage.sleep(random.integer(pauseMs));
       if (random.integer(12) > 0) injectRandomFault(stage.refusals, random, targets);
       else {
@@ -198,10 +198,10 @@ class RefusedGroups {
   }
 
   /** Without faults, each record is read exactly once. */
-  async #peace(observer: Kafka): Promise<void> {
+  async #recover(observer: Kafka): Promise<void> {
     const stage = this.#stage;
     const before = this.#written.size;
-    await this.#write(observer, () => this.#written.size >= before + peaceRecords);
+    await this.#write(observer, () => this.#written.size >= before + finalRecords);
     await this.#everythingIsRead();
     const again = [...this.#written.keys()].slice(before).filter((value) => (this.#seen.get(value) ?? 0) > 1);
     stage.holds(

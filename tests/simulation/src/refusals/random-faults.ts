@@ -95,7 +95,7 @@ export function injectRandomFault(refusals: Refusals, random: Random, targets: F
     refusals.refuseLogins(1);
     refusals.endanger(one(responses), "lost");
   };
-  const troubles = [
+  const faults = [
     ...[refusePartition, refusePartition, refusePartition, loseLeader, refuseDoneWork, refuseLogin],
     () => refusals.endanger(one(responses), "lost"),
     () => refusals.endanger(one(responses), { lateMs: 100 + random.integer(5000) }),
@@ -105,5 +105,5 @@ export function injectRandomFault(refusals: Refusals, random: Random, targets: F
     ...(groups.length > 0 ? [refuseGroup] : []),
     ...(transactionalIds.length > 0 ? [refuseTransaction] : []),
   ];
-  one(troubles)();
+  one(faults)();
 }

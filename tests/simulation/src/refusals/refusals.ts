@@ -2,7 +2,7 @@
  * The current and past faults between clients and brokers: a partition, group or transactional id is refused for a
  * while, a response is lost or late, a login is refused, or a broker hangs.
  *
- * Invariant: `troubles` contains every fault, so a client that was delayed without one of them has a bug.
+ * Invariant: `faults` contains every fault, so a client that was delayed without one of them has a bug.
  */
 import type { Logger } from "@samsa/env";
 import { type ErrorName, errorCode } from "@samsa/protocol";
@@ -38,17 +38,17 @@ export interface InjectedFault {
 
 interface Active extends Refusal {
   readonly untilMs: number;
-  readonly trouble: InjectedFault;
+  readonly fault: InjectedFault;
   timesLeft: number;
 }
 
 interface ResponseAtRisk {
   readonly api: RefusableName;
-  readonly fate: ResponseFault;
+  readonly fault: ResponseFault;
 }
 
 export class Refusals {
-  readonly troubles: InjectedFault[] = [];
+  readonly faults: InjectedFault[] = [];
   /** How often each fault has occurred. */
   readonly counts = new Map<string, number>();
   /** The `transaction.version` that brokers report, if it differs from the real one. */
@@ -69,19 +69,19 @@ export class Refusals {
     const { apis, item, error, forMs, times = "any number of" } = refusal;
     this.#logger.info(`${apis.join(", ")} of ${item}: ${error} for ${forMs} ms, ${times} times`);
     const untilMs = this.#now() + refusal.forMs;
-    const trouble = this.#trouble(refusal.item, refusal.forMs);
-    this.#active.push({ ...refusal, untilMs, trouble, timesLeft: refusal.times ?? Number.POSITIVE_INFINITY });
+    const fault = this.#fault(refusal.item, refusal.forMs);
+    this.#active.push({ ...refusal, untilMs, fault, timesLeft: refusal.times ?? Number.POSITIVE_INFINITY });
   }
 
-  /** Applies `fate` to the next response of this API. */
-  endanger(api: RefusableName, fate: ResponseFault): void {
-    this.#responses.push({ api, fate });
+  /** Applies `fault` to the next response of this API. */
+  endanger(api: RefusableName, fault: ResponseFault): void {
+    this.#responses.push({ api, fault });
   }
 
   /** The broker keeps its connections open, but does not respond. */
   hang(host: string, forMs: number): void {
     this.#count("a broker hangs", `${host} for ${forMs} ms`);
-    this.#trouble(host, forMs);
+    this.#fault(host, forMs);
     this.#hung.set(host, this.#now() + forMs);
   }
 
@@ -91,7 +91,7 @@ export class Refusals {
 
   /** Ends all refusals. Only hangs and delays that have begun continue. */
   end(): void {
-    for (const { trouble } of this.#active) trouble.untilMs = Math.min(trouble.untilMs, this.#now());
+    for (const { fault } of this.#active) fault.untilMs = Math.min(fault.untilMs, this.#now());
     this.#active = [];
     this.#responses.length = 0;
     this.#loginsToRefuse = 0;
@@ -106,27 +106,27 @@ export class Refusals {
         isMeant(each.item, String(item)) && each.apis.includes(api) && (each.isAfterWork ?? false) === isAfterWork,
     );
     if (refusal === undefined) return errorCode.NONE;
-    if (--refusal.timesLeft === 0) refusal.trouble.untilMs = nowMs;
+    if (--refusal.timesLeft === 0) refusal.fault.untilMs = nowMs;
     this.#count(`${api} ${refusal.error}`, item);
     return errorCode[refusal.error];
   }
 
-  fateOf(api: RefusableName, host: string): ResponseFault {
+  faultOf(api: RefusableName, host: string): ResponseFault {
     const index = this.#responses.findIndex((each) => each.api === api);
     if (index < 0) return "given";
     const [drawn] = this.#responses.splice(index, 1);
-    const fate = drawn?.fate ?? "given";
-    if (fate !== "given") {
+    const fault = drawn?.fault ?? "given";
+    if (fault !== "given") {
       const [what, forMs] =
-        fate === "lost"
+        fault === "lost"
           ? ["answer lost", 0]
-          : "lateMs" in fate
-            ? ["answer late", fate.lateMs]
-            : ["throttled", fate.throttledMs];
+          : "lateMs" in fault
+            ? ["answer late", fault.lateMs]
+            : ["throttled", fault.throttledMs];
       this.#count(`${api} ${what}`, host);
-      this.#trouble(host, forMs);
+      this.#fault(host, forMs);
     }
-    return fate;
+    return fault;
   }
 
   /** Until when the broker receives nothing. */
@@ -138,22 +138,22 @@ export class Refusals {
     if (this.#loginsToRefuse === 0) return false;
     this.#loginsToRefuse--;
     this.#count("a login is refused", host);
-    this.#trouble(host, 0);
+    this.#fault(host, 0);
     return true;
   }
 
   /** When the last fault in that period ended; undefined if there was none. */
-  lastTroubleMs(items: readonly string[], { fromMs, toMs }: { fromMs: number; toMs: number }): number | undefined {
-    const ends = this.troubles
+  lastFaultMs(items: readonly string[], { fromMs, toMs }: { fromMs: number; toMs: number }): number | undefined {
+    const ends = this.faults
       .filter((each) => each.untilMs >= fromMs && each.fromMs <= toMs && items.includes(each.item))
       .map(({ untilMs }) => untilMs);
     return ends.length === 0 ? undefined : Math.max(...ends);
   }
 
-  #trouble(item: string, forMs: number): InjectedFault {
-    const trouble = { item, fromMs: this.#now(), untilMs: this.#now() + forMs };
-    this.troubles.push(trouble);
-    return trouble;
+  #fault(item: string, forMs: number): InjectedFault {
+    const fault = { item, fromMs: this.#now(), untilMs: this.#now() + forMs };
+    this.faults.push(fault);
+    return fault;
   }
 
   #count(what: string, where: unknown): void {

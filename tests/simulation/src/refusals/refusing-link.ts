@@ -218,11 +218,11 @@ export class RefusingLink implements Connection, ConnectionOwner {
       amend?.(fields);
       if (rewriteResponse(refusals, name, fields) || amend !== undefined) this.#respondWith(exchange, fields, 0);
     }
-    const fate = refusals.fateOf(name, broker);
-    if (fate === "lost") this.#lose();
-    else if (fate === "given") return;
-    else if ("lateMs" in fate) exchange.dueMs = world.clock.monotonicMs() + fate.lateMs;
-    else this.#throttle(exchange, fate.throttledMs);
+    const fault = refusals.faultOf(name, broker);
+    if (fault === "lost") this.#lose();
+    else if (fault === "given") return;
+    else if ("lateMs" in fault) exchange.dueMs = world.clock.monotonicMs() + fault.lateMs;
+    else this.#throttle(exchange, fault.throttledMs);
   }
 
   #throttle(exchange: Exchange, forMs: number): void {

@@ -18,10 +18,10 @@ const eventsMax = 2_000_000;
 /** The virtual time of one run. */
 const runMsMax = 60_000;
 const faultsShown = 8;
-const questionsPerSecondMax = 10;
+const lookupsPerSecondMax = 10;
 /** A start or an outage causes several metadata requests at once. */
-const questionsOverMs = 2000;
-const questions: ReadonlySet<RefusableName> = new Set<RefusableName>(["METADATA", "FIND_COORDINATOR"]);
+const lookupWindowMs = 2000;
+const lookups: ReadonlySet<RefusableName> = new Set<RefusableName>(["METADATA", "FIND_COORDINATOR"]);
 const login = { mechanism: "PLAIN", username: "somebody", password: "secret" } as const;
 
 const settings = {
@@ -80,7 +80,7 @@ export class FaultInjectionCluster {
       );
     else if (this.#faults.length === 0 && (await this.simulation.run({ eventsMax })) !== "idle")
       this.#faults.push("every request ends: something happens after the stop");
-    this.#questionsAreFew();
+    this.#checkLookupRate();
     const more = this.#faults.length - faultsShown;
     const lines = [...this.#faults.slice(0, faultsShown), ...(more > 0 ? [`and ${more} more`] : [])];
     if (lines.length > 0) throw new Error(lines.join("\n        "));
@@ -127,7 +127,7 @@ export class FaultInjectionCluster {
     this.#requestTimes.set(host, times);
     const onRequest = (name: RefusableName): void => {
       this.logger.debug(`${host} asks ${name}`);
-      if (questions.has(name)) times.push(this.nowMs);
+      if (lookups.has(name)) times.push(this.nowMs);
     };
     return refusingWorld(this.simulation.world(host), this.refusals, { host, isKnown: false, onRequest });
   }
@@ -160,27 +160,26 @@ export class FaultInjectionCluster {
   /** Checks the time limit, which is extended by faults of these items and of the brokers that lead the partitions. */
   inTime(what: string, items: readonly string[], fromMs: number, toMs = this.nowMs): void {
     const hosts = items.flatMap((item) => this.leaders.get(item) ?? []);
-    const troubleMs = this.refusals.lastTroubleMs([...items, ...hosts], { fromMs: fromMs - recoveryMs, toMs });
-    const allowedMs = Math.max(fromMs + healthyMs, (troubleMs ?? Number.NEGATIVE_INFINITY) + recoveryMs);
-    const trouble =
-      troubleMs === undefined ? "nothing was wrong" : `its trouble was over at ${Math.round(troubleMs)} ms`;
+    const faultMs = this.refusals.lastFaultMs([...items, ...hosts], { fromMs: fromMs - recoveryMs, toMs });
+    const allowedMs = Math.max(fromMs + healthyMs, (faultMs ?? Number.NEGATIVE_INFINITY) + recoveryMs);
+    const fault = faultMs === undefined ? "nothing was wrong" : `its trouble was over at ${Math.round(faultMs)} ms`;
     this.holds(
       toMs <= allowedMs,
-      `what is healthy goes on, and what was refused recovers: ${what} took from ${Math.round(fromMs)} to ${Math.round(toMs)} ms, and ${trouble}`,
+      `what is healthy goes on, and what was refused recovers: ${what} took from ${Math.round(fromMs)} to ${Math.round(toMs)} ms, and ${fault}`,
     );
   }
 
   /** Checks the number of metadata requests of each client. */
-  #questionsAreFew(): void {
+  #checkLookupRate(): void {
     for (const [host, times] of this.#requestTimes) {
       let most = 0;
       let from = 0;
       for (const [index, atMs] of times.entries()) {
-        while (atMs - (times[from] ?? atMs) >= questionsOverMs) from++;
+        while (atMs - (times[from] ?? atMs) >= lookupWindowMs) from++;
         most = Math.max(most, index - from + 1);
       }
-      const isFew = most <= (questionsPerSecondMax * questionsOverMs) / 1000;
-      this.holds(isFew, `the cluster is not asked too often: by ${host} ${most} times in ${questionsOverMs} ms`);
+      const isFew = most <= (lookupsPerSecondMax * lookupWindowMs) / 1000;
+      this.holds(isFew, `the cluster is not asked too often: by ${host} ${most} times in ${lookupWindowMs} ms`);
     }
   }
 

@@ -14,7 +14,7 @@ import { injectRandomFault } from "./random-faults.ts";
 import { FaultInjectionCluster, hostsOf } from "./stage.ts";
 
 const instances = 2;
-const troubles = 25;
+const faultCount = 25;
 const events = 120;
 /**
  * The time limit to complete everything after the last fault: a session may have to expire, and stores may have to be
@@ -37,7 +37,7 @@ export interface RefusedStreamsResult {
   readonly guarantee: Guarantee;
   readonly virtualMs: number;
   readonly copies: number;
-  readonly troubles: Readonly<Record<string, number>>;
+  readonly faults: Readonly<Record<string, number>>;
 }
 
 /** Rejects with the invariants that are violated. */
@@ -56,7 +56,7 @@ export async function runRefusedStreams(
   );
   const hash = stage.simulation.traceHash();
   const virtualMs = Math.floor(stage.nowMs);
-  return { seed, hash, guarantee, virtualMs, copies, troubles: Object.fromEntries(stage.refusals.counts) };
+  return { seed, hash, guarantee, virtualMs, copies, faults: Object.fromEntries(stage.refusals.counts) };
 }
 
 async function scenes(stage: FaultInjectionCluster, guarantee: Guarantee): Promise<number> {
@@ -99,7 +99,7 @@ async function disturb(stage: FaultInjectionCluster): Promise<void> {
     responses: ["PRODUCE", "FETCH", "STREAMS_GROUP_HEARTBEAT", "TXN_OFFSET_COMMIT", "END_TXN", "OFFSET_FETCH"],
   } as const;
   const pauseMs = 50 + random.integer(800);
-  for (let count = 0; count < troubles; count++) {
+  for (let count = 0; count < faultCount; count++) {
     await stage.sleep(random.integer(pauseMs));
     injectRandomFault(stage.refusals, random, targets);
   }

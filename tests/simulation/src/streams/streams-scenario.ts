@@ -19,7 +19,7 @@ const eventsMax = 40_000_000;
 const strikes = 8;
 const events = 200;
 /** The time to complete everything after the last fault. */
-const peaceMsMax = 120_000;
+const recoveryMsMax = 120_000;
 
 const settings = {
   "min.insync.replicas": "2",
@@ -138,7 +138,7 @@ class StreamsScenario {
     this.#logger.info("everything is written");
     await until({ world: this.#director }, () => this.#cluster.isWhole);
     const expected = await expectedWork(kafka);
-    await everythingIsDone(kafka, expected, peaceMsMax);
+    await everythingIsDone(kafka, expected, recoveryMsMax);
     this.#logger.info("everything is done");
     for (const instance of this.#instances) await instance.close();
     this.#copies = await compareWork(kafka, expected, this.#guarantee);
@@ -207,10 +207,10 @@ class StreamsScenario {
         await this.#sleep(random.integer(8000));
         return this.#simulation.thaw(instance.host);
       default: {
-        const calm = { ...network.conditions };
+        const normal = { ...network.conditions };
         Object.assign(network.conditions, { latencyUs: { min: 20_000, max: 300_000 }, splitProbability: 0.2 });
         await this.#sleep(random.integer(5000));
-        Object.assign(network.conditions, calm);
+        Object.assign(network.conditions, normal);
       }
     }
   }

@@ -2,13 +2,13 @@
 import { type Clock, type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { type BucketFault, SimulatedBucket, type Simulation } from "@samsa/env/simulated";
 
-const troubles: readonly BucketFault[] = ["unavailable", "unavailable", "cut short", "unanswered", "unanswered"];
+const faults: readonly BucketFault[] = ["unavailable", "unavailable", "cut short", "unanswered", "unanswered"];
 const delayMsMax = 20_000;
 
 export class LossyStore {
-  /** One of so many requests has a trouble; 0 for none. */
+  /** One of so many requests has a fault; 0 for none. */
   oneOf = 0;
-  troubleCount = 0;
+  faultCount = 0;
   readonly #bucket = new SimulatedBucket();
   readonly #simulation: Simulation;
 
@@ -17,12 +17,12 @@ export class LossyStore {
     const { random } = simulation.world("store");
     this.#bucket.faultOf = () => {
       if (!this.#isHit()) return undefined;
-      return random.integer(30) === 0 ? "late" : troubles[random.integer(troubles.length)];
+      return random.integer(30) === 0 ? "late" : faults[random.integer(faults.length)];
     };
   }
 
   /** The objects as they are, for a test that must not be disturbed. */
-  get calm(): ObjectStore {
+  get real(): ObjectStore {
     const bucket = Object.assign(new SimulatedBucket(), { objects: this.#bucket.objects });
     return bucket.from(this.#simulation.world("store").clock);
   }
@@ -32,8 +32,8 @@ export class LossyStore {
     const store = this.#bucket.from(clock);
     return {
       ...store,
-      put: (key, content) => this.#timeOut(key, () => this.calm.put(key, content)) ?? store.put(key, content),
-      putNew: (key, content) => this.#timeOut(key, () => this.calm.putNew(key, content)) ?? store.putNew(key, content),
+      put: (key, content) => this.#timeOut(key, () => this.real.put(key, content)) ?? store.put(key, content),
+      putNew: (key, content) => this.#timeOut(key, () => this.real.putNew(key, content)) ?? store.putNew(key, content),
     };
   }
 
@@ -47,7 +47,7 @@ export class LossyStore {
 
   #isHit(): boolean {
     const isHit = this.oneOf > 0 && this.#simulation.world("store").random.integer(this.oneOf) === 0;
-    if (isHit) this.troubleCount++;
+    if (isHit) this.faultCount++;
     return isHit;
   }
 }

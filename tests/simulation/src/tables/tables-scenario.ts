@@ -1,5 +1,5 @@
 /**
- * Two topics are tables while their leaders change, writers are killed and frozen, and the store has troubles. Retention
+ * Two topics are tables while their leaders change, writers are killed and frozen, and the store has faults. Retention
  * deletes whatever it may. `orders` has a row for each committed record, `customers` the latest row of each key.
  */
 import assert from "node:assert/strict";
@@ -23,7 +23,7 @@ const configs = { "min.insync.replicas": "2", "internal.segment.bytes": "1024", 
 export interface TablesResult {
   readonly rows: number;
   readonly leaders: number;
-  readonly troubles: number;
+  readonly faults: number;
   readonly hash: string;
 }
 
@@ -79,7 +79,7 @@ class TablesScenario {
     return {
       rows: this.#orderCounts.reduce((sum, count) => sum + count),
       leaders: this.#leaders.size,
-      troubles: this.#store.troubleCount,
+      faults: this.#store.faultCount,
       hash: this.#simulation.traceHash(),
     };
   }
@@ -106,9 +106,9 @@ class TablesScenario {
     const writer = this.#writers.get(id);
     assert(writer !== undefined);
     // A writer that is spared or frozen takes itself for the only one, while the next leader's is at work.
-    const fate = (["killed", "frozen", "spared"] as const)[this.#random.integer(3)];
-    if (fate === "killed") writer.kill();
-    if (fate === "frozen") this.#simulation.freeze(writer.host);
+    const fault = (["killed", "frozen", "spared"] as const)[this.#random.integer(3)];
+    if (fault === "killed") writer.kill();
+    if (fault === "frozen") this.#simulation.freeze(writer.host);
     const isNodeDown = round % 2 === 0;
     if (isNodeDown) {
       if (this.#random.integer(2) === 0) await this.#cluster.stop(id);
@@ -116,8 +116,8 @@ class TablesScenario {
       await this.#until("another node leads", () => ![id, -1].includes(this.#leader()));
     }
     await this.#sleep(this.#random.integer(8000));
-    if (fate === "killed") writer.start();
-    if (fate === "frozen") this.#simulation.thaw(writer.host);
+    if (fault === "killed") writer.start();
+    if (fault === "frozen") this.#simulation.thaw(writer.host);
     if (!isNodeDown) return;
     await this.#cluster.start([id]);
     writer.followNode();
@@ -166,7 +166,7 @@ class TablesScenario {
 
   /** Readers make any node commit. What they get may be behind, but it has no gap and nothing twice. */
   async #readMeanwhile(): Promise<void> {
-    const warehouse = warehouseIn(this.#store.calm);
+    const warehouse = warehouseIn(this.#store.real);
     while (this.#isLoaded) {
       await this.#sleep(this.#random.integer(4000));
       const writer = this.#writers.get(1 + this.#random.integer(this.#writers.size));
@@ -185,14 +185,14 @@ class TablesScenario {
       await producer.send("orders", { partition: 0, value: JSON.stringify({ n }) });
       this.#orderCounts[0] = n + 1;
       const { metadata } = await writer.tables.loadForReader("orders");
-      const counts = orderCountsIn(await readSnapshotRows(warehouseIn(this.#store.calm), metadata));
+      const counts = orderCountsIn(await readSnapshotRows(warehouseIn(this.#store.real), metadata));
       assert.deepEqual(counts, this.#orderCounts, `a reader of ${writer.host} has the last acknowledged record`);
     }
   }
 
   /** Returns the name of a table that differs from its topic. */
   async #missing(): Promise<string | undefined> {
-    const warehouse = warehouseIn(this.#store.calm);
+    const warehouse = warehouseIn(this.#store.real);
     if (String(orderCountsIn(await readTableRows(warehouse, "orders"))) !== String(this.#orderCounts)) return "orders";
     const customers = customersIn(await readTableRows(warehouse, "customers"));
     return String([...customers].sort()) === String([...this.#customers].sort()) ? undefined : "customers";

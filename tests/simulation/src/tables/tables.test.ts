@@ -10,7 +10,7 @@ import { runTablesScenario } from "./tables-scenario.ts";
 for (const seed of chosenSeeds([1])) {
   test(`seed ${seed}: each record is one table row despite leader changes and object store faults`, async () => {
     const result = await runTablesScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
-    assert(result.rows > 100 && result.leaders > 1 && result.troubles > 20, JSON.stringify(result));
+    assert(result.rows > 100 && result.leaders > 1 && result.faults > 20, JSON.stringify(result));
     assert.deepEqual(await runTablesScenario(seed), result, "the second run is the same");
   });
 }

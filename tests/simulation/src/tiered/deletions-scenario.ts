@@ -88,7 +88,7 @@ export class DeletionsScenario {
       await this.#verify();
     }
     await log.alter({ "remote.log.copy.disable": "false" });
-    await log.until("objects below the log start are removed", () => this.#isTidy());
+    await log.until("objects below the log start are removed", () => this.#isClean());
     for (const id of brokers) await this.#crash(id);
     await log.kafka.close();
     await this.#cluster.stopAll();
@@ -190,7 +190,7 @@ export class DeletionsScenario {
     });
   }
 
-  async #isTidy(): Promise<boolean> {
+  async #isClean(): Promise<boolean> {
     const start = await this.#log.offset("earliest");
     const manifests = [...this.#bucket.objects].filter(([key]) => key.endsWith(".rsm-manifest"));
     return manifests.every(([, content]) => JSON.parse(String(content)).remoteLogSegmentMetadata.endOffset >= start);

@@ -1,5 +1,5 @@
 /**
- * A cluster whose topics are copied to a bucket with troubles: one object among many is refused, late, cut short, or its
+ * A cluster whose topics are copied to a bucket with faults: one object among many is refused, late, cut short, or its
  * response is lost. The ledger has what the leaders have acknowledged and still have.
  */
 import assert from "node:assert/strict";
@@ -24,7 +24,7 @@ export const lowFaultRates = { topic: "calm", partitions: 3 } as const;
 export const highFaultRates = { topic: "wild", partitions: 1 } as const;
 type Topic = typeof lowFaultRates | typeof highFaultRates;
 
-const troubles: readonly BucketFault[] = ["refused", "unavailable", "cut short", "unanswered", "late"];
+const faults: readonly BucketFault[] = ["refused", "unavailable", "cut short", "unanswered", "late"];
 const waitMsMax = 120_000;
 
 export class TieredCluster {
@@ -62,22 +62,22 @@ export class TieredCluster {
     await this.cluster.stopAll();
   }
 
-  /** From now on one of `oneOf` objects has a trouble, up to three times. */
+  /** From now on one of `oneOf` objects has a fault, up to three times. */
   disturb(oneOf: number): void {
     const { random } = this.simulation.world("troubles");
-    const left = new Map<string, { readonly trouble: BucketFault; times: number } | undefined>();
+    const left = new Map<string, { readonly fault: BucketFault; times: number } | undefined>();
     this.bucket.faultOf = ({ kind, key }: BucketRequest) => {
       const name = `${kind} ${key}`;
       if (!left.has(name)) {
-        const trouble = troubles[random.integer(troubles.length)] ?? "late";
-        left.set(name, random.integer(oneOf) > 0 ? undefined : { trouble, times: 1 + random.integer(3) });
+        const fault = faults[random.integer(faults.length)] ?? "late";
+        left.set(name, random.integer(oneOf) > 0 ? undefined : { fault, times: 1 + random.integer(3) });
       }
       const found = left.get(name);
-      return found !== undefined && found.times-- > 0 ? found.trouble : undefined;
+      return found !== undefined && found.times-- > 0 ? found.fault : undefined;
     };
   }
 
-  calmDown(): void {
+  stopFaults(): void {
     this.bucket.faultOf = () => undefined;
   }
 

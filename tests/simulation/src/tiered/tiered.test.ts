@@ -1,6 +1,6 @@
 /**
- * Tiered topics while the object store has troubles with single objects, and replicas that lack records are elected:
- * nothing that a leader has acknowledged and still has is lost, and troubles with one object delay no other partition.
+ * Tiered topics while the object store has faults with single objects, and replicas that lack records are elected:
+ * nothing that a leader has acknowledged and still has is lost, and faults with one object delay no other partition.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -40,7 +40,7 @@ async function play(simulation: Simulation): Promise<void> {
     await t.until("all replicas are in sync", () => t.cluster.isWhole);
     if (random.integer(2) === 0) await t.check(lowFaultRates);
   }
-  t.calmDown();
+  t.stopFaults();
   for (let partition = 0; partition < lowFaultRates.partitions; partition++) {
     const { length } = t.ledgerOf(lowFaultRates.topic, partition);
     const copied = async () => (await t.tieredEnd(lowFaultRates.topic, partition)) > length - 40;
@@ -84,7 +84,7 @@ test("an object that the store rejects delays only its own partition, whose cons
       await t.until("the others are copied", async () => (await t.tieredEnd(lowFaultRates.topic, partition)) > 30);
     assert.equal(await t.tieredEnd(lowFaultRates.topic, stuck), -1);
     await t.check(lowFaultRates);
-    t.calmDown();
+    t.stopFaults();
     await t.until("it is copied later", async () => (await t.tieredEnd(lowFaultRates.topic, stuck)) > 30);
     await t.sleep(5000);
     t.bucket.faultOf = ({ kind, key }) => (kind === "get" && isOfStuck(key) ? "unavailable" : undefined);
@@ -95,7 +95,7 @@ test("an object that the store rejects delays only its own partition, whose cons
     for (const partition of others) await t.checkOne(lowFaultRates.topic, partition);
     await t.sleep(20_000);
     assert(!isRead);
-    t.calmDown();
+    t.stopFaults();
     await waiting;
     await t.stop();
   };

@@ -88,7 +88,7 @@ export class ShareStateClient implements ShareStateStore {
     this.#batches = new PerBrokerRequestBatcher({
       clock: options.world.clock,
       itemsMax: sharePartitionsPerRequestMax,
-      send: (brokerId, questions) => this.#sendTo(brokerId, questions),
+      send: (brokerId, requests) => this.#sendTo(brokerId, requests),
     });
   }
 
@@ -172,17 +172,17 @@ export class ShareStateClient implements ShareStateStore {
   }
 
   /** A request has one API and one group. */
-  async #sendTo(brokerId: number, questions: readonly PendingRequest[]): Promise<void> {
-    const groups = Map.groupBy(questions, ({ request, key }) => `${request.name} ${key.groupId}`);
+  async #sendTo(brokerId: number, requests: readonly PendingRequest[]): Promise<void> {
+    const groups = Map.groupBy(requests, ({ request, key }) => `${request.name} ${key.groupId}`);
     await Promise.all(Array.from(groups.values(), (group) => this.#sendGroup(brokerId, group)));
   }
 
-  async #sendGroup(brokerId: number, questions: readonly PendingRequest[]): Promise<void> {
-    const [first] = questions;
+  async #sendGroup(brokerId: number, requests: readonly PendingRequest[]): Promise<void> {
+    const [first] = requests;
     if (first === undefined) return;
     const { request, response, key } = first;
     const topics = Array.from(
-      Map.groupBy(questions, (pending) => pending.key.topicId),
+      Map.groupBy(requests, (pending) => pending.key.topicId),
       ([topicId, its]) => ({ topicId, partitions: its.map(({ requested }) => requested) }),
     );
     const responses = new Map<string, SharePartitionStateResponse>();
@@ -196,7 +196,7 @@ export class ShareStateClient implements ShareStateStore {
       this.#options.logger.debug(`Broker ${brokerId} did not respond as share coordinator`, { error });
       missing = errorCode.NETWORK_EXCEPTION;
     }
-    for (const pending of questions)
+    for (const pending of requests)
       pending.respond(responses.get(`${pending.key.topicId}:${pending.key.partition}`) ?? missing);
   }
 }

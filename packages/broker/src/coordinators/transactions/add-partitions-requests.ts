@@ -59,7 +59,7 @@ export class AddPartitionsToTxnClient {
     this.#batches = new PerBrokerRequestBatcher({
       clock: options.clock,
       itemsMax: transactionsPerRequestMax,
-      send: (brokerId, questions) => this.#sendTo(brokerId, questions),
+      send: (brokerId, requests) => this.#sendTo(brokerId, requests),
     });
   }
 
@@ -91,8 +91,8 @@ export class AddPartitionsToTxnClient {
     return new Promise((respond) => this.#batches.add(coordinator, { requested, verifyOnly, respond }));
   }
 
-  async #sendTo(brokerId: number, questions: readonly PendingRequest[]): Promise<void> {
-    const transactions = questions.map(({ requested, verifyOnly }) => ({
+  async #sendTo(brokerId: number, requests: readonly PendingRequest[]): Promise<void> {
+    const transactions = requests.map(({ requested, verifyOnly }) => ({
       ...requested,
       verifyOnly,
       topics: Array.from(requested.partitions, ([name, indexes]) => ({ name, partitions: [...indexes] })),
@@ -100,12 +100,12 @@ export class AddPartitionsToTxnClient {
     let verificationOf: (at: number) => PartitionVerificationResult;
     try {
       const response = await this.#options.brokers.call(brokerId, "transactions", api, { transactions });
-      verificationOf = (at) => verificationIn(response, at, questions[at]);
+      verificationOf = (at) => verificationIn(response, at, requests[at]);
     } catch (error) {
       this.#options.logger.debug(`Broker ${brokerId} did not respond as transaction coordinator`, { error });
       verificationOf = () => ({ errorCode: errorCode.NETWORK_EXCEPTION, absent: none });
     }
-    for (const [at, { respond }] of questions.entries()) respond(verificationOf(at));
+    for (const [at, { respond }] of requests.entries()) respond(verificationOf(at));
   }
 }
 

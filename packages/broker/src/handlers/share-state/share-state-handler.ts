@@ -37,8 +37,8 @@ export function defineShareStateHandler<
       const results = (isComplete ? topics : []).map(async ({ topicId, partitions }) => {
         const responses = partitions.map(async (requested) => {
           const { partition } = requested;
-          const question = { groupId, topicId, partition, ...fromPartitionRequest(requested) };
-          return { ...toPartitionResponse(await shareCoordinator.run(operation, question, context)), partition };
+          const request = { groupId, topicId, partition, ...fromPartitionRequest(requested) };
+          return { ...toPartitionResponse(await shareCoordinator.run(operation, request, context)), partition };
         });
         return { topicId, partitions: await Promise.all(responses) };
       });

@@ -21,8 +21,8 @@ export interface ForwardedUser {
 }
 
 /** Returns the value for `PasswordLogin.forwardedFor`. */
-export function signForwardedFor({ nodeId, incarnationId }: NodeCredential, whereabouts: ForwardedUser): string {
-  return `${nodeId} ${proofOf(incarnationId, whereabouts)} ${whereabouts.address}`;
+export function signForwardedFor({ nodeId, incarnationId }: NodeCredential, user: ForwardedUser): string {
+  return `${nodeId} ${proofOf(incarnationId, user)} ${user.address}`;
 }
 
 /** Returns the forwarded address; undefined if its proof is not from a node of the cluster. */

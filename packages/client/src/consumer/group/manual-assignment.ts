@@ -39,7 +39,7 @@ export class ManualAssignment implements Membership {
     else if (this.#owned.length === 0) this.#assign(owner, this.#requested);
   }
 
-  hurry(): void {
+  expedite(): void {
     this.#pause.end();
   }
 

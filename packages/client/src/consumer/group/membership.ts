@@ -42,7 +42,7 @@ export interface Membership<Part = TopicPartition> {
   /** Starts the membership, which then runs by itself until `leave`, `abandon` or a failure. */
   start(owner: AssignmentListener<Part>): void;
   /** Sends the next heartbeat now, because there is something new to report. */
-  hurry(): void;
+  expedite(): void;
   /** Leaves at once without waiting for the current records. All parts are `lost`. */
   abandon(): void;
   /** Gives up all parts and leaves the group. It never rejects. */

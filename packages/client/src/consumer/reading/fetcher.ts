@@ -261,7 +261,7 @@ export class Fetcher {
         logger.debug("Retrying a fetch", { error: error.message });
         for (const partition of partitions) {
           partition.replica = undefined;
-          this.#refused.add(partition, error.message, { isNews: false });
+          this.#refused.add(partition, error.message, { shouldLog: false });
         }
       }
     }
@@ -350,7 +350,7 @@ export class Fetcher {
       this.#goWhereLogsPart(partition, offset, { offset: Number(endOffset), leaderEpoch });
       return;
     }
-    partition.isTroubled = false;
+    partition.isLogged = false;
     partition.highWatermark = Number(data.highWatermark);
     partition.lastStableOffset = Number(data.lastStableOffset);
     partition.logStartOffset = Number(data.logStartOffset);
@@ -391,7 +391,7 @@ export class Fetcher {
       return true;
     }
     partition.refusedOffset = offset;
-    this.#refused.add(partition, "the fetch offset is outside of the partition's log", { isNews: false });
+    this.#refused.add(partition, "the fetch offset is outside of the partition's log", { shouldLog: false });
     return false;
   }
 
@@ -401,7 +401,7 @@ export class Fetcher {
       this.#options.failed(partition, refusal);
       return;
     }
-    this.#refused.add(partition, refusal.message, { isNews: refusal.code !== "NOT_LEADER_OR_FOLLOWER" });
+    this.#refused.add(partition, refusal.message, { shouldLog: refusal.code !== "NOT_LEADER_OR_FOLLOWER" });
   }
 }
 

@@ -43,7 +43,7 @@ export class ConsumedPartitionState implements TopicPartition {
   /** True if there may be a committed offset. It is requested before the starting point of the options is used. */
   mayBeCommitted = true;
   /** True if the current problem was already logged. */
-  isTroubled = false;
+  isLogged = false;
   /** A permanent error. It is thrown when it is this partition's turn; then everything is retried. */
   #failure: { readonly error: unknown } | undefined;
   /**

@@ -17,7 +17,7 @@ const responseMsMax = 30_000;
 export interface PartitionInBackoff {
   readonly name: string;
   /** True if the current problem was already logged. */
-  isTroubled: boolean;
+  isLogged: boolean;
 }
 
 export interface PartitionsInBackoffOptions {
@@ -44,10 +44,10 @@ export class PartitionsInBackoff {
   }
 
   /** Logs the problem once, until the partition is read again. A moved leader is not worth a warning. */
-  add(partition: PartitionInBackoff, reason: string, { isNews = true }: { readonly isNews?: boolean } = {}): void {
+  add(partition: PartitionInBackoff, reason: string, { shouldLog = true } = {}): void {
     this.#waiting.add(partition);
-    if (isNews && !partition.isTroubled) {
-      partition.isTroubled = true;
+    if (shouldLog && !partition.isLogged) {
+      partition.isLogged = true;
       this.#options.logger.warn("A partition is unavailable; retrying", { partition: partition.name, reason });
     }
     this.requestLeaders();

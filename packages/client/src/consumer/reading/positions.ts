@@ -118,7 +118,7 @@ export class StartPositionResolver {
       const { topics, errors } = cluster.metadata;
       const reason = errors.has(state.topic) ? "the topic does not exist" : "it has no leader";
       // A topic that was not requested yet is not worth a warning.
-      this.#refused.add(state, reason, { isNews: topics.has(state.topic) || errors.has(state.topic) });
+      this.#refused.add(state, reason, { shouldLog: topics.has(state.topic) || errors.has(state.topic) });
     } catch (error) {
       failed(state, error);
     }
@@ -189,7 +189,7 @@ export class StartPositionResolver {
       if ("error" in response) this.#failed(state, response.error);
       else {
         state.seek(response.offset, response.leaderEpoch);
-        state.isTroubled = false;
+        state.isLogged = false;
       }
     }
     found();

@@ -11,7 +11,7 @@ import { alterResponses, type ResponseAlterations } from "../../testing/altered-
 import { text } from "../../values/value-type.ts";
 import type { ConsumerOptions } from "../consumer-options.ts";
 
-const sick = 1;
+const bad = 1;
 const options = { topics: "orders", from: "earliest", value: text, maxWaitMs: 20 } as const;
 
 let node: RunningNode;
@@ -29,7 +29,7 @@ before(async () => {
     },
   });
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
-  for (const partition of [0, sick]) await kafka.producer().send("orders", { partition, value: `of ${partition}` });
+  for (const partition of [0, bad]) await kafka.producer().send("orders", { partition, value: `of ${partition}` });
 });
 
 after(async () => {
@@ -37,46 +37,46 @@ after(async () => {
 });
 
 /** After `heal` the responses are no longer changed. */
-function connect(alterations: (isSick: () => boolean) => ResponseAlterations) {
+function connect(alterations: (isBad: () => boolean) => ResponseAlterations) {
   const kafka = new Kafka({ brokers: node.bootstrapServers });
-  let isSick = true;
+  let isBad = true;
   alterResponses(
     kafka,
-    alterations(() => isSick),
+    alterations(() => isBad),
   );
   const heal = (): void => {
-    isSick = false;
+    isBad = false;
   };
   return { kafka, heal };
 }
 
 /** Returns the refused partition in a response about several. */
-function ofSick<Partition extends { readonly partitionIndex: number }>(
+function ofBad<Partition extends { readonly partitionIndex: number }>(
   topics: readonly { readonly partitions: readonly Partition[] }[],
 ): Partition[] {
-  return topics.flatMap(({ partitions }) => partitions.filter(({ partitionIndex }) => partitionIndex === sick));
+  return topics.flatMap(({ partitions }) => partitions.filter(({ partitionIndex }) => partitionIndex === bad));
 }
 
-const refusals: Record<string, (isSick: () => boolean) => ResponseAlterations> = {
-  "has no leader": (isSick) => ({
+const refusals: Record<string, (isBad: () => boolean) => ResponseAlterations> = {
+  "has no leader": (isBad) => ({
     Metadata({ topics }) {
-      if (isSick()) for (const partition of ofSick(topics)) partition.leaderId = -1;
+      if (isBad()) for (const partition of ofBad(topics)) partition.leaderId = -1;
     },
   }),
-  "is refused when its offsets are listed": (isSick) => ({
+  "is refused when its offsets are listed": (isBad) => ({
     ListOffsets({ topics }) {
-      if (isSick()) for (const partition of ofSick(topics)) partition.errorCode = errorCode.UNKNOWN_SERVER_ERROR;
+      if (isBad()) for (const partition of ofBad(topics)) partition.errorCode = errorCode.UNKNOWN_SERVER_ERROR;
     },
   }),
-  "has an offset that a transaction is about to commit": (isSick) => ({
+  "has an offset that a transaction is about to commit": (isBad) => ({
     OffsetFetch({ groups }) {
-      if (!isSick()) return;
-      for (const partition of ofSick(groups[0]?.topics ?? [])) partition.errorCode = errorCode.UNSTABLE_OFFSET_COMMIT;
+      if (!isBad()) return;
+      for (const partition of ofBad(groups[0]?.topics ?? [])) partition.errorCode = errorCode.UNSTABLE_OFFSET_COMMIT;
     },
   }),
-  "is refused when it is read": (isSick) => ({
+  "is refused when it is read": (isBad) => ({
     Fetch({ responses }) {
-      if (isSick()) for (const partition of ofSick(responses)) partition.errorCode = errorCode.UNKNOWN_SERVER_ERROR;
+      if (isBad()) for (const partition of ofBad(responses)) partition.errorCode = errorCode.UNKNOWN_SERVER_ERROR;
     },
   }),
 };
@@ -123,7 +123,7 @@ describe("a missing topic does not block the others, and is consumed once it exi
 test("an authorization error of a partition ends the consumer's loop, and the next loop reads the other partitions", async () => {
   const { kafka } = connect(() => ({
     Fetch({ responses }) {
-      for (const partition of ofSick(responses)) partition.errorCode = errorCode.TOPIC_AUTHORIZATION_FAILED;
+      for (const partition of ofBad(responses)) partition.errorCode = errorCode.TOPIC_AUTHORIZATION_FAILED;
     },
   }));
   const consumer = kafka.consumer(options);

@@ -49,8 +49,8 @@ async function runProducer(simulation: Simulation) {
   const sleep = (ms: number) => new Promise<void>((resolve) => void clock.setTimer(ms, resolve));
   const cluster = await FakeCluster.start(simulation, 2);
   for (const topic of topics) cluster.create(topic, [0, 1]);
-  let isCalm = false;
-  const chance = (times: number, of: number) => !isCalm && random.integer(of) < times;
+  let isHealthy = false;
+  const chance = (times: number, of: number) => !isHealthy && random.integer(of) < times;
   cluster.fault = ({ topic, sizeInBytes, values }): BatchFault => {
     if (topic === "bills" && sizeInBytes > billsBytesMax) return errorCode.MESSAGE_TOO_LARGE;
     if (chance(1, 12)) return "response lost";
@@ -82,7 +82,7 @@ async function runProducer(simulation: Simulation) {
     if (random.integer(4) === 0) await sleep(random.integer(40));
     if (chance(1, 60)) moveLeader(cluster, random.integer(4));
   }
-  isCalm = true;
+  isHealthy = true;
   const settled = await Promise.all(outcomes);
   for (const topic of topics)
     for (const partition of [0, 1]) {

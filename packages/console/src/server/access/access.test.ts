@@ -55,7 +55,7 @@ test("the console's permission check names the ACL that allows or denies the ope
 
 test("without an authorizer, the permission check allows everything", async () => {
   await using open = await startConsoleTestNode();
-  const question = { ...orders, operation: "READ", principal: "User:alice" } as const;
-  assert.equal((await explainAccess.handle(open.context, question)).because, "no-authorizer");
+  const query = { ...orders, operation: "READ", principal: "User:alice" } as const;
+  assert.equal((await explainAccess.handle(open.context, query)).because, "no-authorizer");
   assert.equal(await listRules.handle(open.context, {}), null);
 });

@@ -24,13 +24,13 @@ export const explainAccess = defineApiOperation({
     host: Type.Optional(Type.String()),
   }),
   needs: () => ({ cluster: ["Describe"] }),
-  async handle({ admin }, question): Promise<ExplainedAccess> {
+  async handle({ admin }, query): Promise<ExplainedAccess> {
     const none = { rule: null, elsewhere: [] };
     try {
       const lists = await Promise.all(
-        aclResourcesForAccessQuery(question).map((each) => admin.acls.list({ ...each, patternType: "MATCH" })),
+        aclResourcesForAccessQuery(query).map((each) => admin.acls.list({ ...each, patternType: "MATCH" })),
       );
-      const { isAllowed, rule, elsewhere } = decide(lists.flat(), question);
+      const { isAllowed, rule, elsewhere } = decide(lists.flat(), query);
       if (isAllowed === null) return { isAllowed: await allowsEveryoneWithoutAcl(admin), because: "no-rule", ...none };
       return { isAllowed, because: rule === null ? "no-rule-allows" : "rule", rule, elsewhere };
     } catch (error) {

@@ -39,7 +39,7 @@ export interface PartitionWithLeader {
   readonly leader: number;
 }
 
-interface Question {
+interface Query {
   readonly topic: string;
   readonly timestamp: number;
   readonly as?: keyof typeof replicaIds;
@@ -49,7 +49,7 @@ interface Question {
 export async function listOffsets(
   cluster: Cluster,
   partitions: readonly PartitionWithLeader[],
-  { topic, timestamp, as = "consumer" }: Question,
+  { topic, timestamp, as = "consumer" }: Query,
   deadline: Deadline,
 ): Promise<ReadonlyMap<number, OffsetAndTimestamp | KafkaError>> {
   const found = new Map<number, OffsetAndTimestamp | KafkaError>();

@@ -14,11 +14,11 @@ import { MembersByPartitionCount } from "./members-by-partition-count.ts";
  * long.
  */
 const balancingRoundsMax = 16;
-const nobody = -1;
+const noMember = -1;
 
 interface Topic {
   readonly id: string;
-  /** The index of the member that owns each partition, or `nobody`. */
+  /** The index of the member that owns each partition, or `noMember`. */
   readonly owners: number[];
   /** The indexes of the subscribed members. */
   readonly readers: number[];
@@ -46,7 +46,7 @@ function topicsOf({ members, partitionCount }: GroupToAssign): Topic[] {
   const topics = new Map<string, Topic>();
   for (const [index, { topicIds }] of members.entries()) {
     for (const id of topicIds) {
-      const topic = topics.get(id) ?? { id, owners: new Array<number>(partitionCount(id)).fill(nobody), readers: [] };
+      const topic = topics.get(id) ?? { id, owners: new Array<number>(partitionCount(id)).fill(noMember), readers: [] };
       topics.set(id, topic);
       topic.readers.push(index);
     }
@@ -59,7 +59,7 @@ function topicsOf({ members, partitionCount }: GroupToAssign): Topic[] {
 
 function own(owners: number[], partition: number, member: number, loads: number[]): void {
   const before = owners[partition] as number;
-  if (before !== nobody) (loads[before] as number)--;
+  if (before !== noMember) (loads[before] as number)--;
   owners[partition] = member;
   loads[member] = (loads[member] as number) + 1;
 }
@@ -67,7 +67,7 @@ function own(owners: number[], partition: number, member: number, loads: number[
 function assignFree({ owners, readers }: Topic, loads: number[]): void {
   const levels = new MembersByPartitionCount(readers, loads);
   for (const [partition, owner] of owners.entries()) {
-    if (owner === nobody) own(owners, partition, levels.nextLowest(), loads);
+    if (owner === noMember) own(owners, partition, levels.nextLowest(), loads);
   }
 }
 

@@ -106,7 +106,7 @@ function sqlServerAt(service: SqlRestClient, authorize: () => Promise<void>): Sq
       const [{ queryDescriptions }, { streams = [] }, { tables = [] }] = await show<
         [QueryDescriptions, SourcesEntity, SourcesEntity]
       >("SHOW QUERIES EXTENDED; SHOW STREAMS; SHOW TABLES;");
-      serviceId ??= (await service.greet()).serviceId;
+      serviceId ??= (await service.fetchInfo()).serviceId;
       const topics = new Map([...streams, ...tables].map(({ name, topic }) => [name, topic]));
       return queryDescriptions
         .filter(({ queryType }) => queryType === "PERSISTENT")

@@ -25,10 +25,10 @@ export const loadAcls: AclLoader = async (kafka) => {
   return (author, use) => {
     for (const [topic, operation] of requestedIn(use)) {
       // The author's IP address is no longer known, so a permission for any host is sufficient.
-      const question = { principal: author.principal, operation, resourceType: "TOPIC" } as const;
+      const query = { principal: author.principal, operation, resourceType: "TOPIC" } as const;
       const about = rules.covering(aclResourceType.TOPIC, topic).flat();
       const hosts = [...new Set([aclWildcard, ...about.map(({ host }) => host)])];
-      const decisions = hosts.map((host) => decideByAcls(rules, { ...question, host }, topic));
+      const decisions = hosts.map((host) => decideByAcls(rules, { ...query, host }, topic));
       if (!decisions.some((decision) => isEnough(decision, author, mayAllowAll)))
         return `${author.principal} has no permission to ${operation} the topic ${topic}.`;
     }

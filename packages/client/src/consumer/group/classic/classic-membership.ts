@@ -111,7 +111,7 @@ export class ClassicMembership implements Membership {
     this.#running = this.#running.then(() => this.#begin(owner));
   }
 
-  hurry(): void {
+  expedite(): void {
     this.#pause.end();
   }
 

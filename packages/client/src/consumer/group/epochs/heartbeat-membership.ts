@@ -95,7 +95,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
     this.#running = this.#running.then(() => this.#begin(owner));
   }
 
-  hurry(): void {
+  expedite(): void {
     this.#pause.end();
   }
 

@@ -18,8 +18,8 @@ function timeOfDay(ms: number): string {
 
 function scene(figure: TutorialFigureControls<ClocksChapterState>): HTMLElement {
   const speaker = ({ key }: RecordSnapshot): string => (key ?? "").toLowerCase();
-  const spoken = ({ key, timestampMs }: RecordSnapshot): string => `${key} ${timeOfDay(timestampMs)}`;
-  const log = new LogDiagram({ classOf: speaker, noteOf: spoken });
+  const labelOf = ({ key, timestampMs }: RecordSnapshot): string => `${key} ${timeOfDay(timestampMs)}`;
+  const log = new LogDiagram({ classOf: speaker, noteOf: labelOf });
   const sorted = createElement("ol", { className: "log sorted" });
   let shown = "";
   figure.whenShown(({ replicas }) => {
@@ -34,7 +34,7 @@ function scene(figure: TutorialFigureControls<ClocksChapterState>): HTMLElement 
           "li",
           { className: `entry ${speaker(record)}` },
           createElement("span", { className: "value" }, record.value ?? ""),
-          createElement("span", { className: "note" }, spoken(record)),
+          createElement("span", { className: "note" }, labelOf(record)),
         ),
       ),
     );

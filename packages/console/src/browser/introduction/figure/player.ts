@@ -11,8 +11,8 @@ const passedMsMax = 100;
 const framesOfTickMax = 100;
 /** Where nothing changes for longer, time passes faster and faster: twice as fast after each such step. */
 const idleMs = 1500;
-const hurryStepMs = 500;
-const hurryMax = 32;
+const speedUpMs = 500;
+const speedUpMax = 32;
 /** With reduced motion, each frame is shown for this long. */
 const stillMs = 500;
 
@@ -111,15 +111,15 @@ export class SimulationPlayer {
     if (isMotionOff()) return this.step();
     const { frame } = course;
     const isIdle = frame?.messages.every(({ isHeld }) => isHeld) === true;
-    const virtualMs = (ms / 1000) * (isIdle ? idlePace * this.#hurry : pace) * speed;
+    const virtualMs = (ms / 1000) * (isIdle ? idlePace * this.#speedUp : pace) * speed;
     if (course.isAtEnd) await this.#advance(course.nowMs + virtualMs, isIdle ? 1 : framesOfTickMax);
     else course.passTo(course.nowMs + virtualMs);
     this.#unchangedMs = isIdle && course.frame === frame ? this.#unchangedMs + ms : 0;
     changed();
   }
 
-  get #hurry(): number {
-    return Math.min(hurryMax, 2 ** Math.max(0, (this.#unchangedMs - idleMs) / hurryStepMs));
+  get #speedUp(): number {
+    return Math.min(speedUpMax, 2 ** Math.max(0, (this.#unchangedMs - idleMs) / speedUpMs));
   }
 
   /** Continues after an explanation. */

@@ -22,7 +22,7 @@ import { type AclForm, emptyAclForm } from "./new-rules.ts";
 type AccessRequest = ApiInput<"explainAccess">;
 type Explained = ApiResult<"explainAccess">;
 
-interface QuestionProps {
+interface FormProps {
   /** Opens the form that allows it; undefined if the console may only read. */
   readonly allow: ((form: AclForm) => void) | undefined;
 }
@@ -33,7 +33,7 @@ const checkedOperations = aclOperations.filter((each): each is AclOperation => e
 const has = <Key extends string>(object: Readonly<Record<Key, string>>, key: string): key is Key =>
   Object.hasOwn(object, key);
 
-export function PermissionCheckForm({ allow }: QuestionProps) {
+export function PermissionCheckForm({ allow }: FormProps) {
   const [search, changeSearch] = useSearchParams();
   const textOf = (name: string, defaultValue = ""): string => search.get(name) ?? defaultValue;
   const [user, does, on, name] = [textOf("user"), textOf("does", "READ"), textOf("on", "TOPIC"), textOf("name")];

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "react";
 import { type ApiResult, callApi } from "../../api.ts";
 
-const groupsPerQuestion = 500;
+const groupsPerRequest = 500;
 
 type Lag = ApiResult<"readGroupLags">[number];
 
@@ -19,8 +19,8 @@ export function useAllGroupLags(groups: readonly { readonly name: string }[]): A
     const ending = new AbortController();
     const read = async (): Promise<void> => {
       const lags = new Map<string, Lag>();
-      for (let from = 0; from < groups.length; from += groupsPerQuestion) {
-        const names = groups.slice(from, from + groupsPerQuestion).map(({ name }) => name);
+      for (let from = 0; from < groups.length; from += groupsPerRequest) {
+        const names = groups.slice(from, from + groupsPerRequest).map(({ name }) => name);
         for (const lag of await callApi("readGroupLags", { groups: names }, ending.signal)) lags.set(lag.name, lag);
         if (ending.signal.aborted) return;
         setAll({ lags: new Map(lags), isWhole: lags.size === groups.length });

@@ -111,10 +111,10 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
   );
   const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
   const waitingMs = Math.max(0, ...partitions.map((each) => each.waitingMs ?? 0));
-  const troubles = [...new Set(partitions.flatMap(({ trouble }) => trouble ?? []))];
+  const errors = [...new Set(partitions.flatMap(({ trouble }) => trouble ?? []))];
   return (
     <>
-      {troubles.map((message) => (
+      {errors.map((message) => (
         <ErrorNotice key={message} error={{ message }} />
       ))}
       <dl className="figures">

@@ -12,21 +12,21 @@ export const isConnectorFailing = ({ state }: Connector): boolean => state === "
 const firstLineOf = (reason: string): string => extractTraceMessages(reason).split("\n")[0] ?? "";
 
 export function FailedConnectors({ connectors }: { readonly connectors: readonly Connector[] }) {
-  const troubled = connectors.filter(isConnectorFailing);
-  if (troubled.length === 0) return null;
+  const failing = connectors.filter(isConnectorFailing);
+  if (failing.length === 0) return null;
   return (
     <section className="late health warn" aria-label="Failing connectors">
       <ul>
-        {troubled.slice(0, shownMax).map(({ name, state, reasons }) => (
+        {failing.slice(0, shownMax).map(({ name, state, reasons }) => (
           <li key={name}>
             The connector <Link href={`/connectors/${nameToPathSegment(name)}`}>{name}</Link>{" "}
             {state === "FAILED" ? "has failed" : "is retrying"}
             {reasons.length > 0 && `: ${firstLineOf(reasons[0] ?? "")}`}
           </li>
         ))}
-        {troubled.length > shownMax && (
+        {failing.length > shownMax && (
           <li>
-            … and <Link href="/connectors">{formatCount(troubled.length - shownMax)} more connectors</Link>
+            … and <Link href="/connectors">{formatCount(failing.length - shownMax)} more connectors</Link>
           </li>
         )}
       </ul>

@@ -108,10 +108,10 @@ test("the record list keeps up with a topic that grows during each request", asy
   const log = new Log(0, 100);
   const view = await viewOf(log);
   const { read } = log;
-  log.read = async (...question) => {
-    const page = await read.apply(log, question);
+  log.read = async (...args) => {
+    const page = await read.apply(log, args);
     log.end += 300;
-    return question[1] === "newer" ? { ...page, isAtEnd: false } : page;
+    return args[1] === "newer" ? { ...page, isAtEnd: false } : page;
   };
   await view.jump("end");
   assert.deepEqual([view.rows().records.at(-1)?.offset, view.rows().target.row], [299, 300]);

@@ -26,11 +26,11 @@ export function TopicPage({ topic }: { readonly topic: string }) {
   const { data: cluster } = useConsoleInfo();
   const [draft, setDraft] = useState<RecordDraft>();
   const [taking, setTaking] = useState<"file" | "topic">();
-  const [trouble, setTrouble] = useState<Error>();
+  const [failure, setFailure] = useState<Error>();
   const mayWrite = cluster?.isReadOnly === false;
   const writeAgain = (record: RecordDto): void => {
-    setTrouble(undefined);
-    loadRecordDraft(topic, record).then(setDraft, setTrouble);
+    setFailure(undefined);
+    loadRecordDraft(topic, record).then(setDraft, setFailure);
   };
   const partitions = log?.partitions ?? [];
   const shown = partitions
@@ -67,7 +67,7 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           </>
         )}
       </PageHeading>
-      {[error, trouble].map((each) => each !== undefined && <ErrorNotice key={each.message} error={each} />)}
+      {[error, failure].map((each) => each !== undefined && <ErrorNotice key={each.message} error={each} />)}
       {log?.trouble !== undefined && <ErrorNotice error={{ message: log.trouble }} />}
       {log === undefined && error === undefined && <LoadingNotice what="the log" />}
       {log !== undefined && (
