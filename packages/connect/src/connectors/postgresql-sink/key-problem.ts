@@ -1,6 +1,7 @@
 /** Compares the key of a record with the primary key of its table, which does not follow a redefined key of the source. */
 import { isPlainObject, printUnquotedJson } from "@samsa/values";
 import { defaultKeyColumnName, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
+import type { TargetColumns } from "./target-columns.ts";
 
 export const missingPrimaryKeyErrorText = (table: string): string =>
   `${table} has no primary key, so deletions are not applied and each change is a new row. Add a primary key with the columns of the records' key.`;
@@ -8,16 +9,21 @@ export const missingPrimaryKeyErrorText = (table: string): string =>
 const advice = "If the source has changed its key, do the same in the target.";
 
 /** Returns undefined if the primary key cannot merge or double rows, or if the record's key may mean anything. */
-export function primaryKeyError(change: RowChange, primaryKey: readonly string[], table: string): string | undefined {
+export function primaryKeyError(
+  change: RowChange,
+  primaryKey: readonly string[],
+  columns: TargetColumns,
+  table: string,
+): string | undefined {
   const own = [...(change.key?.keys() ?? [])];
   if (primaryKey.includes(defaultKeyColumnName) && hasConflictingKeyField(change))
     return `The primary key of ${table} has the records' field ${defaultKeyColumnName}, which differs from their key, so rows can be merged. Rename that field with the transform ReplaceField.`;
-  if (own.length === 0 || !(change.isEnvelope || isKeyOfRow(change, own))) return undefined;
+  if (own.length === 0 || !(change.isEnvelope || isKeyOfRow(change))) return undefined;
   const missing = primaryKey.find((name) => !own.includes(name));
   if (missing !== undefined)
     return `The key of the records lacks the column ${missing} of the primary key of ${table}, so rows can be merged or doubled. ${advice}`;
-  // The wider key of an envelope is used instead of the primary key.
-  const extra = change.isEnvelope ? undefined : own.find((name) => !primaryKey.includes(name));
+  // The wider key of an envelope is used instead of the primary key, if the table has its columns.
+  const extra = own.find((name) => !(change.isEnvelope ? columns.has(name) : primaryKey.includes(name)));
   if (extra === undefined) return undefined;
   if (primaryKey.length === 0) return missingPrimaryKeyErrorText(table);
   return `The primary key of ${table} lacks the column ${extra} of the records' key, so rows can be merged. ${advice}`;
@@ -30,8 +36,10 @@ export function hasConflictingKeyField({ key, row, record }: RowChange): boolean
   return ![printUnquotedJson(own.value), unquoteJsonString(own)].includes(printUnquotedJson(field.value));
 }
 
-/** Whether the key is a struct of the value's own fields, as after `unwrap`. */
-function isKeyOfRow({ record: { key, value } }: RowChange, names: readonly string[]): boolean {
+/** Whether the key is a struct with fields of the value, as after `unwrap`. The transform `route` adds another field. */
+export function isKeyOfRow({ record: { key, value } }: RowChange): boolean {
   const row = value.value;
-  return isPlainObject(key.value) && isPlainObject(row) && names.every((name) => Object.hasOwn(row, name));
+  return (
+    isPlainObject(key.value) && isPlainObject(row) && Object.keys(key.value).some((name) => Object.hasOwn(row, name))
+  );
 }

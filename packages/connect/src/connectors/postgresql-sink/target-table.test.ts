@@ -102,3 +102,35 @@ test("the PostgreSQL sink does not copy an unchanged TOAST value from a deleted 
       ["INSERT", row],
     ]);
 });
+
+const routedKey = { id: 1, shard: "a" };
+const routedValues = [
+  { id: 1, v: 2 },
+  { op: "c", source: {}, before: null, after: { id: 1, v: 2 } },
+];
+
+test("the PostgreSQL sink warns if an existing table lacks the field that the transform route adds to keys", async () => {
+  for (const value of routedValues) {
+    assert.match(await reported(["id"], routedKey, value), /lacks the column shard of the records' key/);
+    assert.match(await reported([], routedKey, value), /has no primary key/);
+  }
+  assert.match(await reported([], 1, routedValues[1]), /has no primary key/);
+});
+
+test("the PostgreSQL sink creates a primary key that includes the field that the transform route adds to keys", async () => {
+  for (const value of routedValues) {
+    const statements: string[] = [];
+    const unsafe = async (text: string) => {
+      statements.push(text);
+      return [];
+    };
+    const table = new TargetTable(
+      { schema: "public", table: "items" },
+      { isPlaceholder: () => false, decodesKeys: true, isCompacted: async () => false, isEvolving: true, report() {} },
+    );
+    const record = { topic: "items", key: { value: routedKey }, value: { value }, headers: [] };
+    const change = sinkRecordToRowChange(record as unknown as SinkRecord, true)!;
+    await table.apply({ unsafe } as unknown as TransactionSql, [change]);
+    assert.match(statements.join(), /PRIMARY KEY \("id", "shard"\)/);
+  }
+});

@@ -5,7 +5,7 @@ import { RecordRefused } from "../../connector/index.ts";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { defaultKeyColumnName, type Row, type RowChange, withKeyColumns } from "../row-changes/row-change.ts";
 import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
-import { hasConflictingKeyField, missingPrimaryKeyErrorText, primaryKeyError } from "./key-problem.ts";
+import { hasConflictingKeyField, isKeyOfRow, missingPrimaryKeyErrorText, primaryKeyError } from "./key-problem.ts";
 import { RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
 import {
@@ -57,22 +57,19 @@ export class TargetTable {
   }
 
   /**
-   * The key of a plain record need not be in its value, as in the results of SQL queries. A new table gets its columns,
-   * and they are its primary key if the topic is compacted. Other topics have events, and each of these is a row.
+   * The key of a record need not be in its value, as in the results of SQL queries or after the transform `route`. A new
+   * table gets its columns. They are its primary key if the records are envelopes, if the value has some of them, or if the
+   * topic is compacted. Other topics have events, and each of these is a row.
    */
   async #withKeys(changes: readonly RowChange[]): Promise<{ changes: readonly RowChange[]; mayHaveKey: boolean }> {
     const { decodesKeys, isCompacted } = this.#options;
     if (!decodesKeys) return { changes, mayHaveKey: true };
     const adding = (isAdded: (name: string) => boolean): RowChange[] =>
-      changes.map((each) =>
-        !each.isEnvelope && [...(each.key?.keys() ?? [])].every(isAdded) ? withKeyColumns(each) : each,
-      );
+      changes.map((each) => ([...(each.key?.keys() ?? [])].every(isAdded) ? withKeyColumns(each) : each));
     if (this.#columns.size > 0) return { changes: adding((name) => this.#columns.has(name)), mayHaveKey: true };
-    const first = changes.find(
-      (each) => !each.isEnvelope && (withKeyColumns(each) !== each || hasConflictingKeyField(each)),
-    );
+    const first = changes.find((each) => withKeyColumns(each) !== each || hasConflictingKeyField(each));
     if (first === undefined) return { changes, mayHaveKey: true };
-    const mayHaveKey = await isCompacted(first.record.originalTopic);
+    const mayHaveKey = first.isEnvelope || isKeyOfRow(first) || (await isCompacted(first.record.originalTopic));
     return { changes: adding((name) => mayHaveKey || name !== defaultKeyColumnName), mayHaveKey };
   }
 
@@ -104,7 +101,7 @@ export class TargetTable {
 
   /** The source's key counts if the table's own would merge different rows. The key of a plain record may mean anything. */
   #keyOf(change: RowChange): readonly string[] {
-    const problem = primaryKeyError(change, this.#primaryKey, formatTableName(this.name));
+    const problem = primaryKeyError(change, this.#primaryKey, this.#columns, formatTableName(this.name));
     if (problem !== undefined) this.#options.report(problem);
     const own = change.isEnvelope ? [...(change.key?.keys() ?? [])] : [];
     return this.#isWiderKey(own) ? own : this.#primaryKey;
