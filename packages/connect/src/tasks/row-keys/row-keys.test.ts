@@ -259,3 +259,14 @@ test("tableTopicsHaveRecords finds a table's earlier records in the topic to whi
   assert.equal(await tableTopicsHaveRecords(context, "a"), true);
   assert.equal(await tableTopicsHaveRecords(context, "b"), false);
 });
+
+test("a source does not compare a table's key schema with the keys of other tables that are routed to its topic", async () => {
+  const { source } = connectors();
+  const settings = { "key.converter": "json", ...chain({ type: "RegexRouter", regex: ".*", replacement: "users" }) };
+  const from = (topic: string) => [
+    { ...event("c"), topic, key: { schema: { ...keySchema, name: topic }, value: { id: 1 } } },
+  ];
+  assert.match(await source(settings, from("shop.east.users")), /rows twice/);
+  assert.equal(await source(settings, from("shop.west.users")), "");
+  assert.match(await source(settings, from("renamed.west.users")), /rows twice/);
+});

@@ -66,6 +66,8 @@ export class SourceKeyFormatChecker {
   readonly #configuration: ConnectorConfiguration;
   readonly #options: SourceKeyFormatCheckerOptions;
   readonly #formats: KeyFormatTracker;
+  /** The formats that this task has written, which the store may not have read yet. */
+  #written: readonly SourcePartition[] = [];
 
   constructor(kafka: Kafka, configuration: ConnectorConfiguration, options: SourceKeyFormatCheckerOptions) {
     const { offsets } = options;
@@ -125,6 +127,7 @@ export class SourceKeyFormatChecker {
     for (const format of formats) if (await this.#hasOtherFrame(format)) topics.add(format.topic);
     for (const topic of topics) if (await topicHasRecords(this.#kafka, topic)) report(changedKeys(topic));
     for (const problem of problems) report(problem);
+    if (formats.length > 0) this.#written = this.#formats.partitions;
     const connector = this.#options.connectorName;
     const writers = formats.map(({ partition }) => ({ partition: { ...partition, connector }, offset: {} }));
     return [...(await this.#outdated(formats)), ...formats, ...writers];
@@ -153,8 +156,13 @@ export class SourceKeyFormatChecker {
     return this.#configuration.converters.key.structs?.hasSchema === true;
   }
 
-  async #hasOtherFrame({ topic, offset, earlier }: KeyFormat): Promise<boolean> {
+  async #hasOtherFrame({ topic, partition, offset, earlier }: KeyFormat): Promise<boolean> {
     if (earlier !== undefined) return this.#hasSchema && earlier.type === offset.type && earlier.frame !== offset.frame;
+    // The last keys are those of other tables, whose schemas have other names.
+    const writers = [...this.#stored, ...this.#written].filter((each) => each.topic === topic);
+    const table = tableNameIn(String(partition.from));
+    if (this.#hasSchema && writers.length > 0 && writers.every(({ from }) => tableNameIn(String(from)) !== table))
+      return false;
     // Debezium or the first release may have written the topic.
     const frames = (await lastKeys(this.#kafka, topic)).map((key) => shortJsonHash(this.#frameOf(key)));
     return frames.length > 0 && !frames.includes(String(offset.frame));
