@@ -135,3 +135,23 @@ test("a sink takes column types from source.columns if a record has neither a sa
   assert.deepEqual(typeTexts(record), ["struct<id int64>", "struct<id int64,price decimal(10,2) as text>"]);
   assert.equal(sinkRecordTypesOf(record).value, sinkRecordTypesOf(structuredClone(record)).value);
 });
+
+test("a sink gets the types of the columns in an outbox's envelope, whether the source or the sink expands the payload", async () => {
+  const fields = [...columns, { type: "string", field: "payload" }] as const;
+  const event: ConnectRecord = {
+    ...change,
+    value: {
+      schema: createEnvelopeSchema("orders", fields, { type: "struct", fields: [], field: "source" }),
+      value: { before: null, after: { ...row, payload: '{"a":1}' }, source: {}, op: "c" },
+    },
+  };
+  const outbox = {
+    ...{ type: "outbox", "route.by.field": "id", "table.field.event.key": "id", "table.expand.json.payload": "true" },
+    "table.fields.additional.placement": "price:envelope,tax:envelope",
+  };
+  for (const record of [
+    await received(transformed(event, outbox), plainConverter),
+    transformed(await received(event, plainConverter), outbox),
+  ])
+    assert.match(String(typeTexts(record)[1]), /price decimal\(10,2\) as text,tax decimal\(30,2\) as number/);
+});

@@ -73,8 +73,13 @@ export class TypesHeaderCache {
 }
 
 /** Other values are not written as JSON by all converters, so a type would not describe their bytes. */
-const structSchemaOf = ({ schema, value }: Data): Schema =>
-  schema?.type === "struct" && value !== null && value !== undefined ? schema : noSchema;
+function structSchemaOf({ schema, logical, value }: Data): Schema {
+  if (value === null || value === undefined) return noSchema;
+  if (schema !== undefined) return schema.type === "struct" ? schema : noSchema;
+  return logical?.kind === "struct" ? memoize(schemasOfTypes, logical, () => ({ type: "struct", logical })) : noSchema;
+}
+
+const schemasOfTypes = new WeakMap<Type, Schema>();
 
 function writtenType(schema: Schema, { structs }: Converter): { type: Type; isLost: boolean } | undefined {
   if (schema === noSchema || structs === undefined) return undefined;

@@ -9,6 +9,7 @@ import {
   type Type,
   throwIfUnconvertible,
   toBufferView,
+  toRawJsonNumber,
 } from "@samsa/values";
 import type { Data, SchemaType } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
@@ -59,18 +60,24 @@ function decodedDecimalOf(data: Data): string | undefined {
 function operandOf({ schema, value }: Data): Operand | undefined {
   if (schema?.name === logicalTypeNames.decimal) return { decimal: String(value) };
   if (isRawJsonNumber(value)) return Number(value.rawJSON);
-  if (typeof value !== "number") return typeof value === "object" ? numberOfObject(value) : (value as Operand);
+  if (typeof value === "object") {
+    const number = numberOfObject(value);
+    return isRawJsonNumber(number) ? { decimal: number.rawJSON } : (number as Operand | undefined);
+  }
+  if (typeof value !== "number") return value as Operand;
   if (schema?.type === "float") return Math.fround(value);
   return schema?.type !== "double" && Number.isSafeInteger(value) ? BigInt(value) : value;
 }
 
-/** The number that a Date or a library's decimal or long stands for. Undefined for other values. */
-export function numberOfObject(value: unknown): bigint | number | undefined {
+/** The number that a Date or a library's decimal or long stands for, with all its digits. Undefined for other values. */
+export function numberOfObject(value: unknown): unknown {
   if (typeof value !== "object" || value === null || Symbol.iterator in value || !("valueOf" in value))
     return undefined;
   const number = Number(value);
   if (Number.isNaN(number)) return undefined;
-  return /^-?\d+$/.test(String(value)) ? BigInt(String(value)) : number;
+  const text = String(value);
+  if (/^-?\d+$/.test(text)) return BigInt(text);
+  return /^-?(?:0|[1-9]\d*)\.\d+$/.test(text) ? toRawJsonNumber(text) : number;
 }
 
 /** Text must fit. Integers and decimals wrap around. Floats first stop at the limits of int32 or int64. */

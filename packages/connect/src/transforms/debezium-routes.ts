@@ -1,7 +1,7 @@
 /** Debezium's ByLogicalTableRouter, which joins the topics of several tables, and its outbox. */
-import { isPlainObject, parseIsoTimestamp, parseLosslessJson, printUnquotedJson } from "@samsa/values";
+import { isPlainObject, parseIsoTimestamp, parseLosslessJson, printUnquotedJson, type Type } from "@samsa/values";
 import type { Data, Header, Schema } from "../connector/index.ts";
-import { valueTypeOfConnectData } from "../connector/types.ts";
+import { encodedTypeOfConnectSchema, valueTypeOfConnectData } from "../connector/types.ts";
 import { toJsonValue } from "../converters/json-values.ts";
 import { dayMs } from "./date-patterns/hybrid-calendar.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
@@ -169,7 +169,7 @@ export const outboxEventRouter = defineTransformPlugin({
     for (const { field, alias } of enveloped)
       if (named.some((other) => other.alias === alias && other.field !== field))
         throw new Error(`In table.fields.additional.placement, ${field} needs a name of its own instead of ${alias}.`);
-    const schemas = new TransformedSchemaCache();
+    const [schemas, expandedTypes] = [new TransformedSchemaCache(), new TransformedSchemaCache()];
     return (record, report) => {
       if (record.value.value === null) return undefined;
       if (!isChangeEvent(record.value)) return record;
@@ -192,15 +192,15 @@ export const outboxEventRouter = defineTransformPlugin({
         );
       };
       const headers: Header[] = [...record.headers, { key: "id", ...column(config["table.field.event.id"]) }];
-      const envelope: (Data & { readonly name: string })[] = [];
+      const envelope: NamedFieldData[] = [];
       let { partition } = record;
       for (const { field, placement, alias } of additional) {
         if (!config["table.fields.additional.error.on.missing"] && fieldDataAtPath(row, [field]) === undefined)
           continue;
-        const { schema, value } = column(field);
-        if (placement === "header") headers.push({ key: alias, schema, value });
-        else if (placement === "envelope") envelope.push({ name: alias, schema, value });
-        else if (value !== null) partition = partitionOf(value, field);
+        const data = column(field);
+        if (placement === "header") headers.push({ key: alias, ...data });
+        else if (placement === "envelope") envelope.push({ name: alias, ...data });
+        else if (data.value !== null) partition = partitionOf(data.value, field);
       }
       const payload = payloadOf(column(config["table.field.event.payload"]), config["table.expand.json.payload"]);
       const isEmpty = payload.value === null || (typeof payload.value === "string" && payload.value.trim() === "");
@@ -214,7 +214,10 @@ export const outboxEventRouter = defineTransformPlugin({
             name,
             schema ? toJsonValue(schema, value, "NUMERIC") : value,
           ]);
-          return { value: { payload: payload.value, ...Object.fromEntries(fields) } };
+          const rowType = valueTypeOfConnectData(row);
+          const cache = payload.logical === undefined ? expandedTypes : schemas;
+          const logical = rowType && cache.of(rowType, () => structTypeOf(parts));
+          return { value: { payload: payload.value, ...Object.fromEntries(fields) }, ...(logical && { logical }) };
         }
         const schema = row.schema && schemas.of(row.schema, () => structOf(parts));
         return { schema, value: Object.fromEntries(parts.map((part) => [part.name, part.value])) };
@@ -246,8 +249,17 @@ function partitionOf(value: unknown, column: string): number {
   );
 }
 
-function structOf(parts: readonly (Data & { readonly name: string })[]): Schema {
+function structOf(parts: readonly NamedFieldData[]): Schema {
   return { type: "struct", fields: parts.map(({ name, schema }) => ({ type: "string", ...schema, field: name })) };
+}
+
+/** The type of an envelope without a schema, whose decimals are numbers. */
+function structTypeOf(parts: readonly NamedFieldData[]): Type {
+  const fields = parts.map(({ name, schema, logical }) => ({
+    name,
+    type: logical ?? encodedTypeOfConnectSchema(schema, { decimals: "number" }),
+  }));
+  return { kind: "struct", fields };
 }
 
 function payloadOf(payload: Data, isExpanded: boolean): Data {

@@ -136,11 +136,19 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
       if (route !== "" && topic === undefined) report?.(unroutedDeletion);
       return { ...record, topic: topic ?? record.topic };
     };
+    const tombstoneHeaders = headers.flatMap(({ path, name }): Header[] =>
+      path.join() === "op" ? [{ key: name, schema: { type: "string" }, value: "d" }] : [],
+    );
     const ofTombstone: Transform = (record, report) => {
       if (isTruncateMarker(record)) return keepsTombstones ? record : undefined;
       const deletion = lastDeletions.of(record);
       const isAlone = deletion === undefined && record.offset !== undefined;
-      if (keepsTombstones || (isAlone && mode === "tombstone")) return routedDeletion(record, deletion?.topic, report);
+      if (keepsTombstones || (isAlone && mode === "tombstone"))
+        return routedDeletion(
+          { ...record, headers: [...record.headers, ...tombstoneHeaders] },
+          deletion?.topic,
+          report,
+        );
       if (isAlone && isRewriting) report?.(missingOldRow);
       return undefined;
     };
@@ -157,10 +165,15 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
       if (!keepsTombstones) report?.(missingOldRow);
       return undefined;
     };
+    const sourceFields = [...fields, ...headers].filter(
+      ({ path: [first = ""] }) => first === "source" || !ofEvent.has(first),
+    );
     return (given, report) => {
       if (given.value.value === null) return ofTombstone(given, report);
       lastDeletions.delete(given);
       if (!isChangeEvent(given.value)) return given;
+      for (const { path } of sourceFields)
+        if (fieldDataAtPath(given.value, path) === undefined) report?.(missingField(path));
       const more = headers.flatMap(({ path, name }): Header[] => {
         const found = fieldDataAtPath(given.value, path);
         return found === undefined ? [] : [{ key: name, ...found }];
@@ -179,6 +192,8 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
   },
 });
 
+const missingField = (path: readonly string[]): string =>
+  `The transform unwrap finds no field ${path.join(".")} in an event, so it adds no value for it. Check the names in add.fields and add.headers.`;
 const unroutedDeletion =
   "A deletion has no value for route.by.field, so the transform unwrap leaves it in its original topic, and copies may keep that row. The source must send the whole old row, as with REPLICA IDENTITY FULL, and its topic must not be compacted.";
 const guessedRoute =

@@ -140,7 +140,8 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
     if (target === "string" && format === "")
       throw new Error("TimestampConverter needs the setting format to convert from or to a string.");
     const unit = unitNanoseconds[config["unix.precision"].toLowerCase()] ?? nanosecondsPerMs;
-    const beginsLikeIso = /^(?:[yu]+-MM(?:-dd|$)|HH:mm)/.test(format);
+    // S and SS would read a fraction as milliseconds.
+    const beginsLikeIso = /^(?:[yu]+-MM(?:-dd|$)|HH:mm)/.test(format) && !/s\.SS?(?!S)/.test(format);
     const forms = { pattern: parseDatePattern(format), beginsLikeIso, unit, nowMs };
     // Also for a required field, since an empty cell becomes null.
     const schema: Schema = { ...targetSchema, optional: true };

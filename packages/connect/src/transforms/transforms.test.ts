@@ -565,3 +565,30 @@ test("unwrap and InsertField report an added field that replaces a column", () =
   assert.equal(applied({ type: "unwrap", "add.fields": "name" }, event).problems, "");
   assert.match(applied({ type: "InsertField", "topic.field": "place" }, recordOf(order, true)).problems, /same name/);
 });
+
+test("unwrap reports a name in add.fields or add.headers that the event's source lacks", () => {
+  const event = recordOf({ op: "c", source: { table: "orders", lsn: null }, after: {} });
+  for (const setting of ["add.fields", "add.headers"]) {
+    for (const name of ["tabel", "source.tabel", "sorce.table"])
+      assert.match(applied({ type: "unwrap", [setting]: name }, event).problems, /finds no field/);
+    assert.equal(applied({ type: "unwrap", [setting]: "op,table,lsn,id,before.id" }, event).problems, "");
+  }
+});
+
+test("unwrap adds the header for op to a tombstone that it keeps, as Debezium does", () => {
+  const unwrap = chainOf({ type: "unwrap", "drop.tombstones": "false", "add.headers": "op,table" });
+  assert.deepEqual(unwrap(recordOf(null))?.headers, [{ key: "__op", schema: { type: "string" }, value: "d" }]);
+});
+
+test("Cast and TimestampConverter read all digits of a library's decimal", () => {
+  const cast = chainOf({ type: "Cast", spec: "id:int64" });
+  assert.equal(written(cast(recordOf({ id: new Decimal("12345678901234567.00") }))), '{"id":12345678901234567}');
+  const convert = chainOf({ type: "TimestampConverter", "target.type": "Timestamp", "unix.precision": "seconds" });
+  assert.equal(written(convert(recordOf(new Decimal("1700000000.999999999")))), "1700000000999");
+});
+
+test("TimestampConverter reads the fraction of a declared time as a fraction if the format has fewer than three S", () => {
+  const convert = chainOf({ type: "TimestampConverter", "target.type": "string", format: "yyyy-MM-dd'T'HH:mm:ss.S" });
+  const value = { logical: parseType("timestamptz(6) as text"), value: "2024-01-02T10:04:05.123456Z" };
+  assert.equal(written(convert({ ...recordOf(null), value })), "2024-01-02T10:04:05.123");
+});
