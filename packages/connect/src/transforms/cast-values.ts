@@ -15,6 +15,8 @@ import type { Data, SchemaType } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
 import { valueTypeOfConnectData } from "../connector/types.ts";
+import { isDate } from "../converters/plain-forms.ts";
+import { dateValueMapper } from "../converters/value-mappers.ts";
 import { formatLogicalTime, valueToText } from "../converters/value-text.ts";
 
 const integerBits: Partial<Record<SchemaType, number>> = { int8: 8, int16: 16, int32: 32, int64: 64 };
@@ -27,8 +29,10 @@ type Operand = bigint | number | boolean | string | { readonly decimal: string }
 
 /** Throws if the value cannot be cast. */
 export function castValue(type: SchemaType, data: Data): unknown {
-  const { value } = data;
+  const { schema, value } = data;
   if (value === null || value === undefined) return null;
+  if (isDate(value) && schema?.name !== undefined)
+    return castValue(type, { schema, value: dateValueMapper(schema)(value) });
   const decimal = decodedDecimalOf(data);
   if (type === "string") return decimal ?? stringOf(data);
   if (isBlankText(value)) return null;

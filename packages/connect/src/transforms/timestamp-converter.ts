@@ -38,6 +38,8 @@ interface TimeForms {
   readonly pattern: DatePattern;
   /** The pattern reads ISO text correctly, or not at all. */
   readonly beginsLikeIso: boolean;
+  /** The pattern describes the input and not the result. */
+  readonly readsText: boolean;
   /** The unit of numbers, in nanoseconds. */
   readonly unit: bigint;
   nowMs(): number;
@@ -63,7 +65,7 @@ function timeMsOf(data: Data, forms: TimeForms): number {
   // The toJSON of a library's time returns ISO text, whatever the format is.
   const isoMs = form !== data.value && typeof form === "string" ? parseIsoTimestamp(form, 3) : undefined;
   if (typeof isoMs === "number") return isoMs;
-  const value = numberOfObject(data.value) ?? form;
+  const value = forms.readsText && typeof form === "string" ? form : (numberOfObject(data.value) ?? form);
   const type = valueTypeOfConnectData(data);
   if (typeof value === "string") return timeMsOfText(value, type, forms);
   const notTime = (): Error => new Error(`${printJson(value).slice(0, 100)} is not a time.`);
@@ -142,7 +144,8 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
     const unit = unitNanoseconds[config["unix.precision"].toLowerCase()] ?? nanosecondsPerMs;
     // S and SS would read a fraction as milliseconds.
     const beginsLikeIso = /^(?:[yu]+-MM(?:-dd|$)|HH:mm)/.test(format) && !/s\.SS?(?!S)/.test(format);
-    const forms = { pattern: parseDatePattern(format), beginsLikeIso, unit, nowMs };
+    const readsText = format !== "" && target !== "string";
+    const forms = { pattern: parseDatePattern(format), beginsLikeIso, readsText, unit, nowMs };
     // Also for a required field, since an empty cell becomes null.
     const schema: Schema = { ...targetSchema, optional: true };
     const converted = (data: Data): unknown =>

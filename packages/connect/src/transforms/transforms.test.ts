@@ -592,3 +592,21 @@ test("TimestampConverter reads the fraction of a declared time as a fraction if 
   const value = { logical: parseType("timestamptz(6) as text"), value: "2024-01-02T10:04:05.123456Z" };
   assert.equal(written(convert({ ...recordOf(null), value })), "2024-01-02T10:04:05.123");
 });
+
+test("Cast reads a Date by the time type of its schema", () => {
+  const cast = (spec: string, name: string) =>
+    chainOf({ type: "Cast", spec })({
+      ...recordOf(null),
+      value: { schema: { type: "int64", name }, value: new Date("2024-02-29") },
+    })?.value.value;
+  assert.equal(cast("int32", "org.apache.kafka.connect.data.Date"), 19_782);
+  assert.equal(cast("string", "org.apache.kafka.connect.data.Date"), "2024-02-29");
+  assert.equal(cast("int64", "io.debezium.time.MicroTimestamp"), 1_709_164_800_000_000);
+});
+
+test("TimestampConverter reads an object that is written as text by the format, even if that text is a number", () => {
+  const convert = chainOf({ type: "TimestampConverter", "target.type": "unix", format: "yyyyMMdd" });
+  const day = { toJSON: () => "20240229", toString: () => "20240229" };
+  for (const value of [day, { ...day, valueOf: () => assert.fail("It has no number.") }])
+    assert.equal(written(convert(recordOf(value))), "1709164800000");
+});
