@@ -12,6 +12,7 @@ import { ignoredFeatureWarnings } from "../table/supported-features.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 import { compactionLossWarning } from "./compacted-records.ts";
 import { misorderedRecordsWarning } from "./late-records.ts";
+import { recreatedTableWarning } from "./recreated-tables.ts";
 
 /** A JSON list of the columns with times whose source has nanoseconds. */
 const cutProperty = "samsa.cut.columns";
@@ -74,6 +75,7 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
   return [
     rollbackProblem(metadata),
     rollbackWarning(metadata),
+    recreatedTableWarning(metadata),
     compactionLossWarning(metadata),
     binaryKeyCollisionWarning(metadata),
     misorderedRecordsWarning(metadata),

@@ -33,6 +33,7 @@ import { compactionLossProperties } from "./compacted-records.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
 import { withoutLateRecordsOfDeletedKeys } from "./late-records.ts";
 import { partitionPositionProperties, type TableProgress } from "./positions.ts";
+import { recreatedTableProperties } from "./recreated-tables.ts";
 import type { TopicReader, TopicReadResult } from "./topic-reader.ts";
 
 export interface RecordAppenderOptions {
@@ -125,6 +126,7 @@ export class RecordAppender {
       properties: {
         ...partitionPositionProperties(metadata, positions, progress),
         ...compaction,
+        ...recreatedTableProperties(metadata, { starts: progress.offsets, hasGaps: gapEnds.size > 0 }),
         ...history,
         ...properties,
         ...registryUseProperties(metadata, values, all, scanned?.rows),

@@ -28,6 +28,7 @@ import {
 } from "./positions.ts";
 import { randomUuid } from "./random-uuid.ts";
 import { RecordAppender } from "./record-appender.ts";
+import { markedAsRecreated } from "./recreated-tables.ts";
 import type { TaskLimiter } from "./task-limiter.ts";
 import { TopicReader } from "./topic-reader.ts";
 
@@ -43,6 +44,8 @@ export interface TableWriterOptions extends TableSourceTopic {
   readonly isLatest: boolean;
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
+  /** Whether the table should exist already. */
+  readonly isExpected: boolean;
   /** The number of keys for which there is room in memory. */
   readonly keysMax: () => number;
   /** Shared by all tables of the node. */
@@ -78,6 +81,7 @@ export class TableWriter {
   /** Starts when the running one has ended, because that may have begun too early to see the newest records. */
   #next: Promise<void> | undefined;
   #isClosed = false;
+  #hasOpened = false;
   #changing: Promise<unknown> = Promise.resolve();
 
   constructor(options: TableWriterOptions) {
@@ -100,6 +104,7 @@ export class TableWriter {
     await this.versions.check();
     const version = (await this.versions.load()) ?? (await this.#create());
     this.#checkWritable(version);
+    this.#hasOpened = true;
     return version;
   }
 
@@ -122,8 +127,9 @@ export class TableWriter {
   }
 
   async #create(): Promise<TableVersion> {
+    const isMissing = this.#options.isExpected || this.#hasOpened;
     try {
-      return await this.versions.create(this.#empty());
+      return await this.versions.create(isMissing ? markedAsRecreated(this.#empty()) : this.#empty());
     } catch (error) {
       if (!(error instanceof LakeError) || error.problem !== "conflict") throw error;
       const version = await this.versions.load();

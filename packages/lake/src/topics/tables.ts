@@ -24,6 +24,8 @@ export interface TopicTableDefinition extends TableSourceTopic {
   readonly isLatest?: boolean;
   /** The names and types of `--columns`. */
   readonly listedColumns?: string;
+  /** Whether the table should exist already. */
+  readonly isExpected?: boolean;
 }
 
 export interface TableServiceOptions {
@@ -132,9 +134,9 @@ export class TableService {
 
   #keep(table: TopicTableDefinition): Kept {
     const { world, kafka, versionsOf, values, committed } = this.#options;
-    const { name, topic, topicId, isLatest = false, listedColumns = "" } = table;
+    const { name, topic, topicId, isLatest = false, listedColumns = "", isExpected = false } = table;
     const writer: TableWriter = new TableWriter({
-      ...{ name, topic, topicId, isLatest, listedColumns, kafka, values },
+      ...{ name, topic, topicId, isLatest, listedColumns, isExpected, kafka, values },
       versions: versionsOf(name),
       keysMax: () => keysInMemoryMax - this.#keysOfOtherTables(writer),
       commitSlots: this.#commitSlots,

@@ -101,7 +101,10 @@ function tablesOf(node: KafkaNode): readonly RegisteredTableTopic[] {
 function attach({ node, address, isRequested, start, send }: SidecarHookContext<TablesSettings>): SidecarNodeHooks {
   let message: TableTopicsMessage = { kind: "table topics", tables: [] };
   let isAttached = false;
-  node.tables.follow((tables) => {
+  const idOf = ({ topicId, name }: RegisteredTableTopic) => `${topicId} ${name}`;
+  const expected = new Set(tablesOf(node).map(idOf));
+  node.tables.follow((changed) => {
+    const tables = changed.map((table) => ({ ...table, isExpected: expected.has(idOf(table)) }));
     message = { kind: "table topics", tables };
     if (isAttached && tables.length > 0) start();
     send(message);

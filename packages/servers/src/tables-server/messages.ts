@@ -4,7 +4,8 @@ import type { RegisteredTableTopic } from "@samsa/broker";
 /** Sent on request and after each change. */
 export interface TableTopicsMessage {
   readonly kind: "table topics";
-  readonly tables: readonly RegisteredTableTopic[];
+  /** `isExpected`: the topic had this table when the node started. */
+  readonly tables: readonly (RegisteredTableTopic & { readonly isExpected: boolean })[];
 }
 
 /** The table has all records of the topic below these offsets, so retention may delete them. */
