@@ -21,10 +21,14 @@ export function selectLatestRecordsPerKey(
   records: readonly DecodedRecord[],
 ): LatestRecordsPerKey {
   const newest = new Map<string, DecodedRecord>();
+  /** Each partition and key of the keys with records in several partitions. */
+  const spread = new Set<string>();
   for (const record of records) {
     if (record.key === null) continue;
     const before = newest.get(record.key);
     if (before === undefined || isRecordNewerThan(record, before)) newest.set(record.key, record);
+    if (before !== undefined && before.partition !== record.partition)
+      spread.add(`${before.partition} ${record.key}`).add(`${record.partition} ${record.key}`);
   }
   const deleted = new Map<string, Set<number>>();
   let [unfitDeleted, newKeys] = [0, 0];
@@ -35,7 +39,8 @@ export function selectLatestRecordsPerKey(
       else newKeys++;
       continue;
     }
-    if (!isRecordNewerThan(record, row)) {
+    // Any record in the row's own partition replaces it, even one that is not the newest.
+    if (!isRecordNewerThan(record, row) && !spread.has(`${row.partition} ${key}`)) {
       newest.delete(key);
       continue;
     }

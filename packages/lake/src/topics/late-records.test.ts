@@ -103,3 +103,11 @@ test("a latest-row table keeps the record that it reads last if a key has negati
     ["second"],
   );
 });
+
+for (const text of ["second", null])
+  test(`${text === null ? "a deletion" : "an update"} with an earlier timestamp in a row's partition applies, also in one commit with a record of another partition`, async () => {
+    const table = new MemoryTable({ isLatest: true });
+    await table.send(row(0, 10, "a", "first"));
+    await table.send(row(0, 4, "a", text), row(1, 6, "a", "third"));
+    assert.deepEqual(await table.rows(), [{ text: "third" }]);
+  });
