@@ -111,3 +111,18 @@ for (const text of ["second", null])
     await table.send(row(0, 4, "a", text), row(1, 6, "a", "third"));
     assert.deepEqual(await table.rows(), [{ text: "third" }]);
   });
+
+test("a late record replaces an earlier one of its partition that is newer than the deletion", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(row(1, 5, "a", null));
+  await table.send(row(0, 6, "a", "first"), row(0, 2, "a", "second"));
+  assert.deepEqual(await table.rows(), [{ text: "second" }]);
+});
+
+test("a late record is a row if the newer record of its key in another partition is no deletion", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(row(0, 15, "a"), row(1, 12, "a"), row(1, 12, "b", null));
+  await table.send(row(0, 3, "a", null));
+  await table.send(row(0, 5, "a"));
+  assert.deepEqual(await keysOf(table), ["a"]);
+});

@@ -60,11 +60,22 @@ export async function withoutLateRecordsOfDeletedKeys(
   const properties = appliedDeletionProperties(deletions, records, topic.progress.ends.size);
   if (isMisordered) properties[misorderedProperty] = "true";
   if (lastUnchangedMs > unchangedMs) properties[unchangedProperty] = String(lastUnchangedMs);
-  return { records: records.filter((record) => !deleted.has(record)), properties };
+  return { records: deleted.size === 0 ? records : withoutDeleted(records, deleted), properties };
+}
+
+/** A record is later than the deletion, despite its timestamp, if it follows such a record of its key and partition. */
+function withoutDeleted(records: readonly DecodedRecord[], deleted: ReadonlySet<DecodedRecord>): DecodedRecord[] {
+  const written = new Set<string>();
+  return records.filter((record) => {
+    const id = JSON.stringify([record.partition, record.key]);
+    if (deleted.has(record)) return written.has(id);
+    if (record.isTombstone !== true) written.add(id);
+    return true;
+  });
 }
 
 /**
- * `late`: records whose keys have no row. A key was deleted if the table has applied a newer record of it. The search
+ * `late`: records whose keys have no row. A key was deleted if the table has applied a newer deletion of it. The search
  * has the limits of one commit. It is incomplete if a deletion may be beyond them, or no longer in the topic.
  */
 async function findDeleted(
@@ -103,7 +114,9 @@ async function findDeleted(
   const deleted = new Set(
     late.filter((record) => {
       const lastOfPartitions = new Map(byKey.get(record.key)?.map((each) => [each.partition, each]));
-      return [...lastOfPartitions.values()].some((each) => !isRecordNewerThan(record, each));
+      return [...lastOfPartitions.values()].some(
+        (each) => each.isTombstone === true && !isRecordNewerThan(record, each),
+      );
     }),
   );
   const isSearched = (partition: number) =>
