@@ -17,7 +17,7 @@ export function recreatedTableProperties(
   { starts, hasGaps }: { readonly starts: ReadonlyMap<number, number>; readonly hasGaps: boolean },
 ): Record<string, string> {
   if (metadata.properties[recreatedProperty] === undefined) return {};
-  const lacksOldest = committedOffsetsOf(metadata).size === 0 && starts.values().some((offset) => offset > 0);
+  const lacksOldest = committedOffsetsOf(metadata).size === 0 && [...starts.values()].some((offset) => offset > 0);
   // Compaction keeps the latest record of each key.
   return lacksOldest || (hasGaps && !keepsOnlyLatestRows(metadata)) ? { [recreatedProperty]: "incomplete" } : {};
 }
