@@ -126,14 +126,16 @@ function groupOf(name: string, config: ConfiguredConnector["config"]): string {
   return config["consumer.override.group.id"] ?? `connect-${name}`;
 }
 
+/** `Number` would read null and an empty text as 0. */
+const isWholeNumber = (value: unknown): boolean => /^\d+$/.test(String(value)) && Number.isSafeInteger(Number(value));
+
 function sinkOffset({ partition, offset }: OffsetEntry): Omit<OffsetToCommit, "offset"> & { readonly offset?: number } {
   const { kafka_topic: topic, kafka_partition: number } = partition;
-  const next = offset === null ? undefined : Number(asJsonObject(offset).kafka_offset);
-  const isValid = typeof topic === "string" && Number.isSafeInteger(Number(number)) && Number(number) >= 0;
-  if (!isValid || (next !== undefined && !(Number.isSafeInteger(next) && next >= 0)))
+  const next = offset === null ? undefined : asJsonObject(offset).kafka_offset;
+  if (typeof topic !== "string" || !isWholeNumber(number) || (offset !== null && !isWholeNumber(next)))
     throw new ConnectError(
       400,
       'The sink offset is invalid. Expected for example: {"partition": {"kafka_topic": "orders", "kafka_partition": 0}, "offset": {"kafka_offset": 5}}',
     );
-  return { topic, partition: Number(number), ...(next === undefined ? {} : { offset: next }) };
+  return { topic, partition: Number(number), ...(next === undefined ? {} : { offset: Number(next) }) };
 }

@@ -11,6 +11,15 @@ const storedMax = 10;
 
 const partitionOf = (task: number) => ({ samsa: "problems", task });
 
+/** `task`: undefined for all tasks. The remaining tasks inherit the problems of those that no longer exist. */
+function storedProblemsOf({ configurations, offsets }: WorkerContext["storage"], connector: string, task?: number) {
+  const count = configurations.get(connector)?.tasks.length || Number.POSITIVE_INFINITY;
+  return offsets
+    .of(connector)
+    .filter(({ partition }) => partition.samsa === "problems")
+    .filter(({ partition }) => task === undefined || Number(partition.task) % count === task);
+}
+
 /** Returns the progress for a run of the task, whose problems add up. `hide` replaces secrets. */
 export function withStoredProblems(
   { storage, logger }: WorkerContext,
@@ -18,8 +27,8 @@ export function withStoredProblems(
   progress: TaskProgressListener,
 ): TaskProgressListener {
   const readStored = (): readonly string[] => {
-    const stored = storage.offsets.get(connector, partitionOf(task))?.problems;
-    return typeof stored === "string" ? JSON.parse(stored) : [];
+    const stored = storedProblemsOf(storage, connector, task).map(({ offset }) => offset.problems);
+    return [...new Set(stored.flatMap((each): string[] => (typeof each === "string" ? JSON.parse(each) : [])))];
   };
   let problems = readStored();
   const show = (): void =>
@@ -68,10 +77,9 @@ export async function clearStoredProblems(
   connector: string,
   task?: number,
 ): Promise<void> {
-  const records = storage.offsets
-    .of(connector)
-    .filter(({ partition }) => partition.samsa === "problems" && (task ?? partition.task) === partition.task)
-    .map(({ partition }) => storage.offsets.record(connector, partition, undefined));
+  const records = storedProblemsOf(storage, connector, task).map(({ partition }) =>
+    storage.offsets.record(connector, partition, undefined),
+  );
   if (records.length === 0) return;
   await storage
     .storeOffsets(records)

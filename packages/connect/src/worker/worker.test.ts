@@ -165,6 +165,43 @@ test("a problem reported by a sink stays in its status after a worker restart, u
   await second.worker.delete("lossy");
 });
 
+test("a problem of a task that tasks.max has removed stays in the status, until a user restarts the connector", async () => {
+  await using opened = await openTestWorker(node.bootstrapServers, {
+    connectors: { idle: sink({ config: {}, write() {} }) },
+  });
+  const { worker, kafka } = opened;
+  const { storage } = worker;
+  await worker.configure("fewer", { "connector.class": "idle", topics: "connect-status" }, { initialState: "STOPPED" });
+  await opened.reaches("fewer", "STOPPED");
+  const stored = { problems: '["A row is missing."]' };
+  await storage.storeOffsets([storage.offsets.record("fewer", { samsa: "problems", task: 1 }, stored)]);
+  await worker.setTarget("fewer", "STARTED");
+  await opened.reaches("fewer", "RUNNING", 0);
+  const status = () => storage.statuses.tasks("fewer").get(0);
+  assert.match(status()?.trace ?? "", /^A row is missing/);
+  await worker.restart({ connector: "fewer", includeTasks: true, onlyFailed: false });
+  await waitUntil(kafka, () => status()?.state === "RUNNING" && status()?.trace === undefined);
+  await worker.delete("fewer");
+});
+
+test("a sink offset whose partition or offset is not a number is rejected", async () => {
+  await using opened = await openTestWorker(node.bootstrapServers, {
+    connectors: { idle: sink({ config: {}, write() {} }) },
+  });
+  const { worker } = opened;
+  await worker.configure("unset", { "connector.class": "idle", topics: "connect-status" }, { initialState: "STOPPED" });
+  await opened.reaches("unset", "STOPPED");
+  for (const [kafka_partition, kafka_offset] of [
+    [0, null],
+    [0, ""],
+    [null, 1],
+  ]) {
+    const entry = { partition: { kafka_topic: "connect-status", kafka_partition }, offset: { kafka_offset } };
+    await assert.rejects(worker.offsets.change(worker.connector("unset"), "sink", [entry]), /offset is invalid/);
+  }
+  await worker.delete("unset");
+});
+
 test("while the schema registry is down, a connector treats no record as bad, and delivers all records once the registry is back", async () => {
   const registry = new FakeRegistry();
   const world = createRealWorld({ logger: silentLogger });
