@@ -93,10 +93,21 @@ export class CopiedDatabase {
     return rows.map(({ active }) => (active ? "active" : "idle"));
   }
 
+  /** A slot is already active while it is created, before it captures changes. */
+  untilStreaming(): Promise<void> {
+    const senders = "SELECT FROM pg_stat_activity WHERE datname = current_database() AND query ^@ 'START_REPLICATION'";
+    return eventually(async () => assert.equal((await this.sql.unsafe(senders)).length, 1));
+  }
+
   untilCopied(table: string): Promise<void> {
     const rowsOf = async (sql: Sql): Promise<string[]> =>
       (await sql.unsafe(`SELECT to_jsonb(t)::text AS row FROM ${table} t ORDER BY 1`)).map(({ row }) => row);
-    return eventually(async () => assert.deepEqual(await rowsOf(this.#copy), await rowsOf(this.sql)));
+    return eventually(async () => {
+      const [copied, rows] = [await rowsOf(this.#copy), await rowsOf(this.sql)];
+      // A failed deepEqual of 30,000 rows computes its diff for most of a minute, which blocks all other tests.
+      const first = rows.findIndex((row, index) => row !== copied[index]);
+      assert.deepEqual({ count: copied.length, row: copied[first] }, { count: rows.length, row: rows[first] });
+    });
   }
 
   /** The operations and keys of a table's records, such as `r1`, up to and including `last`. */

@@ -316,7 +316,7 @@ cases.set(
     await eventually(async () => assert.deepEqual(await publications(), ["shared"]));
     // The offsets of the removed connector remain, and another prefix has none.
     await shop.configure({ "publication.name": "shared", "topic.prefix": "again" });
-    await eventually(async () => assert.deepEqual(await shop.slots(), ["active"]));
+    await shop.untilStreaming();
     await shop.request("DELETE", "");
     await eventually(async () => assert.deepEqual(await shop.slots(), []));
     assert.deepEqual(await publications(), ["shared"]);
@@ -416,7 +416,7 @@ cases.set(
     const shop = await create(`${items}; CREATE TABLE marks (id int PRIMARY KEY);
     INSERT INTO items SELECT g, 'v' FROM generate_series(3, 30000) g`);
     await shop.configure({ "snapshot.mode": "no_data" });
-    await eventually(async () => assert.deepEqual(await shop.slots(), ["active"]));
+    await shop.untilStreaming();
     await shop.sql.unsafe("UPDATE items SET v = 'c' WHERE id = 1");
     await shop.addSink("items");
     await shop.operations("items", "u1");
@@ -464,7 +464,7 @@ cases.set(
 );
 
 test("with unusual keys, DDL and snapshots, the PostgreSQL source either captures each change or reports why it cannot", {
-  concurrency: true,
+  concurrency: 12,
   timeout: 300_000,
 }, async (context) => {
   assert(cases.size <= replicationSlotsMax, "the server needs a replication slot for each case");
