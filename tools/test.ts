@@ -5,6 +5,7 @@
 import { spawnSync } from "node:child_process";
 import { checks } from "./check.ts";
 import { runSteps, testFiles } from "./steps.ts";
+import { bundleTestFiles } from "./test-bundles.ts";
 
 const chosen = process.argv.slice(2);
 if (chosen.length > 0) {
@@ -20,7 +21,7 @@ runSteps("npm test", [
   ...checks,
   testFiles(
     "tests",
-    "packages/*/src/**/*.test.ts",
+    ...bundleTestFiles("packages/*/src/**/*.test.ts"),
     "packages/*/generator/*.test.ts",
     "tools/call-shapes/*.test.ts",
     "tests/simulation/src/**/*.test.ts",
