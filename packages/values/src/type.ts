@@ -22,6 +22,8 @@ export interface JsonType {
   readonly kind: "json";
   /** By default a string that contains JSON. `inline`: any value, which is printed as JSON. */
   readonly encoding?: "inline" | undefined;
+  /** The type of the value in the text, if it is known. Conversions use its units, and refuse other fields. */
+  readonly content?: Type | undefined;
 }
 
 /** `bytes`: the unscaled two's complement. `message`: `{ value: bytes, scale }`, as Confluent and Debezium write it. */

@@ -8,7 +8,7 @@ async function rowsAfterChange(
   [before, first]: readonly [unknown, unknown],
   [after, ...values]: readonly [unknown, ...unknown[]],
   listedColumns = "",
-): Promise<readonly object[]> {
+): Promise<readonly Record<string, unknown>[]> {
   const table = new MemoryTable({ listedColumns });
   const encoder = (type: unknown) =>
     table.encoder("AVRO", { type: "record", name: "R", fields: [{ name: "v", type }] });
@@ -123,4 +123,59 @@ test("a negative record timestamp other than -1 is stored in the column kafka_un
   const table = new MemoryTable();
   await table.send({ value: "{}", timestamp: -1 }, { value: "{}", timestamp: -5000 });
   assert.deepEqual(await table.rows("kafka_timestamp"), [{}, { kafka_unfit: '{"kafka_timestamp":-5000}' }]);
+});
+
+test("a Protobuf Timestamp beyond the range of its column goes to kafka_unfit", async () => {
+  const table = new MemoryTable();
+  const schema = 'import "google/protobuf/timestamp.proto"; message M { optional google.protobuf.Timestamp v = 1; }';
+  await table.send({ value: table.encoder("PROTOBUF", schema)({ v: { seconds: 1.7e15 } }) });
+  assert.deepEqual(await table.rows(), [unfit("+53872825-06-17T22:13:20.000000Z")]);
+});
+
+test("a decimal column reads Debezium's decimal object, and other objects with a value go to kafka_unfit", async () => {
+  const table = new MemoryTable({ listedColumns: "v decimal(12,2)" });
+  const others = [{ value: "1234", currency: "EUR" }, { value: "1234", scale: 2 }, { value: "free" }];
+  await table.send(...[{ value: "BM4=", scale: 2 }, ...others].map((v) => JSON.stringify({ v })));
+  assert.deepEqual(await table.rows(), [{ v: 1230n }, ...others.map(unfit)]);
+});
+
+const jsonText = { type: "string", "connect.name": "io.debezium.data.Json" };
+const recordOf = (type: unknown, ...names: string[]) => ({
+  type: "record",
+  name: "S",
+  fields: names.map((name) => ({ name, type })),
+});
+const listedRows = (column: string, type: unknown, v: unknown) => rowsAfterChange([type, v], [type, v], `v ${column}`);
+
+test("a listed time unit applies to numbers in JSON text, in unions, in map keys and in fields of another case", async () => {
+  const at = recordOf("long", "at");
+  for (const [column, type, value, v] of [
+    ["timestamptz(3)", jsonText, "5", 5000],
+    ["struct<at timestamptz(3)>", jsonText, '{"at":5}', [5000]],
+    ["struct<at timestamptz(3)>", [at, "string"], { at: 5 }, [5000]],
+    ["struct<at date>", [at, "string"], { at: 5 }, [5]],
+    ["struct<long timestamptz(3)>", ["long", "string"], 5, [5000]],
+    ["list<struct<AT timestamptz(3)>>", { type: "array", items: at }, [{ at: 5 }], [[5000]]],
+  ] as const)
+    assert.deepEqual(await listedRows(column, type, value), [{ v }], column);
+  const table = new MemoryTable({ listedColumns: "v map<timestamptz(3), int>" });
+  await table.send({ value: table.encoder("PROTOBUF", "message M { map<int64, int32> v = 1; }")({ v: { 5: 1 } }) });
+  assert.deepEqual(await table.rows(), [{ v: new Map([[5000, 1]]) }]);
+});
+
+test("JSON text or a union with a field that its listed struct lacks goes to kafka_unfit", async () => {
+  for (const [type, value] of [
+    [jsonText, '{"a":1,"b":2}'],
+    [[recordOf("long", "a", "b"), "string"], { a: 1, b: 2 }],
+  ])
+    assert.notEqual((await listedRows("struct<a long>", type, value))[0]?.kafka_unfit, undefined);
+  const union = [recordOf(["null", "long"], "a", "b"), "string"];
+  assert.deepEqual(await listedRows("struct<a long>", union, { a: 1, b: null }), [{ v: [1] }]);
+});
+
+test("after a timestamp becomes JSON text or a number in a union, its value goes to kafka_unfit", async () => {
+  const before = [[recordOf(millis, "at"), "string"], { at: 1 }] as const;
+  assert.notEqual((await rowsAfterChange([millis, 1], [jsonText, "5"]))[0]?.kafka_unfit, undefined);
+  const [row] = await rowsAfterChange(before, [[recordOf("long", "at"), "string"], { at: 5 }]);
+  assert.notEqual(row?.kafka_unfit, undefined);
 });

@@ -3,6 +3,7 @@ import {
   createConverter,
   createDecoder,
   createValuePrinter,
+  isIntegerKind,
   isMap,
   isNestedType,
   isPlainObject,
@@ -42,9 +43,13 @@ function valueTest(source: Type, target: Type): ValueTest | undefined {
 
 function scalarTest(source: Type, target: Type): ValueTest | undefined {
   const { kind } = target;
+  const isTime = kind === "date" || "digits" in target;
   if (source.kind === "bytes") return kind === "string" ? () => true : undefined;
-  if (source.kind !== "string" || isNestedType(target) || kind === "string" || kind === "date" || "digits" in target)
-    return undefined;
+  // Without a listed type, numbers have no time unit, and JSON text has no known fields.
+  if (isIntegerKind(source.kind) && isTime) return () => true;
+  if (source.kind === "json" && !source.encoding && !source.content && (isTime || isNestedType(target)))
+    return () => true;
+  if (source.kind !== "string" || isNestedType(target) || kind === "string" || isTime) return undefined;
   if (kind === "bytes") return () => true;
   if (kind === "decimal") return (text) => !plainDecimal.test(text as string);
   const [conversion, print] = [createConverter(source, target), createValuePrinter(target)];
@@ -67,6 +72,7 @@ function nestedTest(source: Type, target: Type): ValueTest | undefined {
   const [members, fields] = [structOrUnionFieldsOf(source) ?? [], structOrUnionFieldsOf(target) ?? []];
   const tests = matchFieldIndexes(fields, members).map((position, index) => {
     const type = fields[position]?.type ?? (source.kind === "union" ? target : undefined);
+    if (type === undefined && target.kind === "struct") return (value: Value) => value !== null;
     return type && valueTest(members[index]?.type ?? type, type);
   });
   if (tests.every((test) => test === undefined)) return undefined;
@@ -102,6 +108,7 @@ function timeDigits(type: Type, within: Type = type): readonly number[] {
     return within.kind === "map"
       ? [...timeDigits(type.keys, within.keys), ...timeDigits(type.values, within.values)]
       : [];
+  if (type.kind === "json" && type.content) return timeDigits(type.content, within);
   if (!isNestedType(type)) return "digits" in type ? [type.digits] : [];
   const others = new Map(structOrUnionFieldsOf(within)?.map((field) => [field.name, field.type]));
   return (structOrUnionFieldsOf(type) ?? []).flatMap(({ name, type: member }) => {

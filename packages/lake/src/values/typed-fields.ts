@@ -4,6 +4,7 @@ import {
   debeziumEnvelopeType,
   type Field,
   getOwnField,
+  isIntegerKind,
   isNestedType,
   isPlainObject,
   matchFieldIndexes,
@@ -92,15 +93,19 @@ function listedFieldsOf(schema: AnnotatedType, listed: FieldTypes): readonly Fie
   return type.kind === "struct" ? type.fields.filter(({ name }) => listed.has(name)) : [];
 }
 
-/** JSON inside a schema, such as a recursion, gets its names and units as far as the listed type reaches into it. */
+/** Integers and JSON inside a schema, such as a recursion, get names and units as far as the listed type reaches. */
 function expandedForColumn(own: AnnotatedType, listed: Type | undefined, isJson: boolean): Type {
   if (listed === undefined || listed.kind === "json") return own;
   const type = listed.kind === "string" ? own : (own.expand?.() ?? own);
   if (isJson && type.kind === "json" && type.encoding === "inline") return listed;
+  if (type.kind === "json" && type.encoding === undefined) return { ...type, content: listed };
+  if (isBareInteger(type) && (listed.kind === "date" || "digits" in listed)) return listed;
   if (type.kind === "list" && listed.kind === "list")
     return { ...type, items: expandedForColumn(type.items, listed.items, isJson) };
-  if (type.kind === "map" && listed.kind === "map")
-    return { ...type, values: expandedForColumn(type.values, listed.values, isJson) };
+  if (type.kind === "map" && listed.kind === "map") {
+    const keys = expandedForColumn(type.keys, listed.keys, isJson);
+    return { ...type, keys, values: expandedForColumn(type.values, listed.values, isJson) };
+  }
   const expanded = (fields: readonly Field[], otherwise?: Type) => {
     const members = listed.kind === "struct" ? listed.fields : [];
     const indexes = matchFieldIndexes(members, fields);
@@ -112,6 +117,8 @@ function expandedForColumn(own: AnnotatedType, listed: Type | undefined, isJson:
   if (type.kind === "union") return { ...type, branches: expanded(type.branches, listed) };
   return type.kind === "struct" ? { ...type, fields: expanded(type.fields) } : type;
 }
+
+const isBareInteger = (type: Type): boolean => !isNestedType(type) && isIntegerKind(type.kind) && !type.encoding;
 
 const anyJson: Type = { kind: "json", encoding: "inline" };
 const connectKinds = new Map<unknown, Type>([

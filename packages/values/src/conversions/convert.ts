@@ -16,7 +16,7 @@ import {
   type ScalarType,
   type ValueConverter,
 } from "./compiled.ts";
-import { decoderOfType } from "./decode.ts";
+import { decoderOfType, strictDecoderOfType } from "./decode.ts";
 import { isValidTime } from "./decode-time.ts";
 import { createEncoder, createValuePrinter, withReadableEncodings } from "./encode.ts";
 
@@ -63,7 +63,7 @@ function nonNullConverter(from: Type, to: Type): ValueConverter | undefined {
     const encode = createEncoder(withReadableEncodings(from));
     return (value) => printJson(encode(value));
   }
-  if (from.kind === "json") return (value) => ofJson(value as string, to);
+  if (from.kind === "json") return (value) => ofJson(value as string, from.content, to);
   if (from.kind === "union") return ofUnion(from, to);
   if (to.kind === "union") return intoUnion(from, to);
   if (!isNestedType(from) && !isNestedType(to)) return scalarConverter(from, to);
@@ -88,9 +88,12 @@ function nonNullConverter(from: Type, to: Type): ValueConverter | undefined {
     );
 }
 
-function ofJson(text: string, to: Type): Value | UnconvertibleValue {
+function ofJson(text: string, content: Type | undefined, to: Type): Value | UnconvertibleValue {
   try {
-    return decoderOfType(withReadableEncodings(to))(parseExactJson(text));
+    const plain = parseExactJson(text);
+    if (content === undefined) return decoderOfType(withReadableEncodings(to))(plain);
+    const value = strictDecoderOfType(content)(plain);
+    return value instanceof UnconvertibleValue ? value : createConverter(content, to)(value);
   } catch {
     return new UnconvertibleValue(text, "is not valid JSON");
   }
@@ -155,7 +158,9 @@ const isNumber = ({ kind }: Type): boolean =>
 const isTime = (type: Type): type is DateType | TimeType => type.kind === "date" || "digits" in type;
 
 function scalarConverter(from: ScalarType, to: ScalarType): ValueConverter | undefined {
-  if (shortTypeName(from) === shortTypeName(to)) return unchangedValue;
+  // A message has a wider range than a number of its unit.
+  const narrowsRange = from.encoding === "message" && isTime(to) && (to.encoding ?? "debezium") === "debezium";
+  if (shortTypeName(from) === shortTypeName(to) && !narrowsRange) return unchangedValue;
   if (isTime(from) && isTime(to)) return timeConverter(from, to);
   const decode = decoderOfType(withReadableEncodings(to));
   if (from.kind === "string") return decode;

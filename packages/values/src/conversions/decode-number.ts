@@ -79,7 +79,12 @@ export function numericDecoder(type: NumericType): ValueDecoder {
 const printed = ({ digits, scale }: Decimal): string => formatDecimal(digits, scale);
 
 function readDecimal(plain: unknown, type: DecimalType | NumericType): Decimal | undefined {
-  if (isPlainObject(plain)) return ofBytes(plain.value, plain.scale ?? 0);
+  if (isPlainObject(plain)) {
+    if (type.encoding === "message") return ofBytes(plain.value, plain.scale ?? 0);
+    // An amount such as { value: "1234" } is valid base64, too.
+    const isAmount = typeof plain.value === "string" && parseDecimal(plain.value) !== undefined;
+    return isAmount ? undefined : ofBytes(plain.value, plain.scale);
+  }
   if (type.encoding === "ambiguous" && typeof plain === "string") return undefined;
   const isBytes = ArrayBuffer.isView(plain) || (type.encoding === "bytes" && typeof plain === "string");
   if (isBytes) return type.kind === "decimal" ? ofBytes(plain, type.scale) : undefined;

@@ -23,7 +23,7 @@ import { convertItemsUntilFailure, memoizeByType, type ScalarType } from "./comp
 
 type Encode = (value: Value) => unknown;
 
-/** The value must be valid for the type, as results of `decoder` and `convert` are. Throws ConversionError. */
+/** The value must be valid for the type, as results of decoders and converters are. Throws ConversionError. */
 export function createEncoder(type: Type): (value: Value) => unknown {
   const encode = encoderOf(type);
   return (value) => throwIfUnconvertible(encode(value));

@@ -5,7 +5,7 @@ const jsonText: Type = { kind: "json", encoding: "inline" };
 
 /**
  * Returns the type with at most `membersMax` nested members and `depthMax` levels. Deeper members become JSON text, and
- * the outermost level always stays. The result is a target for `decoder` and `convert`.
+ * the outermost level always stays. The result is a target for decoders and converters.
  */
 export function limitTypeSize(type: Type, membersMax: number, depthMax: number): Type {
   if (!isNestedType(type)) return type;
