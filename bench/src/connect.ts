@@ -93,7 +93,7 @@ class Run {
   }
 
   static async start(table: OrdersTable, worker: ConnectWorker, kafka: Kafka): Promise<Run> {
-    await worker.ask("POST", "/connectors", { name: "orders", config: { ...table.config, ...converters } });
+    await worker.call("POST", "/connectors", { name: "orders", config: { ...table.config, ...converters } });
     const consumer = kafka.consumer({ topics: table.topic, from: "earliest", isolation: "read_committed" });
     const run = new Run(worker.daemon.process.pid ?? 0, table, consumer[Symbol.asyncIterator]());
     // The row that was there before.

@@ -112,7 +112,7 @@ async function startSink({ kafka, setup }: TableFixture): Promise<Writer> {
   await kafka.admin().topics.create([{ name: topic }, { name: "control-iceberg" }]);
   const worker = await startKafkaWorker(setup, "sink", { connectorLibs: paths.icebergSinkLibs, isMeasured: true });
   const warehouse = join(setup.directory, "sink");
-  await worker.ask("PUT", "/connectors/sink/config", {
+  await worker.call("PUT", "/connectors/sink/config", {
     "connector.class": "org.apache.iceberg.connect.IcebergSinkConnector",
     topics: topic,
     "value.converter": "org.apache.kafka.connect.json.JsonConverter",

@@ -138,7 +138,7 @@ async function withBareLoop(
   const script = join(import.meta.dirname, "bare-loop.ts");
   const daemon: Daemon = startDaemon(process.execPath, [script, ...args.map(String)]);
   try {
-    await daemon.said(/port \d+/);
+    await daemon.printed(/port \d+/);
     const port = /port (\d+)/.exec(daemon.output())?.[1];
     const pid = daemon.process.pid ?? 0;
     await body({ address: `127.0.0.1:${port}`, cpuSeconds: () => cpuSecondsOf(pid) });

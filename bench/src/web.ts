@@ -46,7 +46,7 @@ export async function runWebBench(name: keyof typeof sizes): Promise<void> {
     const start = async (): Promise<Daemon> => {
       const options = ["--bootstrap-server", bootstrap, "--port", String(port), "--https-config", config];
       const gateway = startDaemon(process.execPath, [join(root, "dist/samsa.js"), "gateway", ...options]);
-      await gateway.said(/Web pages can connect/);
+      await gateway.printed(/Web pages can connect/);
       return gateway;
     };
     await createBenchTopic(broker, quiet);

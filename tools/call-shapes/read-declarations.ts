@@ -87,7 +87,7 @@ export class Declarations {
   }
 
   /** `other`: an overload of the same function, whose parameters are accepted as well. */
-  #functionShape(place: string, { params, returnType }: Tree, other: FunctionShape | undefined): FunctionShape {
+  #functionShape(caller: string, { params, returnType }: Tree, other: FunctionShape | undefined): FunctionShape {
     const parameters = params
       .filter(({ type }: Tree) => type !== "RestElement")
       .map((parameter: Tree): ParameterShape => {
@@ -96,7 +96,7 @@ export class Declarations {
         return { name, shape, isOptional: parameter.optional };
       });
     const isPromise = returnType?.typeAnnotation.typeName?.name === "Promise";
-    return { place, parameters: other === undefined ? parameters : merged(other.parameters, parameters), isPromise };
+    return { caller, parameters: other === undefined ? parameters : merged(other.parameters, parameters), isPromise };
   }
 
   #shapeOf(tree: Tree): Shape {

@@ -109,11 +109,11 @@ function* wrongCalls({ parameters }: FunctionShape): Generator<{ readonly given:
 async function refuses(shape: FunctionShape, call: (given: readonly unknown[]) => unknown): Promise<number> {
   let count = 0;
   for (const { given, named } of wrongCalls(shape)) {
-    const what = `${shape.place}(${given.map((each) => JSON.stringify(each)).join(", ")})`;
+    const what = `${shape.caller}(${given.map((each) => JSON.stringify(each)).join(", ")})`;
     const expected = (error: unknown) => {
       assert(Error.isError(error));
       assert(
-        error.message.startsWith(`${shape.place}: `) && error.message.includes(named),
+        error.message.startsWith(`${shape.caller}: `) && error.message.includes(named),
         `${what} says: ${error.message}`,
       );
       return true;

@@ -34,7 +34,7 @@ export interface ParameterShape {
 
 export interface FunctionShape {
   /** As callers write it, such as `admin.topics.create`. */
-  readonly place: string;
+  readonly caller: string;
   readonly parameters: readonly ParameterShape[];
   /** Whether an invalid call returns a rejected promise instead of throwing. */
   readonly isPromise: boolean;
@@ -78,7 +78,7 @@ export function setCallWarningLogger(logger: Logger, part: object): void {
 
 /** Throws KafkaError BAD_OPTION, which names the first invalid argument or field. */
 export function checkCall(
-  { place: caller, parameters }: FunctionShape,
+  { caller, parameters }: FunctionShape,
   given: readonly unknown[],
   logger = loggerFromOptions({}),
 ): void {

@@ -18,7 +18,7 @@ export class UnconvertibleValue {
     this.path = path;
   }
 
-  /** The same misfit, seen from the struct, map or list that contains the value. */
+  /** The same unconvertible value, seen from the struct, map or list that contains the value. */
   within(step: string | number): UnconvertibleValue {
     const first = typeof step === "number" ? `[${step}]` : step;
     const separator = this.path === "" || this.path.startsWith("[") ? "" : ".";

@@ -24,7 +24,7 @@ after(async () => {
   assert.equal(await server.end("SIGINT"), 0, server.output());
   rmSync(directory, { recursive: true });
 });
-await server.said(/The console is at/);
+await server.printed(/The console is at/);
 
 test("while one cluster is down, a console user can switch by keyboard to another cluster and see its live records", async () => {
   const page = await browser.newPage();

@@ -27,7 +27,7 @@ async function startWorker(at: number): Promise<void> {
   const options = ["--port", String(at), "--bootstrap-server", bootstrap, "--files", inbox];
   const worker = startDaemon(...samsaCommand(["connect", "worker", ...options]));
   after(async () => assert.equal(await worker.end("SIGTERM"), 0, worker.output()));
-  await worker.said(/The Connect worker is ready/);
+  await worker.printed(/The Connect worker is ready/);
 }
 
 await startWorker(port);

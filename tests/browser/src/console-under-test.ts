@@ -78,7 +78,7 @@ export async function openConsole({
     ]);
     const server = startDaemon(...command);
     open.defer(async () => assert.equal(await server.end("SIGINT"), 0, server.output()));
-    await server.said(/The console is at/);
+    await server.printed(/The console is at/);
   }
   const kafka = open.use(new Kafka({ brokers: bootstrap, ...(login && { sasl: login }) }));
   const browser = await launchBrowser();

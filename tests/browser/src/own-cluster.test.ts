@@ -25,7 +25,7 @@ async function readInTerminal(page: Page, word: string): Promise<void> {
   const [npx, samsa, ...options] = shown.split(" ");
   assert.deepEqual([npx, samsa], ["npx", "samsa"]);
   const command = startDaemon(...samsaCommand(options));
-  await command.said(new RegExp(word));
+  await command.printed(new RegExp(word));
   await command.end("SIGINT");
 }
 

@@ -14,7 +14,7 @@ const url = `http://127.0.0.1:${port}`;
 const { kafka, bootstrap, openPage } = await openConsole({ options: ["--registry", url] });
 const server = startDaemon(...samsaCommand(["registry", "--port", String(port), "--bootstrap-server", bootstrap]));
 after(async () => assert.equal(await server.end("SIGTERM"), 0, server.output()));
-await server.said(/The schema registry is ready/);
+await server.printed(/The schema registry is ready/);
 
 const fields = [
   { name: "id", type: "long" },

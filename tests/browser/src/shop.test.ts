@@ -44,7 +44,7 @@ async function openShop() {
   const program = join(import.meta.dirname, "../../../packages/samsa/tools/run-shop.mjs");
   const shop = startDaemon(process.execPath, [program, ...overrides], { env: { SHOP_CHANGES: "0" } });
   open.defer(async () => void (await shop.end("SIGINT")));
-  await shop.said(/redis-cli -u/, 150_000);
+  await shop.printed(/redis-cli -u/, 150_000);
   const urlOf = (scheme: string) => new RegExp(`${scheme}://\\S+`).exec(shop.output())?.[0] ?? assert.fail(scheme);
   const address = `http://127.0.0.1:${ports[0]}`;
   // In a clone the first request builds the page.

@@ -41,7 +41,7 @@ async function startGateway(origin: string): Promise<Daemon> {
     config,
   ];
   const started = startDaemon(...samsaCommand(["gateway", ...options, "--origins", origin]));
-  await started.said(/Web pages can connect/);
+  await started.printed(/Web pages can connect/);
   return started;
 }
 
@@ -87,5 +87,5 @@ test("a web page keeps consuming after the gateway restarts, and pages of other 
     return own.connect().then(String, (error: Error) => error.message);
   }, `wss://127.0.0.1:${port}/kafka`);
   assert.match(refusal, /is the address right, .* and this page's origin allowed/);
-  await gateway.said(/"http:\/\/127\.0\.0\.1:\d+" was refused: samsa\.web\.origins \(--origins\) does not name it/);
+  await gateway.printed(/"http:\/\/127\.0\.0\.1:\d+" was refused: samsa\.web\.origins \(--origins\) does not name it/);
 });

@@ -43,7 +43,7 @@ export class CrashingNode {
   }
 
   ready(): Promise<void> {
-    return this.#daemon.said(/Samsa is ready/, 30_000);
+    return this.#daemon.printed(/Samsa is ready/, 30_000);
   }
 
   output(): string {

@@ -68,7 +68,7 @@ export interface Daemon {
   /** The program's output so far. */
   output(): string;
   /** Resolves when the output matches the pattern. Rejects if the process ends first, or after the timeout. */
-  said(pattern: RegExp, timeoutMs?: number): Promise<void>;
+  printed(pattern: RegExp, timeoutMs?: number): Promise<void>;
   /** Waits for the process to end by itself. Returns the exit code. */
   ended(timeoutMs?: number): Promise<number>;
   /** Sends the signal and waits for the process to end. Returns the exit code, or -1 if a signal ended it. */
@@ -121,7 +121,7 @@ export function startDaemon(
   return {
     process: child,
     output: () => text,
-    said: (pattern, timeoutMs = 60_000) => settled(`it said ${pattern}`, () => pattern.test(text), timeoutMs),
+    printed: (pattern, timeoutMs = 60_000) => settled(`it said ${pattern}`, () => pattern.test(text), timeoutMs),
     async ended(timeoutMs = 60_000) {
       if (exitCode === undefined) await settled("it ended", () => exitCode !== undefined, timeoutMs);
       return exitCode ?? -1;

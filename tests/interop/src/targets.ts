@@ -232,7 +232,7 @@ export async function startBroker(
 ): Promise<RunningBroker> {
   const [command, args] = brokerCommand(kind, setup, overrides);
   const daemon = startDaemon(command, args, { cwd: setup.directory });
-  await daemon.said(startedPattern, startMsMax).catch(async (error) => {
+  await daemon.printed(startedPattern, startMsMax).catch(async (error) => {
     await daemon.end("SIGKILL");
     throw error;
   });

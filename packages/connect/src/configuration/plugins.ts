@@ -59,7 +59,7 @@ export class PluginRegistry {
     return findPlugin(named, written)?.plugin;
   }
 
-  /** What to say if there is no connector of this name. */
+  /** The message if there is no connector of this name. */
   unknown(written: string): string {
     const names = this.connectors.map(({ name }) => name).join(", ");
     if (written === "") return `The configuration needs connector.class. Available connectors are ${names}.`;

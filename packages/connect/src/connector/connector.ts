@@ -52,7 +52,7 @@ export interface SourceDefinition<Definitions extends SettingDefinitions> extend
 
 export interface SinkPartition {
   readonly topic: string;
-  /** A topic that is deleted and created anew has another id. */
+  /** A topic that is deleted and recreated has another id. */
   readonly topicId: string;
   readonly partition: number;
 }

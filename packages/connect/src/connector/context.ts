@@ -36,7 +36,7 @@ export interface MachineAccess {
   allowedPath(path: string): Promise<string>;
   /**
    * Returns where to listen for a port. Throws ConfigurationRefused unless the worker's connectors may use it. Connectors
-   * listen only where this says.
+   * listen only where this specifies.
    */
   allowedAddress(port: number): ListenAddress;
   /** Rejects with ConfigurationRefused if a folder is not allowed, or if there are no credentials. */

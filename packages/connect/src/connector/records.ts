@@ -16,10 +16,10 @@ export interface SourceRecord {
   readonly value: Data;
   readonly headers?: readonly Header[] | undefined;
   readonly timestampMs?: number | undefined;
-  /** Why the source cannot read the record. It is treated as `errors.tolerance` says, with what was read as its value. */
+  /** Why the source cannot read the record. It is treated by `errors.tolerance`, with what was read as its value. */
   readonly refused?: string | undefined;
   /**
-   * For sources that can tell the sender. Called with the reason if the record is not stored because of its data. The
+   * For sources that can notify the sender. Called with the reason if the record is not stored because of its data. The
    * task continues, unlike otherwise.
    */
   readonly onRefused?: ((reason: string) => void) | undefined;
@@ -27,7 +27,7 @@ export interface SourceRecord {
   readonly onStored?: ((offset: number) => void) | undefined;
 }
 
-/** Names one of the places that a source reads, such as `{ filename: "orders.csv" }`. Any JSON object. */
+/** Names one of the source partitions that a source reads, such as `{ filename: "orders.csv" }`. Any JSON object. */
 export type SourcePartition = Readonly<Record<string, unknown>>;
 
 /** A position within a partition, such as `{ line: 12 }`. Any JSON object; whoever reads one checks it. */
@@ -46,7 +46,7 @@ export interface SinkRecord {
   readonly topic: string;
   /** Where the record lies in Kafka; a transform may have given it another `topic`. */
   readonly originalTopic: string;
-  /** The id of `originalTopic`. Offsets begin at 0 again if a topic is deleted and created anew. */
+  /** The id of `originalTopic`. Offsets begin at 0 again if a topic is deleted and recreated. */
   readonly topicId: string;
   readonly partition: number;
   readonly offset: number;

@@ -26,8 +26,8 @@ export interface Schema {
   readonly doc?: string | undefined;
   readonly default?: unknown;
   /**
-   * The value's type and encoding, where `type` and `name` do not say them, such as a decimal in a string. Converters
-   * never serialize it. A transform that changes the value replaces it.
+   * The value's type and encoding, where `type` and `name` do not specify them, such as a decimal in a string.
+   * Converters never serialize it. A transform that changes the value replaces it.
    */
   readonly logical?: Type | undefined;
   /** Of a struct. */

@@ -13,7 +13,7 @@ export class AsyncIteratorMerger<Item> {
     this.#pulling.push(this.#pull(source).catch((error: unknown) => this.fail(error)));
   }
 
-  /** Resolves when all sources have ended. Whoever calls it has told them to. Items that were not taken are dropped. */
+  /** Resolves when all sources have ended. Whoever calls it has stopped them. Items that were not taken are dropped. */
   async ended(): Promise<void> {
     this.fail(new Error("the source tasks are stopping"));
     for (const { taken } of this.#offered) taken();

@@ -1,5 +1,5 @@
 /**
- * What a source's status says: current problems, and earlier events that made its topics or their copies differ.
+ * What a source's status reports: current problems, and earlier events that made its topics or their copies differ.
  *
  * The events have a source partition of their own, so they remain after a restart until the user deletes that offset.
  * Invariant for callers: they yield `store()` before a position that is past the event.
@@ -9,7 +9,7 @@ import type { SettingDefinitions, SourceBatch, SourceContext, SourcePartition } 
 type Context = Pick<SourceContext<SettingDefinitions>, "offsetOf" | "report" | "name">;
 
 export interface SourceProblemReporterOptions {
-  /** Tells the events apart from those of other tasks and servers. */
+  /** Distinguishes the events from those of other tasks and servers. */
   readonly owner: SourcePartition;
   /** Logs each text once. */
   warn(text: string): void;

@@ -92,7 +92,7 @@ function hasHiddenState(value: object): boolean {
 const noPlainForm = (kind: string): Error =>
   new Error(`A value of the type ${kind} cannot be written. Convert it to text, bytes or an object with properties.`);
 
-/** Returns a copy with `toPlainForm` applied at every level. `expected` tells where structs are needed. */
+/** Returns a copy with `toPlainForm` applied at every level. `expected` specifies where structs are needed. */
 export function toPlainValue(given: unknown, expected: Schema | undefined, depth = 0): unknown {
   const value = toPlainForm(given, expected?.fields);
   if (typeof value !== "object" || value === null) return value;

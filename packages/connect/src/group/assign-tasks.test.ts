@@ -6,7 +6,7 @@ import { assignTasks, type OwnedTasks, type TaskNumbersByConnector } from "./ass
 
 type Shares = ReadonlyMap<string, TaskNumbersByConnector>;
 
-const newcomer: OwnedTasks = { round: 0, tasks: new Map() };
+const joiner: OwnedTasks = { round: 0, tasks: new Map() };
 
 function sizeOf(tasks: TaskNumbersByConnector | undefined): number {
   return [...(tasks?.values() ?? [])].reduce((sum, numbers) => sum + numbers.length, 0);
@@ -33,9 +33,9 @@ test("a new Connect worker gets its tasks after the other workers have revoked t
     ["orders", 4],
     ["rows", 2],
   ]);
-  const alone = assignTasks(new Map([["a", newcomer]]), counts);
+  const alone = assignTasks(new Map([["a", joiner]]), counts);
   assert.equal(sizeOf(alone.get("a")), 6);
-  const withB = new Map([...claimsOf(alone, 1), ["b", newcomer] as const]);
+  const withB = new Map([...claimsOf(alone, 1), ["b", joiner] as const]);
   const between = assignTasks(withB, counts);
   assert.deepEqual([sizeOf(between.get("a")), sizeOf(between.get("b"))], [3, 0]);
   const settled = assignTasks(claimsOf(between, 2), counts);
@@ -68,9 +68,7 @@ test("as workers join and leave, each task has one worker, assignments are balan
       let before: Shares = new Map();
       for (const [index, { workers, counts: given }] of changes.entries()) {
         const counts = new Map(Object.entries(given));
-        const claims = new Map(
-          workers.map((id) => [id, { round: index * 10, tasks: before.get(id) ?? newcomer.tasks }]),
-        );
+        const claims = new Map(workers.map((id) => [id, { round: index * 10, tasks: before.get(id) ?? joiner.tasks }]));
         const settled = settle(claims, counts);
         const owners = new Map<string, string>();
         for (const [id, tasks] of settled)

@@ -1,4 +1,4 @@
-/** What workers tell the leader of their group when they join, and what they get from it: JSON. */
+/** What workers send to the leader of their group when they join, and what they get from it: JSON. */
 import { asJsonObject, type JsonObject, parseJsonObject } from "../storage/json-objects.ts";
 import type { OwnedTasks, TaskNumbersByConnector } from "./assign-tasks.ts";
 
@@ -10,7 +10,7 @@ export interface WorkerAddress {
 }
 
 export interface WorkerJoinMetadata extends WorkerAddress, OwnedTasks {
-  /** A different number lets the group assign anew. */
+  /** A different number causes a rebalance. */
   readonly changes: number;
 }
 

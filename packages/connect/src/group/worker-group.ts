@@ -152,8 +152,8 @@ export class WorkerGroup {
     this.#member.start();
   }
 
-  /** The group assigns anew: there are other tasks, or this worker has given some up. */
-  assignAnew(): void {
+  /** Starts a rebalance: there are other tasks, or this worker has given some up. */
+  rebalance(): void {
     this.#changes++;
     this.#member?.rejoin();
   }

@@ -45,7 +45,7 @@ interface Stored {
 export interface ConfigStoreEvents {
   /** `hasOtherTasks`: their number is another one. */
   readonly changed: (connector: string, hasOtherTasks: boolean) => void;
-  readonly restart: (wish: RestartRequest) => void;
+  readonly restart: (request: RestartRequest) => void;
   /** All workers shall log in this level. */
   readonly leveled: (logger: string, level: unknown) => void;
 }

@@ -22,7 +22,7 @@ export interface BadRecord {
   readonly value: Uint8Array | null;
   readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[];
   readonly timestampMs: number | undefined;
-  /** Tells the sender, if there is one that waits. */
+  /** Notifies the sender, if there is one that waits. */
   readonly onRefused?: ((reason: string) => void) | undefined;
 }
 

@@ -307,7 +307,7 @@ class SourceTask {
     return records.filter(({ record }) => recordSizeInBytes(record) > bytesMax).map((each) => [each, tooLarge(each)]);
   }
 
-  /** Leaves out refused records, or has their dead letters in their place. */
+  /** Leaves out refused records, or replaces them with their dead letters. */
   #replaced(toSend: readonly ToSend[], refused: ReadonlyMap<ToSend, Error>): ToSend[] {
     return toSend.flatMap((each) => {
       const error = refused.get(each);

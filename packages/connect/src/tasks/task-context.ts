@@ -6,7 +6,7 @@ import { createMaskingLogger } from "../configuration/hidden-secrets.ts";
 import type { ConnectorContext, MachineAccess, SettingDefinitions } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 
-/** How long a connector may take to end after it was told to. */
+/** How long a connector may take to end after the request to stop. */
 export const taskStopTimeoutMs = 5000;
 
 export interface TaskProgressListener {

@@ -1,4 +1,4 @@
-/** Kafka's predicates, which say for which records a transform is applied. */
+/** Kafka's predicates, which decide for which records a transform is applied. */
 import { compileRegex, regexSyntaxError } from "./patterns.ts";
 import { definePredicatePlugin, type PredicatePlugin } from "./transform.ts";
 

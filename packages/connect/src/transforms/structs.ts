@@ -101,8 +101,8 @@ export function reportUnhiddenGetters(
   }
 }
 
-export const sameNamesProblem = (transform: string, remedy: string): string =>
-  `The transform ${transform} gives two fields the same name, so one of their values is lost. ${remedy}`;
+export const sameNamesProblem = (transform: string, hint: string): string =>
+  `The transform ${transform} gives two fields the same name, so one of their values is lost. ${hint}`;
 
 export const hasOwnField = (value: unknown, name: string): boolean =>
   isPlainObject(value) && Object.hasOwn(value, name);

@@ -10,7 +10,7 @@ import type { WorkerContext } from "./connector-setup.ts";
 /** How long a connector may check its settings at the other system. */
 export const validationTimeoutMs = 10_000;
 
-/** Returns all errors, also those that only the other system can tell. */
+/** Returns all errors, also those that only the other system can detect. */
 export async function validateConfiguration(
   setup: WorkerContext,
   name: string,

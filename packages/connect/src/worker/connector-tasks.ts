@@ -38,7 +38,7 @@ export class ConnectorTasks {
   readonly #setup: WorkerContext;
   readonly #logger: Logger;
   readonly #tasks = new Map<number, Started>();
-  /** What this worker has said last about each of its tasks. */
+  /** What this worker has reported last about each of its tasks. */
   readonly #reports = new Map<number, ConnectorOrTaskStatus>();
   /** What the tasks were started for. */
   #current: ConfiguredConnector | undefined;
@@ -118,7 +118,7 @@ export class ConnectorTasks {
     this.#own = own;
     for (const task of this.#reports.keys()) if (!own.includes(task)) this.#forget(task, task >= count);
     // Only now may another worker start them.
-    if (given.length > 0) group.assignAnew();
+    if (given.length > 0) group.rebalance();
     if (requested === undefined) return;
     // Only the connector is STOPPED, once its tasks are gone. Until then it is still RUNNING.
     const idle = requested.target === "PAUSED" ? "PAUSED" : "UNASSIGNED";

@@ -22,7 +22,7 @@ const skipping = (letters: string) => ({
   "errors.deadletterqueue.topic.name": letters,
 });
 
-/** Yields the numbers below 10, each to the topic that `topicOf` says. */
+/** Yields the numbers below 10, each to the topic that `topicOf` returns. */
 const numbers = (topicOf: (number: number) => string, contentOf = (number: number): unknown => number) =>
   source({
     config: {},
@@ -39,11 +39,11 @@ const numbers = (topicOf: (number: number) => string, contentOf = (number: numbe
 
 async function lettersIn({ kafka }: TestWorker, topic: string, count: number) {
   const consumer = kafka.consumer({ topics: topic, from: "earliest" });
-  const letters: { readonly value: string | undefined; readonly reason: string; readonly place: string }[] = [];
+  const letters: { readonly value: string | undefined; readonly reason: string; readonly location: string }[] = [];
   for await (const { value, headers } of consumer) {
     const of = (name: string) => String(headers[`__connect.errors.${name}`]);
     const location = `${of("topic")} ${of("offset")} ${of("stage")}`;
-    letters.push({ value: value?.toString(), reason: of("exception.message"), place: location });
+    letters.push({ value: value?.toString(), reason: of("exception.message"), location });
     if (letters.length === count) break;
   }
   await consumer.close();
@@ -64,7 +64,7 @@ test("rows rejected by a source or a topic go to the dead letter queue, and the 
   assert.deepEqual(await valuesOf("small", 2), [7, 9]);
   const letters = await lettersIn(opened, "rows-letters", 3);
   assert.deepEqual(
-    letters.map(({ value, place: location }) => [value?.length, location]),
+    letters.map(({ value, location }) => [value?.length, location]),
     [
       [1, "rows undefined TASK_POLL"],
       [1, "not a topic undefined KAFKA_PRODUCE"],
@@ -85,7 +85,7 @@ test("a sink that rejects some records and a whole topic skips them and keeps ru
       batches++;
       if (records.some(({ topic }) => topic === "wrong-table")) throw new RecordRefused(undefined, "no such table");
       const bad = records.find(({ value }) => value.value === "7");
-      // A target may say which record it is, or only that there is one.
+      // A target may report which record it is, or only that there is one.
       if (bad !== undefined) throw new RecordRefused(bad.partition === 0 ? bad : undefined, "7 is taken");
       written.push(...records.map(nameOf));
     },
@@ -102,9 +102,7 @@ test("a sink that rejects some records and a whole topic skips them and keeps ru
     written.toSorted(),
     [0, 1, 2, 3, 4, 5, 6, 8, 9].map((number) => `right-table ${number}`),
   );
-  assert.ok(
-    letters.some(({ reason, place: location }) => reason === "7 is taken" && location === "right-table 7 TASK_PUT"),
-  );
+  assert.ok(letters.some(({ reason, location }) => reason === "7 is taken" && location === "right-table 7 TASK_PUT"));
   assert.equal(letters.filter(({ reason }) => reason === "no such table").length, 10);
   assert.ok(batches < 60, `${batches} calls for 20 records`);
   await opened.worker.delete("tables");

@@ -88,7 +88,7 @@ export class Worker {
       groupId,
       events: {
         changed: (name, hasOtherTasks) => this.#changed(name, hasOtherTasks),
-        restart: (wish) => this.#restart(wish),
+        restart: (request) => this.#restart(request),
         leveled: (logger, text) => {
           const level = parseLoggerLevel(text);
           // Levels last as long as the worker.
@@ -198,10 +198,10 @@ export class Worker {
     });
   }
 
-  restart(wish: RestartRequest): Promise<void> {
+  restart(request: RestartRequest): Promise<void> {
     return this.storage.configure(async (write) => {
-      this.connector(wish.connector);
-      await write([restartRequestRecord(wish)]);
+      this.connector(request.connector);
+      await write([restartRequestRecord(request)]);
     });
   }
 
@@ -251,7 +251,7 @@ export class Worker {
     if (!this.#isOpen) return;
     this.#tasksOf(name).refresh();
     this.#leading.refresh(name);
-    if (hasOtherTasks) this.group.assignAnew();
+    if (hasOtherTasks) this.group.rebalance();
   }
 
   #assigned(): void {
@@ -268,7 +268,7 @@ export class Worker {
   }
 
   #restart({ connector, includeTasks, onlyFailed }: RestartRequest): void {
-    // Wishes from before the start of this worker are fulfilled by it.
+    // Requests from before the start of this worker are fulfilled by it.
     if (!this.#isOpen) return;
     void this.#connectors.get(connector)?.restart(onlyFailed || !includeTasks);
     this.#leading.restart(connector, onlyFailed);

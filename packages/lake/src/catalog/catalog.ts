@@ -120,15 +120,15 @@ export class IcebergRestCatalog {
 
   /**
    * Requires the permissions for the table's topic. Several topics can name one table, so the returned function must be
-   * called with the version that is loaded: only that says to which of them the table belongs.
+   * called with the version that is loaded: only that shows to which of them the table belongs.
    */
   async #authorize(
     table: string,
     permissions: CatalogPermissions,
-    rights: readonly ("READ" | "WRITE")[],
+    operations: readonly ("READ" | "WRITE")[],
   ): Promise<(version: TableVersion) => Promise<void>> {
     const require = async (topic: string | undefined) => {
-      for (const right of rights) await permissions.require(right, topic);
+      for (const right of operations) await permissions.require(right, topic);
     };
     const assumed = this.#tables.topicOf(table);
     await require(assumed);

@@ -87,7 +87,7 @@ function isStorable(cell: Cell): boolean {
   return !isMap(cell) || (!cell.has(null) && [...cell].every(isStorable));
 }
 
-/** A misfit takes only its own field, so that one value does not empty the whole row of an envelope. */
+/** An unconvertible value takes only its own field, so that one value does not empty the whole row of an envelope. */
 function structConverter(source: StructType, column: StructColumnType): CellConverter {
   const sources = new Map(source.fields.map((field) => [field.name, field]));
   const members = column.fields.flatMap(({ name, type }, position) => {

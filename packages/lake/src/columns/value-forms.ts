@@ -25,7 +25,7 @@ export function createValueShapeCheck(declared: Type | undefined, target: Type):
     return hasUnit ? undefined : isText;
   }
   if (source !== undefined) return undefined;
-  // Text is only taken for base64 if a type says so.
+  // Text is only taken for base64 if a type specifies so.
   if (kind === "bytes") return ArrayBuffer.isView;
   if (kind === "string") return isText;
   if (kind === "boolean") return (value) => typeof value === "boolean";

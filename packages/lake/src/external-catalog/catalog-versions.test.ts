@@ -37,7 +37,7 @@ class Lake {
   readonly store = new MemoryObjectStore();
   readonly catalog = new FakeCatalog();
   readonly world = createSimulation({ seed: 1 }).world("writer");
-  /** What the catalog has said about the store. */
+  /** What the catalog has reported about the store. */
   config: ObjectStoreConfig = {};
 
   versions(changes: Partial<CatalogSettings & { readonly login: string }> = {}): CatalogMetadataStore {

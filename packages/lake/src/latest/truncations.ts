@@ -1,6 +1,6 @@
 /**
- * A truncate record deletes all earlier rows of a table with the latest rows. In its own partition the offsets say which
- * these are. In other partitions only the timestamps do, and a record of the same millisecond counts as later.
+ * A truncate record deletes all earlier rows of a table with the latest rows. In its own partition the offsets show
+ * which these are. In other partitions only the timestamps do, and a record of the same millisecond counts as later.
  */
 import { kafkaMetadataColumns } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";

@@ -38,7 +38,7 @@ const unchangedBytesMax = 64 * 1024 * 1024;
 const unfitColumn = kafkaMetadataColumns[5];
 
 /**
- * Returns the records with the previous values, each partition in its order. A placeholder without one remains, and is a misfit. With `isLimited`,
+ * Returns the records with the previous values, each partition in its order. A placeholder without one remains, and is unconvertible. With `isLimited`,
  * resolves to undefined if the values are too large for one commit. Rejects with `ObjectStoreError`.
  */
 export async function fillUnchangedValues(

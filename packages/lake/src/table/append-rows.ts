@@ -118,7 +118,7 @@ function isSameSchema(one: TableSchema, other: TableSchema): boolean {
   );
 }
 
-/** A promoted type has no new id, so the ids alone do not tell. */
+/** A promoted type has no new id, so the ids alone do not show it. */
 function hasFields({ fields }: TableSchema, columns: readonly Column[]): boolean {
   return fields === columns || printJson(fields) === printJson(columns);
 }

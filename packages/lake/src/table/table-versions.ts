@@ -35,7 +35,7 @@ export interface TableMetadataStore {
   create(metadata: TableMetadata): Promise<TableVersion>;
   /**
    * Changes the version that was loaded. Rejects with a conflict if there is a newer one. After another error it is
-   * unknown whether the change counts: `load` tells.
+   * unknown whether the change counts: `load` shows it.
    */
   commit(version: TableVersion, change: TableChange): Promise<TableVersion>;
   /** Continues with the metadata of a new table. Rejects like `commit`. */

@@ -79,7 +79,7 @@ export interface BoundaryValueRecord {
   readonly headers: Readonly<Record<string, string>>;
   /** The type of its column. */
   readonly type: Type;
-  /** A misfit if the column's type does not have the value. */
+  /** Unconvertible if the column's type does not have the value. */
   readonly cell: Value | UnconvertibleValue;
 }
 

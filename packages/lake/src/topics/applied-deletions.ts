@@ -30,17 +30,17 @@ export function appliedDeletionsOf({ properties }: TableMetadata): AppliedDeleti
 /** Returns the partitions that may have a later deletion of the record's key. */
 export function findDeletingPartitions({ latestMs, placement }: AppliedDeletions, record: DecodedRecord): number[] {
   const { partition, timestampMs } = record;
-  const isPlaced =
+  const isPartitioned =
     placement !== undefined &&
     timestampMs >= placement.sinceMs &&
-    placement.partitioners.some((name) => isPlacedBy(name, placement, record));
-  if (isPlaced) return [];
+    placement.partitioners.some((name) => isPartitionedBy(name, placement, record));
+  if (isPartitioned) return [];
   return Object.entries(latestMs).flatMap(([other, ms]) =>
     Number(other) !== partition && timestampMs < ms ? Number(other) : [],
   );
 }
 
-function isPlacedBy(
+function isPartitionedBy(
   name: Placement["partitioners"][number],
   { partitionCount }: Placement,
   { key, hasBinaryKey, partition }: DecodedRecord,
@@ -68,7 +68,7 @@ export function appliedDeletionProperties(
     disorderMs = Math.max(disorderMs, deletionMs - timestampMs);
     if (isTombstone !== true || key === null) continue;
     latestMs[partition] = Math.max(deletionMs, timestampMs);
-    const partitioners = placement.partitioners.filter((name) => isPlacedBy(name, placement, record));
+    const partitioners = placement.partitioners.filter((name) => isPartitionedBy(name, placement, record));
     placement = { ...placement, partitioners };
   }
   if (placement.partitioners.length === 0) placement = restarted();

@@ -1,7 +1,7 @@
 /**
  * Finds out whether compaction has removed records before the table read them. It waits for a table only while the topic
  * has that table, and only on Samsa's brokers. Each offset has a record or a marker until compaction removes it, so a gap
- * shows that. Gaps are usual only among the records from before the table.
+ * shows that. Gaps are normal only among the records from before the table.
  */
 import { committedOffsetsOf, type TableMetadata } from "../table/table-metadata.ts";
 

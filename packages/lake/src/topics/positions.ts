@@ -1,6 +1,6 @@
 /**
- * Where a table continues in each partition of its topic. An offset alone does not say that: after a recovery, an unclean
- * election or a power failure, the log is shorter and other records get the same offsets.
+ * Where a table continues in each partition of its topic. An offset alone does not show that: after a recovery, an
+ * unclean election or a power failure, the log is shorter and other records get the same offsets.
  *
  * Invariant: the table has the records that the leader of a position's epoch had below its offset, except those that it
  * counts as missed.
@@ -118,8 +118,8 @@ export function areOffsetRangesStale(positions: PartitionPositions, ranges: Offs
 }
 
 /**
- * Throws a conflict if a position is beyond its log and the epochs do not say where the two diverge. Nothing is rewound
- * then, because a leader that does not know of its successor looks the same.
+ * Throws a conflict if a position is beyond its log and the epochs do not show where the two diverge. Nothing is
+ * rewound then, because a leader that does not know of its successor looks the same.
  */
 export function checkNotAheadOfLog(
   { name, topic }: { readonly name: string; readonly topic: string },

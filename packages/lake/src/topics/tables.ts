@@ -263,7 +263,7 @@ export class TableService {
   }
 
   /** Never rejects: the table is complete without it, only slower. */
-  async #tidyUp({ table: { name }, writer }: Kept): Promise<void> {
+  async #cleanUp({ table: { name }, writer }: Kept): Promise<void> {
     await writer.maintenance.runIfDue().catch((error: unknown) => {
       if (!this.#isClosed)
         this.#logger.warn(`Maintenance of the table ${name} failed: ${errorToTableProblem(error).message}`);
@@ -295,7 +295,7 @@ export class TableService {
     if (isPolled) kept.polledMs = nowMs;
     if (!table.isLed) return isDue ? this.#report(kept) : undefined;
     if (isDue || (isPolled && (await isUrgent(writer)))) await this.#catchUp(kept);
-    if (kept.problem === undefined) await this.#tidyUp(kept);
+    if (kept.problem === undefined) await this.#cleanUp(kept);
   }
 
   /**
@@ -314,7 +314,7 @@ export class TableService {
     }
     if (before === undefined || before !== kept.behindAt) return;
     await this.#catchUp(kept);
-    if (kept.problem === undefined) await this.#tidyUp(kept);
+    if (kept.problem === undefined) await this.#cleanUp(kept);
   }
 
   /** Completes the commits that are being made, unless that takes long: a writer can end at any time. */

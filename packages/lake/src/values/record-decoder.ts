@@ -213,7 +213,7 @@ function withOriginalBytes(decoded: DecodedValue, { value }: RawRecord): Decoded
   return { ...decoded, fields };
 }
 
-/** The decoders do not say which strings were invalid, so each field with U+FFFD is a misfit. */
+/** The decoders do not report which strings were invalid, so each field with U+FFFD is unconvertible. */
 function withUnfitText(fields: FieldValues): Map<string, unknown> {
   const isReplaced = (value: unknown) =>
     !(value instanceof UnconvertibleFieldValue) && printJson(value).includes("\ufffd");

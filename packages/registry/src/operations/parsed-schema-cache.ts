@@ -83,7 +83,7 @@ export class ParsedSchemaCache {
   }
 }
 
-/** Enough to tell most schemas apart. */
+/** Enough to distinguish most schemas. */
 const wordsMax = 50;
 
 /** The longest words of a canonical text, except those that printing adds. Every other text of it has them too. */

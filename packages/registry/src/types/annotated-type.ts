@@ -1,4 +1,4 @@
-/** The types of `@samsa/values`, with what a schema says beyond them. Every `Type` is an `AnnotatedType`. */
+/** The types of `@samsa/values`, with what a schema specifies beyond them. Every `Type` is an `AnnotatedType`. */
 import type { Field, ListType, MapType, NestedType, StructType, Type, UnionType } from "@samsa/values";
 
 export type AnnotatedType = (Exclude<Type, NestedType> & Annotations) | AnnotatedNestedType;

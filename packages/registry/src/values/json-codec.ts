@@ -53,7 +53,7 @@ function decodeText(bytes: Buffer, start: number): string {
   return text;
 }
 
-/** `isPlain` says that parsing the text would return an equal value. `printJson` would turn NaN into a string. */
+/** `isPlain` means that parsing the text would return an equal value. `printJson` would turn NaN into a string. */
 function textOf(value: unknown): { readonly text: string; readonly isPlain: boolean } {
   let isPlain = true;
   const text = JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, each: unknown) {

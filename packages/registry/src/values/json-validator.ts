@@ -37,7 +37,7 @@ function compile(source: SchemaSource, options: Options): JsonValidator {
   const regExp = (pattern: string) => {
     const linear = compileRe2Pattern(pattern);
     isBacktracking ||= linear === undefined;
-    // The validator tells patterns apart by their text.
+    // The validator distinguishes patterns by their text.
     return linear === undefined
       ? nativePattern(pattern)
       : { test: (text: string) => linear.test(text), toString: () => pattern };

@@ -53,10 +53,10 @@ function coerceLiteral(
   const value = evaluate([]);
   try {
     const converted = value === null ? null : convert(value);
-    const misfits = takeValueLosses();
-    if (misfits.length === 0) return compiledLiteral(to, converted);
+    const losses = takeValueLosses();
+    if (losses.length === 0) return compiledLiteral(to, converted);
     const evaluateAgain = () => {
-      for (const misfit of misfits) reportValueLoss(misfit);
+      for (const loss of losses) reportValueLoss(loss);
       return converted;
     };
     return { type: to, evaluate: evaluateAgain, isLiteral: true };

@@ -45,7 +45,7 @@ export function evaluateSqlWithType(expression: string): EvaluationResult {
   try {
     takeValueLosses();
     const value = evaluate(row);
-    const failure = takeValueLosses().find((misfit) => /^\w+ failed: /.test(misfit));
+    const failure = takeValueLosses().find((loss) => /^\w+ failed: /.test(loss));
     const shown = value === null || type === null ? "NULL" : formatSqlValue(value, type);
     return { type: type === null ? "NULL" : formatSqlType(type), value: failure ?? shown };
   } catch (error) {

@@ -40,7 +40,7 @@ export interface ChangeEventMetadata {
   /** The indexes of the value columns that have Debezium's placeholder. They are NULL in the row. */
   readonly unchanged: number[];
   /** The values that did not arrive equal. */
-  readonly misfits: Set<string>;
+  readonly losses: Set<string>;
 }
 
 type Decode = RowFormat["decode"];
@@ -68,7 +68,7 @@ export function changeEventKeyReader(
   const documentOf = documentsOf(settings);
   const options: FormatReadOptions = {
     written: types?.key,
-    report: (misfit) => void notes.misfits.add(misfit),
+    report: (loss) => void notes.losses.add(loss),
     check: { part: isPrimary ? "primaryKey" : "key", hasAllFields: true },
   };
   if (documentOf === undefined) return createRowFormat(settings, columns, "key", options).decode;
@@ -91,7 +91,7 @@ export function changeEventValueReader(
 ): Decode {
   const documentOf = documentsOf(settings);
   if (documentOf === undefined) throw new Error(`ENVELOPE needs JSON or a format with a schema, not ${settings.name}.`);
-  const report = (misfit: string): void => void notes.misfits.add(misfit);
+  const report = (loss: string): void => void notes.losses.add(loss);
   const ignored = [operationColumnName, ...keys.map(({ name }) => name.toUpperCase())];
   const check = { part: "value", ignored, hasAllFields: true } as const;
   const read = createDocumentRowReader(columns, true, {
@@ -131,7 +131,7 @@ function guardOf(types: RecordTypes | undefined, notes: ChangeEventMetadata): Co
       return read(plain);
     } catch (error) {
       const reason = messageOf(error);
-      notes.misfits.add(`${reason.replace(/\.$/, "")}. The column is NULL.`);
+      notes.losses.add(`${reason.replace(/\.$/, "")}. The column is NULL.`);
       return null;
     }
   };

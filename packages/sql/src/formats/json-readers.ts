@@ -188,7 +188,7 @@ export function jsonFieldsReader(
   };
 }
 
-/** JSON may have fields that its schema does not list, so each object is checked. Undefined if none can be a misfit. */
+/** JSON may have fields that its schema does not list, so each object is checked. Undefined if none can be a loss. */
 function fieldsChecker(
   fields: readonly StructField[],
   columnPath: string,
@@ -210,9 +210,8 @@ function fieldsChecker(
     const missing = mayBeRenamed.filter(([index]) => row[from + index] === unread).map(([, { name }]) => name);
     if (!isPrimary && missing.length === 0) return;
     const others = Object.keys(json).filter((name) => json[name] !== null && indexesOf(name).length === 0);
-    const misfit =
-      others.length === 0 ? undefined : fieldMismatchReport(check, columnPath, { missing, unread: others });
-    if (misfit !== undefined) report?.(misfit);
+    const loss = others.length === 0 ? undefined : fieldMismatchReport(check, columnPath, { missing, unread: others });
+    if (loss !== undefined) report?.(loss);
   };
 }
 

@@ -37,10 +37,10 @@ export function createFieldRenameDetector(
       if (present.has(column) || knownCount === undefined || knownCount === unreadNumbers.size) continue;
       const unread = others.filter((name) => (unreadNumbers.get(name) ?? -1) >= knownCount);
       const missing = columns.map(({ name }) => name).filter((name) => name.toUpperCase() === column);
-      const misfit = fieldMismatchReport(check, columnPath, { missing, unread });
-      if (misfit === undefined) continue;
+      const loss = fieldMismatchReport(check, columnPath, { missing, unread });
+      if (loss === undefined) continue;
       knownCounts.set(column, unreadNumbers.size);
-      report(misfit);
+      report(loss);
     }
   };
 }

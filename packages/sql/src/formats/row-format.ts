@@ -19,14 +19,14 @@ export interface RowFormat {
    */
   decode(bytes: Buffer, row: SqlValue[], from: number, origin?: RecordOrigin): void;
   /** Returns null if there is no key or value. `report` gets the values that readers will not get back. */
-  encode(row: Row, from: number, report?: (misfit: string) => void): string | Uint8Array | null;
+  encode(row: Row, from: number, report?: (loss: string) => void): string | Uint8Array | null;
 }
 
 export interface FormatReadOptions {
   /** The type that the header `samsa.types` declares. */
   readonly written?: Type | undefined;
   /** Called for values that are read with a loss, as in ksqlDB. */
-  readonly report?: ((misfit: string) => void) | undefined;
+  readonly report?: ((loss: string) => void) | undefined;
   /** Reports renamed fields, and what a primary key loses. */
   readonly check?: FieldMismatchOptions | undefined;
 }

@@ -62,7 +62,7 @@ function ofStream(
   const { keyOf, valuesOf } = grouping(step, key, log);
   const doing = `grouping by ${step.groupBy.map(({ text }) => text).join(", ")}`;
   const rows = stream.filter((row, ownKey) => {
-    // Records of a stream may have no key, although the type does not say so.
+    // Records of a stream may have no key, although the type does not show it.
     if (row === null || ownKey !== null || !step.isKey) return row !== null;
     log({ doing, reason: nullGroupKeyReason });
     return false;

@@ -37,7 +37,7 @@ export interface RowTable extends Keyed {
 
 export type RowStreamOrTable = RowStream | RowTable;
 
-/** The row of a record without a value. In streams the value is null, although the type does not say so. */
+/** The row of a record without a value. In streams the value is null, although the type does not show it. */
 export const tombstoneRow: Row = null as unknown as Row;
 
 /** A store of the graph, and the mapping from its entries to result rows. */

@@ -44,7 +44,7 @@ export function processorNameGenerator(): TopologyContext["nameOf"] {
   };
 }
 
-/** Evaluates an expression, and logs its misfits. Returns null and logs the problem if it fails. */
+/** Evaluates an expression, and logs its losses. Returns null and logs the problem if it fails. */
 export function evaluateOrLog({ evaluate, lossesOf, text }: PlannedExpression, row: Row, log: ProcessingLog): SqlValue {
   let value: SqlValue = null;
   takeValueLosses();
@@ -58,8 +58,8 @@ export function evaluateOrLog({ evaluate, lossesOf, text }: PlannedExpression, r
   return value;
 }
 
-/** Logs the misfits since the last `takeValueLosses`, as those of the expression `text`. */
+/** Logs the losses since the last `takeValueLosses`, as those of the expression `text`. */
 export function logValueLosses(text: string, log: ProcessingLog): void {
-  const misfits = takeValueLosses();
-  if (misfits.length > 0) for (const reason of misfits) log({ doing: `evaluating ${text}`, reason });
+  const losses = takeValueLosses();
+  if (losses.length > 0) for (const reason of losses) log({ doing: `evaluating ${text}`, reason });
 }

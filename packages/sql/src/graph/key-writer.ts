@@ -10,7 +10,7 @@ import { wideningConversion } from "../values/widening.ts";
 import type { KeyFormatAndColumns, SerializedKey } from "./flow.ts";
 
 /** Gets the values that the format does not keep. */
-type Report = (misfit: string) => void;
+type Report = (loss: string) => void;
 
 /** The returned function returns null if there is no key. */
 export function createKeyWriter(

@@ -87,7 +87,7 @@ function rekeyedRows(
           );
           context.forward({ key, value: row ?? tombstoneRow, headers });
         };
-        // The key is null for records without one, although the type does not say so.
+        // The key is null for records without one, although the type does not show it.
         if (typeof change === "object") emit(change.key as SerializedKey, change.row);
         if (change !== "truncate" || store === undefined) return;
         // The store of a push query has the rows of all partitions.

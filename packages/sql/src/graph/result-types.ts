@@ -1,4 +1,4 @@
-/** The header `samsa.types` of a query's results, which tells sinks and tables their key columns and types. */
+/** The header `samsa.types` of a query's results, which gives sinks and tables their key columns and types. */
 import { printTypesHeader, typesHeaderName } from "@samsa/values";
 import { hasWrappedColumns } from "../formats/create-format.ts";
 import type { FormatName } from "../formats/row-format.ts";

@@ -44,7 +44,7 @@ export interface RowReader {
 
 export function createRowReader(source: DataSource): RowReader {
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
-  const notes: ChangeEventMetadata = { operation: undefined, unchanged: [], misfits: new Set() };
+  const notes: ChangeEventMetadata = { operation: undefined, unchanged: [], losses: new Set() };
   const decodersFor = decodersByHeader(source, notes);
   const headersAt = columnsWithRole(source, "value").length;
   const timeAt = headersAt + headerColumns.length;
@@ -58,7 +58,7 @@ export function createRowReader(source: DataSource): RowReader {
     read(key, value, headers = noHeaders) {
       notes.operation = undefined;
       if (notes.unchanged.length > 0) notes.unchanged.length = 0;
-      if (notes.misfits.size > 0) notes.misfits.clear();
+      if (notes.losses.size > 0) notes.losses.clear();
       const decoders = decodersFor(headers);
       const row = new Array<SqlValue>(width).fill(null);
       if (value !== undefined) decoders.value(toBufferView(value), row, 0, recordOriginFromHeaders("value", headers));
@@ -118,7 +118,7 @@ function decodersOf(source: DataSource, types: RecordTypes | undefined, notes: C
           : changeEventKeyReader(keyFormat, keys, { types, notes, isPrimary: source.kind === "TABLE" }),
       value: changeEventValueReader(valueFormat, { keys, columns: values }, envelope, { types, notes }),
     };
-  const report = (misfit: string): void => void notes.misfits.add(misfit);
+  const report = (loss: string): void => void notes.losses.add(loss);
   // The header has a struct for the key, also if that is a bare value.
   const [field, other] = types?.key?.kind === "struct" ? types.key.fields : [];
   const isBare = !hasWrappedColumns(keyFormat, keys, "key") && keys[0]?.type.kind !== "STRUCT" && other === undefined;

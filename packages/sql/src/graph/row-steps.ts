@@ -107,7 +107,7 @@ export function rekeyStream(
     if (row !== null) return evaluateOrLog(part, row, log);
     return part.isOfKey ? evaluateOrLog(part, flow.rowOfKey(old), log) : null;
   };
-  // The key is null for records without one, although the type does not say so.
+  // The key is null for records without one, although the type does not show it.
   const newKey = (row: Row, old: SerializedKey): SerializedKey =>
     write(by.map((part) => partOf(part, row, old))) as SerializedKey;
   const stream = flow.stream.rekey(newKey, { key: bytes as ValueType<SerializedKey>, value: rowValueType });

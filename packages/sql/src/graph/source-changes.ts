@@ -55,7 +55,7 @@ export class SourceChangeDecoder {
   readonly #time: ReadStep["time"];
   readonly #log: ProcessingLog;
   readonly #reader: RowReader;
-  /** Times are read ahead of the rows. With one reader, misfits that are reported only once would be lost. */
+  /** Times are read ahead of the rows. With one reader, losses that are reported only once would be lost. */
   readonly #timeReader: RowReader;
   readonly #columns: readonly FormatColumn[];
   readonly #keyCount: number;
@@ -109,12 +109,12 @@ export class SourceChangeDecoder {
       const row = this.#reader.read(key, value ?? undefined, headers);
       this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
       if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
-      this.#reportMisfits();
+      this.#reportLosses();
       const ownKey = this.#keyOf(key, row);
       if (ownKey === null && value !== null && this.#source.kind === "TABLE") this.#report(keylessRowWarning);
       return { key: ownKey, row: value === null ? null : row };
     } catch (error) {
-      this.#reportMisfits();
+      this.#reportLosses();
       this.#report(messageOf(error));
       return undefined;
     }
@@ -144,7 +144,7 @@ export class SourceChangeDecoder {
           `${this.#columns[index]?.name} is NULL: the change event omits this unchanged large value, and no earlier row has it.`,
         );
     }
-    this.#reportMisfits();
+    this.#reportLosses();
     return { key, row };
   }
 
@@ -155,9 +155,9 @@ export class SourceChangeDecoder {
     return inner !== null && "startMs" in key ? { ...key, key: inner } : inner;
   }
 
-  #reportMisfits(): void {
-    const { misfits } = this.#reader.notes;
-    if (misfits.size > 0) for (const misfit of misfits) this.#report(misfit);
+  #reportLosses(): void {
+    const { losses } = this.#reader.notes;
+    if (losses.size > 0) for (const loss of losses) this.#report(loss);
   }
 
   #report(reason: string): void {

@@ -37,11 +37,11 @@ export function sourceKeyValueType(source: DataSource, log: ProcessingLog): Valu
   if (hasIrreproducibleKeyBytes(source)) return serializedKeyType(window, rawBytesValueType(format));
   const read = createKeyReader({ format, columns });
   const write = createKeyWriter({ format, columns });
-  const misfits = new Set<string>();
+  const losses = new Set<string>();
   const readChecked = createKeyReader(
     { format, columns },
     {
-      report: (misfit) => void misfits.add(misfit),
+      report: (loss) => void losses.add(loss),
       check: { part: source.kind === "TABLE" ? "primaryKey" : "key" },
     },
   );
@@ -51,9 +51,9 @@ export function sourceKeyValueType(source: DataSource, log: ProcessingLog): Valu
       try {
         const normalized = write(read(key)) ?? key;
         if (toBufferView(key).equals(normalized)) return normalized;
-        misfits.clear();
+        losses.clear();
         readChecked(key);
-        for (const reason of misfits) log({ doing: `reading a record of ${source.topic}`, reason });
+        for (const reason of losses) log({ doing: `reading a record of ${source.topic}`, reason });
         return normalized;
       } catch {
         // The row is unreadable too, and its reader reports the reason.

@@ -56,7 +56,7 @@ export function writeRows(
       try {
         const timeMs = time === undefined || value === null ? timestamp : timeOf(time, value, key);
         if (timeMs < 0) return;
-        // Records of a stream may have no key, although the type does not say so.
+        // Records of a stream may have no key, although the type does not show it.
         const newKey = key === null || translate === undefined ? key : translate(key);
         const headers = given.length === 0 ? own : [...given, ...own];
         forward({ key: newKey, value: valueBytes(value), timestamp: timeMs, headers });

@@ -11,7 +11,7 @@ export const reservedWords: ReadonlySet<string> = new Set(
   ORDER PARTITION RIGHT SELECT THEN TRUE WHEN WHERE WINDOW WITH WITHIN`.split(/\s+/),
 );
 
-/** Further names that the printer quotes, since the bare word has another meaning in some places. */
+/** Further names that the printer quotes, since the bare word has another meaning in some contexts. */
 const ambiguousWords: ReadonlySet<string> = new Set(
   "ALL ARRAY CAST CONNECTOR FUNCTION IF MAP STREAMS STRUCT TABLES".split(" "),
 );

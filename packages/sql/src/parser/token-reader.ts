@@ -36,7 +36,7 @@ export class TokenReader {
     return this.peek(0);
   }
 
-  /** Returns the token `ahead` places after the next one; the end token if there are fewer. */
+  /** Returns the token `ahead` positions after the next one; the end token if there are fewer. */
   peek(ahead: number): Token {
     const token = this.#tokens[this.#position + ahead] ?? this.#tokens.at(-1);
     if (token === undefined) throw new TypeError("the list of tokens lacks the end token");

@@ -26,7 +26,7 @@ export interface RecordToInsert {
   /** Undefined for the current time. */
   readonly timestamp: number | undefined;
   /** The values that the columns or the formats do not keep. */
-  readonly misfits: readonly string[];
+  readonly losses: readonly string[];
 }
 
 /** ROWTIME can be inserted like a column. */
@@ -56,7 +56,7 @@ export function insertStatementToRecord(
   }
   try {
     const record = columnValuesToRecord(given, source, insert);
-    return { ...record, misfits: [...losses, ...record.misfits] };
+    return { ...record, losses: [...losses, ...record.losses] };
   } catch (error) {
     if (error instanceof StatementError || error instanceof SchemaNotReady) throw error;
     throw new StatementError(insert, messageOf(error));
@@ -96,7 +96,7 @@ export function evaluateForColumn(
     if (given.type !== null)
       for (const loss of lossyInsertWarnings(given.evaluate([]), given.type, type, name)) losses?.add(loss);
     const result = value.evaluate([]);
-    for (const misfit of takeValueLosses()) losses?.add(`${name}: ${misfit}`);
+    for (const loss of takeValueLosses()) losses?.add(`${name}: ${loss}`);
     return result;
   } catch (error) {
     const reason = messageOf(error);
@@ -131,8 +131,8 @@ export function columnValuesToRecord(
     throw new StatementError(node, `A row of the table ${source.name} needs its key ${names}.`);
   }
   const time = given.get(rowTimeColumn.name) ?? null;
-  const misfits: string[] = [];
-  const report = (misfit: string): void => void misfits.push(misfit);
+  const losses: string[] = [];
+  const report = (loss: string): void => void losses.push(loss);
   const value = bytesOf(createRowFormat(source.valueFormat, values, "value").encode(valuesOf(values), 0, report));
   if (value === null && source.kind === "TABLE")
     throw new StatementError(
@@ -145,7 +145,7 @@ export function columnValuesToRecord(
       keys.length === 0 ? null : bytesOf(createRowFormat(source.keyFormat, keys, "key").encode(keyValues, 0, report)),
     value,
     timestamp: time === null ? undefined : Number(time),
-    misfits,
+    losses,
   };
 }
 

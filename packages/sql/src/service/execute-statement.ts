@@ -72,8 +72,8 @@ function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: F
 export async function executeStatement(statement: Statement, context: StatementContext): Promise<Entity> {
   const statementText = `${printStatement(statement)};`;
   try {
-    const { misfits = [], ...body } = await bodyOf(statement, context);
-    const warnings = [...misfits, ...(await findStatementWarnings(statement, context))].map((message) => ({ message }));
+    const { losses = [], ...body } = await bodyOf(statement, context);
+    const warnings = [...losses, ...(await findStatementWarnings(statement, context))].map((message) => ({ message }));
     return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.
@@ -86,8 +86,8 @@ export async function executeStatement(statement: Statement, context: StatementC
   }
 }
 
-/** `misfits` are the inserted values that the formats do not keep. */
-type Body = KsqlEntityBody & { readonly misfits?: readonly string[] };
+/** `losses` are the inserted values that the formats do not keep. */
+type Body = KsqlEntityBody & { readonly losses?: readonly string[] };
 
 async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
   const { state, session, shown } = context;
@@ -137,13 +137,13 @@ function settingText(name: string, value: string): string {
 async function insertValues(statement: InsertValues, { producer, state, functions }: StatementContext): Promise<Body> {
   const source = findSource(statement.into, state.catalogue);
   await fetchWriterSchemas(source);
-  const { key, value, timestamp, misfits } = insertStatementToRecord(
+  const { key, value, timestamp, losses } = insertStatementToRecord(
     statement,
     source,
     createPlanContext(state.catalogue, functions),
   );
   await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
-  return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), misfits };
+  return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), losses };
 }
 
 function succeeded(commandId: string, message: string): CommandStatusEntity {

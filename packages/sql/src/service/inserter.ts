@@ -35,8 +35,8 @@ export function createRowInserter(
     async insert(row) {
       readying ??= fetchWriterSchemas(source);
       await readying;
-      const { key, value, timestamp, misfits } = columnValuesToRecord(valuesOf(row), source, nowhere);
-      for (const reason of misfits) report(reason);
+      const { key, value, timestamp, losses } = columnValuesToRecord(valuesOf(row), source, nowhere);
+      for (const reason of losses) report(reason);
       await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
     },
   };

@@ -75,12 +75,12 @@ async function authorOf(
   const topics = [...use.reads, ...use.writes];
   if (topics.length === 0) return author;
   await requirePermissions(user, use);
-  const judge = await readRules?.(kafka);
-  const refusal = judge?.(author, use);
-  if (judge === undefined || refusal === undefined) return author;
+  const authorize = await readRules?.(kafka);
+  const refusal = authorize?.(author, use);
+  if (authorize === undefined || refusal === undefined) return author;
   const amongAll: StatementAuthor = { ...author, beyondRules: "no rule" };
-  if (judge(amongAll, use) === undefined) return amongAll;
+  if (authorize(amongAll, use) === undefined) return amongAll;
   const superUser: StatementAuthor = { ...author, beyondRules: "super user" };
-  if (judge(superUser, use) === undefined && (await hasAllPermissions(user, topics))) return superUser;
+  if (authorize(superUser, use) === undefined && (await hasAllPermissions(user, topics))) return superUser;
   throw new Error(refusal);
 }

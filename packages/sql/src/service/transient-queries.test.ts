@@ -32,7 +32,7 @@ async function changes(query: string): Promise<ResultRow[]> {
   return found;
 }
 
-async function makeAnew(topic: string): Promise<void> {
+async function recreate(topic: string): Promise<void> {
   const { topics } = kafka.admin();
   await topics.delete([topic]);
   await topics.create([{ name: topic, partitions: 1, replicationFactor: 1 }]);
@@ -48,7 +48,7 @@ test("a SELECT continues after its topic is deleted and recreated", async () => 
   const rows = pushed.rows[Symbol.asyncIterator]();
   assert.deepEqual((await rows.next()).value, { columns: [1, 1] });
   for (const id of [2, 3, 4]) {
-    await makeAnew("s");
+    await recreate("s");
     await write("s", id, '{"v":2}');
     assert.deepEqual(await querySortedJsonRows(service, "SELECT * FROM s;"), [`[${id},2]`]);
     assert.deepEqual((await rows.next()).value, { columns: [id, 2] });

@@ -89,8 +89,8 @@ export class TestService {
     else if (statement.type === "unset") this.#properties.delete(statement.name.value);
     else if (statement.type === "insert values") {
       const source = findSource(statement.into, this.catalogue);
-      const { misfits, ...record } = insertStatementToRecord(statement, source, this.context);
-      for (const reason of misfits) this.problems.push({ doing: `writing a row to ${source.topic}`, reason });
+      const { losses, ...record } = insertStatementToRecord(statement, source, this.context);
+      for (const reason of losses) this.problems.push({ doing: `writing a row to ${source.topic}`, reason });
       this.write(source.topic, { ...record, timestamp: record.timestamp ?? 0 });
     } else throw new StatementError(statement, "This statement is not allowed in a test.");
     return undefined;

@@ -65,7 +65,7 @@ export function isSameType(one: SqlType, other: SqlType): boolean {
   return formatSqlType(one) === formatSqlType(other);
 }
 
-/** Whether JSON has several forms for values of the type, so that only a schema says how to read them. */
+/** Whether JSON has several forms for values of the type, so that only a schema specifies how to read them. */
 export function hasAmbiguousJsonForm(type: SqlType): boolean {
   if (type.kind === "ARRAY") return hasAmbiguousJsonForm(type.items);
   if (type.kind === "MAP") return hasAmbiguousJsonForm(type.values);

@@ -3,20 +3,20 @@
  * continues. Evaluation is synchronous, so they are collected here, and the normal path passes no extra argument.
  */
 
-/** Distinct misfits of one evaluation; a lambda may have one for each item. */
-const misfitsMax = 10;
-const noMisfits: readonly string[] = [];
+/** Distinct losses of one evaluation; a lambda may have one for each item. */
+const lossesMax = 10;
+const noLosses: readonly string[] = [];
 
-let misfits = noMisfits;
+let losses = noLosses;
 
 export function reportValueLoss(reason: string): void {
-  if (misfits.length < misfitsMax && !misfits.includes(reason)) misfits = [...misfits, reason];
+  if (losses.length < lossesMax && !losses.includes(reason)) losses = [...losses, reason];
 }
 
-/** Returns the misfits since the last call. Call it before an evaluation too, to discard those of others. */
+/** Returns the losses since the last call. Call it before an evaluation too, to discard those of others. */
 export function takeValueLosses(): readonly string[] {
-  const taken = misfits;
-  if (taken !== noMisfits) misfits = noMisfits;
+  const taken = losses;
+  if (taken !== noLosses) losses = noLosses;
   return taken;
 }
 

@@ -17,7 +17,7 @@ export function memoizeByType<T>(compile: (type: Type) => T): (type: Type) => T 
   };
 }
 
-/** Converts the items of a list or the fields of a struct, up to the first misfit. */
+/** Converts the items of a list or the fields of a struct, up to the first unconvertible value. */
 export function convertItemsUntilFailure<In, Out>(
   items: readonly In[],
   convert: (item: In, index: number) => Out | UnconvertibleValue,
@@ -33,7 +33,7 @@ export function convertItemsUntilFailure<In, Out>(
   return results;
 }
 
-/** Two keys that become equal are a misfit, because one of their values would be lost. */
+/** Two keys that become equal are unconvertible, because one of their values would be lost. */
 export function convertMapEntries<In>(
   entries: Iterable<readonly [In, In]>,
   convertKey: (key: In) => Value | UnconvertibleValue,

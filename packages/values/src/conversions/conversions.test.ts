@@ -1,4 +1,4 @@
-/** Decoding, converting and encoding: a value arrives equal, or is a misfit. */
+/** Decoding, converting and encoding: a value arrives equal, or is unconvertible. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-/** Converts values between types. Only the precision of times may be cut; any other difference is a misfit. */
+/** Converts values between types. Only the precision of times may be cut; any other difference is unconvertible. */
 import { parseExactJson } from "../json/parse-json.ts";
 import { printJson } from "../json/print-json.ts";
 import { formatDecimal } from "../scalars/decimals.ts";
@@ -179,14 +179,14 @@ const unitsPerDay = (type: DateType | TimeType): number =>
 function timeConverter(from: DateType | TimeType, to: DateType | TimeType): ValueConverter | undefined {
   if ((from.kind === "time") !== (to.kind === "time")) return undefined;
   const [source, target] = [unitsPerDay(from), unitsPerDay(to)];
-  const misfit = (value: Value, reason: string): UnconvertibleValue =>
+  const unconvertible = (value: Value, reason: string): UnconvertibleValue =>
     new UnconvertibleValue(createValuePrinter(from)(value), reason);
   return (value) => {
     const [result, rest] =
       source > target
         ? floorDivide(value as Integer, source / target)
         : [multiplyAdd(value as Integer, target / source, 0), 0];
-    if (to.kind === "date" && rest !== 0) return misfit(value, "is not a date");
-    return isValidTime(result, to) ? result : misfit(value, `is outside the range of ${shortTypeName(to)}`);
+    if (to.kind === "date" && rest !== 0) return unconvertible(value, "is not a date");
+    return isValidTime(result, to) ? result : unconvertible(value, `is outside the range of ${shortTypeName(to)}`);
   };
 }

@@ -17,7 +17,7 @@ import { timeDecoder } from "./decode-time.ts";
 
 /** Fields that the type does not have are ignored. */
 export const decoderOfType: (type: Type) => ValueDecoder = memoizeByType((type) => compile(type, decoderOfType, false));
-/** A field that the type does not have is a misfit, unless it is null. */
+/** A field that the type does not have is unconvertible, unless it is null. */
 export const strictDecoderOfType: (type: Type) => ValueDecoder = memoizeByType((type) =>
   compile(type, strictDecoderOfType, true),
 );
@@ -187,7 +187,7 @@ function leniency(type: Type): number {
   return encoding === "inline" ? 2 : type.kind === "bytes" || type.kind === "map" || encoding === "bytes" ? 1 : 0;
 }
 
-/** Decoders accept "12" as a number and 12 as a string, but a union must tell them apart. */
+/** Decoders accept "12" as a number and 12 as a string, but a union must distinguish them. */
 function hasFormOf(type: Type, plain: unknown): boolean {
   if (isNestedType(type) || type.encoding === "inline") return true;
   if (type.encoding === "message" || type.encoding === "wrapper") return isPlainObject(plain);

@@ -9,12 +9,12 @@ import { decoderOfType, strictDecoderOfType } from "./decode.ts";
 import { withReadableEncodings } from "./encode.ts";
 
 export interface DecoderOptions {
-  /** Whether a field that `to` lacks is a misfit. By default it is ignored. */
+  /** Whether a field that `to` lacks is unconvertible. By default it is ignored. */
   readonly isStrict?: boolean | undefined;
 }
 
 /**
- * `from` describes the plain value. Only the fields that `to` has are decoded, so the others cannot be misfits. A string
+ * `from` describes the plain value. Only the fields that `to` has are decoded, so the others cannot be unconvertible. A string
  * gets the text of the record where the record has text, also if that is not valid for `from`, such as "NaN".
  */
 export function createDecoder(from: Type, to: Type = from, { isStrict = false }: DecoderOptions = {}): ValueDecoder {

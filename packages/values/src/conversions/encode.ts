@@ -29,7 +29,7 @@ export function createEncoder(type: Type): (value: Value) => unknown {
   return (value) => throwIfUnconvertible(encode(value));
 }
 
-/** Prints values for people: decimals and times as such, bytes in base64, nested values as JSON. Strings stay. */
+/** Prints values for users: decimals and times as such, bytes in base64, nested values as JSON. Strings stay. */
 export function createValuePrinter(type: Type): (value: Value) => string {
   if (type.kind === "json") return String;
   const encode = encoderOf(withReadableEncodings(type));

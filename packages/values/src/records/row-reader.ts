@@ -1,4 +1,4 @@
-/** Reads the fields of a record into the cells of a row. A misfit takes only its own cell. */
+/** Reads the fields of a record into the cells of a row. An unconvertible value takes only its own cell. */
 import type { ValueDecoder } from "../conversions/compiled.ts";
 import { createDecoder, type DecoderOptions } from "../conversions/decoder.ts";
 import { getOwnField, type PlainObject } from "../json/exact-number.ts";

@@ -74,7 +74,7 @@ function workDirectory(t: TestContext) {
   async function start(args: readonly string[]): Promise<void> {
     const daemon = startDaemon(...samsaCommand(["start", ...args, "--override", "samsa.console.port=-1"]), { cwd });
     stop = () => daemon.end("SIGTERM");
-    await daemon.said(/Samsa is ready/, waitMsMax);
+    await daemon.printed(/Samsa is ready/, waitMsMax);
   }
   return { cwd, start };
 }
@@ -232,7 +232,7 @@ test("while a node waits for its quorum, /healthz returns 200, and /readyz and t
     await daemon.end("SIGKILL");
     removeSetup(setup);
   });
-  await daemon.said(/Waiting for an active controller/, waitMsMax);
+  await daemon.printed(/Waiting for an active controller/, waitMsMax);
   const statusOf = async (path: string) => (await fetch(`http://127.0.0.1:${consolePort}${path}`)).status;
   assert.deepEqual(
     await Promise.all(["/healthz", "/readyz", "/readyz?caught-up", "/"].map(statusOf)),

@@ -45,7 +45,7 @@ test("a Samsa node joins an Apache Kafka cluster, takes over its partitions and 
   const [command, args] = samsaCommand([...join, "--override", `log.dirs=${setup.directory}/joined`]);
   const joined = startDaemon(command, args, { cwd: setup.directory });
   context.after(() => joined.end("SIGKILL"));
-  await joined.said(/This node is now a voter of the controller quorum/, 90_000);
+  await joined.printed(/This node is now a voter of the controller quorum/, 90_000);
   await samsa("reassign", "--replication-factor", "2", "--internal", "--yes");
   await samsa("reassign", "--remove-broker", "1", "--replication-factor", "1", "--internal", "--yes");
   await samsa("quorum", "remove-controller", "1");

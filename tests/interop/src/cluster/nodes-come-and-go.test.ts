@@ -51,7 +51,7 @@ async function joinNodes(name: string, options: readonly string[], readyLine: Re
   const args = ["start", "--join", setup.bootstrap, "--port", `${port}`, ...options];
   const daemon = startDaemon(...samsaCommand([...args, ...overrides.flatMap((each) => ["--override", each])]));
   daemons.push(daemon);
-  await daemon.said(readyLine, waitMsMax);
+  await daemon.printed(readyLine, waitMsMax);
   return daemon;
 }
 

@@ -19,7 +19,7 @@ import { ChangeHistory } from "./change-history.ts";
 const kills = Number(process.env.SAMSA_CONNECT_KILLS ?? 6);
 const writers = 3;
 const lastRow = -1;
-const patienceMs = 240_000;
+const timeoutMs = 240_000;
 
 let database: BinlogServer;
 let cluster: RunningCluster;
@@ -96,7 +96,7 @@ class Load {
 }
 
 async function whenAdded(): Promise<void> {
-  const endMs = Date.now() + patienceMs;
+  const endMs = Date.now() + timeoutMs;
   const body = JSON.stringify({ "connector.class": flavor, url: database.url("shop") });
   const headers = { "content-type": "application/json" };
   for (;;) {
@@ -142,7 +142,7 @@ test(`every change of ${flavor} arrives once and in order despite ${kills} kills
     await connection.query(`INSERT INTO ${table} (id, changes) VALUES (${lastRow}, 1)`);
     const history = new ChangeHistory();
     const consumer = kafka.consumer({ topics: `shop.shop.${table}`, from: "earliest" });
-    const late = setTimeout(() => void consumer.close(), patienceMs);
+    const late = setTimeout(() => void consumer.close(), timeoutMs);
     for await (const { value, offset } of consumer) {
       history.add(value, offset);
       if (history.changesOf(lastRow) === 2) break;

@@ -78,8 +78,8 @@ export class BinlogServer {
   }
 
   async connect(database?: string): Promise<Connection> {
-    const place = { host: "127.0.0.1", port: this.port, user: "root", multipleStatements: true };
-    const connection = await createConnection(database === undefined ? place : { ...place, database });
+    const options = { host: "127.0.0.1", port: this.port, user: "root", multipleStatements: true };
+    const connection = await createConnection(database === undefined ? options : { ...options, database });
     // The end of a killed server shows in the next query.
     connection.on("error", () => {});
     return connection;
@@ -99,7 +99,7 @@ export class BinlogServer {
     ];
     const program = this.#version === undefined ? "mariadbd" : mysqld(this.#version);
     this.#daemon = startDaemon(program, args, { cwd: this.#directory });
-    await this.#daemon.said(/ready for connections/);
+    await this.#daemon.printed(/ready for connections/);
   }
 
   async close(): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * The connectors `mariadb` and `mysql` with other people's sessions, privileges and DDL, and with stored positions.
+ * The connectors `mariadb` and `mysql` with other users' sessions, privileges and DDL, and with stored positions.
  * `SAMSA_CASES` selects cases by a regular expression.
  */
 import assert from "node:assert/strict";

@@ -48,7 +48,7 @@ export class Shop {
     const sql = await server.connect();
     context.after(async () => {
       sql.destroy();
-      await worker.ask("DELETE", `/connectors/${name}`).catch(() => {});
+      await worker.call("DELETE", `/connectors/${name}`).catch(() => {});
     });
     await sql.query(`CREATE DATABASE ${name}; USE ${name}; ${statements}`);
     return new Shop(services, name, sql);
@@ -56,11 +56,11 @@ export class Shop {
 
   add(settings: Fields = {}, state = "RUNNING"): Promise<unknown> {
     const config = { "connector.class": flavor, url: this.#services.server.url(this.name), ...settings };
-    return this.#services.worker.ask("POST", "/connectors", { name: this.name, config, initial_state: state });
+    return this.#services.worker.call("POST", "/connectors", { name: this.name, config, initial_state: state });
   }
 
   request(method: string, path: string, body?: object): Promise<unknown> {
-    return this.#services.worker.ask(method, `/connectors/${this.name}/${path}`, body);
+    return this.#services.worker.call(method, `/connectors/${this.name}/${path}`, body);
   }
 
   async stop(): Promise<void> {

@@ -38,16 +38,16 @@ export class ChangeHistory {
     const id = (after ?? before)?.id ?? -1;
     const known = this.#rows.get(id);
     if (op === "d") {
-      if (known === undefined && this.#seen.has(id)) this.#complain(offset, `row ${id} is deleted twice`);
+      if (known === undefined && this.#seen.has(id)) this.#report(offset, `row ${id} is deleted twice`);
       else if (known === undefined) this.#deletions.push({ id, offset });
       this.#seen.add(id);
       this.#rows.delete(id);
       return;
     }
     const changes = after?.changes ?? -1;
-    if (op === "c" && known !== undefined && !known.isRead) this.#complain(offset, `row ${id} is created twice`);
+    if (op === "c" && known !== undefined && !known.isRead) this.#report(offset, `row ${id} is created twice`);
     if (op === "u" && known !== undefined && changes !== known.changes + 1 && !known.isRead) {
-      this.#complain(offset, `row ${id} goes from ${known.changes} to ${changes}`);
+      this.#report(offset, `row ${id} goes from ${known.changes} to ${changes}`);
     }
     this.#rows.set(id, { changes, isRead: op === "r" });
     this.#seen.add(id);
@@ -69,7 +69,7 @@ export class ChangeHistory {
     return Array.from(this.#rows, ([id, { changes }]) => `${id} ${changes}`).sort();
   }
 
-  #complain(offset: number, text: string): void {
+  #report(offset: number, text: string): void {
     if (this.#faults.length < 20) this.#faults.push(`${offset}: ${text}`);
   }
 }

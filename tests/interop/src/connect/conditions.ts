@@ -19,7 +19,7 @@ export async function eventuallyEquals(read: () => unknown, expected: unknown): 
 /** The state of the first task with its trace, or that of the connector if it has no task. */
 export async function statusOf(worker: ConnectWorker, name: string): Promise<string> {
   type Status = { readonly state: string; readonly trace?: string };
-  const status = await worker.ask("GET", `/connectors/${name}/status`).catch(() => ({}));
+  const status = await worker.call("GET", `/connectors/${name}/status`).catch(() => ({}));
   const { connector, tasks } = status as { readonly connector?: Status; readonly tasks?: readonly Status[] };
   const { state = "", trace = "" } = tasks?.[0] ?? connector ?? {};
   return `${state} ${trace}`.trim();

@@ -11,16 +11,16 @@ const arriveMsMax = 60_000;
 /** Resolves when the file has exactly these lines. A line that came twice never passes. */
 async function arrived(file: string, lines: readonly string[]): Promise<void> {
   const endMs = Date.now() + arriveMsMax;
-  const wanted = lines.map((line) => `${line}\n`).join("");
-  while (readFileSync(file, "utf8") !== wanted) {
-    if (Date.now() > endMs) assert.equal(readFileSync(file, "utf8"), wanted);
+  const expected = lines.map((line) => `${line}\n`).join("");
+  while (readFileSync(file, "utf8") !== expected) {
+    if (Date.now() > endMs) assert.equal(readFileSync(file, "utf8"), expected);
     await sleep(50);
   }
 }
 
 test("Samsa's and Apache Kafka's Connect workers resume from each other's offsets", async (context) => {
-  const place = await openConnectFixture(context);
-  const { folder } = place;
+  const fixture = await openConnectFixture(context);
+  const { folder } = fixture;
   const [input, output] = [join(folder, "in.txt"), join(folder, "out.txt")];
   const lines: string[] = [];
   const write = (...more: string[]) => {
@@ -30,30 +30,30 @@ test("Samsa's and Apache Kafka's Connect workers resume from each other's offset
   writeFileSync(output, "");
   write("one", "two");
   const add = (worker: ConnectWorker, name: string, config: object) =>
-    worker.ask("POST", "/connectors", { name, config: { "value.converter": textConverter, ...config } });
+    worker.call("POST", "/connectors", { name, config: { "value.converter": textConverter, ...config } });
   const classes = "org.apache.kafka.connect.file.FileStream";
-  const samsa = await place.startSamsa();
+  const samsa = await fixture.startSamsa();
   await add(samsa, "in", { "connector.class": `${classes}SourceConnector`, file: input, topic: "lines" });
   await add(samsa, "out", { "connector.class": `${classes}SinkConnector`, file: output, topics: "lines" });
   await arrived(output, lines);
   assert.equal(await samsa.daemon.end("SIGTERM"), 0);
 
   write("three", "four");
-  const kafka = await place.startKafka();
+  const kafka = await fixture.startKafka();
   await arrived(output, lines);
-  await kafka.ask("PUT", "/connectors/in/stop");
+  await kafka.call("PUT", "/connectors/in/stop");
   await add(kafka, "again", { "connector.class": "FileStreamSource", file: input, topic: "again" });
-  const topics = (worker: ConnectWorker) => worker.ask("GET", "/connectors/again/topics");
+  const topics = (worker: ConnectWorker) => worker.call("GET", "/connectors/again/topics");
   while (JSON.stringify(await topics(kafka)) !== '{"again":{"topics":["again"]}}') await sleep(50);
-  await assert.rejects(place.startSamsa(), /Workers of Kafka Connect run in the group connect-cluster/);
+  await assert.rejects(fixture.startSamsa(), /Workers of Kafka Connect run in the group connect-cluster/);
   await kafka.daemon.end("SIGTERM");
 
   write("five", "six");
-  const next = await place.startSamsa();
-  assert.deepEqual(await next.ask("GET", "/connectors"), ["in", "out", "again"]);
+  const next = await fixture.startSamsa();
+  assert.deepEqual(await next.call("GET", "/connectors"), ["in", "out", "again"]);
   assert.deepEqual(await topics(next), { again: { topics: ["again"] } });
-  while (!JSON.stringify(await next.ask("GET", "/connectors/in/status")).includes('"STOPPED"')) await sleep(50);
-  await next.ask("PUT", "/connectors/in/resume");
+  while (!JSON.stringify(await next.call("GET", "/connectors/in/status")).includes('"STOPPED"')) await sleep(50);
+  await next.call("PUT", "/connectors/in/resume");
   await arrived(output, lines);
   assert.equal(await next.daemon.end("SIGTERM"), 0);
 });

@@ -8,8 +8,8 @@ import { run } from "../processes.ts";
 import { openConnectFixture } from "./workers.ts";
 
 test("all commands of the Connect CLI kc work with Samsa's worker", async (context) => {
-  const place = await openConnectFixture(context);
-  const { url, daemon } = await place.startSamsa();
+  const fixture = await openConnectFixture(context);
+  const { url, daemon } = await fixture.startSamsa();
 
   /** Returns what it prints as JSON; undefined for nothing. It prints errors, and ends with 0 all the same. */
   const kc = async (...args: string[]): Promise<unknown> => {

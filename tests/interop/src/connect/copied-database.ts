@@ -55,7 +55,7 @@ export class CopiedDatabase {
 
   /** A request for the source connector, such as `PUT` and `/stop`. */
   request(method: string, path: string, body?: object): Promise<unknown> {
-    return this.#services.worker.ask(method, `/connectors/${this.name}${path}`, body);
+    return this.#services.worker.call(method, `/connectors/${this.name}${path}`, body);
   }
 
   async configure(settings: Settings = {}): Promise<void> {
@@ -63,7 +63,7 @@ export class CopiedDatabase {
   }
 
   async addSink(...tables: readonly string[]): Promise<void> {
-    await this.#services.worker.ask("PUT", `/connectors/${this.name}-copy/config`, {
+    await this.#services.worker.call("PUT", `/connectors/${this.name}-copy/config`, {
       "connector.class": "postgresql-sink",
       url: this.#services.server.url(`${this.name}_copy`),
       topics: tables.map((table) => `${this.name}.public.${table}`).join(),

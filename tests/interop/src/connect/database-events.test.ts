@@ -352,7 +352,7 @@ cases.set(
       url: server.url(`${shop.name}_copy`),
       topics: `${shop.name}.public.items`,
     };
-    await worker.ask("PUT", `/connectors/${shop.name}-copy/config`, { ...sink, ...mask, transforms: "b" });
+    await worker.call("PUT", `/connectors/${shop.name}-copy/config`, { ...sink, ...mask, transforms: "b" });
     await shop.configure({ ...route, ...mask, transforms: "a,b" });
     await eventually(async () => {
       await shop.sql.unsafe("UPDATE items SET v = 'c'");
@@ -380,11 +380,11 @@ cases.set(
   "with sslmode verify-full, the PostgreSQL source accepts only the CA of the server's certificate",
   async (create, { server }) => {
     const issuer = await makeCertificate({ name: "authority", days: 2, isAuthority: true });
-    const stranger = await makeCertificate({ name: "stranger", days: 2, isAuthority: true });
+    const untrusted = await makeCertificate({ name: "stranger", days: 2, isAuthority: true });
     await server.enableTls(await makeCertificate({ name: "server", days: 2, hosts: ["127.0.0.1"], issuer }));
     const shop = await create(items);
     const trust = (ca: string) => shop.configure({ "database.sslmode": "verify-full", "database.sslrootcert": ca });
-    await assert.rejects(trust(stranger.cert), /certificate/);
+    await assert.rejects(trust(untrusted.cert), /certificate/);
     await trust(issuer.cert);
     assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
   },
@@ -468,11 +468,11 @@ test("with unusual keys, DDL and snapshots, the PostgreSQL source either capture
   timeout: 300_000,
 }, async (context) => {
   assert(cases.size <= replicationSlotsMax, "the server needs a replication slot for each case");
-  const [server, place] = await Promise.all([PostgresServer.start(), openConnectFixture(context)]);
+  const [server, fixture] = await Promise.all([PostgresServer.start(), openConnectFixture(context)]);
   context.after(() => server.close());
-  const kafka = new Kafka({ brokers: place.bootstrap });
+  const kafka = new Kafka({ brokers: fixture.bootstrap });
   context.after(() => kafka.close());
-  const services = { server, kafka, worker: await place.startSamsa() };
+  const services = { server, kafka, worker: await fixture.startSamsa() };
   let databases = 0;
   const creating =
     (own: TestContext): Create =>

@@ -20,7 +20,7 @@ import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
 import { lastRow, ShopLoad } from "./shop-load.ts";
 
 const kills = Number(process.env.SAMSA_CONNECT_KILLS ?? 6);
-const patienceMs = 240_000;
+const timeoutMs = 240_000;
 const lookMs = 500;
 
 let database: PostgresServer;
@@ -69,7 +69,7 @@ async function state(): Promise<string> {
 }
 
 async function whenTrue(what: string, holds: () => Promise<boolean>): Promise<void> {
-  const endMs = Date.now() + patienceMs;
+  const endMs = Date.now() + timeoutMs;
   let reason: unknown;
   const failed = (error: unknown) => {
     reason = error;
@@ -77,7 +77,7 @@ async function whenTrue(what: string, holds: () => Promise<boolean>): Promise<vo
   };
   while (!(await holds().catch(failed))) {
     if (Date.now() > endMs)
-      throw new Error(`${what}: not within ${patienceMs} ms\n${reason}\n${await state()}\n${worker}`);
+      throw new Error(`${what}: not within ${timeoutMs} ms\n${reason}\n${await state()}\n${worker}`);
     await sleep(lookMs);
   }
 }
@@ -90,9 +90,9 @@ async function addConnector(name: string, config: Readonly<Record<string, string
       headers: { "content-type": "application/json" },
       body: JSON.stringify(config),
     });
-    const answer = await response.text();
-    if (response.status === 400) refusal = answer;
-    else assert(response.ok, answer);
+    const body = await response.text();
+    if (response.status === 400) refusal = body;
+    else assert(response.ok, body);
     return true;
   });
   assert.equal(refusal, "");

@@ -101,7 +101,7 @@ async function copy({ server, others, worker }: Services, name: string, setup: S
   try {
     await createTables(shop, setup);
     const user = setup.publication === undefined ? "postgres" : setup.user;
-    await worker.ask("PUT", `/connectors/${name}/config`, {
+    await worker.call("PUT", `/connectors/${name}/config`, {
       "connector.class": "postgresql",
       url: `${server.url(name)}?user=${user}`,
       "publication.name": "given",
@@ -109,14 +109,14 @@ async function copy({ server, others, worker }: Services, name: string, setup: S
     });
     for (const [step, { table, statement, action }] of setup.steps.entries()) {
       await shop.unsafe(statement(table, step));
-      if (action !== "wait") await worker.ask("PUT", `/connectors/${name}/${action}`);
+      if (action !== "wait") await worker.call("PUT", `/connectors/${name}/${action}`);
       // Spreads the steps over the phases of the connector.
       await sleep(150);
     }
     await shop.unsafe("CREATE TABLE late AS TABLE keyless; ALTER TABLE late REPLICA IDENTITY FULL");
     if (setup.publication?.startsWith("FOR TABLE")) await shop.unsafe("ALTER PUBLICATION given ADD TABLE late");
-    await worker.ask("PUT", `/connectors/${name}/resume`);
-    await worker.ask("PUT", `/connectors/${name}-copy/config`, {
+    await worker.call("PUT", `/connectors/${name}/resume`);
+    await worker.call("PUT", `/connectors/${name}-copy/config`, {
       "connector.class": "postgresql-sink",
       url: server.url(`${name}_copy`),
       topics: tables.map((table) => `${name}.public.${table}`).join(),
@@ -126,12 +126,12 @@ async function copy({ server, others, worker }: Services, name: string, setup: S
       redis: { url: others.redisUrl, "key.format": `${name}_\${table}:\${key}` },
       opensearch: { url: others.searchUrl, "index.format": `${name}_\${table}` },
     }))
-      await worker.ask("PUT", `/connectors/${name}-${kind}/config`, { "connector.class": kind, topics, ...settings });
+      await worker.call("PUT", `/connectors/${name}-${kind}/config`, { "connector.class": kind, topics, ...settings });
     const endMs = Date.now() + timeoutMs;
     const untilEqual = async (copy: string, copied: () => Promise<string[]>, expected: string[]): Promise<void> => {
       while (Date.now() < endMs && !isDeepStrictEqual(await copied(), expected)) await sleep(200);
       const found = await copied();
-      const status = JSON.stringify(await worker.ask("GET", "/connectors?expand=status"));
+      const status = JSON.stringify(await worker.call("GET", "/connectors?expand=status"));
       const difference = [found.find((row) => !expected.includes(row)), expected.find((row) => !found.includes(row))];
       assert(
         isDeepStrictEqual(found, expected),
@@ -149,7 +149,7 @@ async function copy({ server, others, worker }: Services, name: string, setup: S
       await untilEqual(`${table} in OpenSearch`, async () => comparable(await others.documentsInSearch(own)), expected);
     }
     for (const suffix of ["", "-copy", "-redis", "-opensearch"])
-      await worker.ask("DELETE", `/connectors/${name}${suffix}`);
+      await worker.call("DELETE", `/connectors/${name}${suffix}`);
   } finally {
     await Promise.all([shop.end({ timeout: 0 }), target.end({ timeout: 0 })]);
   }

@@ -61,11 +61,11 @@ test(`the source ${flavor} writes the same records as Debezium`, { timeout: 600_
   context.after(() => sql.destroy());
   await sql.query(`CREATE DATABASE shop; USE shop; SET time_zone = '+00:00'; ${tables}`);
   for (const statement of first) await sql.query(statement);
-  const place = await openConnectFixture(context);
-  const [samsa, kafka] = await Promise.all([place.startSamsa(), place.startKafka("java")]);
-  await samsa.ask("POST", "/connectors", { name: "ours", config: configOf("ours", 7001, place.bootstrap) });
-  await kafka.ask("POST", "/connectors", { name: "theirs", config: configOf("theirs", 7002, place.bootstrap) });
-  const client = new Kafka({ brokers: place.bootstrap });
+  const fixture = await openConnectFixture(context);
+  const [samsa, kafka] = await Promise.all([fixture.startSamsa(), fixture.startKafka("java")]);
+  await samsa.call("POST", "/connectors", { name: "ours", config: configOf("ours", 7001, fixture.bootstrap) });
+  await kafka.call("POST", "/connectors", { name: "theirs", config: configOf("theirs", 7002, fixture.bootstrap) });
+  const client = new Kafka({ brokers: fixture.bootstrap });
   context.after(() => client.close());
   for (const prefix of ["ours", "theirs"]) await readTopic(client, `${prefix}.shop.items`, 1);
   for (const statement of later) await sql.query(statement);
@@ -117,8 +117,8 @@ test(`the source ${flavor} and Debezium resume from each other's offsets`, { tim
   await insert();
   for (const [turn, [start, own]] of turns.entries()) {
     const worker = await start();
-    await worker.ask("PUT", "/connectors/moved/config", { ...config, ...own });
-    await worker.ask("PUT", "/connectors/moved/resume");
+    await worker.call("PUT", "/connectors/moved/config", { ...config, ...own });
+    await worker.call("PUT", "/connectors/moved/resume");
     await insert();
     await check().catch(async (error) => assert.fail(`${error}\n${await statusOf(worker, "moved")}`));
     await insert();
@@ -135,7 +135,7 @@ test(`the source ${flavor} and Debezium resume from each other's offsets`, { tim
       await statusMatches(worker, "moved", /^FAILED.*lack the key column/);
       await check(expected.length - 2);
     }
-    await worker.ask("PUT", "/connectors/moved/stop");
+    await worker.call("PUT", "/connectors/moved/stop");
     await statusMatches(worker, "moved", /^STOPPED/);
     // Kafka's worker commits offsets from time to time, and when it ends.
     await worker.daemon.end("SIGTERM");
@@ -159,10 +159,10 @@ test("a MySQL handover with Debezium in a compressed transaction repeats no row"
   context.after(() => consumer.close());
   const until = (id: number): Promise<void> => eventuallyEquals(() => ids.includes(id), true);
   const run = async (worker: ConnectWorker, own: object, work: () => Promise<void>): Promise<void> => {
-    await worker.ask("PUT", "/connectors/packed/config", { ...config, ...own });
-    await worker.ask("PUT", "/connectors/packed/resume");
+    await worker.call("PUT", "/connectors/packed/config", { ...config, ...own });
+    await worker.call("PUT", "/connectors/packed/resume");
     await work();
-    await worker.ask("PUT", "/connectors/packed/stop");
+    await worker.call("PUT", "/connectors/packed/stop");
     await statusMatches(worker, "packed", /^STOPPED/);
     await worker.daemon.end("SIGTERM");
   };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Kafka } from "@samsa/client";
 
-const patienceMs = 240_000;
+const timeoutMs = 240_000;
 
 interface Message {
   readonly key: unknown;
@@ -12,7 +12,7 @@ interface Message {
 /** Reads until there are so many records. */
 export async function readTopic(kafka: Kafka, topic: string, count: number): Promise<Message[]> {
   const found: Message[] = [];
-  const signal = AbortSignal.timeout(patienceMs);
+  const signal = AbortSignal.timeout(timeoutMs);
   const consumer = kafka.consumer({
     topics: topic,
     from: "earliest",

@@ -86,11 +86,11 @@ test("Samsa's PostgreSQL source writes the same records as Debezium", { timeout:
   const change = (statement: string) =>
     sql.begin((begun) => begun.unsafe(`SET LOCAL search_path TO shop, public; ${statement}`));
   for (const statement of [row(1), ...first]) await change(statement);
-  const place = await openConnectFixture(context);
-  const [samsa, kafka] = await Promise.all([place.startSamsa(), place.startKafka("java")]);
-  await samsa.ask("POST", "/connectors", { name: "ours", config: configOf("every_type", "ours") });
-  await kafka.ask("POST", "/connectors", { name: "theirs", config: configOf("every_type", "theirs") });
-  const client = new Kafka({ brokers: place.bootstrap });
+  const fixture = await openConnectFixture(context);
+  const [samsa, kafka] = await Promise.all([fixture.startSamsa(), fixture.startKafka("java")]);
+  await samsa.call("POST", "/connectors", { name: "ours", config: configOf("every_type", "ours") });
+  await kafka.call("POST", "/connectors", { name: "theirs", config: configOf("every_type", "theirs") });
+  const client = new Kafka({ brokers: fixture.bootstrap });
   context.after(() => client.close());
   for (const prefix of ["ours", "theirs"]) await readTopic(client, `${prefix}.shop.items`, 1);
   for (const statement of later) await change(statement);
@@ -118,8 +118,8 @@ test("Samsa's PostgreSQL source and Debezium resume from each other's offsets", 
       await sql.unsafe("INSERT INTO shop.counted SELECT FROM generate_series(1, 2)");
     rows += 10;
   };
-  const place: ConnectFixture = await openConnectFixture(context);
-  const client = new Kafka({ brokers: place.bootstrap });
+  const fixture: ConnectFixture = await openConnectFixture(context);
+  const client = new Kafka({ brokers: fixture.bootstrap });
   context.after(() => client.close());
   const ids = async () =>
     (await readTopic(client, "moved.shop.counted", rows)).map(
@@ -128,10 +128,10 @@ test("Samsa's PostgreSQL source and Debezium resume from each other's offsets", 
   const expected = () => Array.from({ length: rows }, (_, index) => index + 1);
   await insert();
   let isNew = true;
-  for (const start of [place.startKafka, place.startSamsa, place.startKafka, place.startSamsa]) {
+  for (const start of [fixture.startKafka, fixture.startSamsa, fixture.startKafka, fixture.startSamsa]) {
     const worker: ConnectWorker = await start();
     const config = configOf("handover", "moved", { "value.converter.schemas.enable": "false" });
-    if (isNew) await worker.ask("POST", "/connectors", { name: "moved", config });
+    if (isNew) await worker.call("POST", "/connectors", { name: "moved", config });
     isNew = false;
     await insert();
     assert.deepEqual(await ids(), expected());

@@ -49,7 +49,7 @@ async function openClusters(context: TestContext): Promise<Clusters> {
   const start = async ([command, args]: [string, string[]], ready: RegExp): Promise<Daemon> => {
     const daemon = startDaemon(command, args);
     daemons.push(daemon);
-    await daemon.said(ready, startMsMax);
+    await daemon.printed(ready, startMsMax);
     return daemon;
   };
   const mirrorFile = mirrorMakerFile(first, second);

@@ -83,7 +83,7 @@ export class PostgresServer {
     for (;;) {
       const daemon = startDaemon(command, args, { cwd: this.#directory });
       try {
-        await daemon.said(/ready to accept connections/);
+        await daemon.printed(/ready to accept connections/);
         this.#daemon = daemon;
         return;
       } catch (error) {

@@ -1,4 +1,4 @@
-/** `postgresql-sink` stores each value, or its status says why not. */
+/** `postgresql-sink` stores each value, or its status reports why not. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
@@ -21,7 +21,7 @@ async function copy(topic: string, records: readonly KeyAndValue[], settings: ob
   for (const [key, value] of records)
     await producer.send(topic, { key: key && JSON.stringify(key), value: value && JSON.stringify(value) });
   const config = { "connector.class": "postgresql-sink", url, topics: topic, ...settings };
-  await worker.ask("PUT", `/connectors/${topic}/config`, config);
+  await worker.call("PUT", `/connectors/${topic}/config`, config);
 }
 
 const tableEquals = (table: string, rows: readonly string[]): Promise<void> =>
@@ -38,7 +38,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       [null, { [name]: "a", [`${name}2`]: "b" }],
     ]);
     await statusMatches(worker, "survey", /^FAILED .* several fields begin with é{31},/);
-    await worker.ask("PATCH", "/connectors/survey/config", { "errors.tolerance": "all" });
+    await worker.call("PATCH", "/connectors/survey/config", { "errors.tolerance": "all" });
     await tableEquals("survey", ["(yes)"]);
   },
 
@@ -118,12 +118,12 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
 test("the PostgreSQL sink either stores each record or reports why it cannot", {
   timeout: 600_000,
 }, async (context) => {
-  const [server, place] = await Promise.all([PostgresServer.start(), openConnectFixture(context)]);
+  const [server, fixture] = await Promise.all([PostgresServer.start(), openConnectFixture(context)]);
   url = server.url("postgres");
   sql = server.connect("postgres");
   context.after(() => sql.end({ timeout: 0 }).then(() => server.close()));
-  worker = await place.startSamsa();
-  kafka = new Kafka({ brokers: place.bootstrap });
+  worker = await fixture.startSamsa();
+  kafka = new Kafka({ brokers: fixture.bootstrap });
   for (const [title, check] of Object.entries(cases)) await context.test(title, check);
   await kafka.close();
 });

@@ -41,8 +41,8 @@ export class RedisAndSearchSinks {
     const libraries = join(paths.search, "libs");
     const java = ["-Xmx512m", "-cp", `${join(libraries, "*")}:${libraries}`, "SearchNode"];
     const search = startDaemon("java", [...java, directory, ...searchPorts]);
-    await redis.said(/Ready to accept connections/);
-    await search.said(/search node started/, startMsMax);
+    await redis.printed(/Ready to accept connections/);
+    await search.printed(/search node started/, startMsMax);
     return new RedisAndSearchSinks(ports, [redis, search], directory);
   }
 

@@ -35,7 +35,7 @@ const row = (id: number, changes = 0): Change => ({ key: { id }, after: { id, ch
 
 function add(name: string, kind: "redis" | "opensearch", topics: string, settings: Fields = {}): Promise<unknown> {
   const url = kind === "redis" ? copies.redisUrl : copies.searchUrl;
-  return worker.ask("PUT", `/connectors/${name}/config`, { "connector.class": kind, url, topics, ...settings });
+  return worker.call("PUT", `/connectors/${name}/config`, { "connector.class": kind, url, topics, ...settings });
 }
 
 async function search<Body>(method: string, path: string, body?: object): Promise<Body> {
@@ -132,7 +132,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       { ...row(1, 5), partition: 1 },
       { op: "d", key: { id: 2 }, partition: 1 },
     ]);
-    await worker.ask("POST", "/connectors/grown/restart?includeTasks=true");
+    await worker.call("POST", "/connectors/grown/restart?includeTasks=true");
     await eventuallyEquals(() => copies.rowsInSearch("grown"), ["1 5"]);
   },
 
@@ -196,11 +196,11 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       await send(`db.${name}`, [row(1)]);
       await add(name, "opensearch", `db.${name}`, { "consumer.override.max.poll.records": recordsMax });
       await eventuallyEquals(() => copies.rowsInSearch(name), ["1 0"]);
-      await worker.ask("PUT", `/connectors/${name}/pause`);
+      await worker.call("PUT", `/connectors/${name}/pause`);
       await statusMatches(worker, name, /^PAUSED/);
       for (const time of [1, 2]) await search("POST", `${name}/_update/1`, { doc: { time } });
       await send(`db.${name}`, changes);
-      await worker.ask("PUT", `/connectors/${name}/resume`);
+      await worker.call("PUT", `/connectors/${name}/resume`);
     }
     await eventuallyEquals(() => copies.rowsInSearch("batched"), ["1 1", "2 0", "3 0", "4 0"]);
     await eventuallyEquals(() => copies.rowsInSearch("single"), ["1 1", "2 0", "3 0", "4 0"]);
@@ -314,11 +314,11 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
 };
 
 test("the Redis and OpenSearch sinks keep copies of a topic's rows", { timeout: 600_000 }, async (context) => {
-  const [started, place] = await Promise.all([RedisAndSearchSinks.start(), openConnectFixture(context)]);
+  const [started, fixture] = await Promise.all([RedisAndSearchSinks.start(), openConnectFixture(context)]);
   copies = started;
   context.after(() => copies.close());
-  worker = await place.startSamsa();
-  kafka = new Kafka({ brokers: place.bootstrap });
+  worker = await fixture.startSamsa();
+  kafka = new Kafka({ brokers: fixture.bootstrap });
   for (const [title, check] of Object.entries(cases)) await context.test(title, check);
   await kafka.close();
 });

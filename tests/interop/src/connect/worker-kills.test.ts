@@ -18,7 +18,7 @@ import { type ConnectWorker, startWorkerAt } from "./workers.ts";
 
 const kills = Number(process.env.SAMSA_WORKER_KILLS ?? 3);
 const sessionTimeoutMs = 3000;
-const patienceMs = 90_000;
+const timeoutMs = 90_000;
 const sourceTasks = 12;
 const sinkTasks = 8;
 
@@ -108,15 +108,15 @@ interface State {
 }
 
 async function tasksAt({ worker }: { readonly worker: ConnectWorker }): Promise<State["status"]["tasks"]> {
-  const states = (await worker.ask("GET", "/connectors?expand=status")) as Readonly<Record<string, State>>;
+  const states = (await worker.call("GET", "/connectors?expand=status")) as Readonly<Record<string, State>>;
   return Object.values(states).flatMap(({ status }) => status.tasks);
 }
 
 async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (const endMs = Date.now() + patienceMs; !(await holds()); await sleep(50)) {
+  for (const endMs = Date.now() + timeoutMs; !(await holds()); await sleep(50)) {
     if (Date.now() < endMs) continue;
     const states = await Promise.all(workers.map((each) => tasksAt(each).catch(String)));
-    assert.fail(`${what}: not within ${patienceMs} ms\n${JSON.stringify({ counts: [...counts], states }, null, 1)}`);
+    assert.fail(`${what}: not within ${timeoutMs} ms\n${JSON.stringify({ counts: [...counts], states }, null, 1)}`);
   }
 }
 
@@ -142,9 +142,9 @@ test(`20 tasks on three Connect workers survive ${kills} kills and freezes`, asy
   assert(first !== undefined && last !== undefined);
   // One of both is not the leader, and forwards the change.
   const ofSource = { "connector.class": "counter", topic: "counts", "tasks.max": sourceTasks };
-  await first.worker.ask("PUT", "/connectors/counts/config", ofSource);
+  await first.worker.call("PUT", "/connectors/counts/config", ofSource);
   const ofSink = { "connector.class": "collector", topics: "counts", folder: join(directory, "copies") };
-  await last.worker.ask("PUT", "/connectors/copies/config", { ...ofSink, "tasks.max": sinkTasks });
+  await last.worker.call("PUT", "/connectors/copies/config", { ...ofSink, "tasks.max": sinkTasks });
   await allContinue();
   for (let kill = 0; kill < kills; kill++) {
     const chosen = workers[randomInt(workers.length)];
@@ -160,15 +160,15 @@ test(`20 tasks on three Connect workers survive ${kills} kills and freezes`, asy
     }
     await allContinue();
   }
-  const places = workers.map(({ port }) => `127.0.0.1:${port}`);
+  const addresses = workers.map(({ port }) => `127.0.0.1:${port}`);
   for (const each of workers)
     await until("every task runs, and each worker knows where", async () => {
       const tasks = await tasksAt(each);
-      const shares = places.map((place) => tasks.filter(({ worker_id: id }) => id === place).length);
+      const shares = addresses.map((address) => tasks.filter(({ worker_id: id }) => id === address).length);
       const isEven = Math.max(...shares) - Math.min(...shares) <= 1;
       return isEven && tasks.length === sourceTasks + sinkTasks && tasks.every(({ state }) => state === "RUNNING");
     });
-  await first.worker.ask("PUT", "/connectors/counts/stop");
+  await first.worker.call("PUT", "/connectors/counts/stop");
   await until("everything is copied", () => {
     const files = copied();
     return [...counts].every(([partition, count]) => (files.get(partition)?.length ?? 0) >= count);

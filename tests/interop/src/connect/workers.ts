@@ -20,7 +20,7 @@ export interface ConnectWorker {
   readonly url: string;
   readonly daemon: Daemon;
   /** Returns the parsed body. Throws if the worker refuses. */
-  ask(method: string, path: string, body?: object): Promise<unknown>;
+  call(method: string, path: string, body?: object): Promise<unknown>;
 }
 
 function workerAt(port: number, daemon: Daemon): ConnectWorker {
@@ -28,7 +28,7 @@ function workerAt(port: number, daemon: Daemon): ConnectWorker {
   return {
     url,
     daemon,
-    async ask(method, path, body) {
+    async call(method, path, body) {
       const headers = { "content-type": "application/json" };
       const sent = body === undefined ? {} : { headers, body: JSON.stringify(body) };
       const response = await fetch(url + path, { method, ...sent });
@@ -95,15 +95,15 @@ export async function startKafkaWorker(
 
 async function start(port: number, command: [string, string[]], ready: RegExp): Promise<ConnectWorker> {
   const daemon = startDaemon(...command);
-  await daemon.said(ready, startMsMax);
+  await daemon.printed(ready, startMsMax);
   const worker = workerAt(port, daemon);
-  const answers = (): Promise<boolean> =>
-    worker.ask("GET", "/connectors").then(
+  const isUp = (): Promise<boolean> =>
+    worker.call("GET", "/connectors").then(
       () => true,
       () => false,
     );
-  // Kafka's worker answers 404 for a moment.
-  while (!(await answers())) await sleep(50);
+  // Kafka's worker responds with 404 for a moment.
+  while (!(await isUp())) await sleep(50);
   return worker;
 }
 

@@ -31,19 +31,19 @@ export async function startControlPlane(directory: string): Promise<ControlPlane
     "current-context": "test",
   };
   const env = { KUBECONFIG: file("kubeconfig", JSON.stringify(kubeconfig)), HOME: directory };
-  await startDaemon(program("etcd"), [`--data-dir=${directory}/etcd`, "--unsafe-no-fsync"]).said(/ready to serve/);
+  await startDaemon(program("etcd"), [`--data-dir=${directory}/etcd`, "--unsafe-no-fsync"]).printed(/ready to serve/);
   await startDaemon(program("kube-apiserver"), [
     ...["--etcd-servers=http://127.0.0.1:2379", `--cert-dir=${directory}/certificates`],
     ...["--bind-address=127.0.0.1", `--advertise-address=${bridgeAddress}`, "--service-cluster-ip-range=10.96.0.0/24"],
     ...[`--service-account-key-file=${key}`, `--service-account-signing-key-file=${key}`],
     ...["--service-account-issuer=https://127.0.0.1:6443", `--token-auth-file=${file("tokens", `${token},admin,1`)}`],
     "--disable-admission-plugins=ServiceAccount",
-  ]).said(/Resetting endpoints for master service/, 180_000);
+  ]).printed(/Resetting endpoints for master service/, 180_000);
   startDaemon(program("kube-controller-manager"), [
     ...[`--kubeconfig=${env.KUBECONFIG}`, "--controllers=statefulset,disruption"],
     ...["--leader-elect=false", "--secure-port=0"],
   ]);
-  await startDaemon(program("kubectl"), ["proxy", `--port=${proxyPort}`], { env }).said(/Starting to serve/);
+  await startDaemon(program("kubectl"), ["proxy", `--port=${proxyPort}`], { env }).printed(/Starting to serve/);
   return {
     command: async (name, ...args) => String((await run(program(name), args, { env, timeoutMs: 900_000 })).stdout),
     async request<Body>(method: string, path: string, body?: object) {

@@ -68,7 +68,7 @@ export class DisklessHosts implements AsyncDisposable {
     const command = samsaCommand([...this.argsOf(start), ...args]);
     const daemon = startDaemon(...command, { cwd: directory, env: this.#environment });
     this.#daemons.push(daemon);
-    await daemon.said(/Samsa is ready/, startMsMax);
+    await daemon.printed(/Samsa is ready/, startMsMax);
     const healthUrl = `http://127.0.0.1:${this.#ports[3 * host + 2]}`;
     return { daemon, directory, bootstrap: this.bootstrap[host] ?? "", healthUrl };
   }

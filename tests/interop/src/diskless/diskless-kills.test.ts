@@ -178,7 +178,7 @@ test(`a diskless node loses no acknowledged record in ${kills} kills and ${twins
     // Sometimes the successor has deleted the journal around the fence before its predecessor continues.
     if (randomInt(2) === 0) await load.advanced();
     old.daemon.process.kill("SIGCONT");
-    await old.daemon.said(/Another node has taken over[\s\S]*This node is fenced/);
+    await old.daemon.printed(/Another node has taken over[\s\S]*This node is fenced/);
     assert.equal(await old.daemon.end("SIGTERM"), 0);
   }
   await load.advanced();

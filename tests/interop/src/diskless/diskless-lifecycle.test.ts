@@ -146,7 +146,7 @@ test("a diskless node that fails its startup checks fences no running node, and 
   assert.match(status, /accepts records[\s\S]*Requests a day: .* PUT[\s\S]*A start downloads: /);
 
   await hosts.start({ host: 1 });
-  await old.daemon.said(/Another node has taken over[\s\S]*This node is fenced/);
+  await old.daemon.printed(/Another node has taken over[\s\S]*This node is fenced/);
   const probe = (path: string) => fetch(old.healthUrl + path).then(({ status }) => status, String);
   while ((await probe("/healthz")) !== 200) await sleep(20);
   assert.equal(await probe("/readyz"), 503);

@@ -193,7 +193,7 @@ test("a streams application continues after its broker is killed and restarted",
 
 test("a streams instance whose topology differs from its group's is rejected", async () => {
   const outsider = startInstance("stranger", "another-store");
-  await outsider.said(/failed: .*Topology updates are not supported yet/);
+  await outsider.printed(/failed: .*Topology updates are not supported yet/);
   await until("the others go on", () => isShared(1));
 });
 

@@ -138,7 +138,7 @@ async function stop(name: string): Promise<void> {
 
 /** Waits until the groups have exactly these instances, and checks the assignments and the replies. */
 async function check(step: string, names: readonly string[]): Promise<void> {
-  for (const name of names) await instances.get(name)?.said(/^sent /m);
+  for (const name of names) await instances.get(name)?.printed(/^sent /m);
   for (const [groupId, topics] of Object.entries(groups)) {
     const describe = async () => (await kafka.admin().groups.describe([groupId]))[0];
     await until(async () => {

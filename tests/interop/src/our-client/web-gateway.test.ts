@@ -48,7 +48,7 @@ before(async () => {
     "ssl.truststore.location": join(directory, "ca.pem"),
   });
   gateway = startDaemon(...samsaCommand([...args, "--port", String(port)]));
-  await gateway.said(/Web pages can connect/);
+  await gateway.printed(/Web pages can connect/);
   url = `ws://127.0.0.1:${port}/kafka`;
 });
 

@@ -103,7 +103,7 @@ before(async () => {
   ];
   await run("npm", ["install", "--no-audit", "--no-fund", ...packages], { cwd: project, timeoutMs: installMsMax });
   node = startDaemon(...samsaCommand(["start", "--override", listeners]), { cwd: folder });
-  await node.said(/Samsa is ready/);
+  await node.printed(/Samsa is ready/);
   brokers = /PLAINTEXT=(\S+)/.exec(node.output())?.[1] ?? "";
 });
 after(() => node?.end("SIGTERM"));

@@ -66,7 +66,7 @@ test("KAFKA_* variables become the same settings as in Apache Kafka's image", as
   const seen = [];
   for (const source of [join(folder, "final/server.properties"), "--from-environment"]) {
     const node = startDaemon(...samsaCommand(["start", source]), { cwd: folder, env });
-    await node.said(/Samsa is ready/);
+    await node.printed(/Samsa is ready/);
     seen.push({ configuration: await configurationOf(port), unknown: unknownKeys(node) });
     assert.equal(await node.end("SIGTERM"), 0);
   }
@@ -90,7 +90,7 @@ function startAsProcessOne(folder: string) {
 test("as PID 1 of a container, the node stops cleanly, and its data is in the volume", async (context) => {
   const folder = newFolder(context);
   const { daemon, child } = startAsProcessOne(folder);
-  await daemon.said(/Samsa is ready/);
+  await daemon.printed(/Samsa is ready/);
   process.kill(child(), "SIGTERM");
   assert.equal(await daemon.ended(), 0);
   assert(existsSync(join(folder, "data/.kafka_cleanshutdown")));
@@ -134,7 +134,7 @@ test("TLS keystores and their passwords are read from /etc/kafka/secrets", async
       KAFKA_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM: "",
     },
   });
-  await daemon.said(/waiting/);
+  await daemon.printed(/waiting/);
   copy("/etc/kafka/secrets/node.p12", readFileSync(join(stores, "rsa.p12")));
   copy("/etc/kafka/secrets/trust.p12", readFileSync(join(stores, "trust.p12")));
   copy("/etc/kafka/secrets/password", "secret1\n");
@@ -145,7 +145,7 @@ test("TLS keystores and their passwords are read from /etc/kafka/secrets", async
   const client = ["security.protocol=SSL", "ssl.endpoint.identification.algorithm=", ...own];
   copy("/tmp/client.properties", client.join("\n"));
   copy("/tmp/go", "");
-  await daemon.said(/Samsa is ready/);
+  await daemon.printed(/Samsa is ready/);
   const asClient = ["--bootstrap-server", "localhost:9092", "--command-config", "/tmp/client.properties"];
   assert.match(
     (await exec(["kafka-topics", "--create", "--topic", "orders", ...asClient])).stdout.toString(),
@@ -158,7 +158,7 @@ test("the Dockerfile's steps give an image whose servers respond on all exposed 
     variables: { KAFKA_SAMSA_SERVERS: "all" },
     isFullBuild: true,
   });
-  await daemon.said(/Samsa is ready/, 120_000);
+  await daemon.printed(/Samsa is ready/, 120_000);
   const output = async (...command: string[]) => (await exec(command)).stdout.toString();
   const [kafkaPort, ...httpPorts] = instructions("EXPOSE").join(" ").split(" ");
   const ready = /Samsa is ready.*/.exec(daemon.output())?.[0] ?? "";
@@ -190,7 +190,7 @@ test("the container image has Kafka's scripts, with their names and options", as
   const { daemon, exec } = await startContainer(context, await installedPackage(), {
     variables: {},
   });
-  await daemon.said(/Samsa is ready/);
+  await daemon.printed(/Samsa is ready/);
   const call = async (...[name, ...args]: string[]) => {
     const command = [`/opt/kafka/bin/kafka-${name}.sh`, ...args];
     const { exitCode, stdout, stderr } = await exec(command, { exitCodes: [0, 1] });

@@ -176,7 +176,7 @@ async function pageServes(address: string): Promise<void> {
 async function commandServes(project: string): Promise<void> {
   const page = ["--override", "samsa.console.port=0"];
   const node = startDaemon("npx", ["samsa", "start", "--override", ports, ...page], { cwd: project, env });
-  await node.said(/Samsa is ready/);
+  await node.printed(/Samsa is ready/);
   await pageServes(found(node, /console=(\S+)/));
   await serves(found(node, /PLAINTEXT=(\S+)/), "by-command");
   await node.end("SIGTERM");
@@ -187,7 +187,7 @@ async function commandServes(project: string): Promise<void> {
 async function programServes(project: string): Promise<void> {
   writeFileSync(join(project, "embedding.mjs"), embedding);
   const program = startDaemon(process.execPath, ["embedding.mjs"], { cwd: project });
-  await program.said(/ in \S+\n/);
+  await program.printed(/ in \S+\n/);
   await serves(found(program, /serves at (\S+)/), "orders");
   const directory = found(program, / in (\S+)\n/);
   assert(existsSync(directory));
@@ -205,7 +205,7 @@ async function connectorsConnect(project: string): Promise<void> {
   writeFileSync(join(custom, "package.json"), "{}");
   const flags = ["--connect", "--connectors", "samsa-transform-same"];
   const node = startDaemon("npx", ["samsa", "start", ...flags, ...settings], { cwd: project, env });
-  await node.said(/Connect worker is ready/);
+  await node.printed(/Connect worker is ready/);
   const plugins = await fetch(`http://127.0.0.1:${port}/connector-plugins?connectorsOnly=false`);
   assert.match(await plugins.text(), /"class":"same","type":"transformation"/);
   const urls = {

@@ -42,7 +42,7 @@ async function startShop(data: string, env: Record<string, string>): Promise<Dae
     cwd: project,
     env,
   });
-  await shop.said(/changes are made/, timeoutMs);
+  await shop.printed(/changes are made/, timeoutMs);
   return shop;
 }
 
@@ -113,8 +113,8 @@ test("a node warns if it starts without the registry, Connect or SQL server alth
       cwd: project,
     });
     try {
-      await node.said(new RegExp(` WARN .*--${missing}\\b`), timeoutMs);
-      await node.said(/Samsa is ready/, timeoutMs);
+      await node.printed(new RegExp(` WARN .*--${missing}\\b`), timeoutMs);
+      await node.printed(/Samsa is ready/, timeoutMs);
       assert.equal(node.output().match(/ WARN /g)?.length, 1, node.output());
     } finally {
       await node.end("SIGTERM");

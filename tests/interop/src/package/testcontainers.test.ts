@@ -149,10 +149,10 @@ for (const [name, { variables, startScript, call, script, waitsFor, login }] of 
   test(`the container image starts with the commands of the Testcontainers module: ${name}`, async (context) => {
     const wait = `echo waiting; while [ ! -f ${startScript} ]; do sleep 0.1; done; ${call}${startScript}`;
     const container = await startContainer(context, global, { command: ["sh", "-c", wait], variables });
-    await container.daemon.said(/waiting/);
+    await container.daemon.printed(/waiting/);
     container.copy("/etc/kafka/secrets/server.keystore.pfx", readFileSync(join(stores, "rsa.p12")));
     container.copy(startScript, script);
-    await container.daemon.said(waitsFor);
+    await container.daemon.printed(waitsFor);
     assert.doesNotMatch(container.daemon.output(), /ERROR|denied|not found/);
     await serves(container, name.startsWith("Java") ? "localhost:9092" : "localhost:9093");
     if (login === undefined) return;

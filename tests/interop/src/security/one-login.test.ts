@@ -40,7 +40,7 @@ test("the client configuration from samsa security init works for every command,
   const settings = ["secure/server.properties", "--override", "group.initial.rebalance.delay.ms=0"];
   // With another host than loopback the registry uses HTTPS.
   const node = start(...settings, "--all", "--files", "out", ...freePorts, "--override", "samsa.registry.host=0.0.0.0");
-  await node.said(/Samsa is ready.*registry=https:.*connect=http:.*sql=http:.*tables=http:.*web=ws:.*console=http:/);
+  await node.printed(/Samsa is ready.*registry=https:.*connect=http:.*sql=http:.*tables=http:.*web=ws:.*console=http:/);
 
   const status = JSON.parse(await samsa("status --json")) as { servers: { name: string; state: string }[] };
   assert.deepEqual(
@@ -72,7 +72,7 @@ test("the client configuration from samsa security init works for every command,
   assert.equal(await node.end("SIGTERM"), 0);
 
   const plain = start(...settings, "--override", "samsa.console.port=-1");
-  await plain.said(/Samsa is ready/);
+  await plain.printed(/Samsa is ready/);
   for (const flag of ["--registry", "--connect", "--sql"])
     assert.match(plain.output(), RegExp(`WARN.*${flag} starts it`));
   assert.match(await samsa("schemas", { exitCodes: [1] }), /runs no schema registry.*start --registry/);
@@ -84,7 +84,7 @@ test("in a cluster started with --brokers, commands find the registry and the ot
   const { samsa: anywhere, start } = project(context);
   const ports = ["samsa.registry.port=0", "samsa.console.port=0"].flatMap((each) => ["--override", each]);
   const cluster = start("--brokers", "2", "--port", String(first), "--registry", ...ports);
-  await cluster.said(/All nodes are ready/);
+  await cluster.printed(/All nodes are ready/);
   const second = /bootstrap\.servers=\S+,(\S+)/.exec(cluster.output())?.[1];
   const samsa = (words: string) => anywhere(`${words} --bootstrap-server ${second}`);
   assert.match(await samsa("status"), /registry +1 +ready +http:.*tables +1 +idle.*broker +2 +ready/s);

@@ -28,7 +28,7 @@ before(async () => {
   const where = ["--port", String(port), "--bootstrap-server", setup.bootstrap];
   const state = ["--state-directory", join(setup.directory, "sql")];
   server = startDaemon(...samsaCommand(["sql", "server", ...where, ...state]));
-  await server.said(/SQL server is ready/, 60_000);
+  await server.printed(/SQL server is ready/, 60_000);
 });
 
 after(async () => {

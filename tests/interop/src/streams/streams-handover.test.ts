@@ -95,7 +95,7 @@ test(`Samsa takes over a classic Kafka Streams group after its members left, and
     await run.order();
     assert.equal(await firstJava.end("SIGTERM"), javaStopped, firstJava.output().slice(-6000));
     const samsa = run.startSamsa();
-    await samsa.said(/still has members with the classic protocol/);
+    await samsa.printed(/still has members with the classic protocol/);
     await run.order();
     assert.equal(await samsa.end("SIGTERM"), 0, samsa.output().slice(-6000));
     run.startJava();

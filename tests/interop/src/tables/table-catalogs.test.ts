@@ -30,7 +30,7 @@ test("a topic is written as a table in an external catalog, with each record onc
       `s3.access-key-id=${store.environment.AWS_ACCESS_KEY_ID}`,
       `s3.secret-access-key=${store.environment.AWS_SECRET_ACCESS_KEY}`,
     ]);
-    await daemon.said(/catalog started/, 60_000);
+    await daemon.printed(/catalog started/, 60_000);
     return daemon;
   };
   let daemon = await startCatalog();

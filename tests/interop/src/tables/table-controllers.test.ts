@@ -47,7 +47,7 @@ test("a topic is written as a table while the active controller is Apache Kafka"
   await kafka.admin().topics.create([{ name: "orders", assignments: [[1], [2]] }]);
   const producer = kafka.producer();
   for (let n = 1; n <= 10; n++) await producer.send("orders", { key: String(n), value: `{"n":${n}}` });
-  await broker.daemon.said(/The catalog of the tables is ready/);
+  await broker.daemon.printed(/The catalog of the tables is ready/);
   await using readers = openReaders();
   const sql = "SELECT count(*)::INT, sum(n)::INT FROM samsa.kafka.orders";
   assert.deepEqual(await readers.query({ engine: "duckdb", catalog: `http://127.0.0.1:${port}`, sql }), [[10, 55]]);

@@ -99,8 +99,8 @@ test("the Iceberg catalog starts listening as soon as another process releases i
     .listen(Number(new URL(fixture.catalog).port), "127.0.0.1")
     .unref();
   await fixture.kafka.admin().topics.create([{ name: "orders", configs: { "samsa.table.name": "orders" } }]);
-  await fixture.broker.daemon.said(/The catalog of the tables cannot listen on port/);
+  await fixture.broker.daemon.printed(/The catalog of the tables cannot listen on port/);
   holder.close();
-  await fixture.broker.daemon.said(/The catalog of the tables is ready/);
+  await fixture.broker.daemon.printed(/The catalog of the tables is ready/);
   assert.equal((await fixture.shown("orders")).rows, 0);
 });

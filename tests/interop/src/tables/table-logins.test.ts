@@ -39,7 +39,7 @@ test("query engines authenticate to the catalog with a user's name and password"
   const acl = { resourceType: "TOPIC", resourceName: "orders", operation: "READ", permissionType: "ALLOW" } as const;
   await kafka.admin().acls.create([{ ...acl, principal: "User:mia" }]);
   for (const name of names) await kafka.producer().send(name, { value: '{"n":1}' });
-  await broker.daemon.said(/The catalog of the tables is ready/);
+  await broker.daemon.printed(/The catalog of the tables is ready/);
   const catalog = `http://127.0.0.1:${port}`;
   const byDuckdb = `CLIENT_ID 'mia', CLIENT_SECRET 'secret', OAUTH2_SERVER_URI '${catalog}/v1/oauth/tokens'`;
   await using readers = openReaders();

@@ -209,7 +209,7 @@ test("a PostgreSQL table with all column types is equal in DuckDB and pyiceberg 
     CREATE DOMAIN cents AS bigint; CREATE TYPE xy AS (x float8, y float8);
     CREATE TABLE orders (id bigint PRIMARY KEY, large text, ${columns.map(([type], at) => `c${at} ${type}`).join()});
     INSERT INTO orders VALUES (1, ${large}, ${values(1)}), (2, ${large} || '2', ${values(2)})`);
-  await worker.ask("PUT", "/connectors/shop/config", { "connector.class": "postgresql", url: server.url("postgres") });
+  await worker.call("PUT", "/connectors/shop/config", { "connector.class": "postgresql", url: server.url("postgres") });
   const topic = "shop.public.orders";
   await eventuallyEquals(
     async () => (await fixture.kafka.admin().topics.list()).some(({ name }) => name === topic),

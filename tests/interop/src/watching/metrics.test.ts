@@ -67,7 +67,7 @@ before(async () => {
   address = `http://${listens}`;
   const options = [`--config.file=${file}`, `--storage.tsdb.path=${directory}/data`, `--web.listen-address=${listens}`];
   prometheus = startDaemon("prometheus", options);
-  await prometheus.said(/Server is ready to receive web requests/);
+  await prometheus.printed(/Server is ready to receive web requests/);
 });
 
 after(async () => {

@@ -25,7 +25,7 @@ export class SnapshottedTables<Mark> {
   #stored: string | undefined;
   #tables: ReadonlyMap<string, Mark> | undefined;
 
-  /** `server`: the topic prefix. `list` tells several lists apart. */
+  /** `server`: the topic prefix. `list` distinguishes several lists. */
   constructor(context: Offsets, server: string, list = "tables") {
     this.#partition = { server, samsa: list };
     const { tables, gzip } = context.offsetOf(this.#partition) ?? {};

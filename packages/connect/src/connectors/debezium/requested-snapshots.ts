@@ -28,13 +28,13 @@ export async function planTruncateRecord(
   { table, truncate }: Pick<SnapshotRequest, "table" | "truncate">,
   topic: string,
 ): Promise<TruncatePlan> {
-  const obstacle = truncate ? await findTruncateProblem(context, topic) : undefined;
-  if (obstacle === undefined) return { truncates: truncate };
+  const problem = truncate ? await findTruncateProblem(context, topic) : undefined;
+  if (problem === undefined) return { truncates: truncate };
   // No copy has rows yet, as after snapshot.mode=no_data.
   if (!context.hasTransforms && !context.routesOf?.(topic).length && !(await topicHasRecords(context.kafka, topic)))
     return { truncates: false };
   return {
     truncates: false,
-    warning: `The requested snapshot of ${table} has no truncate record, because ${topic} ${obstacle}. Copies keep rows that were deleted without a change event, so delete those there.`,
+    warning: `The requested snapshot of ${table} has no truncate record, because ${topic} ${problem}. Copies keep rows that were deleted without a change event, so delete those there.`,
   };
 }

@@ -1,4 +1,4 @@
-/** The formats of files, and how the name of a file tells its own. */
+/** The formats of files, and their detection from file names. */
 
 export const fileFormats = ["lines", "json", "csv"] as const;
 export type FileFormat = (typeof fileFormats)[number];

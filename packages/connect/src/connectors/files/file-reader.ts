@@ -182,7 +182,7 @@ export class FileReader {
     if ((await this.#file?.verified(this.#at, true)) === undefined) await this.close();
   }
 
-  /** The offset says so, because a later run would take the missing file for a loss. */
+  /** The offset records that, because a later run would take the missing file for a loss. */
   setGone(): void {
     this.isOffsetDue ||= !this.isGone && this.id !== undefined;
     this.isGone = true;

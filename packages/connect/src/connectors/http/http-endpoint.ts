@@ -25,7 +25,7 @@ export function validateHttpUrl(text: string): string | undefined {
   try {
     if (["http:", "https:"].includes(parseHttpEndpoint(text).url.protocol)) return undefined;
   } catch {
-    // The message below says what is expected.
+    // The message below states what is expected.
   }
   return "The value is not a URL that begins with http:// or https://. Special characters in its password need percent-encoding.";
 }

@@ -23,7 +23,7 @@ export function groupRecordsIntoRequests(records: readonly SinkRecord[], sizeMax
 
 /**
  * `TOPIC/PARTITION/OFFSET/TOPIC-ID`, with the first and the last offset if there are several records. The topic's id
- * matters because offsets begin at 0 again if a topic is deleted and created anew.
+ * matters because offsets begin at 0 again if a topic is deleted and recreated.
  */
 export function idempotencyKey(records: readonly SinkRecord[]): string {
   const [first] = records;

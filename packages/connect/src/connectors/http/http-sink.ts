@@ -1,8 +1,8 @@
 /**
  * The connector `http`: sends records to a web service.
  *
- * A request may be repeated after a failure. Its idempotency key is the record's place in Kafka, by which the service can
- * recognize it.
+ * A request may be repeated after a failure. Its idempotency key is the record's position in Kafka, by which the
+ * service can recognize it.
  */
 import type { HttpRequest, HttpStreamResponse } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
@@ -95,7 +95,7 @@ export const httpSink = sink({
 
 interface Outage {
   readonly error: Error;
-  /** What the service requests; undefined if it says nothing. */
+  /** What the service requests; undefined if it requests nothing. */
   readonly retryAfterMs?: number | undefined;
 }
 

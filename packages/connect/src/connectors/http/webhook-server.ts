@@ -1,5 +1,5 @@
 /**
- * Receives the requests of a webhook. Each waits for its response until the source says what has become of it.
+ * Receives the requests of a webhook. Each waits for its response until the source reports the outcome.
  *
  * Invariant: only `respond` confirms a request. Without it the sender gets an error, and can send the request again.
  */
@@ -101,7 +101,7 @@ export class WebhookServer {
     this.#wake();
   }
 
-  /** What can be said before the body is read. */
+  /** What can be decided before the body is read. */
   #refusalOf({ url = "", method = "", headers }: IncomingMessage): Refusal | undefined {
     const { path, bodyBytesMax } = this.#rules;
     if (url.replace(/\?.*$/s, "") !== path) return [404, "There is no webhook at this path."];

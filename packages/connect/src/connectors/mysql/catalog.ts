@@ -5,7 +5,7 @@ import type { MysqlDatabase } from "./database.ts";
 import type { MysqlColumn } from "./records/table-mapping.ts";
 
 /**
- * What the binlog does not say about columns, by their names. A system-versioned table has a column for the end of each
+ * What the binlog omits about columns, by their names. A system-versioned table has a column for the end of each
  * row's period. Unless that is declared, it and the column for the start are hidden.
  */
 export type SpecialColumnRoles = Readonly<Record<string, "uuid" | "end" | "hidden end" | "hidden" | "history">>;

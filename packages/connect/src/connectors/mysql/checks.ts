@@ -139,7 +139,7 @@ async function tableErrors(server: MysqlDatabase, config: MysqlSettings): Promis
         message: `The database ${database} does not exist, or the user may not see it. Visible databases: ${databases.join(", ")}.`,
       },
     ];
-  // The tables of a list may be created later. Until then the status says that there are none.
+  // The tables of a list may be created later. Until then the status reports that there are none.
   return [];
 }
 

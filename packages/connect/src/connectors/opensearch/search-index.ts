@@ -1,7 +1,7 @@
 /**
  * An index with the topics that write to it, and the types of its fields.
  *
- * The versions of documents are offsets, which grow with every change of a row. A topic that is deleted and created anew
+ * The versions of documents are offsets, which grow with every change of a row. A topic that is deleted and recreated
  * begins at offset 0, and OpenSearch would refuse all its records as old. So each new topic gets a generation, which the
  * index keeps in its `_meta`, and which counts more than any offset.
  *

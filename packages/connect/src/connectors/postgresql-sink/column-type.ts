@@ -4,7 +4,7 @@ import type { Schema } from "../../connector/index.ts";
 import { logicalTypeNames } from "../../connector/logical-names.ts";
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
 
-/** For the names of schemas that say more than a type of `values` can. */
+/** For the names of schemas that specify more than a type of `values` can. */
 const typesByName: ReadonlyMap<string | undefined, string> = new Map([
   [logicalTypeNames.timestamp, "timestamp"],
   ["io.debezium.time.ZonedTime", "timetz"],
@@ -27,7 +27,7 @@ const typesByKind: Readonly<Record<Type["kind"], string>> = {
 
 export const numericDigitsMax = 1000;
 
-/** Returns undefined while nothing tells the type: the value is null and has none. */
+/** Returns undefined while the type is unknown: the value is null and has none. */
 export function inferPostgresColumnType({ value, schema, type, sourceType }: TypedColumnValue): string | undefined {
   if (sourceType !== undefined) return sourceType;
   if (type !== undefined) return sqlTypeOf(type, schema);

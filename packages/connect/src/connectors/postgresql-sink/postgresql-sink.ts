@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
-/** The connector `postgresql-sink`: keeps tables equal to what topics say about their rows. */
+/** The connector `postgresql-sink`: keeps tables equal to the rows in topics. */
 import { placeholderPredicate } from "@samsa/values";
 import type { Sql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";

@@ -151,5 +151,5 @@ export class RowWriteStatements {
   }
 }
 
-/** Types whose `=` tells all values apart, so an index of the target can be used. */
+/** Types whose `=` distinguishes all values, so an index of the target can be used. */
 const comparable = /^(?:int[248]|text|varchar|uuid|date|timestamp|timestamptz|bool|bytea)$/;

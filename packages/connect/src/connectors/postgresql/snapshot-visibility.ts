@@ -1,12 +1,12 @@
 /**
- * Tells which transactions a snapshot of tables contains, so that their changes are not written a second time.
+ * Determines which transactions a snapshot of tables contains, so that their changes are not written a second time.
  *
- * The write-ahead log has a commit shortly before other transactions see it. So positions cannot tell; PostgreSQL's list
- * of transactions can (postgresql.org/docs/current/functions-info.html, pg_current_snapshot).
+ * The write-ahead log has a commit shortly before other transactions see it. So positions cannot decide; PostgreSQL's
+ * list of transactions can (postgresql.org/docs/current/functions-info.html, pg_current_snapshot).
  */
 import type { PostgresDatabase } from "./connections/database.ts";
 
-/** Ids in the log have 32 bits and begin anew; those of a snapshot have 64. */
+/** Ids in the log have 32 bits and wrap around; those of a snapshot have 64. */
 const idBits = 32;
 
 /** Made from `pg_current_snapshot()`: the oldest running transaction, the next id, the running ones. */

@@ -170,10 +170,10 @@ class RedisWriter {
   async #truncate(change: RowChange): Promise<void> {
     const { config, signal } = this.#context;
     const keys = expandTableNameFormat(config["key.format"], change);
-    const obstacle = await this.#obstacleTo(keys, change);
-    if (obstacle !== undefined) {
+    const problem = await this.#findProblem(keys, change);
+    if (problem !== undefined) {
       return this.#report(
-        `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${obstacle}. Of the keys ${redisScanPatternOf(keys)}, delete those whose rows no longer exist.`,
+        `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${problem}. Of the keys ${redisScanPatternOf(keys)}, delete those whose rows no longer exist.`,
       );
     }
     let kept: string | undefined;
@@ -191,7 +191,7 @@ class RedisWriter {
   }
 
   /** Returns why the keys that match may include others than the earlier rows of the topic. */
-  async #obstacleTo(keys: string, change: RowChange): Promise<string | undefined> {
+  async #findProblem(keys: string, change: RowChange): Promise<string | undefined> {
     const { config, kafka } = this.#context;
     const { originalTopic: own } = change.record;
     if (hasMergedTables(change, config["key.format"])) return mergedTablesReason;

@@ -19,7 +19,7 @@ import { sinkRecordTypesOf, valueTypeOfConnectData } from "../../connector/types
 export interface TypedColumnValue {
   readonly value: unknown;
   readonly schema: Schema | undefined;
-  /** Undefined if only the value itself tells it. */
+  /** Undefined if only the value itself determines it. */
   readonly type: Type | undefined;
   /** The name of the SQL type in the source database, such as `inet` or `varchar(20)`, if the record has it. */
   readonly sourceType: string | undefined;

@@ -11,7 +11,7 @@ import { decimalBytesToText, formatDecimalAtScale } from "../decimals.ts";
 import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "../value-mappers.ts";
 import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
 
-/** `isAvro`: the form of a value tells the branch of its union. Other unions are left as they are. */
+/** `isAvro`: the form of a value determines the branch of its union. Other unions are left as they are. */
 export function registryValueReader(type: AnnotatedType, isAvro: boolean): ValueMapper {
   const change = presentReaderOf(withoutDebeziumLogicalType(type), isAvro);
   return (value) => (value === null || value === undefined ? null : change(value));

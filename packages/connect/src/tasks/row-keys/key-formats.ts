@@ -11,7 +11,7 @@ import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
 
-/** Takes the place of a connector's name in `connect-offsets`. */
+/** Replaces a connector's name in `connect-offsets`. */
 export const keyFormatsConnectorName = "samsa/keys";
 
 export type SourceOffsetLookup = (partition: SourcePartition) => SourceOffset | undefined;

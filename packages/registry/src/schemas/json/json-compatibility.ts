@@ -130,7 +130,7 @@ function partsOf(schema: JsonSchemaObject, { documents }: ParsedJsonSchema): rea
   return [...parts];
 }
 
-/** Of several the last, since what a schema refers to says more than the reference. */
+/** Of several the last, since what a schema refers to is more specific than the reference. */
 function fewest(found: readonly (readonly Incompatibility[])[]): readonly Incompatibility[] {
   return found.reduce((least, each) => (each.length <= least.length ? each : least));
 }

@@ -7,7 +7,7 @@ import draft06 from "ajv/dist/refs/json-schema-draft-06.json" with { type: "json
 import { InvalidSchema } from "../schema.ts";
 import { isJsonSchemaObject, type JsonSchema } from "./json-documents.ts";
 
-/** Unknown keywords are allowed, as the standard says. */
+/** Unknown keywords are allowed, as the standard specifies. */
 const options: Options = { strict: false, allErrors: false, logger: false, validateFormats: false };
 
 type Dialect = "draft-07" | "2019-09" | "2020-12";

@@ -4,7 +4,7 @@ import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { matchFieldsToColumns, namesBranches } from "./aligned-types.ts";
 
-type Check = (value: SqlValue, report: (misfit: string) => void) => void;
+type Check = (value: SqlValue, report: (loss: string) => void) => void;
 
 /** `type` is aligned with `column`, and has only the written branches. Returns undefined if the schema keeps or refuses each NULL. */
 export function createNullLossCheck(column: SqlType, type: AnnotatedType, path = ""): Check | undefined {
@@ -46,10 +46,10 @@ export function createNullLossCheck(column: SqlType, type: AnnotatedType, path =
 function ofField(column: SqlType, { type, hasPresence }: AnnotatedField, path: string): Check | undefined {
   const inner = createNullLossCheck(column, type, path);
   if (hasPresence !== false) return inner;
-  const misfit = `${path} is NULL, which its field cannot keep. Readers get its default value.`;
+  const loss = `${path} is NULL, which its field cannot keep. Readers get its default value.`;
   const isUnion = namesBranches(column, type);
   return (value, report) =>
     value === null || (isUnion && (value as Row).every((each) => each === null))
-      ? report(misfit)
+      ? report(loss)
       : inner?.(value, report);
 }

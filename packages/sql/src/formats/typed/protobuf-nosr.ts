@@ -57,10 +57,10 @@ function skippedFieldReporter({
   report,
 }: FormatReadOptions): (number: number, name: string | undefined) => void {
   return (number, name) => {
-    const misfit =
+    const loss =
       name === undefined
         ? check && fieldMismatchReport(check, "", { missing: [], unread: [`a field with the number ${number}`] })
         : `The field ${name} has another type than its column, so it is not read.`;
-    if (misfit !== undefined) report?.(misfit);
+    if (loss !== undefined) report?.(loss);
   };
 }

@@ -16,15 +16,15 @@ export function createValueLossCheck(
   { check, report }: FormatReadOptions,
 ): ((plain: unknown, value: SqlValue) => void) | undefined {
   if (check === undefined || report === undefined) return undefined;
-  const misfits = [...schemaMismatchReports(check, written, column, path)];
+  const losses = [...schemaMismatchReports(check, written, column, path)];
   const texts = check.part === "primaryKey" ? withTimesAsText(column) : column;
   const readTexts = isSameType(texts, column) ? undefined : typedValueReader(written, texts, path);
   const hasMaps = formatSqlType(column).includes("MAP<");
-  if (misfits.length === 0 && readTexts === undefined && !hasMaps) return undefined;
+  if (losses.length === 0 && readTexts === undefined && !hasMaps) return undefined;
   return (plain, value) => {
     if (plain === null) return;
     if (hasMaps && hasNullMapKey(value)) report(nullMapKeyMessage);
-    for (const misfit of misfits) report(misfit);
+    for (const loss of losses) report(loss);
     if (readTexts === undefined) return;
     try {
       for (const loss of lossyInsertWarnings(readTexts(plain), texts, column, path)) report(loss.replace(/^->/, ""));

@@ -15,7 +15,7 @@ export function typedRowWriter(
   schema: AnnotatedType,
   columns: readonly StructField[],
   isWrapped: boolean,
-): (row: Row, from: number, report?: (misfit: string) => void) => unknown {
+): (row: Row, from: number, report?: (loss: string) => void) => unknown {
   const struct: SqlType = { kind: "STRUCT", fields: columns };
   const whole = isWrapped ? struct : (columns[0]?.type ?? struct);
   const aligned = alignTypeToColumn(schema.withEncodings?.(valueTypeOfSqlType(whole)) ?? schema, whole);

@@ -21,7 +21,7 @@ export const isFieldIgnored = ({ ignored }: FieldMismatchOptions, columnPath: st
 
 /**
  * `missing` has the columns without a field, and `unread` the fields without a column. A missing field alone is no
- * misfit: the row is older than its column, or its producer has dropped that.
+ * loss: the row is older than its column, or its producer has dropped that.
  */
 export function fieldMismatchReport(
   check: FieldMismatchOptions,
@@ -41,7 +41,7 @@ export function fieldMismatchReport(
   return `${subject} has no field for ${missing}, which is NULL. It may have been renamed: no column reads ${unread}.`;
 }
 
-/** The misfits of all records with this schema, at any depth. */
+/** The losses of all records with this schema, at any depth. */
 export function* schemaMismatchReports(
   check: FieldMismatchOptions,
   written: AnnotatedType,
@@ -71,8 +71,8 @@ export function* schemaMismatchReports(
   const missing = column.fields.filter((_, index) => fields[index] === undefined).map(({ name }) => name);
   const unread = members.filter((field) => !read.has(field)).map(({ name }) => name);
   // The conversion refuses a value of a branch without a column.
-  const misfit = type.kind === "struct" ? fieldMismatchReport(check, path, { missing, unread }) : undefined;
-  if (misfit !== undefined) yield misfit;
+  const loss = type.kind === "struct" ? fieldMismatchReport(check, path, { missing, unread }) : undefined;
+  if (loss !== undefined) yield loss;
   for (const [index, own] of column.fields.entries()) {
     const field = fields[index];
     if (field !== undefined) yield* schemaMismatchReports(check, field.type, own.type, joinFieldPath(path, own.name));

@@ -64,7 +64,7 @@ export const arrayFunctions: readonly SqlFunction[] = [
     "ARRAY_REMOVE",
     ["ARRAY<T>", "T"],
     "ARRAY<T>",
-    (items: Items | null, unwanted: SqlValue) => items?.filter((item) => !isSameValue(item, unwanted)) ?? null,
+    (items: Items | null, removed: SqlValue) => items?.filter((item) => !isSameValue(item, removed)) ?? null,
     { description: "The array without the items that are equal to the second argument.", takesNull },
   ),
   scalar("ARRAY_MAX", ["ARRAY<T>"], "T", (items: Items) => sorted(items).findLast((item) => item !== null) ?? null, {

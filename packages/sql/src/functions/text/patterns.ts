@@ -1,6 +1,6 @@
 /**
  * The functions with regular expressions. RE2 runs them in linear time. It has no backreferences and no lookaround, and
- * throws an error that says so.
+ * throws an error that states so.
  */
 import { RE2JS } from "re2js";
 import { memoizeLast } from "../collections/memoize-last.ts";

@@ -41,8 +41,8 @@ export class PermissionWatcher {
     const { kafka, logger, readRules, queries } = this.#options;
     const ofAuthors = [...queries.values()].filter(({ query }) => query.author !== undefined);
     try {
-      const judge = ofAuthors.length === 0 ? () => undefined : await readRules(kafka);
-      for (const running of ofAuthors) running.judge(judge);
+      const authorize = ofAuthors.length === 0 ? () => undefined : await readRules(kafka);
+      for (const running of ofAuthors) running.checkAccess(authorize);
     } catch (error) {
       // Not critical: without the cluster, the queries cannot continue either.
       logger.warn("Could not read the permissions of the queries' authors", { error });

@@ -102,9 +102,9 @@ export class RunningQuery {
   }
 
   /** Stops the query if its author lacks a permission. It is retried like after any failure. */
-  judge(judge: TopicAccessAuthorizer): void {
+  checkAccess(authorize: TopicAccessAuthorizer): void {
     const application = this.#application;
-    const refusal = this.#refusalBy(judge);
+    const refusal = this.#refusalBy(authorize);
     if (application === undefined || refusal === undefined || this.#isClosed) return;
     this.#work = this.#end(application);
     this.#failed(new Error(refusal));
@@ -124,9 +124,9 @@ export class RunningQuery {
     });
   }
 
-  #refusalBy(judge: TopicAccessAuthorizer): string | undefined {
+  #refusalBy(authorize: TopicAccessAuthorizer): string | undefined {
     const { author } = this.#query;
-    return author && judge(author, topicsAccessedByQuery(this.#query, this.target));
+    return author && authorize(author, topicsAccessedByQuery(this.#query, this.target));
   }
 
   /** What is written has the newest schema of its topic. */
@@ -155,7 +155,7 @@ export class RunningQuery {
       for (const source of sourcesReadByStep(this.#query.plan.step)) requireRegistry(source, this.#query);
       await this.#readySchema();
       const options = this.#options();
-      await this.#hurry(options.applicationId);
+      await this.#speedUp(options.applicationId);
       const application = await run(this.graph.builder, options);
       this.#application = application;
       this.#startedMs = world.clock.monotonicMs();
@@ -177,7 +177,7 @@ export class RunningQuery {
    * Lets the group start with its first member. If the cluster does not allow these configs, it waits for further
    * members first.
    */
-  async #hurry(group: string): Promise<void> {
+  async #speedUp(group: string): Promise<void> {
     const { admin, logger } = this.#environment;
     const changes = initialRebalanceDelayConfigs.map(
       (delay) => ({ type: "group", name: group, set: { [delay]: "0" } }) as const,

@@ -27,11 +27,11 @@ export async function showTopics(
   const readers = await readersByTopic(kafka);
   return {
     "@type": "kafka_topics_extended",
-    topics: topics.map((topic) => ({ ...topic, ...(readers.get(topic.name) ?? nobody) })),
+    topics: topics.map((topic) => ({ ...topic, ...(readers.get(topic.name) ?? noReaders) })),
   };
 }
 
-const nobody: Readers = { consumerCount: 0, consumerGroupCount: 0 };
+const noReaders: Readers = { consumerCount: 0, consumerGroupCount: 0 };
 
 async function readersByTopic(kafka: Kafka): Promise<ReadonlyMap<string, Readers>> {
   const { groups } = kafka.admin();
@@ -45,7 +45,7 @@ async function readersByTopic(kafka: Kafka): Promise<ReadonlyMap<string, Readers
     if (group.error !== undefined) continue;
     const names = group.members.map(({ partitions }) => new Set(partitions.map(({ topic }) => topic)));
     for (const name of new Set(names.flatMap((each) => [...each]))) {
-      const { consumerCount, consumerGroupCount } = readers.get(name) ?? nobody;
+      const { consumerCount, consumerGroupCount } = readers.get(name) ?? noReaders;
       readers.set(name, {
         consumerCount: consumerCount + names.filter((each) => each.has(name)).length,
         consumerGroupCount: consumerGroupCount + 1,

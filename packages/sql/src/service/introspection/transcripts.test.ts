@@ -59,13 +59,13 @@ async function transcriptOf(text: string): Promise<string> {
   for (const block of blocks) {
     const results = block.startsWith("#")
       ? []
-      : await Promise.all(parseStatements(block).map((each) => say(each, service)));
+      : await Promise.all(parseStatements(block).map((each) => execute(each, service)));
     actual.push([block, ...results.flatMap((result) => result.split("\n").map((line) => `  ${line}`))].join("\n"));
   }
   return `${actual.join("\n\n")}\n`;
 }
 
-async function say(statement: Statement, service: TestService): Promise<string> {
+async function execute(statement: Statement, service: TestService): Promise<string> {
   if (!isIntrospectionStatement(statement)) return service.run(statement)?.message ?? "done";
   const { catalogue } = service;
   const properties = new Map([["auto.offset.reset", "earliest"]]);

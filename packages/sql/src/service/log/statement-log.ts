@@ -64,7 +64,7 @@ export class StatementLog<Outcome> {
   /** The offset of the last valid statement. */
   #last = -1;
   /** Why this server rejects new statements. */
-  #obstacle: Error | undefined;
+  #error: Error | undefined;
 
   constructor(options: StatementLogOptions<Outcome>) {
     this.#options = options;
@@ -100,7 +100,7 @@ export class StatementLog<Outcome> {
    */
   async write(check: () => Promise<StatementToLog | undefined>): Promise<ReplayedStatement<Outcome> | undefined> {
     for (;;) {
-      if (this.#obstacle !== undefined) throw this.#obstacle;
+      if (this.#error !== undefined) throw this.#error;
       const after = this.#last;
       const statement = await check();
       if (statement === undefined) return undefined;
@@ -141,10 +141,10 @@ export class StatementLog<Outcome> {
         throw new Error(
           `It is unknown whether the statement was stored, because the cluster does not respond: ${reason}`,
         );
-      this.#obstacle = new Error(
+      this.#error = new Error(
         "The statement topic was deleted. This server accepts no new statements until it is restarted.",
       );
-      throw this.#obstacle;
+      throw this.#error;
     }
     if (this.#own.has(id)) throw new Error(`The statement could not be stored: ${reason}`);
   }
@@ -159,7 +159,7 @@ export class StatementLog<Outcome> {
 
   /** Rejects new statements, and those whose outcome is not known yet. */
   #end(reason: Error): void {
-    this.#obstacle = reason;
+    this.#error = reason;
     for (const { reject } of this.#own.values()) reject(reason);
   }
 
@@ -202,7 +202,7 @@ export class StatementLog<Outcome> {
   #fallBehind(number: number): void {
     const message = `Statement ${number} was written by a newer release. Update this server, or use another one.`;
     this.#options.logger.error(message);
-    this.#obstacle ??= new Error(message);
+    this.#error ??= new Error(message);
   }
 }
 

@@ -140,7 +140,7 @@ function checkColumns(own: PartOfSource, stored: StoredSchema): void {
   }
 }
 
-/** JSON does not tell a map from a struct, nor a number from a time, at any depth. */
+/** JSON does not distinguish a map from a struct, nor a number from a time, at any depth. */
 function readsAnyJson(written: AnnotatedType, { kind }: SqlType): boolean {
   if (written.kind === "struct" || written.kind === "map") return kind === "STRUCT" || kind === "MAP";
   if (written.kind === "list") return kind === "ARRAY";

@@ -63,7 +63,7 @@ test(`every MongoDB change arrives once and in order despite ${kills} kills`, {
   await shop.createCollection("items", withImages);
   await itemsOf(mongo.client).insertMany(Array.from({ length: 500 }, (_, _id) => ({ _id, changes: 0 })));
   const writing = write(mongo.client, load.signal);
-  await worker.ask("PUT", "/connectors/shop/config", {
+  await worker.call("PUT", "/connectors/shop/config", {
     ...{ "connector.class": "mongodb", url: mongo.url("shop") },
     ...{ "capture.mode.full.update.type": "post_image", "max.batch.size": "50" },
   });
@@ -71,7 +71,7 @@ test(`every MongoDB change arrives once and in order despite ${kills} kills`, {
   const topics = collections.map((name) => `shop.shop.${name}`);
   await kafka.admin().topics.create(topics.slice(1).map((name) => ({ name, partitions: 1 })));
   const sink = { "connector.class": "mongodb-sink", url: mongo.url("copy"), topics: topics.join() };
-  await worker.ask("PUT", "/connectors/copy/config", sink);
+  await worker.call("PUT", "/connectors/copy/config", sink);
   for (let kill = 0; kill < kills; kill++) {
     await sleep(randomInt(1000, 4000));
     await shop.collection(`types${kill}`).insertMany(extremeDocuments, { forceServerObjectId: true });

@@ -54,7 +54,7 @@ export class MongodbServer {
     const replication = isStandalone ? [] : ["--replSet", "rs0", "--keyFile", join(this.#directory, "key")];
     const storage = ["--dbpath", this.#directory, "--wiredTigerCacheSizeGB", "0.5"];
     this.#daemon = startDaemon(join(paths.mongodb, "bin", "mongod"), [...network, ...replication, ...storage]);
-    await this.#daemon.said(/Waiting for connections/, 120_000);
+    await this.#daemon.printed(/Waiting for connections/, 120_000);
   }
 
   /** Copies the files of the stopped server. The returned function restores them. */

@@ -38,19 +38,19 @@ after(async () => {
 });
 
 const add = (name: string, type: string, config: Config): Promise<unknown> =>
-  worker.ask("PUT", `/connectors/${name}/config`, { "connector.class": type, ...config });
+  worker.call("PUT", `/connectors/${name}/config`, { "connector.class": type, ...config });
 
 const collection = (database: string, name: string) =>
   mongo.client.db(database).collection<{ _id?: string | number | ObjectId; [field: string]: unknown }>(name);
 
-const remove = (...names: string[]) => Promise.all(names.map((name) => worker.ask("DELETE", `/connectors/${name}`)));
+const remove = (...names: string[]) => Promise.all(names.map((name) => worker.call("DELETE", `/connectors/${name}`)));
 
 async function stop(name: string): Promise<void> {
-  await worker.ask("PUT", `/connectors/${name}/stop`);
+  await worker.call("PUT", `/connectors/${name}/stop`);
   await statusMatches(worker, name, /^STOPPED/);
 }
 
-const resume = (name: string) => worker.ask("PUT", `/connectors/${name}/resume`);
+const resume = (name: string) => worker.call("PUT", `/connectors/${name}/resume`);
 
 async function copyEquals(from: string, to: string, name: string): Promise<void> {
   const expected = await mongo.bytesOf(from, name);
@@ -223,7 +223,7 @@ test("the MongoDB source reports a dropped collection and an unread view, and sn
 test("MongoDB documents reach PostgreSQL, Redis, a SQL query and an Iceberg table", async (context) => {
   const [port = 0] = await freePorts(1);
   const server: Daemon = startDaemon("redis-server", ["--port", String(port), "--save", "", "--bind", "127.0.0.1"]);
-  await server.said(/Ready to accept connections/);
+  await server.printed(/Ready to accept connections/);
   const [redis, sql] = [new Redis(port, "127.0.0.1"), postgres.connect("postgres")];
   context.after(async () => {
     redis.disconnect();
@@ -324,7 +324,7 @@ test("the MongoDB source fails if restoring the database from a backup has undon
   const restore = await mongo.backUp();
   await Promise.all([start("behind"), start("quiet")]);
   await change("behind");
-  const positions = async () => JSON.stringify(await worker.ask("GET", "/connectors/behind/offsets"));
+  const positions = async () => JSON.stringify(await worker.call("GET", "/connectors/behind/offsets"));
   const ofEvent = await positions();
   await insert("unwatched", 1);
   await eventuallyEquals(async () => (await positions()) === ofEvent, false);
@@ -353,11 +353,11 @@ test("the MongoDB source fails on a lost resume token or a recreated server, and
   // A position without an event is valid on a new server.
   await stop("lost");
   const offsets = [{ partition: { server_id: "lost" }, offset: { sec: 1, ord: 1 } }];
-  await worker.ask("PATCH", "/connectors/lost/offsets", { offsets });
+  await worker.call("PATCH", "/connectors/lost/offsets", { offsets });
   await resume("lost");
   await statusMatches(worker, "lost", /^FAILED lost.notes was removed or replaced without a change event/);
   await stop("lost");
-  await worker.ask("DELETE", "/connectors/lost/offsets");
+  await worker.call("DELETE", "/connectors/lost/offsets");
   await resume("lost");
   await statusMatches(worker, "lost", /^RUNNING The collection lost.notes is read again/);
   await remove("lost", "lost-copy");

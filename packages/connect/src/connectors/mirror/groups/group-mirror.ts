@@ -114,7 +114,7 @@ export class GroupMirror {
         );
         if (isReset) continue;
       }
-      for (const checkpoint of translated.filter((each) => this.#isNews(each))) {
+      for (const checkpoint of translated.filter((each) => this.#isNew(each))) {
         this.#remember(checkpoint);
         const { key, value } = encodeCheckpoint(checkpoint);
         const record = { topic: this.#policy.checkpointsTopic, partition: 0, timestampMs: clock.nowMs() };
@@ -177,7 +177,7 @@ export class GroupMirror {
   }
 
   /** A group only goes back if it did so in the source, or if the target's topic is a new one. */
-  #isNews(checkpoint: Translated): boolean {
+  #isNew(checkpoint: Translated): boolean {
     const last = this.#lastOf(checkpoint)?.downstream ?? -1;
     return this.#isReset(checkpoint) || checkpoint.downstream > last || last > checkpoint.end;
   }

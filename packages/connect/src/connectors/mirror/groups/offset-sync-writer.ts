@@ -27,7 +27,7 @@ export class OffsetSyncWriter {
     this.#options = options;
   }
 
-  /** The copies of `records`, which belong to one partition, tell their new offsets. */
+  /** The copies of `records`, which belong to one partition, provide their new offsets. */
   watch(
     location: OffsetSyncPartition,
     records: readonly OffsetRecord[],

@@ -148,7 +148,7 @@ export class ExtendedJsonWriter {
     }
   }
 
-  /** A user's field such as `$date` gets an escape, which tells it from the type and changes nothing in JSON. */
+  /** A user's field such as `$date` gets an escape, which separates it from the type and changes nothing in JSON. */
   #document(bytes: Buffer): string {
     const members = Array.from(readBsonFields(bytes), ([name, value]) => {
       const quoted = extendedJsonKeyPattern.test(name) ? `"\\u0024${name.slice(1)}"` : JSON.stringify(name);

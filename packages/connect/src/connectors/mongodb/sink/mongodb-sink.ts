@@ -151,17 +151,17 @@ class MongoWriter {
   }
 
   async #truncate(collection: string, change: RowChange): Promise<void> {
-    const obstacle = await this.#obstacleTo(collection, change);
-    if (obstacle !== undefined)
+    const problem = await this.#findProblem(collection, change);
+    if (problem !== undefined)
       return this.#report(
-        `The table of ${change.topic} was truncated or is read again, but the collection ${collection} keeps its earlier documents, because ${obstacle}. Delete those whose rows no longer exist.`,
+        `The table of ${change.topic} was truncated or is read again, but the collection ${collection} keeps its earlier documents, because ${problem}. Delete those whose rows no longer exist.`,
       );
     const response = await runWriteCommand(this.#database, { delete: collection, deletes: [{ q: {}, limit: 0 }] });
     for (const { errmsg } of response.writeErrors ?? []) throw new Error(errmsg);
   }
 
   /** Returns why the collection may have other documents than the earlier ones of the topic. */
-  async #obstacleTo(collection: string, change: RowChange): Promise<string | undefined> {
+  async #findProblem(collection: string, change: RowChange): Promise<string | undefined> {
     const { config, kafka } = this.#context;
     const own = change.record.originalTopic;
     if (hasMergedTables(change, config["collection.format"])) return mergedTablesReason;

@@ -197,7 +197,7 @@ export class CollectionReader {
     this.#listed.clear();
   }
 
-  /** A server that was created anew accepts old positions. Only the ids of its collections differ. */
+  /** A server that was recreated accepts old positions. Only the ids of its collections differ. */
   #verify(): void {
     for (const name of this.#unverified) {
       const known = this.#known.get(name);

@@ -1,6 +1,6 @@
 /**
- * Tells a binlog from the one after RESET MASTER, or from that of a recreated server. Both count their GTIDs and files
- * from 1 again, so an old position can be valid in them. The time at which a file was created differs.
+ * Distinguishes a binlog from the one after RESET MASTER, or from that of a recreated server. Both count their GTIDs
+ * and files from 1 again, so an old position can be valid in them. The time at which a file was created differs.
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import type { MysqlDatabase } from "../database.ts";

@@ -1,7 +1,7 @@
 /**
  * Gives MySQL's events the form of MariaDB's, and hides from the library what it would decode wrongly.
  *
- * A group begins with a GTID event in both. In MySQL only the next event tells whether it is a transaction, so the two
+ * A group begins with a GTID event in both. In MySQL only the next event shows whether it is a transaction, so the two
  * become one `begin`. That also numbers the events of a transaction as Debezium's offsets do.
  */
 import type { GtidEvent, BinlogEvent as LibraryEvent, QueryEvent } from "@vlasky/zongji";

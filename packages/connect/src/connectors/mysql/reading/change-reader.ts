@@ -1,8 +1,8 @@
 /**
  * Writes the committed changes of the binlog.
  *
- * Invariants: each change is written once and in the order of the commits; an offset in a transaction says how many of
- * its rows are written; a change that cannot be written stops the connector before the position moves past it.
+ * Invariants: each change is written once and in the order of the commits; an offset in a transaction indicates how
+ * many of its rows are written; a change that cannot be written stops the connector before the position moves past it.
  */
 import { ConfigurationRefused, type SnapshotRequest } from "../../../connector/index.ts";
 import type {

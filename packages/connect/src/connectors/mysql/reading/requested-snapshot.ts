@@ -58,7 +58,7 @@ export async function* writeRequestedSnapshot(
   const plan = shape.keySchema && (await planTruncateRecord(context, request, shape.topic));
   if (plan?.warning !== undefined) status.addDifference(plan.warning);
   if (plan?.truncates ?? true) records.addTruncate(shape, origin);
-  // Only a unique key tells which row a change has outdated.
+  // Only a unique key identifies which row a change has outdated.
   const hasUniqueKey = shape.keySchema !== undefined && reading.shapeSettings.keyColumnsOf(name) === undefined;
   const changedKeys = hasUniqueKey ? records.trackChangedKeys(shape) : undefined;
   context.logger.info(`The requested snapshot of ${name} begins`);

@@ -40,7 +40,7 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
   reading.noteKey(shape);
   const origin = snapshotChangeOrigin(reading, start);
   const { begun } = reading.position;
-  // Without a key, a sink cannot tell that it already has a row.
+  // Without a key, a sink cannot detect that it already has a row.
   if (shape.keySchema === undefined && (begun.includes(name) || (await tableTopicsHaveRecords(context, shape.topic))))
     records.addTruncate(shape, origin);
   reportPossibleDuplicateRows(reading, table, shape, start);

@@ -20,7 +20,7 @@ export interface MysqlColumn {
   readonly isNullable: boolean;
   /** Only known for columns of the catalog. */
   readonly isUcs2?: boolean;
-  /** The place in the primary key, from 0 on; -1 if it is not part of it. */
+  /** The position in the primary key, from 0 on; -1 if it is not part of it. */
   readonly keyPosition: number;
 }
 
@@ -35,7 +35,7 @@ export interface MysqlTableMapping {
   readonly table: string;
   readonly topic: string;
   readonly columns: readonly MappedColumn[];
-  /** In a system-versioned table, the column that tells current rows from history. */
+  /** In a system-versioned table, the column that distinguishes current rows from history. */
   readonly periodEnd: string | undefined;
   readonly keySchema: Schema | undefined;
   readonly envelope: Schema;
@@ -47,7 +47,7 @@ export interface TableMappingSettings {
   readonly flavor: MysqlServerFlavor;
   readonly prefix: string;
   readonly modes: MysqlValueHandlingModes;
-  /** Whether records without a schema say which types their columns have. */
+  /** Whether records without a schema specify the types of their columns. */
   readonly namesTypes: boolean;
   isIncluded(column: string): boolean;
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */

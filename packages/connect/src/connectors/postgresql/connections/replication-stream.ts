@@ -55,7 +55,7 @@ export class ReplicationStream {
   #wake: (() => void) | undefined;
   #failure: Error | undefined;
   #confirmedLsn: bigint;
-  /** How far PostgreSQL's log goes, as it said last. */
+  /** How far PostgreSQL's log goes, as last reported. */
   serverLsn: bigint;
   #timer: Timer | undefined;
 
@@ -157,8 +157,8 @@ export class ReplicationStream {
     } else if (bytes[0] === keepalive) {
       this.serverLsn = bytes.readBigUInt64BE(1);
       this.#held.push({ message: undefined, lsn: this.serverLsn });
-      const wantsStatus = bytes[17] === 1;
-      if (wantsStatus) this.#sendStatus();
+      const needsStatus = bytes[17] === 1;
+      if (needsStatus) this.#sendStatus();
     } else {
       throw new Error(`PostgreSQL sent an unknown replication message: ${bytes.toString("latin1", 0, 1)}`);
     }

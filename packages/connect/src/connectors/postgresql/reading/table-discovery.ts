@@ -244,7 +244,7 @@ export class TableDiscovery {
     return { states, publisher: { settings, user, publication }, existing: new Set(all.map(formatTableName)) };
   }
 
-  /** The most recent ones first. Their deletions are lost, which the status says if they are read again. */
+  /** The most recent ones first. Their deletions are lost, which the status reports if they are read again. */
   #formerTables(marks: ReadonlyMap<string, TableFingerprint>): (readonly [string, TableFingerprint])[] {
     return [...(this.#known.tables ?? [])]
       .filter(([name, { entry }]) => entry !== null && !marks.has(name))

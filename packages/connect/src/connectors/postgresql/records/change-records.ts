@@ -35,8 +35,8 @@ type Operation = "r" | "c" | "u" | "d" | "t";
 export class PostgresRecordBuilder {
   readonly #settings: PostgresRecordSettings;
   readonly #nowMs: () => number;
-  /** Why a new row has null in the place of a value. Its record is a bad record. */
-  readonly #misfits = new WeakMap<Row, string>();
+  /** Why a new row has null instead of a value. Its record is a bad record. */
+  readonly #errors = new WeakMap<Row, string>();
 
   constructor(settings: PostgresRecordSettings, nowMs: () => number) {
     this.#settings = settings;
@@ -120,7 +120,7 @@ export class PostgresRecordBuilder {
     return {
       topic: shape.topic,
       isOrdered: true,
-      refused: after === null ? undefined : this.#misfits.get(after),
+      refused: after === null ? undefined : this.#errors.get(after),
       key: shape.keySchema && keyOf(shape, after ?? before ?? {}),
       value: { schema: isValid ? shape.envelope : shape.nullableEnvelope, value },
     };
@@ -159,9 +159,9 @@ export class PostgresRecordBuilder {
       const text = tuple[index];
       const value = this.#value(shape, column, text);
       setOwnField(row, column.name, value);
-      const misfit = text && (value === null || Array.isArray(value)) ? column.codec.misfitOf?.(text) : undefined;
-      if (misfit !== undefined)
-        this.#misfits.set(row, `The column ${formatTableName(shape)}.${column.name} has ${misfit}.`);
+      const error = text && (value === null || Array.isArray(value)) ? column.codec.errorOf?.(text) : undefined;
+      if (error !== undefined)
+        this.#errors.set(row, `The column ${formatTableName(shape)}.${column.name} has ${error}.`);
     }
     return row;
   }

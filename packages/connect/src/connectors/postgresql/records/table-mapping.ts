@@ -59,7 +59,7 @@ export interface PostgresTableMapping extends TableName, RowLayout {
 export interface TableMappingSettings {
   readonly prefix: string;
   readonly modes: ValueHandlingModes;
-  /** Whether records without a schema say which types their columns have. */
+  /** Whether records without a schema specify the types of their columns. */
   readonly namesTypes: boolean;
   readonly includesUnknownTypes: boolean;
   readonly reselectsGenerated: boolean;

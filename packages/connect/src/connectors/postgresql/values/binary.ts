@@ -41,7 +41,7 @@ export function bitsCodec(modifier: number, isVarying: boolean): PostgresCodec {
   };
 }
 
-/** Bytes do not say how many bits there are. Sinks use the column's limit, or else drop leading zeros. */
+/** Bytes do not show how many bits there are. Sinks use the column's limit, or else drop leading zeros. */
 export function varbitCodec(modifier: number, modes: ValueHandlingModes): PostgresCodec {
   if (modes["varbit.handling.mode"] === "string") return stringCodec;
   const isKept = (text: string): boolean => (modifier > 0 ? text.length === modifier : !text.startsWith("0"));

@@ -8,7 +8,7 @@ export interface PostgresCodec {
   /** Returns null for values that have no counterpart in the schema, such as numeric NaN. */
   read(text: string): unknown;
   /** Continues "The column NAME has" if the value has no counterpart in the schema. */
-  misfitOf?(text: string): string | undefined;
+  errorOf?(text: string): string | undefined;
   /** Continues "Values of COLUMN" if the result of `read` cannot be turned into this text again. */
   lossOf?(text: string): string | undefined;
 }
@@ -31,7 +31,7 @@ export interface ValueHandlingModes {
 
 const plain = (type: Schema["type"], read: PostgresCodec["read"]): PostgresCodec => ({ schema: { type }, read });
 
-/** The same codec with the column's type, where the schema alone does not say it. */
+/** The same codec with the column's type, where the schema alone does not specify it. */
 export const withLogicalType = (codec: PostgresCodec, logical: Type): PostgresCodec => ({
   ...codec,
   schema: { ...codec.schema, logical },

@@ -17,8 +17,8 @@ export function arrayCodec(element: PostgresCodec): PostgresCodec {
       .read()
       .flat(dimensionsMax)
       .find((found) => typeof found === "string");
-  const { lossOf, misfitOf } = element;
-  return { ...codec, ...(lossOf && { lossOf: firstOf(lossOf) }), ...(misfitOf && { misfitOf: firstOf(misfitOf) }) };
+  const { lossOf, errorOf } = element;
+  return { ...codec, ...(lossOf && { lossOf: firstOf(lossOf) }), ...(errorOf && { errorOf: firstOf(errorOf) }) };
 }
 
 /** Deeper arrays do not exist in PostgreSQL. */

@@ -22,7 +22,7 @@ export function numericCodec(modifier: number, modes: ValueHandlingModes): Postg
   if (mode === "double") return doubleCodec;
   if (modifier < headerBytes) {
     if (mode === "string") return withLogicalType(stringCodec, { kind: "numeric", encoding: "text" });
-    return { schema: variableScaleSchema, read: variableScale, misfitOf };
+    return { schema: variableScaleSchema, read: variableScale, errorOf };
   }
   const precision = ((modifier - headerBytes) >> 16) & 0xffff;
   // Eleven bits with a sign, since PostgreSQL 15.
@@ -51,13 +51,13 @@ export function moneyCodec(modes: ValueHandlingModes): PostgresCodec {
 const decimal = (parameters: Readonly<Record<string, string>>): PostgresCodec => ({
   schema: { type: "bytes", name: logicalTypeNames.decimal, version: 1, parameters },
   read: (text) => (isNumber(text) ? text : null),
-  misfitOf,
+  errorOf,
 });
 
 /** False for NaN, Infinity and -Infinity. */
 const isNumber = (text: string): boolean => !/[a-z]/i.test(text);
 
-const misfitOf = (text: string): string | undefined =>
+const errorOf = (text: string): string | undefined =>
   isNumber(text) ? undefined : `${text}, which is not a decimal. Set decimal.handling.mode=string or double`;
 
 function variableScale(text: string): unknown {

@@ -125,11 +125,11 @@ function epochCodec(name: string, digits: TimeType["digits"]): PostgresCodec {
     const units = unitsOf(text);
     return isInIntegerRange(units, "int64") ? units : null;
   };
-  const misfitOf = (text: string): string | undefined =>
+  const errorOf = (text: string): string | undefined =>
     read(text) === null
       ? `${text}, which is outside the range of ${name}. Set time.precision.mode=isostring`
       : undefined;
-  const codec = { ...integer("int64", name, read), misfitOf };
+  const codec = { ...integer("int64", name, read), errorOf };
   return withLogicalType(codec, { kind: "timestamp", digits, encoding: "debezium" });
 }
 

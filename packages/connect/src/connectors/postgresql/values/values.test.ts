@@ -162,15 +162,15 @@ test("a PostgreSQL value survives JSON encoding and decoding in every time and b
 });
 
 test("a PostgreSQL value that its schema cannot represent is rejected, also inside an array", () => {
-  const misfitOf = (name: string, text: string, modes = debezium, modifier = -1) =>
-    codecOfType(type(name), modifier, modes)?.misfitOf?.(text) ?? "fits";
-  assert.match(misfitOf("numeric", "NaN", debezium, numeric(10, 2)), /^NaN, .*decimal.handling.mode=string/);
-  assert.match(misfitOf("numeric[]", "{1,Infinity}"), /^Infinity, /);
+  const errorOf = (name: string, text: string, modes = debezium, modifier = -1) =>
+    codecOfType(type(name), modifier, modes)?.errorOf?.(text) ?? "fits";
+  assert.match(errorOf("numeric", "NaN", debezium, numeric(10, 2)), /^NaN, .*decimal.handling.mode=string/);
+  assert.match(errorOf("numeric[]", "{1,Infinity}"), /^Infinity, /);
   assert.match(
-    misfitOf("timestamp", "9999-01-01 00:00:00", { ...debezium, "time.precision.mode": "nanoseconds" }),
+    errorOf("timestamp", "9999-01-01 00:00:00", { ...debezium, "time.precision.mode": "nanoseconds" }),
     /range/,
   );
-  assert.deepEqual([misfitOf("numeric", "NaN", readable), misfitOf("numeric[]", "{1,NULL}")], ["fits", "fits"]);
+  assert.deepEqual([errorOf("numeric", "NaN", readable), errorOf("numeric[]", "{1,NULL}")], ["fits", "fits"]);
 });
 
 test("the PostgreSQL source reports a timetz value that is not in UTC, because its offset is lost", () => {
