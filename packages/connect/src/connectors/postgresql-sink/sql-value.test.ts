@@ -100,3 +100,7 @@ test("the PostgreSQL sink unwraps Protobuf wrapper messages and converts Avro's 
   const uuid: Schema = { type: "bytes", logical: { kind: "uuid", encoding: "bytes" } };
   assert.equal(written(Buffer.alloc(16, 0xab), "uuid", uuid), '"abababab-abab-abab-abab-abababababab"');
 });
+
+test("an amount without a type whose value is digits is not decoded as a base64 decimal", () => {
+  assert.doesNotMatch(written({ scale: 2, value: "1234" }, "numeric"), /26588/);
+});

@@ -8,6 +8,7 @@ import {
   formatIsoTimestamp,
   type Integer,
   isPlainObject,
+  parseDecimal,
   type TimeType,
   type Type,
   typeOfConnectLogicalName,
@@ -73,6 +74,8 @@ const isVariableDecimal = (plain: unknown): boolean =>
   isPlainObject(plain) &&
   Object.keys(plain).length === 2 &&
   Number.isInteger(plain.scale) &&
-  (Buffer.isBuffer(plain.value) || (typeof plain.value === "string" && base64.test(plain.value)));
+  (Buffer.isBuffer(plain.value) || (typeof plain.value === "string" && isBase64(plain.value)));
 
 const base64 = /^(?=.)(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/;
+/** An amount such as "1234" is valid base64, too. */
+const isBase64 = (text: string): boolean => base64.test(text) && parseDecimal(text) === undefined;
