@@ -60,6 +60,8 @@ export interface DecodedValue {
   readonly isTruncation?: boolean;
   /** Whether it would do so, but its table is of an earlier release. */
   readonly isIgnoredTruncation?: boolean;
+  /** Whether it truncates only one of several tables in its topic. It deletes nothing, and is no row. */
+  readonly isMergedTruncation?: boolean;
   /** Whether it updates or deletes a row that has no key. */
   readonly isUnapplied?: boolean;
   /** For rows of a database or of SQL in a table with the latest rows. See `keyForm`. */

@@ -20,6 +20,7 @@ const unappliedProperty = "samsa.unapplied.changes";
 /** The time of the last truncate record in a topic with several partitions. */
 const truncationProperty = "samsa.truncation.ms";
 const ignoredTruncationProperty = "samsa.truncation.ignored";
+const mergedTruncationProperty = "samsa.truncation.merged";
 /** A JSON list of the first form of the keys since the last truncate record, and of the first other one. */
 const keyFormsProperty = "samsa.key.forms";
 const keyFormLengthMax = 2000;
@@ -41,6 +42,7 @@ export function commitWarningProperties(
     ...(cut.size > 0 && { [cutProperty]: JSON.stringify([...cut]) }),
     ...(unapplied > 0 && { [unappliedProperty]: String(Number(properties[unappliedProperty] ?? 0) + unapplied) }),
     ...(records.some(({ isIgnoredTruncation }) => isIgnoredTruncation) && { [ignoredTruncationProperty]: "true" }),
+    ...(records.some(({ isMergedTruncation }) => isMergedTruncation) && { [mergedTruncationProperty]: "true" }),
     ...(truncation && { [truncationProperty]: String(truncation.timestampMs) }),
   };
 }
@@ -84,6 +86,8 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
     ...ignoredFeatureWarnings(metadata),
     properties[ignoredTruncationProperty] &&
       "The source table was truncated. A table of an earlier release keeps the earlier rows: delete them in an engine, or replace the table with --replace-table.",
+    properties[mergedTruncationProperty] &&
+      "A source table was truncated or read again. Its earlier rows were kept, because several tables write to the topic. Delete those that no longer exist in an engine.",
     missing &&
       `The column ${missing} was dropped. If a key has records in several partitions, an older one can replace a newer one. A truncate record stops the table.`,
     laterKey &&

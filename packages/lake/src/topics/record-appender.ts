@@ -179,7 +179,7 @@ export class RecordAppender {
     const truncations = lastTruncateRecords(all);
     const missing = truncations.length === 0 ? undefined : findMissingOrderColumn(metadata);
     if (missing !== undefined) throw droppedColumnError(this.#options.name, missing, "apply a truncate record");
-    const later = all.filter((record) => !isRecordTruncated(truncations, record));
+    const later = all.filter((record) => !record.isMergedTruncation && !isRecordTruncated(truncations, record));
     const table = { warehouse: this.#options.versions.warehouse, metadata };
     return withTruncatedRowsDeleted(table, selectLatestRecordsPerKey(this.#keys, metadata, later), truncations);
   }

@@ -208,3 +208,13 @@ test("a latest-row table warns if the source's key format changes, until the nex
   assert.equal(await notesAfter(latest(), first, keyed('{"id":1}', "id int64"), keyed('{"id":2}')), "");
   assert.equal(await notesAfter(latest(), { key: '{"a":1}', value: "{}" }, { key: '{"b":1}', value: "{}" }), "");
 });
+
+test("a latest-row table keeps its rows and warns if one of several tables in its topic is truncated", async () => {
+  for (const record of [truncation, { value: null, headers: { "__samsa.truncate": "" } }]) {
+    const table = new MemoryTable({ isLatest: true });
+    await table.send(change("c", { id: 1 }));
+    await table.send({ ...record, headers: { ...record.headers, "__samsa.merged": "true" } });
+    assert.deepEqual(await table.rows(), [{ id: 1 }]);
+    assert.match(tableWarningsOf(await table.metadata()).join(), /several tables/);
+  }
+});

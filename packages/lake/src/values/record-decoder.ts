@@ -60,6 +60,8 @@ interface ReadValue extends DecodedValue {
 
 /** Connect's transform `unwrap` turns a truncate record into one with this header, and without a key and a value. */
 const truncateHeader = "__samsa.truncate";
+/** Connect adds this header to a truncate record if its topic also has the rows of other tables. */
+const mergedHeader = "__samsa.merged";
 const isDefaultPlaceholder = placeholderPredicate();
 
 export class RecordDecoder {
@@ -154,8 +156,10 @@ export class RecordDecoder {
     const header = this.#headerOf(record);
     const operation = value.fields && operationOf(value.fields, record);
     const isRow = isLatest && operation !== undefined;
-    if (isLatest && (operation === "t" || isMarkedTruncation(record)))
-      return { fields: undefined, text, hasSchema, isTruncation: true };
+    if (isLatest && (operation === "t" || isMarkedTruncation(record))) {
+      const isMergedTruncation = lastHeaderValue(record, mergedHeader) !== undefined;
+      return { fields: undefined, text, hasSchema, isTruncation: !isMergedTruncation, isMergedTruncation };
+    }
     if (isRow && record.key === null && (operation === "u" || operation === "d"))
       return { fields: undefined, text, hasSchema, isUnapplied: true };
     const keyForm = isRow || (isLatest && header !== undefined) ? keyFormOf(record, header, hasSchema) : undefined;

@@ -17,6 +17,8 @@ import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "./source-k
 
 /** The transform `unwrap` marks a truncate record with this header. */
 const truncateHeader = "__samsa.truncate";
+/** Connect adds this header to a truncate record if its topic also has the rows of other tables. */
+const mergedHeader = "__samsa.merged";
 
 export const keylessRowWarning = "The record has no key, so it is not a row of the table.";
 
@@ -129,7 +131,10 @@ export class SourceChangeDecoder {
     const { keysAt, notes } = this.#reader;
     const key = this.#keyOf(given, row);
     if (kind === "TABLE") {
-      if (notes.operation === "t" || headers.some((header) => header.key === truncateHeader)) return "truncate";
+      if (notes.operation === "t" || headers.some((header) => header.key === truncateHeader)) {
+        if (!headers.some((header) => header.key === mergedHeader)) return "truncate";
+        throw new Error("A table was truncated, but its rows remain, because several tables write to the topic.");
+      }
       if (key === null || row.slice(keysAt, keysAt + this.#keyCount).includes(null))
         throw new Error("The record's key has no value for a column of the PRIMARY KEY.");
       if (value === null || notes.operation === "d") return { key, row: null };

@@ -375,3 +375,15 @@ test("window aggregates and stream joins report a row that arrives after their G
     ],
   );
 });
+
+test("a SQL table keeps its rows and reports it if one of several tables in its topic is truncated", async (context) => {
+  const service = open(context);
+  change(service, "c", 1, order(1, "9.00"));
+  await executeStatements(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
+  change(service, "c", 1, order(1, "9.50"));
+  const headers = [{ key: "__samsa.merged", value: "true" }];
+  service.write("orders", { key: null, value: json({ source: {}, op: "t" }), headers, timestamp: 1 });
+  for (const table of ["orders", "copy"])
+    assert.deepEqual(await queryRowsAsJson(service, `SELECT id FROM ${table};`), ["[1]"]);
+  assert.match(service.problems.map(({ reason }) => reason).join(), /several tables/);
+});
