@@ -10,14 +10,16 @@ import {
   throwIfUnconvertible,
   toBufferView,
   toRawJsonNumber,
+  typeOfConnectLogicalName,
 } from "@samsa/values";
-import type { Data, SchemaType } from "../connector/index.ts";
+import type { Data, Schema, SchemaType } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
 import { valueTypeOfConnectData } from "../connector/types.ts";
 import { isDate } from "../converters/plain-forms.ts";
 import { dateValueMapper } from "../converters/value-mappers.ts";
 import { formatLogicalTime, valueToText } from "../converters/value-text.ts";
+import { dayMs } from "./date-patterns/hybrid-calendar.ts";
 
 const integerBits: Partial<Record<SchemaType, number>> = { int8: 8, int16: 16, int32: 32, int64: 64 };
 
@@ -31,8 +33,10 @@ type Operand = bigint | number | boolean | string | { readonly decimal: string }
 export function castValue(type: SchemaType, data: Data): unknown {
   const { schema, value } = data;
   if (value === null || value === undefined) return null;
-  if (isDate(value) && schema?.name !== undefined)
-    return castValue(type, { schema, value: dateValueMapper(schema)(value) });
+  if (isDate(value) && schema !== undefined) {
+    const isMapped = hasNumberOfDate(type, schema, Number(value));
+    return castValue(type, isMapped ? { schema, value: dateValueMapper(schema)(value) } : { value });
+  }
   const decimal = decodedDecimalOf(data);
   if (type === "string") return decimal ?? stringOf(data);
   if (isBlankText(value)) return null;
@@ -47,6 +51,13 @@ export function castValue(type: SchemaType, data: Data): unknown {
     return typeof operand === "string" ? operand.toLowerCase() === "true" : integerOf(operand, 64) !== 0n;
   const number = floatOf(operand);
   return type === "float" ? shortestFloat32(Math.fround(number)) : number;
+}
+
+/** Whether the schema's time type decides how a Date is cast. Otherwise it is a timestamp, as without a schema. */
+function hasNumberOfDate(target: SchemaType, { type, name }: Schema, timeMs: number): boolean {
+  if (target !== "string") return type !== "string" && typeOfConnectLogicalName(name) !== undefined;
+  if (name === logicalTypeNames.date) return timeMs % dayMs === 0;
+  return name === logicalTypeNames.timestamp || (name === logicalTypeNames.time && timeMs >= 0 && timeMs < dayMs);
 }
 
 const decimalReaders = new WeakMap<Type, (value: unknown) => string>();

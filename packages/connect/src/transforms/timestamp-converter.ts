@@ -65,7 +65,7 @@ function timeMsOf(data: Data, forms: TimeForms): number {
   // The toJSON of a library's time returns ISO text, whatever the format is.
   const isoMs = form !== data.value && typeof form === "string" ? parseIsoTimestamp(form, 3) : undefined;
   if (typeof isoMs === "number") return isoMs;
-  const value = forms.readsText && typeof form === "string" ? form : (numberOfObject(data.value) ?? form);
+  const value = form !== data.value && isFormattedText(form, forms) ? form : (numberOfObject(data.value) ?? form);
   const type = valueTypeOfConnectData(data);
   if (typeof value === "string") return timeMsOfText(value, type, forms);
   const notTime = (): Error => new Error(`${printJson(value).slice(0, 100)} is not a time.`);
@@ -82,6 +82,12 @@ function timeMsOf(data: Data, forms: TimeForms): number {
   else timeMs = timeMsOfFraction(printJson(value), unit);
   if (!Number.isSafeInteger(timeMs)) throw notTime();
   return timeMs;
+}
+
+/** The text of a number counts only with the form of the pattern, since a library's decimal is written as text, too. */
+function isFormattedText(form: unknown, { readsText, pattern }: TimeForms): boolean {
+  if (!readsText || typeof form !== "string") return false;
+  return Number.isNaN(Number(form)) || form.replaceAll(/\d/g, "0") === formatTime(0, pattern).replaceAll(/\d/g, "0");
 }
 
 /** Computes with the digits, since 1.001 * 1000 is below 1001 as a float. */

@@ -610,3 +610,21 @@ test("TimestampConverter reads an object that is written as text by the format, 
   for (const value of [day, { ...day, valueOf: () => assert.fail("It has no number.") }])
     assert.equal(written(convert(recordOf(value))), "1709164800000");
 });
+
+test("Cast reads a Date as a timestamp if its schema has no number for it", () => {
+  const value = new Date("2024-02-29T01:02:03.004Z");
+  const cast = (spec: string, type: "int64" | "string", name: string) =>
+    chainOf({ type: "Cast", spec })({ ...recordOf(null), value: { schema: { type, name }, value } })?.value.value;
+  assert.equal(cast("int64", "string", "io.debezium.time.ZonedTimestamp"), Number(value));
+  assert.equal(cast("int64", "int64", "shop.Placed"), Number(value));
+  for (const name of ["org.apache.kafka.connect.data.Date", "org.apache.kafka.connect.data.Time", "shop.Placed"])
+    assert.equal(cast("string", "int64", name), value.toJSON());
+});
+
+test("TimestampConverter reads a decimal object as a number if its text does not have the form of the format", () => {
+  const decimal = { toJSON: () => "1709164800000", toString: () => "1709164800000" };
+  for (const format of ["yyyyMMdd", "yyyy-MM-dd"]) {
+    const convert = chainOf({ type: "TimestampConverter", "target.type": "unix", format });
+    assert.equal(written(convert(recordOf(decimal))), "1709164800000");
+  }
+});
