@@ -1,6 +1,9 @@
 /** The table that the `source` of Debezium's envelope names. A collection of MongoDB counts as one. */
 import { isPlainObject } from "@samsa/values";
 
+/** The field that the transform `route` adds to keys by default. */
+export const physicalTableFieldName = "__dbz__physicalTableIdentifier";
+
 export interface SourceTable {
   readonly schema: string;
   readonly table: string;

@@ -1,6 +1,7 @@
 /** Debezium's ByLogicalTableRouter, which joins the topics of several tables, and its outbox. */
 import { isPlainObject, parseIsoTimestamp, parseLosslessJson, printUnquotedJson, type Type } from "@samsa/values";
 import type { Data, Header, Schema } from "../connector/index.ts";
+import { physicalTableFieldName } from "../connector/source-table.ts";
 import { encodedTypeOfConnectSchema, valueTypeOfConnectData } from "../connector/types.ts";
 import { toJsonValue } from "../converters/json-values.ts";
 import { dayMs } from "./date-patterns/hybrid-calendar.ts";
@@ -34,7 +35,7 @@ export const logicalTableRouter = defineTransformPlugin({
     },
     "key.field.name": {
       type: "string",
-      default: "__dbz__physicalTableIdentifier",
+      default: physicalTableFieldName,
       importance: "low",
       doc: "The name of that field.",
     },

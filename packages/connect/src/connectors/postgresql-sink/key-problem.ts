@@ -37,7 +37,7 @@ export function hasConflictingKeyField({ key, row, record }: RowChange): boolean
 }
 
 /** Whether the key is a struct with fields of the value, as after `unwrap`. The transform `route` adds another field. */
-export function isKeyOfRow({ record: { key, value } }: RowChange): boolean {
+function isKeyOfRow({ record: { key, value } }: RowChange): boolean {
   const row = value.value;
   return (
     isPlainObject(key.value) && isPlainObject(row) && Object.keys(key.value).some((name) => Object.hasOwn(row, name))

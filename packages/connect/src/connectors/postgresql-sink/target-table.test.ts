@@ -117,20 +117,31 @@ test("the PostgreSQL sink warns if an existing table lacks the field that the tr
   assert.match(await reported([], 1, routedValues[1]), /has no primary key/);
 });
 
+/** Returns the statements for a record whose table does not exist. */
+async function writeToNewTable(key: unknown, value: unknown): Promise<string> {
+  const texts: string[] = [];
+  const unsafe = async (text: string) => {
+    texts.push(text);
+    return [];
+  };
+  const table = new TargetTable(
+    { schema: "public", table: "items" },
+    { isPlaceholder: () => false, decodesKeys: true, isCompacted: async () => false, isEvolving: true, report() {} },
+  );
+  const record = { topic: "items", key: { value: key }, value: { value }, headers: [] };
+  await table.apply({ unsafe } as unknown as TransactionSql, [
+    sinkRecordToRowChange(record as unknown as SinkRecord, true)!,
+  ]);
+  return texts.join();
+}
+
 test("the PostgreSQL sink creates a primary key that includes the field that the transform route adds to keys", async () => {
-  for (const value of routedValues) {
-    const statements: string[] = [];
-    const unsafe = async (text: string) => {
-      statements.push(text);
-      return [];
-    };
-    const table = new TargetTable(
-      { schema: "public", table: "items" },
-      { isPlaceholder: () => false, decodesKeys: true, isCompacted: async () => false, isEvolving: true, report() {} },
-    );
-    const record = { topic: "items", key: { value: routedKey }, value: { value }, headers: [] };
-    const change = sinkRecordToRowChange(record as unknown as SinkRecord, true)!;
-    await table.apply({ unsafe } as unknown as TransactionSql, [change]);
-    assert.match(statements.join(), /PRIMARY KEY \("id", "shard"\)/);
-  }
+  const key = { id: 1, __dbz__physicalTableIdentifier: "a" };
+  for (const value of routedValues)
+    assert.match(await writeToNewTable(key, value), /PRIMARY KEY \("id", "__dbz__physicalTableIdentifier"\)/);
+  assert.match(await writeToNewTable(routedKey, routedValues[1]), /PRIMARY KEY \("id", "shard"\)/);
+});
+
+test("the PostgreSQL sink creates no primary key for events whose value has only some fields of their key", async () => {
+  assert.doesNotMatch(await writeToNewTable({ user: 1, tenant: "a" }, { user: 1, action: "login" }), /PRIMARY KEY/);
 });

@@ -2,10 +2,11 @@
 import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
+import { physicalTableFieldName } from "../../connector/source-table.ts";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { defaultKeyColumnName, type Row, type RowChange, withKeyColumns } from "../row-changes/row-change.ts";
 import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
-import { hasConflictingKeyField, isKeyOfRow, missingPrimaryKeyErrorText, primaryKeyError } from "./key-problem.ts";
+import { hasConflictingKeyField, missingPrimaryKeyErrorText, primaryKeyError } from "./key-problem.ts";
 import { RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
 import {
@@ -58,8 +59,8 @@ export class TargetTable {
 
   /**
    * The key of a record need not be in its value, as in the results of SQL queries or after the transform `route`. A new
-   * table gets its columns. They are its primary key if the records are envelopes, if the value has some of them, or if the
-   * topic is compacted. Other topics have events, and each of these is a row.
+   * table gets its columns. They are its primary key if the records are envelopes, if `route` has added its default field, or
+   * if the topic is compacted. Other topics have events, and each of these is a row.
    */
   async #withKeys(changes: readonly RowChange[]): Promise<{ changes: readonly RowChange[]; mayHaveKey: boolean }> {
     const { decodesKeys, isCompacted } = this.#options;
@@ -69,7 +70,8 @@ export class TargetTable {
     if (this.#columns.size > 0) return { changes: adding((name) => this.#columns.has(name)), mayHaveKey: true };
     const first = changes.find((each) => withKeyColumns(each) !== each || hasConflictingKeyField(each));
     if (first === undefined) return { changes, mayHaveKey: true };
-    const mayHaveKey = first.isEnvelope || isKeyOfRow(first) || (await isCompacted(first.record.originalTopic));
+    const isOfTable = first.isEnvelope || first.key?.has(physicalTableFieldName) === true;
+    const mayHaveKey = isOfTable || (await isCompacted(first.record.originalTopic));
     return { changes: adding((name) => mayHaveKey || name !== defaultKeyColumnName), mayHaveKey };
   }
 
