@@ -91,7 +91,7 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
     missing &&
       `The column ${missing} was dropped. If a key has records in several partitions, an older one can replace a newer one. A truncate record stops the table.`,
     laterKey &&
-      `The records' key has changed from ${firstKey} to ${laterKey}. New records do not replace or delete rows with the earlier key, so rows can be in the table twice. When the source has sent all rows again, delete those with the earlier kafka_key in an engine.`,
+      `The records' key has changed from ${firstKey} to ${laterKey}. New records do not replace or delete rows with the earlier key, so rows can be in the table twice. When the source has sent all rows again, delete those with the earlier kafka_key in an engine. Delete nothing if these are the key schemas of two tables that are routed to the topic.`,
     cut && `Times are cut from nanoseconds to microseconds in: ${(JSON.parse(cut) as string[]).join(", ")}.`,
     unapplied &&
       `${unapplied} updates or deletions have no key, so they changed no row. Each is a row with the change in kafka_unfit. The source table needs a primary key.`,
