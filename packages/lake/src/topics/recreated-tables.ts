@@ -24,5 +24,5 @@ export function recreatedTableProperties(
 
 export function recreatedTableWarning({ properties }: TableMetadata): string | undefined {
   if (properties[recreatedProperty] !== "incomplete") return undefined;
-  return "The node did not find the topic's table and created this one, which lacks records that the topic had deleted. If an earlier table has them, start the node with its location in --tables. Otherwise samsa tables rebuild removes this warning.";
+  return "The node found no table of this topic and created this one, which lacks the records that the topic had already deleted. If an earlier table has them, start the node with its location in --tables. Otherwise samsa tables rebuild removes this warning, and fills the table again with only the records that the topic still has.";
 }

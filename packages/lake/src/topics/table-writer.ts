@@ -81,7 +81,7 @@ export class TableWriter {
   /** Starts when the running one has ended, because that may have begun too early to see the newest records. */
   #next: Promise<void> | undefined;
   #isClosed = false;
-  #hasOpened = false;
+  #hasFoundTable = false;
   #changing: Promise<unknown> = Promise.resolve();
 
   constructor(options: TableWriterOptions) {
@@ -104,7 +104,7 @@ export class TableWriter {
     await this.versions.check();
     const version = (await this.versions.load()) ?? (await this.#create());
     this.#checkWritable(version);
-    this.#hasOpened = true;
+    this.#hasFoundTable = true;
     return version;
   }
 
@@ -127,7 +127,7 @@ export class TableWriter {
   }
 
   async #create(): Promise<TableVersion> {
-    const isMissing = this.#options.isExpected || this.#hasOpened;
+    const isMissing = this.#options.isExpected || this.#hasFoundTable;
     try {
       return await this.versions.create(isMissing ? markedAsRecreated(this.#empty()) : this.#empty());
     } catch (error) {
@@ -246,7 +246,9 @@ export class TableWriter {
   async report(): Promise<TableProgress> {
     const version = await this.versions.load();
     const progress = await this.progress(version);
-    if (version !== undefined) this.#options.committed(progress.offsets);
+    if (version === undefined) return progress;
+    this.#hasFoundTable = true;
+    this.#options.committed(progress.offsets);
     return progress;
   }
 

@@ -38,7 +38,7 @@ export interface TableServiceOptions {
   /** The node's log directories, which fill while retention waits for a table. */
   readonly logDirectories?: readonly string[];
   /** Called with the offsets below which the table has all records of the topic, by partition. */
-  readonly committed: (topic: TableSourceTopic, offsets: ReadonlyMap<number, number>) => void;
+  readonly committed: (table: TopicTableDefinition, offsets: ReadonlyMap<number, number>) => void;
 }
 
 interface RebuildOptions {

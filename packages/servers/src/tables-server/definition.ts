@@ -99,23 +99,31 @@ function tablesOf(node: KafkaNode): readonly RegisteredTableTopic[] {
 }
 
 function attach({ node, address, isRequested, start, send }: SidecarHookContext<TablesSettings>): SidecarNodeHooks {
-  let message: TableTopicsMessage = { kind: "table topics", tables: [] };
+  let tables = tablesOf(node);
   let isAttached = false;
-  const idOf = ({ topicId, name }: RegisteredTableTopic) => `${topicId} ${name}`;
-  const expected = new Set(tablesOf(node).map(idOf));
+  const idOf = ({ topicId, name }: Pick<RegisteredTableTopic, "topicId" | "name">) => `${topicId} ${name}`;
+  // The node remembers them, because it outlasts the server's process and its writers.
+  let expected = new Set(tables.map(idOf));
+  const sendTables = () =>
+    send({
+      kind: "table topics",
+      tables: tables.map((table) => ({ ...table, isExpected: expected.has(idOf(table)) })),
+    } satisfies TableTopicsMessage);
   node.tables.follow((changed) => {
-    const tables = changed.map((table) => ({ ...table, isExpected: expected.has(idOf(table)) }));
-    message = { kind: "table topics", tables };
+    tables = changed;
+    expected = new Set(tables.map(idOf).filter((id) => expected.has(id)));
     if (isAttached && tables.length > 0) start();
-    send(message);
+    sendTables();
   });
   isAttached = true;
   return {
     // A free port is only known once the server listens.
-    isOnDemand: message.tables.length === 0 && address.port !== 0 && !(isRequested && address.port > 0),
+    isOnDemand: tables.length === 0 && address.port !== 0 && !(isRequested && address.port > 0),
     receive(received: MessageFromTablesServer) {
-      if (received.kind === "table written") node.tables.written(received.topicId, received.offsets);
-      else send(message);
+      if (received.kind === "table topics") return sendTables();
+      node.tables.written(received.topicId, received.offsets);
+      if (tables.some(({ topicId, name }) => topicId === received.topicId && name === received.name))
+        expected.add(idOf(received));
     },
   };
 }

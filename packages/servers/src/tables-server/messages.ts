@@ -4,7 +4,7 @@ import type { RegisteredTableTopic } from "@samsa/broker";
 /** Sent on request and after each change. */
 export interface TableTopicsMessage {
   readonly kind: "table topics";
-  /** `isExpected`: the topic had this table when the node started. */
+  /** `isExpected`: the topic had this table when the node started, or the server has found it since. */
   readonly tables: readonly (RegisteredTableTopic & { readonly isExpected: boolean })[];
 }
 
@@ -12,6 +12,8 @@ export interface TableTopicsMessage {
 interface WrittenMessage {
   readonly kind: "table written";
   readonly topicId: string;
+  /** The name of the table. */
+  readonly name: string;
   readonly offsets: ReadonlyMap<number, number>;
 }
 

@@ -25,8 +25,8 @@ export async function openServer(
     ...{ world, kafka, commitIntervalMs, logDirectories },
     versionsOf: catalog === undefined ? openLocation(location, world) : openCatalog(catalog, world),
     values: registry ? valueReaderForRegistry(registry, world) : clusterRegistryValueReader(kafka, own, world),
-    committed: ({ topicId }, offsets) =>
-      node.send({ kind: "table written", topicId, offsets } satisfies MessageFromTablesServer),
+    committed: ({ topicId, name }, offsets) =>
+      node.send({ kind: "table written", topicId, name, offsets } satisfies MessageFromTablesServer),
   });
   // The catalog must know the tables before it listens.
   await new Promise<void>((resolve) => {

@@ -8,11 +8,17 @@ import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { type RunningNode, startNode } from "samsa";
 
+const warning = /earlier table.*--tables/;
+
+async function stateOf({ tablesAddress }: RunningNode, topic: string) {
+  return JSON.parse(await (await fetch(`${tablesAddress}/samsa/topics/${topic}`)).text());
+}
+
 /** Resolves to the warnings when the table has all records of its topic. */
-async function warningsOf({ tablesAddress }: RunningNode, topic: string): Promise<string> {
+async function warningsOf(node: RunningNode, topic: string): Promise<string> {
   for (;;) {
-    await (await fetch(`${tablesAddress}/v1/namespaces/kafka/tables/${topic}`)).text();
-    const state = JSON.parse(await (await fetch(`${tablesAddress}/samsa/topics/${topic}`)).text());
+    await (await fetch(`${node.tablesAddress}/v1/namespaces/kafka/tables/${topic}`)).text();
+    const state = await stateOf(node, topic);
     if (state?.lag === 0) return state.warnings.join();
   }
 }
@@ -25,7 +31,6 @@ test("a table that is created again warns until a rebuild if its topic has delet
       properties: { "samsa.tables.location": join(folder.path, location) },
       topics: { trimmed: 1, complete: 1 },
     });
-  const warning = /earlier table.*--tables/;
   {
     await using node = await start("first");
     await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
@@ -44,4 +49,31 @@ test("a table that is created again warns until a rebuild if its topic has delet
   assert.equal(await warningsOf(node, "complete"), "");
   assert((await fetch(`${node.tablesAddress}/samsa/topics/trimmed/rebuild`, { method: "POST" })).ok);
   assert.equal(await warningsOf(node, "trimmed"), "");
+});
+
+test("a new writer warns of a deleted table, unless the topic has had no table in between", async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "samsa-tables-"));
+  await using node = await startNode({
+    ...{ tables: true, logger: silentLogger, topics: { orders: 1 } },
+    properties: { "samsa.tables.location": folder.path },
+  });
+  await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
+  const { configs, records } = kafka.admin();
+  const topic = { type: "topic", name: "orders" } as const;
+  const alter = async (change: { set?: Record<string, string>; remove?: string[] }, listedColumns?: string) => {
+    await configs.alter([{ ...topic, ...change }]);
+    while ((await stateOf(node, "orders"))?.listedColumns !== listedColumns);
+  };
+  const deleteTable = () => rmSync(join(folder.path, "orders"), { recursive: true });
+  await kafka.producer().send("orders", { value: "{}" });
+  await alter({ set: { "samsa.table.name": "orders" } }, "");
+  assert.equal(await warningsOf(node, "orders"), "");
+  await records.delete([{ topic: "orders", partition: 0, offset: 1 }]);
+  deleteTable();
+  await alter({ set: { "samsa.table.columns": "id long" } }, "id long");
+  assert.match(await warningsOf(node, "orders"), warning);
+  await alter({ remove: ["samsa.table.name"] });
+  deleteTable();
+  await alter({ set: { "samsa.table.name": "orders" } }, "id long");
+  assert.equal(await warningsOf(node, "orders"), "");
 });
