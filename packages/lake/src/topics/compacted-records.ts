@@ -23,9 +23,10 @@ export interface CompactionLossCheckInput {
   readonly writerStartMs: number;
   readonly nowMs: number;
   readonly deleteRetentionMs: () => Promise<number>;
+  readonly brokerCount: () => Promise<number>;
 }
 
-/** The properties that a commit sets. Rejects like `deleteRetentionMs`. */
+/** The properties that a commit sets. Rejects with `KafkaError`. */
 export async function compactionLossProperties(
   metadata: TableMetadata,
   check: CompactionLossCheckInput,
@@ -46,11 +47,13 @@ export async function compactionLossProperties(
 async function hasMissedRecords({ startMs, ends }: FirstRead, check: CompactionLossCheckInput): Promise<boolean> {
   const { gapEnds, writerStartMs, nowMs } = check;
   if (Array.from(gapEnds).some(([partition, end]) => end > (ends[partition] ?? 0))) return true;
-  // If the first read was interrupted and has outlasted the tombstones, one of its gaps may have been a tombstone.
-  return gapEnds.size > 0 && writerStartMs > startMs && nowMs - startMs >= (await check.deleteRetentionMs());
+  if (gapEnds.size === 0 || nowMs === startMs || nowMs - startMs < (await check.deleteRetentionMs())) return false;
+  // The first read has outlasted the tombstones, so a gap may have been one unless compaction has waited all the time.
+  // Other brokers hear of a rebuilt or new table only later, and wait for the old one until then.
+  return writerStartMs > startMs || (await check.brokerCount()) > 1;
 }
 
 export function compactionLossWarning({ properties }: TableMetadata): string | undefined {
   if (properties[compactedProperty] === undefined) return undefined;
-  return "Compaction has removed records before the table read them, for example after --no-table. The table may lack records and keep deleted keys. samsa tables rebuild fills it again, with only the records that the topic still has.";
+  return "Compaction has removed records before the table read them, for example after --no-table, or because its first read took longer than the topic's delete.retention.ms. The table may lack records and keep deleted keys. samsa tables rebuild fills it again, with only the records that the topic still has.";
 }

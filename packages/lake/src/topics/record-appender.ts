@@ -45,7 +45,7 @@ export interface RecordAppenderOptions {
   readonly versions: TableMetadataStore;
   readonly reader: Pick<
     TopicReader,
-    "read" | "offsetsAt" | "startOffsets" | "maxTimestamps" | "partitions" | "deleteRetentionMs"
+    "read" | "offsetsAt" | "startOffsets" | "maxTimestamps" | "partitions" | "deleteRetentionMs" | "brokerCount"
   >;
   readonly values: ValueReader;
   readonly keysMax: () => number;
@@ -118,6 +118,7 @@ export class RecordAppender {
     const compaction = await compactionLossProperties(metadata, {
       ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, nowMs: clock.nowMs() },
       deleteRetentionMs: () => reader.deleteRetentionMs(),
+      brokerCount: () => reader.brokerCount(),
     });
     const change = {
       ...{ ...toTableRows(columns, records), ...deletions, scanned },

@@ -115,6 +115,11 @@ export class TopicReader {
     return Number(described?.configs[0]?.value ?? 0);
   }
 
+  /** Rejects with `KafkaError`. */
+  async brokerCount(): Promise<number> {
+    return (await this.#kafka.admin().cluster.describe()).brokers.length;
+  }
+
   /**
    * Returns where the leader epochs of those positions end that are from earlier leaders. Rejects with `KafkaError`, with
    * FENCED_LEADER_EPOCH if the ranges are outdated.

@@ -1,6 +1,6 @@
 /** A table that continues after its topic was no table for a while, so that compaction and retention did not wait. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -248,4 +248,56 @@ test("an Iceberg table accepts an old record without a warning if no removed rec
   await later.send("quiet", { partition: 1, key: "b", value: "{}", timestamp });
   assert.doesNotMatch((await writeTable("quiet")).warnings.join(), lateWarning);
   assert(await hasKey("quiet", "b"));
+});
+
+test("an Iceberg table in a cluster warns of lost tombstones if its rebuild outlasts delete.retention.ms", async () => {
+  const topic = "rebuilt";
+  await admin.topics.create([{ name: topic, partitions: 40 }]);
+  for (const value of [JSON.stringify({ text: "x".repeat(900_000) }), null])
+    await producer.send(topic, { partition: 0, key: "a", value });
+  for (let partition = 1; partition < 40; partition++)
+    await producer.send(topic, { partition, key: "filler", value: "{}" });
+  const directory = join(folder, "second broker");
+  mkdirSync(directory);
+  const { clusterId } = await admin.cluster.describe();
+  writeFileSync(join(directory, "meta.properties"), `version=1\ncluster.id=${clusterId}\nnode.id=2\n`);
+  await using _ = await startNode({
+    ...{ directory, logger: silentLogger },
+    properties: {
+      ...{ "node.id": "2", "process.roles": "broker", listeners: "PLAINTEXT://127.0.0.1:0" },
+      "controller.quorum.voters": `1@127.0.0.1:${node.controllerPort}`,
+    },
+  });
+  /** The topic's broker has not heard of the rebuild, and compacts after the first commit. */
+  class SlowVersions extends FileMetadataStore {
+    #commits = 0;
+
+    override async commit(...[version, change]: Parameters<TableMetadataStore["commit"]>) {
+      const committed = await super.commit(version, change);
+      if (++this.#commits === 1) await compact(topic, 1);
+      return committed;
+    }
+  }
+  await writeTable(topic);
+  const { warnings } = await writeTable(topic, { rebuild: true, versions: new SlowVersions(warehouse, topic) });
+  assert(await hasKey(topic, "a"));
+  assert.match(warnings.join(), compactionWarning);
+});
+
+test("a node that has only followed an Iceberg table warns if it must create the table again", async () => {
+  const topic = "followed";
+  await admin.topics.create([{ name: topic, partitions: 1 }]);
+  await producer.send(topic, { key: "a", value: "{}" });
+  const { topicId } = await writeTable(topic);
+  await admin.records.delete([{ topic, partition: 0, offset: 1 }]);
+  const tables = new TableService({
+    ...{ world, kafka, values: jsonOnlyValueReader, commitIntervalMs: 1_000_000, committed: () => {} },
+    versionsOf: () => new FileMetadataStore(warehouse, topic),
+  });
+  await using _ = { [Symbol.asyncDispose]: () => tables.close() };
+  tables.setTopics([{ topic, topicId, name: topic, isLed: false }]);
+  await tables.writerOf(topic).report();
+  rmSync(join(folder, topic), { recursive: true });
+  await tables.writerOf(topic).catchUp();
+  assert.match((await tables.state(topic))?.warnings.join() ?? "", /earlier table/);
 });
