@@ -114,3 +114,18 @@ test("a table whose files were deleted no longer exists, even for a reader that 
   store.objects.clear();
   assert.equal(await versions.load(), undefined);
 });
+
+for (const commits of [0, 2, 3])
+  test(`a writer that knows a deleted table's third version loads its successor after ${commits} commits`, async () => {
+    const store = new MemoryObjectStore();
+    const { random } = worldOf(1);
+    const { metadata } = await newTable(store);
+    for (let commit = 0; commit < 2; commit++) await writeSome(store, random, 0);
+    const versions = new FileMetadataStore(store.warehouse, "orders");
+    await versions.load();
+    store.objects.clear();
+    await new FileMetadataStore(store.warehouse, "orders").create({ ...metadata, "table-uuid": "successor" });
+    for (let commit = 0; commit < commits; commit++) await writeSome(store, random, 0);
+    const version = await versions.load();
+    assert.deepEqual([version?.metadata["table-uuid"], version?.number], ["successor", commits + 1]);
+  });

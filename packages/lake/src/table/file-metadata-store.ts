@@ -21,12 +21,14 @@ const loggedVersionsMax = 100;
  */
 const versionsKept = 100;
 const versionsMs = 2 * 3_600_000;
+/** A version's file has the table's UUID within so many bytes. */
+const headBytes = 128;
 
 export class FileMetadataStore implements TableMetadataStore {
   readonly warehouse: Warehouse;
   readonly location: string;
   readonly mayShareLocation = false;
-  /** Versions never change. */
+  /** The versions of one table never change. */
   #last: TableVersion | undefined;
 
   constructor(warehouse: Warehouse, table: string) {
@@ -49,8 +51,7 @@ export class FileMetadataStore implements TableMetadataStore {
   async load(): Promise<TableVersion | undefined> {
     const hint = await this.#hint();
     const known = this.#last;
-    // Without a hint, somebody may have deleted the table.
-    const isCurrent = known !== undefined && hint > 0 && known.number >= hint;
+    const isCurrent = known !== undefined && known.number >= hint && (await this.#isStored(known));
     let last = isCurrent ? known : await this.#read(hint > 0 ? hint : (known?.number ?? 0));
     if (last === undefined && (hint > 0 || known !== undefined)) last = await this.#newestByList();
     for (let next = await this.#read((last?.number ?? 0) + 1); next !== undefined; ) {
@@ -60,6 +61,11 @@ export class FileMetadataStore implements TableMetadataStore {
     this.#last = last;
     if (last !== undefined && hint !== last.number) await this.#writeHint(last.number);
     return last;
+  }
+
+  /** Somebody may have deleted the table, and another node may have created one whose versions have the same numbers. */
+  async #isStored({ url, metadata }: TableVersion): Promise<boolean> {
+    return (await this.warehouse.readIfThere(url, headBytes))?.includes(`"${metadata["table-uuid"]}"`) === true;
   }
 
   create(metadata: TableMetadata): Promise<TableVersion> {

@@ -58,14 +58,14 @@ export class Warehouse {
   }
 
   /** Rejects with `ObjectStoreError`, like all functions here. */
-  read(url: string): Promise<Buffer> {
-    return this.#store.get(this.#keyOf(url));
+  read(url: string, bytesMax?: number): Promise<Buffer> {
+    return this.#store.get(this.#keyOf(url), bytesMax === undefined ? undefined : { from: 0, to: bytesMax });
   }
 
   /** Resolves to undefined if there is no such object. */
-  async readIfThere(url: string): Promise<Buffer | undefined> {
+  async readIfThere(url: string, bytesMax?: number): Promise<Buffer | undefined> {
     try {
-      return await this.read(url);
+      return await this.read(url, bytesMax);
     } catch (error) {
       if (error instanceof ObjectStoreError && error.problem === "missing") return undefined;
       throw error;
