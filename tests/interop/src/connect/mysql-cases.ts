@@ -116,6 +116,22 @@ export const mysqlCases: Cases = {
     await shop.untilStatus(/^FAILED.*no longer has the changes/);
   },
 
+  async "the status names a table if the user has no SELECT on it, or only on its columns"(services) {
+    const shop = await Shop.create(
+      services,
+      "granted",
+      `CREATE TABLE t (id int PRIMARY KEY, v int INVISIBLE DEFAULT 7); INSERT INTO t VALUES (1); ${keyed("hidden", 1)}
+      CREATE USER granted@localhost; GRANT SELECT (id), SHOW VIEW ON t TO granted@localhost;
+      GRANT RELOAD, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO granted@localhost`,
+    );
+    await shop.add({ url: services.server.url("granted").replace("root", "granted") });
+    const rows = await shop.envelopes("t");
+    await eventuallyEquals(() => rows.map(({ after }) => after), [{ id: 1 }]);
+    await shop.untilStatus(/^RUNNING The user lacks SELECT on the whole table granted.t,/);
+    await shop.sql.query("INSERT INTO hidden VALUES (2)");
+    await shop.untilStatus(/^RUNNING The user lacks SELECT on the whole table granted.hidden,/);
+  },
+
   async "the MySQL source fails on an unrelated server, and continues on a replica if GTIDs are enabled"(services) {
     const tables = `SET sql_log_bin = 0; ${keyed("t", 1)} SET sql_log_bin = 1`;
     const replica = await BinlogServer.start({ "server-id": 2 });

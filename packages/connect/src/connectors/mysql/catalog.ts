@@ -111,6 +111,17 @@ export async function readCatalogColumns(
   );
 }
 
+/** Without SELECT on the whole table, the user may not see its foreign keys, or some of its columns. */
+export async function isDefinitionHidden(server: MysqlDatabase, table: TableName): Promise<boolean> {
+  const declared = await server.countDeclaredColumns(table);
+  if (declared === undefined) return true;
+  // The second count differs if a column was dropped meanwhile.
+  return (
+    declared > (await readCatalogColumns(server, table)).length &&
+    declared === (await server.countDeclaredColumns(table))
+  );
+}
+
 function labelsIn(type: string): readonly string[] {
   if (!/^(?:enum|set)\(/.test(type)) return [];
   return Array.from(type.matchAll(/'((?:[^']|'')*)'/g), ([, label = ""]) => label.replaceAll("''", "'"));

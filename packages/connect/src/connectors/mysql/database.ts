@@ -119,6 +119,14 @@ export class MysqlDatabase implements AsyncDisposable {
     return String(row?.["Create Table"] ?? "");
   }
 
+  /** The columns of the table's CREATE TABLE. Returns undefined if the user may not see it, and 0 if the table is missing. */
+  countDeclaredColumns(name: TableName): Promise<number | undefined> {
+    return this.query(`SHOW CREATE TABLE ${quoteQualifiedName(name)}`).then(
+      ([row]) => String(row?.["Create Table"]).match(/^ {2}`/gm)?.length ?? 0,
+      (error: { readonly errno?: number }) => (error.errno === tableDenied ? undefined : 0),
+    );
+  }
+
   async missingLockMessage(): Promise<string> {
     return `Without GTIDs, a snapshot needs a short lock to find its position. GRANT RELOAD, LOCK TABLES ON *.* TO ${await this.user()};`;
   }

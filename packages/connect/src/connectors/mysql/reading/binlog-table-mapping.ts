@@ -24,11 +24,7 @@ export async function buildBinlogTableMapping(reading: MysqlSourceRun, table: Bi
       `The binlog does not name the columns of ${name}. For future changes, run: SET GLOBAL binlog_row_metadata = 'FULL'; ${resetOffsetsHint}`,
     );
   const [listed] = await readCatalogTables(database, table);
-  // Neither its earlier rows nor its engine and foreign keys are known.
-  if (listed === undefined && (await database.access(table)) === "denied")
-    reading.status.addDifference(
-      `The user may not read ${name}, so its topic can lack rows and changes. Grant SELECT on it.`,
-    );
+  if (listed === undefined) await reading.noteHiddenDefinition(table);
   const stored = tables.get(name) ?? {};
   const roles = rolesOf(
     columns,

@@ -144,6 +144,9 @@ async function takeOver(reading: MysqlSourceRun, { isForeign, isInSnapshot }: St
 /** Lists new tables as unfinished, and forgets those that the settings no longer include. */
 async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable[]): SourceBatches {
   if (reading.context.config["snapshot.mode"] !== "initial_only") await findUnloggedChanges(reading, tables);
+  // Only privileges on columns have parentheses.
+  if ((await reading.database.grants()).includes("("))
+    for (const table of tables) await reading.noteHiddenDefinition(table);
   const names = tables.map(fullTableName);
   const listed = new Set(reading.position.unfinished);
   const needed = names.filter((name) => listed.has(name) || !reading.tables.has(name));

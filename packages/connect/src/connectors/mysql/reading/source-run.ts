@@ -6,7 +6,7 @@ import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-n
 import { SourceProblemReporter } from "../../source-status.ts";
 import { createWarnOnce } from "../../warn-once.ts";
 import type { TableName } from "../binlog/statements.ts";
-import { type CatalogTable, fullTableName, type SpecialColumnRoles } from "../catalog.ts";
+import { type CatalogTable, fullTableName, isDefinitionHidden, type SpecialColumnRoles } from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
 import { binlogPositionToSourceOffset, type MysqlSourcePosition } from "../position.ts";
 import { MysqlRecordBuilder } from "../records/change-records.ts";
@@ -103,6 +103,13 @@ export class MysqlSourceRun {
     const key = shape.keySchema?.fields?.map(({ field }) => field) ?? [];
     if ((this.#keys.get(name) ?? key).join() !== key.join()) this.status.addDifference(tableKeyChangedWarning(name));
     this.#keys.set(name, key);
+  }
+
+  async noteHiddenDefinition(table: TableName): Promise<void> {
+    if (!(await isDefinitionHidden(this.database, table))) return;
+    this.status.addDifference(
+      `The user lacks SELECT on the whole table ${fullTableName(table)}, so its topic can lack rows, changes and columns. Grant it, and read the table again with samsa connect snapshot.`,
+    );
   }
 
   noteEngine(table: CatalogTable): void {
