@@ -104,11 +104,12 @@ export interface FileLock {
 export interface FileSystem {
   /**
    * `read`: the file must exist. `write`: opened for reading and writing, created if it does not exist. `create`: like
-   * `write`, but fails with EEXIST if it exists.
+   * `write`, but fails with EEXIST if it exists. `append`: like `write`, for files that other processes append to.
+   * Callers use `writeNow` with the size as the position; it writes at the end even if the file has grown meanwhile.
    */
-  open(path: string, mode: "read" | "write" | "create"): Promise<File>;
+  open(path: string, mode: "read" | "write" | "create" | "append"): Promise<File>;
   /** Synchronous `open`. */
-  openNow(path: string, mode: "read" | "write" | "create"): File;
+  openNow(path: string, mode: "read" | "write" | "create" | "append"): File;
   /** Returns undefined if the path does not exist. */
   status(path: string): Promise<FileStatus | undefined>;
   /** Synchronous `status`. */

@@ -6,23 +6,30 @@ import { RealFile } from "./file.ts";
 import { fileSystemError, readSystemErrorCode } from "./file-system-error.ts";
 import { lockFile } from "./lock.ts";
 
-type Mode = "read" | "write" | "create";
+type Mode = "read" | "write" | "create" | "append";
 
-const { O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_TRUNC } = fs.constants;
-const flags: Record<Mode, number> = { read: O_RDONLY, write: O_RDWR | O_CREAT, create: O_RDWR | O_CREAT | O_EXCL };
+const { O_APPEND, O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_TRUNC } = fs.constants;
+const flags: Record<Mode, number> = {
+  read: O_RDONLY,
+  write: O_RDWR | O_CREAT,
+  create: O_RDWR | O_CREAT | O_EXCL,
+  append: O_RDWR | O_CREAT | O_APPEND,
+};
 
 export const realFileSystem: FileSystem = {
   open(path: string, mode: Mode): Promise<File> {
     return new Promise((resolve, reject) =>
       fs.open(path, flags[mode], (error, descriptor) =>
-        error === null ? resolve(new RealFile(path, descriptor)) : reject(fileSystemError("open", path, error)),
+        error === null
+          ? resolve(new RealFile(path, descriptor, mode === "append"))
+          : reject(fileSystemError("open", path, error)),
       ),
     );
   },
 
   openNow(path: string, mode: Mode): File {
     try {
-      return new RealFile(path, fs.openSync(path, flags[mode]));
+      return new RealFile(path, fs.openSync(path, flags[mode]), mode === "append");
     } catch (cause) {
       throw fileSystemError("open", path, cause);
     }

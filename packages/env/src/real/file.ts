@@ -34,6 +34,8 @@ function mustFollow(later: Call, earlier: Call): boolean {
 export class RealFile implements File {
   readonly path: string;
   readonly #descriptor: number;
+  /** Only Linux ignores the position of a write with O_APPEND. */
+  readonly #isAppending: boolean;
   /** In order. The length is limited by the number of operations that the callers have in flight. */
   readonly #calls: Call[] = [];
   /** The ranges that are not sent yet. */
@@ -42,8 +44,9 @@ export class RealFile implements File {
   #closed: Promise<void> | undefined;
   #idle: (() => void) | undefined;
 
-  constructor(path: string, descriptor: number) {
+  constructor(path: string, descriptor: number, isAppending: boolean) {
     this.path = path;
+    this.#isAppending = isAppending;
     this.#descriptor = descriptor;
   }
 
@@ -72,7 +75,7 @@ export class RealFile implements File {
     while (leftBytes > 0) {
       let count: number;
       try {
-        count = writeOnceNow(this.#descriptor, left, position + written);
+        count = writeOnceNow(this.#descriptor, left, this.#isAppending ? undefined : position + written);
       } catch (cause) {
         throw fileSystemError("write", this.path, cause, written);
       }
@@ -291,7 +294,7 @@ export class RealFile implements File {
   }
 }
 
-function writeOnceNow(descriptor: number, parts: readonly Buffer[], position: number): number {
+function writeOnceNow(descriptor: number, parts: readonly Buffer[], position: number | undefined): number {
   const first = parts[0];
   if (first !== undefined && parts.length === 1) return fs.writeSync(descriptor, first, 0, first.length, position);
   return fs.writevSync(descriptor, parts, position);

@@ -75,7 +75,7 @@ export class SimulatedDisk {
     return { directory: this.directory(operation, `/${names.join("/")}`), name };
   }
 
-  openFile(path: string, mode: "read" | "write" | "create"): FileInode {
+  openFile(path: string, mode: "read" | "write" | "create" | "append"): FileInode {
     const node = this.find(path);
     if (node !== undefined && mode === "create") throw new FileSystemError({ code: "EEXIST", operation: "open", path });
     if (node !== undefined || mode === "read") return this.file("open", path);

@@ -16,7 +16,7 @@ import { classifyFileFault, type DiskConditions, type FileFaults, type FileOpera
 import { sparsePageSizeBytes } from "./sparse-bytes.ts";
 import type { HostProcess, SimulationTimeline } from "./timeline.ts";
 
-type Mode = "read" | "write" | "create";
+type Mode = "read" | "write" | "create" | "append";
 
 /** A write in the thread pool that has not taken effect yet. */
 export interface PendingWrite {

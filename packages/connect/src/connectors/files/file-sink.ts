@@ -1,5 +1,5 @@
-/** Topics into files: lines of text, JSON Lines and CSV. Records are appended. */
-import { type File, type FileSystem, messageOf } from "@samsa/env";
+/** Topics into files: lines of text, JSON Lines and CSV. Records are appended, also by several workers at once. */
+import { type File, FileSystemError, messageOf } from "@samsa/env";
 import {
   getOwnField,
   isPlainObject,
@@ -10,7 +10,13 @@ import {
   UnconvertibleValue,
 } from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
-import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.ts";
+import type {
+  ConnectorContext,
+  OpenSink,
+  SettingDefinitions,
+  SinkConnector,
+  SinkRecord,
+} from "../../connector/index.ts";
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
@@ -30,6 +36,11 @@ import { decodeText, detectTextEncoding, invalidEncodingErrorText } from "./text
 /** A CSV file that begins with the same bytes as before has the same header. */
 const comparedBytes = 4096;
 const lineEnd = Buffer.from("\n");
+/** A last line without a line end may be one that another worker is writing, unless the file keeps its size so long. */
+const unfinishedLineMs = 200;
+
+type FileContext = Pick<ConnectorContext<SettingDefinitions>, "files" | "sleep">;
+type Append = (bytes: Buffer) => void;
 
 export const fileSink: SinkConnector = fileSinkFor("auto");
 /** Kafka's FileStreamSink, which knows only lines. */
@@ -70,13 +81,14 @@ function fileSinkFor(defaultFormat: "auto" | FileFormat): SinkConnector {
         return [{ setting: "file", message: messageOf(error) }];
       }
     },
-    async open({ config, files, allowedPath }) {
+    async open(context) {
+      const { config, files, allowedPath } = context;
       const path = await allowedPath(config.file);
       const format = resolveFileFormat(config.format, path);
       await (await files.open(path, "write")).close();
-      if (format === "csv") return openCsv(files, path, config.columns, parseDelimiter(config.delimiter));
+      if (format === "csv") return openCsv(context, path, config.columns, parseDelimiter(config.delimiter));
       const lineOf = format === "json" ? jsonLine : textLine;
-      return { write: (records) => withFile(files, path, (file) => append(file, Buffer.concat(records.map(lineOf)))) };
+      return { write: (records) => withFile(context, path, (append) => append(Buffer.concat(records.map(lineOf)))) };
     },
   });
 }
@@ -95,28 +107,41 @@ function jsonLine({ value: { schema, value } }: SinkRecord): Buffer {
  * The file is opened for each write, because it may have been rotated or deleted since the last one. It is synced, because
  * the offsets are committed next.
  */
-async function withFile(files: FileSystem, path: string, use: (file: File) => void): Promise<void> {
-  const file = files.openNow(path, "write");
+async function withFile(
+  { files, sleep }: FileContext,
+  path: string,
+  use: (append: Append, file: File) => void,
+): Promise<void> {
+  const file = files.openNow(path, "append");
   try {
-    const isNew = file.sizeNow() === 0;
-    use(file);
+    let size = file.sizeNow();
+    let isUnfinished = false;
+    while (!isUnfinished && lacksLineEnd(file, size)) {
+      await sleep(unfinishedLineMs);
+      isUnfinished = file.sizeNow() === size;
+      size = file.sizeNow();
+    }
+    use((bytes) => appendBytes(file, isUnfinished ? [lineEnd, bytes] : [bytes]), file);
     await new Promise<void>((resolve, reject) => file.sync((error) => (error ? reject(error) : resolve())));
     // A folder that cannot be read, or that is on some network drives, cannot be synced.
-    if (isNew) await files.syncDirectory(path.replace(/[^/\\]*$/, "")).catch(() => {});
+    if (size === 0) await files.syncDirectory(path.replace(/[^/\\]*$/, "")).catch(() => {});
   } finally {
     file.closeNow();
   }
 }
 
-/** A failed write leaves nothing behind, so it can be tried again. */
-function append(file: File, bytes: Buffer): void {
-  const size = file.sizeNow();
+function lacksLineEnd(file: File, size: number): boolean {
   const last = Buffer.alloc(1);
-  const isUnfinished = size > 0 && file.readNow(last, size - 1) === 1 && last.toString() !== "\n";
+  return size > 0 && file.readNow(last, size - 1) === 1 && !last.equals(lineEnd);
+}
+
+/** A failed write is removed so that it can be tried again, unless another worker has appended meanwhile. */
+function appendBytes(file: File, parts: readonly Buffer[]): void {
+  const size = file.sizeNow();
   try {
-    file.writeNow(isUnfinished ? [lineEnd, bytes] : [bytes], size);
+    file.writeNow(parts, size);
   } catch (error) {
-    file.truncateNow(size);
+    if (error instanceof FileSystemError && file.sizeNow() === size + error.written) file.truncateNow(size);
     throw error;
   }
 }
@@ -139,9 +164,15 @@ function layoutIn(file: File, delimiter: string | undefined): Header | undefined
 
 type Header = Pick<CsvLayout, "delimiter" | "columns">;
 
-function openCsv(files: FileSystem, path: string, chosen: readonly string[], delimiter: string | undefined): OpenSink {
+function openCsv(
+  context: FileContext,
+  path: string,
+  chosen: readonly string[],
+  delimiter: string | undefined,
+): OpenSink {
   let written: { readonly head: Buffer; readonly header: Header } | undefined;
-  const write = (file: File, records: readonly SinkRecord[]): void => {
+  const write = (append: Append, file: File, records: readonly SinkRecord[]): void => {
+    const size = file.sizeNow();
     const isSame = written?.head.equals(headOf(file, written.head.length));
     const header = isSame ? written?.header : layoutIn(file, delimiter);
     // The file after a rotation has the layout of the one before.
@@ -167,10 +198,14 @@ function openCsv(files: FileSystem, path: string, chosen: readonly string[], del
       // Readers trim cells without quotes, and a single column does not show them the delimiter.
       quoted_match: columns.length === 1 ? /^\s|\s$|[,;|\t]/ : /^\s|\s$/,
     });
-    append(file, Buffer.from(text));
-    written = { head: headOf(file, comparedBytes), header: { delimiter: used, columns } };
+    // Another worker may have written the header meanwhile.
+    if (header === undefined && file.sizeNow() !== size) write(append, file, records);
+    else {
+      append(Buffer.from(text));
+      written = { head: headOf(file, comparedBytes), header: { delimiter: used, columns } };
+    }
   };
-  return { write: (records) => withFile(files, path, (file) => write(file, records)) };
+  return { write: (records) => withFile(context, path, (append, file) => write(append, file, records)) };
 }
 
 function cellOf(record: SinkRecord, name: string): string {

@@ -140,11 +140,12 @@ test("a restarted file source reads appended lines, and reads a rewritten file f
   assert.deepEqual((await read({ file: "log.txt" }, second.offset)).values, ["another", "file, which is longer"]);
 });
 
-async function openSink(texts: Readonly<Record<string, string>>): Promise<OpenSink> {
+async function openSink(texts: Readonly<Record<string, string>>, files = world.files): Promise<OpenSink> {
   assert.ok(fileSink.type === "sink" && fileSink.open !== undefined);
   const { signal } = new AbortController();
   return fileSink.open({
     ...contextOf(fileSink.config, texts),
+    files,
     signal,
     sleep: async () => {},
     commitOffsets: async () => {},
@@ -174,6 +175,21 @@ test("the file sink appends to a CSV file in its existing layout and escapes for
   await assert.rejects(async () => sink.write([recordOf({ id: 3, colour: "red" })]), /has the field colour/);
   await sink.close?.();
   assert.equal(readFileSync(join(folder, "out.csv"), "utf8"), `name;id\nold;0\n'=1+1;-1\n"a;b";2\n`);
+});
+
+test("the file sink keeps the lines that another worker appends during its write", async () => {
+  const openNow: typeof world.files.openNow = (path, mode) => {
+    const file = world.files.openNow(path, mode);
+    const writeNow = file.writeNow.bind(file);
+    file.writeNow = (parts, position) => {
+      appendFileSync(path, "other\n");
+      writeNow(parts, position);
+    };
+    return file;
+  };
+  const sink = await openSink({ file: "shared.txt" }, { ...world.files, openNow });
+  await sink.write([recordOf("own")]);
+  assert.equal(readFileSync(join(folder, "shared.txt"), "utf8"), "other\nown\n");
 });
 
 test("files are distributed among the file source's tasks, and an unreadable file does not block other files", async () => {
