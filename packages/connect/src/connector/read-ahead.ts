@@ -7,6 +7,8 @@ export interface ReadAheadContext {
   readAhead(record: SinkRecord, offsets: readonly number[]): Promise<SinkRecord[]>;
   /** Rejects if the task belongs to another worker by now. */
   confirmOwnership(): Promise<void>;
+  /** Throws if the partition of the current batch was revoked since it was fetched, even if it is assigned again. */
+  requireCurrentBatch(): void;
   /** Returns the offsets of the sink's group, each with the `metadata` that `commitOffsets` got with it. */
   committedOffsets(): Promise<readonly (PartitionOffset & { readonly metadata: string })[]>;
 }

@@ -3,7 +3,7 @@
  *
  * Invariant: an offset is committed only when all records before it are written or left out on purpose.
  */
-import type { ConsumedRecord, Consumer, KafkaError, OffsetToCommit, Producer } from "@samsa/client";
+import type { ConsumedRecord, Consumer, KafkaError, OffsetToCommit, Producer, TopicPartition } from "@samsa/client";
 import { sleep } from "@samsa/env";
 import { typesHeaderName } from "@samsa/values";
 import type {
@@ -68,6 +68,7 @@ export async function runSinkTask(
     commitOffsets: (offsets) => commitOffsets(context, consumer, offsets),
     readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
     confirmOwnership: () => context.confirmed().then(() => signal.throwIfAborted()),
+    requireCurrentBatch: () => task.requireCurrentBatch(),
     committedOffsets: () => fetchCommittedOffsets(context),
   });
   const task: SinkTask = new SinkTask(context, sink, storage);
@@ -107,7 +108,10 @@ export async function runSinkTask(
         `${deleted} before the sink has stored them. Unless they were ${exception}, its target lacks their records. Write them again from their source, and raise the topic's retention.`,
       );
     },
-    onRevoked: (partitions) => (sink.onRevoked ?? sink.left)?.call(sink, partitions),
+    onRevoked(partitions) {
+      task.onRevoked(partitions);
+      return (sink.onRevoked ?? sink.left)?.call(sink, partitions);
+    },
   });
   // After this time the consumer leaves its group, even if the sink does not end.
   const closed = Promise.withResolvers<void>();
@@ -155,6 +159,11 @@ async function commitOffsets(
     if (described?.error !== undefined && described.error.code !== "UNKNOWN_TOPIC_OR_PARTITION") throw described.error;
     if (described === undefined || described.id === topicId) current.push(offset);
   }
+  // The broker accepts any partition from a member, and the commit would set the next owner's offset back.
+  const { assignment } = consumer;
+  for (const { topic, partition } of current)
+    if (!assignment.some((each) => each.topic === topic && each.partition === partition))
+      throw new Error(`The partition ${topic}-${partition} is no longer assigned to this task.`);
   if (current.length > 0) await consumer.commitOffsets(current);
 }
 
@@ -241,6 +250,8 @@ class SinkTask {
   readonly #keys: SinkKeyFormatChecker | undefined;
   /** The losses in a converter that are reported, each with its topic. */
   readonly #lossy = new Set<string>();
+  /** The first record of the current batch, until its partition is revoked. */
+  #current: Consumed | undefined;
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
   constructor(context: TaskContext, sink: OpenSink, storage: SinkKeyFormatStorage) {
@@ -264,6 +275,7 @@ class SinkTask {
     try {
       for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax })) {
         progress.working();
+        this.#current = batch[0];
         const sinceMs = previousBatchMs;
         previousBatchMs = clock.monotonicMs();
         const converted: Converted[] = [];
@@ -274,6 +286,7 @@ class SinkTask {
         // After a pause of the whole process, another worker may have written these records.
         await this.#context.confirmed();
         if (this.#context.signal.aborted) return;
+        this.requireCurrentBatch();
         let isComplete = false;
         try {
           await this.#write(converted);
@@ -287,6 +300,16 @@ class SinkTask {
     } finally {
       await this.#deadLetters?.close();
     }
+  }
+
+  onRevoked(partitions: readonly TopicPartition[]): void {
+    const { topic, partition } = this.#current ?? {};
+    if (partitions.some((each) => each.topic === topic && each.partition === partition)) this.#current = undefined;
+  }
+
+  /** A consumer that loses a partition does not wait for its batch, and its records are read again from the last commit. */
+  requireCurrentBatch(): void {
+    if (this.#current === undefined) throw new Error("A partition was revoked before its records were written.");
   }
 
   /** A worker that freezes during a write cannot take it back. Only sinks with their own offsets refuse such a write. */

@@ -243,3 +243,67 @@ test("an S3 object that a former task still writes has the same records as the o
   await lateWrite?.();
   assert.equal(store.lines.length, 4);
 });
+
+test("an S3 write that ends after its partition has moved does not set the next owner's offset back", async () => {
+  const store = new MemoryStore();
+  const put = store.put.bind(store);
+  const [writing, back] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let isFirst = true;
+  store.put = async (key, content) => {
+    if (isFirst && key.includes("partition=")) {
+      isFirst = false;
+      writing.resolve();
+      await back.promise;
+    }
+    return put(key, content);
+  };
+  await using worker = await opened(store);
+  const { kafka } = worker;
+  const { groups, topics } = kafka.admin();
+  await topics.create([{ name: "stays", partitions: 1 }]);
+  await write(worker, "moves", [0, 1]);
+  await worker.worker.configure("two", { ...config, topics: "moves,stays", "rotate.schedule.interval.ms": "0" });
+  await writing.promise;
+  // The first instance id in the alphabet gets the partition.
+  await using next = kafka.consumer({ group: "connect-two", instanceId: "a", topics: "moves", autoCommit: false });
+  void Array.fromAsync(next);
+  await waitUntil(kafka, () => next.assignment.length === 1);
+  await next.commitOffsets([{ topic: "moves", partition: 0, offset: 5 }]);
+  await kafka.producer().send("stays", { value: "2" });
+  back.resolve();
+  const offsetOf = async (name: string) =>
+    (await groups.offsets("connect-two")).find(({ topic }) => topic === name)?.offset;
+  await waitUntil(kafka, async () => (await offsetOf("stays")) === 1);
+  assert.equal(await offsetOf("moves"), 5);
+});
+
+test("an S3 sink that loses and regains its partition while a batch waits for the store skips no record", async () => {
+  const store = new MemoryStore();
+  const put = store.put.bind(store);
+  const [writing, back] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let isFirst = true;
+  store.put = async (key, content) => {
+    if (!isFirst || !key.includes("partition=")) return put(key, content);
+    isFirst = false;
+    writing.resolve();
+    await back.promise;
+    throw new ObjectStoreError("unavailable", "the request has timed out");
+  };
+  await using worker = await opened(store);
+  const { kafka } = worker;
+  const { groups } = kafka.admin();
+  await write(worker, "lost", [0, 1]);
+  await worker.worker.configure("lost", { ...config, topics: "lost", "rotate.schedule.interval.ms": "0" });
+  await writing.promise;
+  await write(worker, "lost", [2, 3]);
+  const memberOf = async () => {
+    const [group] = await groups.describe(["connect-lost"]);
+    return group?.state === "Stable" ? group.members[0]?.memberId : undefined;
+  };
+  const memberId = (await memberOf()) ?? "";
+  await groups.removeMembers("connect-lost", [{ memberId }]);
+  await waitUntil(kafka, async () => ((await memberOf()) ?? memberId) !== memberId);
+  back.resolve();
+  await waitUntil(kafka, async () => (await groups.offsets("connect-lost"))[0]?.offset === 4);
+  assert.equal(store.lines.length, 4);
+});

@@ -130,6 +130,7 @@ class S3Objects {
       let reason: string | undefined;
       for (const object of due) {
         await this.#inTurn(() => this.#finish(object)).catch((error: unknown) => {
+          if (!this.#isOpen(object)) return;
           reason ??= `An object could not be written to the store, and is retried: ${messageWithCauses(error)}`;
           if (!this.#isClosed) retrying(reason);
         });
@@ -170,6 +171,8 @@ class S3Objects {
       await this.#finish(object);
       object = undefined;
     }
+    // An object that began with a record of an outdated batch would skip those since the last commit.
+    this.#context.requireCurrentBatch();
     const begun = this.#begun.get(name);
     object ??= {
       ...{ folder, topic, topicId, partition, firstOffset: offset, firstTimestampMs: timestampMs },
@@ -196,15 +199,20 @@ class S3Objects {
 
   async #finish(object: OpenObject): Promise<void> {
     const { topic, topicId, partition, firstOffset, nextOffset } = object;
-    // It was given up while it waited for its turn.
-    if (this.#objects.get(`${topic}-${partition}`) !== object) return;
+    if (!this.#isOpen(object)) return;
     object.endOffset = nextOffset;
     const begun = { topic, topicId, partition, offset: firstOffset, metadata: endMetadataPrefix + nextOffset };
     // Rejects if the partition belongs to another task by now, which may have written a longer object.
     await this.#context.commitOffsets([begun]);
     await this.#put(object);
+    if (!this.#isOpen(object)) return;
     await this.#context.commitOffsets([{ topic, topicId, partition, offset: nextOffset }]);
     this.#forget(`${topic}-${partition}`);
+  }
+
+  /** False if it is stored, or if its partition was revoked. */
+  #isOpen(object: OpenObject): boolean {
+    return this.#objects.get(`${object.topic}-${object.partition}`) === object;
   }
 
   #forget(name: string): void {
