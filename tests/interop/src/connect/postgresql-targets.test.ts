@@ -106,6 +106,17 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await tableEquals("spelled", [`(${id.toLowerCase()},3)`]);
   },
 
+  async "the transaction of a frozen worker has a time limit, and the status explains a lock that lasts"() {
+    await sql.unsafe(`CREATE USER impatient SUPERUSER; ALTER USER impatient SET lock_timeout = 100;
+      CREATE TABLE locked (id integer, idle text DEFAULT current_setting('idle_in_transaction_session_timeout'))`);
+    await sql.begin(async (transaction) => {
+      await transaction.unsafe("LOCK TABLE locked");
+      await copy("locked", [[null, { id: 1 }]], { url: url.replace("//postgres", "//impatient") });
+      await statusMatches(worker, "locked", /^RESTARTING Another session holds a lock/);
+    });
+    await tableEquals("locked", ["(1,45s)"]);
+  },
+
   async "the status says if row-level security ignores deletions"() {
     await sql.unsafe(`CREATE USER app; CREATE TABLE secured (id integer PRIMARY KEY);
       GRANT ALL ON SCHEMA public TO app; GRANT ALL ON ALL TABLES IN SCHEMA public TO app;

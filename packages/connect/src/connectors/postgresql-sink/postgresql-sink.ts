@@ -54,6 +54,17 @@ const foreignKeyViolation = "23503";
 const foreignKeyHint =
   "Records of different topics are not ordered: set session.replication.role=replica, or drop the foreign key";
 
+const lockNotAvailable = "55P03";
+/**
+ * The open transaction of a frozen or lost worker blocks the next owner of its partitions. The server ends it if it is
+ * idle, but not in the middle of a statement, so the wait has a limit, too. Limits that the database has are kept.
+ */
+const transactionLimits = `SELECT set_config(name, value, true)
+  FROM (VALUES ('idle_in_transaction_session_timeout', '45s'), ('lock_timeout', '60s')) AS limits (name, value)
+  WHERE current_setting(name) = '0'`;
+const lockHint =
+  "Another session holds a lock, for example that of a frozen or lost worker. Find it in pg_stat_activity, and end it with pg_terminate_backend.";
+
 async function connect(context: ConnectorContext<typeof definitions>): Promise<Sql> {
   const { config, name } = context;
   const { default: postgres } = await import("postgres");
@@ -122,6 +133,7 @@ async function write(
 ): Promise<void> {
   try {
     await sql.begin(async (transaction) => {
+      await transaction.unsafe(transactionLimits);
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       const unwritten = await offsets.unwritten(transaction, records);
       const changes = unwritten.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
@@ -137,6 +149,7 @@ async function write(
     writers.forget();
     if (error instanceof RecordRefused) throw error;
     const { code, message } = error as { readonly code?: unknown; readonly message?: string };
+    if (code === lockNotAvailable) throw new Error(lockHint, { cause: error });
     if (typeof code !== "string" || !dataErrors.test(code)) throw error;
     const reason = code === foreignKeyViolation ? `${message}. ${foreignKeyHint}` : (message ?? code);
     throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason, { cause: error });
