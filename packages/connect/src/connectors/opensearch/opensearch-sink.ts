@@ -22,7 +22,7 @@ import {
   sinkRecordToRowChange,
   withKeyColumns,
 } from "../row-changes/row-change.ts";
-import { missingToastValuesWarning, rowSinkSettings } from "../row-changes/row-settings.ts";
+import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionText } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
@@ -102,7 +102,7 @@ class SearchWriter {
     this.#warn = createWarnOnce(context.logger);
     this.#store = {
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
-      onMissingValues: ({ topic }) => this.#report(missingToastValuesWarning(topic)),
+      report: (problem) => this.#report(problem),
       keepsFields: false,
       read: (names) => this.#api.documents(names.map(splitDocumentName)),
     };

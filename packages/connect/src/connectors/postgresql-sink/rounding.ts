@@ -1,6 +1,6 @@
 /** Finds values that PostgreSQL stores with fewer digits, without their time zone or as other words, and without an error. */
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
-import { formatTypedValue, logicalTypeOfSchemaName } from "../row-changes/typed-text.ts";
+import { formatTypedValue, isAmbiguousDecimal, logicalTypeOfSchemaName } from "../row-changes/typed-text.ts";
 import type { TargetColumn } from "./target-columns.ts";
 import { fitsColumnType } from "./widening.ts";
 
@@ -32,6 +32,12 @@ export function isWordReplaced(written: unknown, column: TargetColumn): boolean 
   if (typeof written !== "string") return false;
   if (/^_?bool$/.test(column.name)) return !/^(?:t|f|true|false|0|1|\{.*)$/i.test(written);
   return /^_?(?:date|time)/.test(column.name) && /\b(?:now|today|tomorrow|yesterday)\b/i.test(written);
+}
+
+/** Columns of numbers and of JSON determine what an object is. */
+export function isDecimalGuessed(given: TypedColumnValue | undefined, column: TargetColumn): boolean {
+  if (given === undefined || given.type || given.isFromDebezium || !/text|char/.test(column.name)) return false;
+  return Array.isArray(given.value) ? given.value.some(isAmbiguousDecimal) : isAmbiguousDecimal(given.value);
 }
 
 export const canColumnRoundValues = ({ name }: TargetColumn): boolean => roundingTypes.test(name);

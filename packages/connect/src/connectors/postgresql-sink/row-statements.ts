@@ -3,9 +3,11 @@ import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { Row } from "../row-changes/row-change.ts";
+import { ambiguousDecimalsWarning } from "../row-changes/typed-text.ts";
 import {
   canColumnRoundValues,
   ignoredTimeZonesWarning,
+  isDecimalGuessed,
   isRoundedByColumn,
   isTimeZoneIgnored,
   isWordReplaced,
@@ -138,6 +140,8 @@ export class RowWriteStatements {
       const column = { ...own, typeText: own.baseTypeText ?? own.typeText };
       if (objects.some((object) => isWordReplaced(object[name], column)))
         this.#report(replacedWordsMessage(this.#table, name, column));
+      if (rows.some((row) => isDecimalGuessed(row.get(name), column)))
+        this.#report(ambiguousDecimalsWarning(name, this.#table));
       if (!canColumnRoundValues(column)) continue;
       const isLossy = rows.some((row, at) => {
         const value = row.get(name);

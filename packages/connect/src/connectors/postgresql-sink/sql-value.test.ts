@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Schema } from "../../connector/index.ts";
 import { valueTypeOfConnectSchema } from "../../connector/types.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
-import { isRoundedByColumn, isTimeZoneIgnored } from "./rounding.ts";
+import { isDecimalGuessed, isRoundedByColumn, isTimeZoneIgnored } from "./rounding.ts";
 import { toPostgresValue } from "./sql-value.ts";
 import type { TargetColumn } from "./target-columns.ts";
 
@@ -103,4 +103,20 @@ test("the PostgreSQL sink unwraps Protobuf wrapper messages and converts Avro's 
 
 test("an amount without a type whose value is digits is not decoded as a base64 decimal", () => {
   assert.doesNotMatch(written({ scale: 2, value: "1234" }, "numeric"), /26588/);
+});
+
+test("a decimal of Debezium whose base64 is digits is decoded, also in an array", () => {
+  const value = { scale: 2, value: "1234" };
+  for (const type of [undefined, { kind: "numeric", encoding: "text" }] as const) {
+    const given = { value, schema: undefined, type, isFromDebezium: true };
+    assert.equal(toPostgresValue(given, { name: "numeric", length: undefined }, "c"), "-26588.24");
+    const list = toPostgresValue({ ...given, value: [value] }, { name: "_numeric", length: undefined }, "c");
+    assert.deepEqual(list, ["-26588.24"]);
+  }
+});
+
+test("an object of scale and value without a type is reported in a text column, and not in jsonb or numeric", () => {
+  const given = { value: { scale: 2, value: "good" }, schema: undefined, type: undefined, sourceType: undefined };
+  const reported = ["text", "jsonb", "numeric"].filter((name) => isDecimalGuessed(given, { name } as TargetColumn));
+  assert.deepEqual(reported, ["text"]);
 });

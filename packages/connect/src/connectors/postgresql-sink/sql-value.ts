@@ -8,6 +8,7 @@ import {
   convertOrRejectRecord,
   formatTypedValue,
   logicalTypeOfSchemaName,
+  resolveAmbiguousDecimals,
   toPostgresEraNotation,
 } from "../row-changes/typed-text.ts";
 
@@ -32,7 +33,7 @@ export function toPostgresValue(
   const { value, schema, type } = given;
   if (value === null || value === undefined) return null;
   if (column.name.startsWith("_") && Array.isArray(value)) {
-    const inner = { schema: schema?.items, type: type?.kind === "list" ? type.items : undefined };
+    const inner = { ...given, schema: schema?.items, type: type?.kind === "list" ? type.items : undefined };
     return value.map((item, index) => {
       // An array has one type for all its dimensions.
       const own =
@@ -57,7 +58,7 @@ export function toPostgresValue(
     case "hstore":
       return typeof value === "string" && value.startsWith("{") ? hstoreText(JSON.parse(value)) : hstoreText(value);
   }
-  const plain = scalarValue(unwrapped(given, path), column, path);
+  const plain = scalarValue(unwrapped({ ...given, value: resolveAmbiguousDecimals(given) }, path), column, path);
   if (typeof plain !== "string") return plain;
   if (plain.includes("\0"))
     convertOrRejectRecord(

@@ -11,7 +11,7 @@ import {
   type RowChange,
   sinkRecordToRowChange,
 } from "../row-changes/row-change.ts";
-import { missingToastValuesWarning, rowSinkSettings } from "../row-changes/row-settings.ts";
+import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionText } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
@@ -142,7 +142,7 @@ class RedisWriter {
     if (contested.length > 0) await this.#redis.watch(contested);
     const writes = await planRowWrites(changes, {
       isPlaceholder: this.#isPlaceholder,
-      onMissingValues: ({ topic }) => this.#report(missingToastValuesWarning(topic)),
+      report: (problem) => this.#report(problem),
       keepsFields: this.#isHash && !this.#replacesHashes,
       read: (names) => this.#read(names),
     });

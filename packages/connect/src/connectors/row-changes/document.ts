@@ -9,7 +9,9 @@ import type { Row, TypedColumnValue } from "./row-change.ts";
 import {
   convertOrRejectRecord,
   formatTypedValue,
+  isAmbiguousDecimal,
   logicalTypeOfSchemaName,
+  resolveAmbiguousDecimals,
   toPostgresEraNotation,
 } from "./typed-text.ts";
 
@@ -18,42 +20,53 @@ export interface RowDocument {
   readonly fields: PlainObject;
   /** Columns whose values are those of the document before. */
   readonly unchanged: readonly string[];
+  /** Columns with objects that may or may not be decimals. */
+  readonly ambiguous: readonly string[];
 }
 
 /** `isPlaceholder`: whether a value stands for a large one that did not change. Throws RecordRefused. */
 export function rowToDocument(row: Row, isPlaceholder?: (value: unknown) => boolean): RowDocument {
   const unchanged: string[] = [];
+  const ambiguous: string[] = [];
   const fields: [string, unknown][] = [];
   for (const [name, column] of row) {
     if (isPlaceholder?.(column.value)) unchanged.push(name);
-    else fields.push([name, fieldValue(column, name)]);
+    else fields.push([name, fieldValue(column, name, () => ambiguous.push(name))]);
   }
-  return { fields: Object.fromEntries(fields), unchanged };
+  return { fields: Object.fromEntries(fields), unchanged, ambiguous };
 }
 
 /** Documents stay documents, and days have no time zone. */
-function fieldValue({ value, schema, sourceType }: TypedColumnValue, name: string): unknown {
+function fieldValue(column: TypedColumnValue, name: string, onAmbiguous: () => void): unknown {
+  const { value, schema, sourceType } = column;
   if (typeof value === "string" && sourceType !== undefined) {
     if (/^jsonb?$/.test(sourceType)) return parsed(value, name);
     if (sourceType === "date" || /^time\b.*without/.test(sourceType)) return value.replace(/Z$/, "");
   }
-  return jsonValue(value, schema, name);
+  return jsonValue(resolveAmbiguousDecimals(column), schema, name, onAmbiguous);
 }
 
-function jsonValue(value: unknown, schema: Schema | undefined, path: string): unknown {
+function jsonValue(value: unknown, schema: Schema | undefined, path: string, onAmbiguous: () => void): unknown {
   if (value === null || value === undefined) return null;
   const type = logicalTypeOfSchemaName(schema);
-  const text = formatTypedValue(value, type, path);
+  if (schema === undefined && isAmbiguousDecimal(value)) onAmbiguous();
+  const hasTextValue =
+    type === undefined && schema?.fields?.some((each) => each.field === "value" && each.type === "string");
+  const text = hasTextValue ? undefined : formatTypedValue(value, type, path);
   if (text !== undefined) return toPostgresEraNotation(text);
   if (type?.kind === "json" && typeof value === "string") return parsed(value, path);
   if (Buffer.isBuffer(value)) return value.toString("base64");
   if (typeof value === "number" && !Number.isFinite(value)) return String(value);
-  if (Array.isArray(value)) return value.map((item, index) => jsonValue(item, schema?.items, `${path}[${index}]`));
+  if (Array.isArray(value))
+    return value.map((item, index) => jsonValue(item, schema?.items, `${path}[${index}]`, onAmbiguous));
   if (!isPlainObject(value)) return value;
   const fieldSchema = (name: string): Schema | undefined =>
     schema?.fields?.find(({ field }) => field === name) ?? schema?.values;
   return Object.fromEntries(
-    Object.entries(value).map(([name, item]) => [name, jsonValue(item, fieldSchema(name), `${path}.${name}`)]),
+    Object.entries(value).map(([name, item]) => [
+      name,
+      jsonValue(item, fieldSchema(name), `${path}.${name}`, onAmbiguous),
+    ]),
   );
 }
 

@@ -1,7 +1,7 @@
 /** What sinks make of records: envelopes, plain rows, deletes and new versions of a table. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { defaultUnavailablePlaceholder, placeholderPredicate } from "@samsa/values";
+import { defaultUnavailablePlaceholder, parseType, placeholderPredicate } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { formatSourceColumnsField } from "../debezium/envelope-schema.ts";
 import { changesWithRowNames } from "../row-names/row-writes.ts";
@@ -46,6 +46,7 @@ test("a database sink does not write a column whose TOAST value Debezium marks a
   assert.deepEqual(rowToDocument(change.row, placeholderPredicate()), {
     fields: { name: "x" },
     unchanged: ["text", "list"],
+    ambiguous: [],
   });
 });
 
@@ -102,4 +103,34 @@ test('with decode.keys, a database sink stores the keys Oslo and "Oslo" as diffe
   });
   assert.equal(new Set(all.map(({ name }) => name)).size, all.length);
   assert.equal(all.filter(({ change }) => change.row !== undefined).length, texts.length);
+});
+
+function documentOf(value: unknown, given: Partial<SinkRecord["value"]> = {}) {
+  const row = changeOf({ ...record(null, null), value: { value, ...given } })?.row;
+  const { fields, ambiguous } = rowToDocument(row ?? new Map());
+  return [fields.n, ambiguous];
+}
+
+test("a decimal whose base64 is digits is decoded if an envelope or a type shows that it is one", () => {
+  const n = { scale: 2, value: "1234" };
+  assert.deepEqual(documentOf({ after: { n }, source: {}, op: "c" }), ["-26588.24", []]);
+  assert.deepEqual(documentOf({ after: { n: [n] }, source: {}, op: "c" }), [["-26588.24"], []]);
+  const logical = parseType("struct<n numeric as message>");
+  assert.deepEqual(documentOf({ n }, { logical }), ["-26588.24", []]);
+});
+
+test("an object of scale and value without a type is reported if its text may be a word or a number", () => {
+  assert.deepEqual(documentOf({ n: { scale: 2, value: "1234" } }), [{ scale: 2, value: "1234" }, ["n"]]);
+  assert.deepEqual(documentOf({ n: { in: [{ scale: 2, value: "good" }] } }), [{ in: ["-82221.79"] }, ["n"]]);
+  assert.deepEqual(documentOf({ n: { scale: 2, value: "BNI=" } }), ["12.34", []]);
+});
+
+test("an object of scale and value stays an object if its schema says that the value is text", () => {
+  const n = { scale: 5, value: "good" };
+  const fields = [
+    { field: "scale", type: "int32" },
+    { field: "value", type: "string" },
+  ] as const;
+  const schema = { type: "struct", fields: [{ field: "n", type: "struct", fields }] } as const;
+  assert.deepEqual(documentOf({ n }, { schema }), [n, []]);
 });

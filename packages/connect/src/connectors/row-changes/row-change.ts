@@ -23,6 +23,8 @@ export interface TypedColumnValue {
   readonly type: Type | undefined;
   /** The name of the SQL type in the source database, such as `inet` or `varchar(20)`, if the record has it. */
   readonly sourceType: string | undefined;
+  /** The value is from an envelope, or from the key of an envelope or a tombstone. */
+  readonly isFromDebezium?: boolean;
 }
 
 export type Row = ReadonlyMap<string, TypedColumnValue>;
@@ -54,7 +56,7 @@ export function sinkRecordToRowChange(record: SinkRecord, decodesKeys: boolean):
   const { topic, value } = record;
   const types = sinkRecordTypesOf(record);
   const decoded = decodesKeys ? decodedKey(record.key) : undefined;
-  const given = keyOf(record.key, types.key);
+  const given = keyOf(record.key, types.key, (value.value ?? null) === null || isDebeziumEnvelope(value.value));
   const key = decoded ?? given;
   const isQuoted = decoded !== undefined && unquoteJsonString(record.key) !== undefined;
   const undecodedKey = isQuoted ? given : undefined;
@@ -88,7 +90,7 @@ export function sinkRecordToRowChange(record: SinkRecord, decodesKeys: boolean):
     return { ...common, isEnvelope: true, source: parseSourceTable(source), row: documentRow(key, after) };
   const envelopeRow = (name: "before" | "after", row: unknown): Row | undefined =>
     isPlainObject(row)
-      ? rowOf(row, fieldSchema(value.schema, name), types.value, sourceTypesOf(names.columns, row))
+      ? rowOf(row, fieldSchema(value.schema, name), types.value, true, sourceTypesOf(names.columns, row))
       : undefined;
   if (op !== "d" && op !== "t" && !isPlainObject(after))
     throw new RecordRefused(record, "the field 'after' of the change event has no row");
@@ -126,9 +128,9 @@ export function withKeyColumns(change: RowChange): RowChange {
   return { ...change, row: new Map([...key, ...row]) };
 }
 
-function keyOf({ value, schema }: Data, type: Type | undefined): Row | undefined {
+function keyOf({ value, schema }: Data, type: Type | undefined, isFromDebezium = false): Row | undefined {
   if (value === null || value === undefined) return undefined;
-  if (isPlainObject(value)) return rowOf(value, schema, type);
+  if (isPlainObject(value)) return rowOf(value, schema, type, isFromDebezium);
   return new Map([[defaultKeyColumnName, { value, schema: undefined, type: undefined, sourceType: undefined }]]);
 }
 
@@ -175,13 +177,20 @@ function rowOf(
   fields: PlainObject,
   schema: Schema | undefined,
   type: Type | undefined,
+  isFromDebezium = false,
   sourceTypes?: readonly string[],
 ): Row {
   const types = type && memoize(fieldTypes, type, () => typesByName(type));
   return new Map(
     Object.entries(fields).map(([name, value], index) => [
       name,
-      { value, schema: fieldSchema(schema, name), type: types?.get(name), sourceType: sourceTypes?.[index] },
+      {
+        value,
+        schema: fieldSchema(schema, name),
+        type: types?.get(name),
+        sourceType: sourceTypes?.[index],
+        isFromDebezium,
+      },
     ]),
   );
 }

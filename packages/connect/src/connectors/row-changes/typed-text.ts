@@ -8,6 +8,7 @@ import {
   formatIsoTimestamp,
   type Integer,
   isPlainObject,
+  type PlainObject,
   parseDecimal,
   type TimeType,
   type Type,
@@ -16,6 +17,7 @@ import {
 } from "@samsa/values";
 import { RecordRefused, type Schema } from "../../connector/index.ts";
 import { logicalTypeNames } from "../../connector/logical-names.ts";
+import type { TypedColumnValue } from "./row-change.ts";
 
 const variableDecimal: Type = { kind: "numeric", encoding: "message" };
 const endlessDate: Type = { kind: "date", encoding: "debezium" };
@@ -34,7 +36,7 @@ export function logicalTypeOfSchemaName(schema: Schema | undefined): Type | unde
  * Throws RecordRefused if the value is not valid for its type.
  */
 export function formatTypedValue(plain: unknown, declared: Type | undefined, path: string): string | undefined {
-  const type = declared ?? (isVariableDecimal(plain) ? variableDecimal : undefined);
+  const type = declared ?? (isVariableDecimal(plain) && !isAmount(plain) ? variableDecimal : undefined);
   if (type === undefined || plain === null || plain === undefined) return undefined;
   if (type.kind === "decimal" || type.kind === "numeric") {
     const isBinary =
@@ -70,12 +72,31 @@ export function convertOrRejectRecord<Result>(result: Result | UnconvertibleValu
 }
 
 /** Debezium's form of a decimal with its own scale, in a record without types. */
-const isVariableDecimal = (plain: unknown): boolean =>
+const isVariableDecimal = (plain: unknown): plain is PlainObject =>
   isPlainObject(plain) &&
   Object.keys(plain).length === 2 &&
   Number.isInteger(plain.scale) &&
-  (Buffer.isBuffer(plain.value) || (typeof plain.value === "string" && isBase64(plain.value)));
+  (Buffer.isBuffer(plain.value) || (typeof plain.value === "string" && base64.test(plain.value)));
 
 const base64 = /^(?=.)(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/;
 /** An amount such as "1234" is valid base64, too. */
-const isBase64 = (text: string): boolean => base64.test(text) && parseDecimal(text) === undefined;
+const isAmount = ({ value }: PlainObject): boolean => typeof value === "string" && parseDecimal(value) !== undefined;
+
+/** Base64 without padding may also be a word or a number. */
+export const isAmbiguousDecimal = (plain: unknown): boolean =>
+  isVariableDecimal(plain) && typeof plain.value === "string" && !plain.value.endsWith("=");
+
+export const ambiguousDecimalsWarning = (column: string, place: string): string =>
+  `The column ${column} of ${place} has objects of scale and value without a type, which may be Debezium's decimals. They are decoded as base64 unless the value is a number. Write the records with a schema, or with decimal.handling.mode=string.`;
+
+/** Returns the value with bytes in place of base64, if its type or its origin shows that it has decimals. */
+export function resolveAmbiguousDecimals(column: Omit<TypedColumnValue, "sourceType">): unknown {
+  const { value, type, isFromDebezium } = column;
+  if (Array.isArray(value) && value.some((item) => typeof item === "object")) {
+    const items = type?.kind === "list" ? type.items : type;
+    return value.map((item) => resolveAmbiguousDecimals({ ...column, value: item, type: items }));
+  }
+  const isDecimal = type === undefined ? isFromDebezium : type.kind === "numeric" || type.kind === "decimal";
+  if (!isDecimal || !isVariableDecimal(value) || typeof value.value !== "string") return value;
+  return { ...value, value: Buffer.from(value.value, "base64") };
+}

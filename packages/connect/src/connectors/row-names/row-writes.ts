@@ -10,6 +10,8 @@ import { printJson } from "@samsa/values";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
 import { type Row, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
+import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
+import { ambiguousDecimalsWarning } from "../row-changes/typed-text.ts";
 
 export type DocumentFields = Readonly<Record<string, unknown>>;
 
@@ -30,8 +32,7 @@ export interface RowDocumentWrite extends ChangeWithRowName {
 export interface RowDocumentStore {
   /** Whether a value stands for a large one that did not change. */
   isPlaceholder(value: unknown): boolean;
-  /** Called if there is no document to take such a value from. */
-  onMissingValues(change: RowChange): void;
+  report(problem: string): void;
   /** A write leaves the fields alone that it does not name. */
   readonly keepsFields: boolean;
   /** Returns a document or undefined for each name. */
@@ -97,7 +98,8 @@ export async function planRowWrites(
       current.delete(name);
       return { change, name, escapedName, document: undefined };
     }
-    if (row.unchanged.length > 0 && !current.has(name)) store.onMissingValues(change);
+    if (row.unchanged.length > 0 && !current.has(name)) store.report(missingToastValuesWarning(change.topic));
+    for (const column of row.ambiguous) store.report(ambiguousDecimalsWarning(column, change.topic));
     const unchanged = store.keepsFields ? [] : row.unchanged;
     const before = unchanged.map((column) => [column, current.get(name)?.[column] ?? null]);
     // Only its key columns show which row a document belongs to.
