@@ -8,7 +8,10 @@ import descriptors, { type IDescriptorProto, type IFieldDescriptorProto } from "
 import { InvalidSchema } from "../schema.ts";
 import { type ProtoStatement, protoKeywordOf } from "./proto-statements.ts";
 
-const { FileDescriptorProto, FileOptions } = descriptors as unknown as { readonly [name: string]: protobuf.Type } & {
+const { FeatureSet, FileDescriptorProto, FileOptions } = descriptors as unknown as {
+  readonly [name: string]: protobuf.Type;
+} & {
+  readonly FeatureSet: protobuf.Type;
   readonly FileDescriptorProto: protobuf.Type;
   readonly FileOptions: protobuf.Type;
 };
@@ -181,8 +184,8 @@ function messageBody(message: Message, syntax: string): string {
   // Entry types that precede another message stay in the text, because message indexes count them.
   const declared = nested.slice(0, nested.findLastIndex(({ options }) => options?.mapEntry !== true) + 1);
   const entries = new Map(nested.slice(declared.length).map((entry) => [entry.name, entry]));
-  const groups = new Set(
-    (message.field ?? []).filter(({ type }) => type === "TYPE_GROUP").map(({ typeName }) => lastPart(typeName)),
+  const groups = new Map<string | undefined, Field>(
+    (message.field ?? []).filter((field) => isGroup(field, syntax)).map((field) => [lastPart(field.typeName), field]),
   );
   const line = (field: Field) => fieldText(field, syntax, message, entries);
   const isIn = (field: Field, oneof: number) =>
@@ -191,15 +194,24 @@ function messageBody(message: Message, syntax: string): string {
     const fields = (message.field ?? []).filter((field) => isIn(field, index));
     return fields.length === 0 ? "" : `oneof ${name} {\n${fields.map(line).join("\n")}\n}`;
   });
+  // A group that follows a message stays behind it, for the same reason.
+  const first = declared.findIndex(({ name }) => !groups.has(name));
+  const types = new Set(
+    (first === -1 ? [] : declared.slice(first)).map((each) => {
+      const group = groups.get(each.name);
+      return group === undefined ? messageText(each, syntax) : line(group);
+    }),
+  );
+  const fields = (message.field ?? []).filter(
+    (field) => !Object.hasOwn(field, "oneofIndex") || field.proto3Optional === true,
+  );
   const lines = [
     ...reservedTexts(message, 1),
     ...optionsOf(message.options, descriptors.MessageOptions).map((option) => `option ${option};`),
-    ...(message.field ?? [])
-      .filter((field) => !Object.hasOwn(field, "oneofIndex") || field.proto3Optional === true)
-      .map(line),
+    ...fields.map(line).filter((text) => !types.has(text)),
     ...oneofs,
     ...(message.extensionRange ?? []).map(({ start = 0, end = 0 }) => `extensions ${start} to ${end - 1};`),
-    ...declared.filter(({ name }) => !groups.has(name ?? "")).map((each) => messageText(each, syntax)),
+    ...types,
     ...(message.enumType ?? []).map(enumText),
     ...extensionTexts(message.extension, syntax),
   ];
@@ -231,9 +243,12 @@ function fieldText(
   const rule = isExplicit ? `${label.replace("LABEL_", "").toLowerCase()} ` : "";
   const declared = message.nestedType?.find((each) => each.name === lastPart(typeName));
   if (label === "LABEL_REPEATED" && declared?.options?.mapEntry === true) return `repeated ${declared.name} ${end}`;
-  if (field.type !== "TYPE_GROUP") return `${rule}${typeText(field)} ${end}`;
+  if (!isGroup(field, syntax)) return `${rule}${typeText(field)} ${end}`;
   return `${rule}group ${declared?.name} = ${number} {\n${messageBody(declared ?? {}, syntax)}}`;
 }
+
+/** Editions have a feature in place of groups. */
+const isGroup = ({ type }: Field, syntax: string): boolean => type === "TYPE_GROUP" && syntax !== "editions";
 
 function typeText({ type = "", typeName }: Field): string {
   return typeName || type.replace("TYPE_", "").toLowerCase();
@@ -287,6 +302,7 @@ function serviceText({ name, method = [] }: ServiceDescriptor): string {
 function optionsOf(options: Options | undefined, type: protobuf.Type): readonly string[] {
   return Object.entries(options ?? {}).flatMap(([name, value]) => {
     const field = type.fields[name];
+    if (name === "features") return optionsOf(value as Options, FeatureSet).map((option) => `features.${option}`);
     if (field === undefined || typeof value === "object") return [];
     const isText = typeof value === "string" && !(field.resolve().resolvedType instanceof protobuf.Enum);
     const snake = name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);

@@ -80,9 +80,19 @@ function print(statements: readonly ProtoStatement[], order: readonly string[], 
     return found === -1 ? order.indexOf("") : found;
   };
   const sections = order.map(() => "");
-  for (const statement of statements) sections[kindOf(statement)] += printStatement(statement, indent);
+  const messages = order.indexOf("message enum");
+  let followsMessage = false;
+  for (const statement of statements) {
+    // A group declares a message, so moving it would change the indexes that records contain.
+    const kind: number = followsMessage && isGroup(statement) ? messages : kindOf(statement);
+    followsMessage ||= kind === messages && protoKeywordOf(statement) === "message";
+    sections[kind] += printStatement(statement, indent);
+  }
   return sections.filter((section) => section !== "").join("\n");
 }
+
+const isGroup = ({ tokens, body }: ProtoStatement): boolean =>
+  body !== undefined && tokens.includes("group") && tokens.includes("=");
 
 /** Also true for a field whose type is called `message`. */
 function isField({ tokens, body }: ProtoStatement): boolean {

@@ -263,3 +263,20 @@ test("a Protobuf message with too many fields is rejected before it is parsed", 
   const symbols = Array.from({ length: 5100 }, (_, index) => `S${index} = ${index};`);
   assert.match(parse(contact(`enum E { ${symbols.join("")} }`)).canonicalText, /S5099 = 5099/);
 });
+
+const serializedOf = (schema: string) => parse(schema).textAs?.("serialized") ?? "";
+
+test("a serialized descriptor of an edition keeps the features that decide presence and encoding", () => {
+  const text = `edition = "2023"; option features.field_presence = IMPLICIT;
+    message M { int32 a = 1; int32 b = 2 [features.field_presence = EXPLICIT]; M c = 3 [features.message_encoding = DELIMITED]; }`;
+  const { a, b, c } = messageTypeAtIndexes(parse(serializedOf(text)) as ProtobufSchema, [0]).fields;
+  assert.deepEqual([a?.hasPresence, b?.hasPresence, c?.delimited], [false, true, true]);
+});
+
+test("a nested Protobuf message keeps its index if a group follows it", () => {
+  const text = 'syntax = "proto2"; message M { message A {} optional group G = 1 {} message B {} }';
+  for (const each of [parse(text).canonicalText, parse(serializedOf(text)).canonicalText]) {
+    const names = [0, 1, 2].map((index) => messageTypeAtIndexes(parse(each) as ProtobufSchema, [0, index]).name);
+    assert.deepEqual(names, ["A", "G", "B"]);
+  }
+});
