@@ -90,6 +90,7 @@ export function numberOfObject(value: unknown): unknown {
     return undefined;
   const number = Number(value);
   if (Number.isNaN(number)) return undefined;
+  if (isDate(value)) return BigInt(number);
   const text = String(value);
   if (/^-?\d+$/.test(text)) return BigInt(text);
   return /^-?(?:0|[1-9]\d*)\.\d+$/.test(text) ? toRawJsonNumber(text) : number;

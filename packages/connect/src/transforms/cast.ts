@@ -28,12 +28,21 @@ function typeNamed(name: string): SchemaType {
   throw new Error(`${name} in the setting spec is not a type. Expected one of ${[...typesByName.keys()].join(", ")}.`);
 }
 
+/** Returns null if the default cannot be cast, which is no fault of a record that has another value. */
+function castDefault(type: SchemaType, schema: Schema): unknown {
+  try {
+    return castValue(type, { schema, value: schema.default });
+  } catch {
+    return null;
+  }
+}
+
 /** Returns the function that casts a value with its schema. */
 function caster(type: SchemaType, isWhole: boolean): (data: Data) => Data {
   const schemas = new TransformedSchemaCache();
   const optional: Schema = { type, optional: true };
   const changed = (schema: Schema): Schema => {
-    const defaultValue = castValue(type, { schema, value: schema.default });
+    const defaultValue = castDefault(type, schema);
     return { type, optional: schema.optional === true, ...(defaultValue === null ? {} : { default: defaultValue }) };
   };
   return (data) => {

@@ -34,12 +34,13 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
   },
   create: ({ fields, replacement, "replace.null.with.default": replacesNull }, side) => {
     const schemas = new TransformedSchemaCache();
+    const isJsonMask = isJsonText(replacement ?? "");
     const unmasked = `The transform MaskField has not masked ${fields.join(", ")}, because the values are Debezium's envelopes. Put unwrap before it.`;
     const mask = (data: Data, names: readonly string[]): Data => {
       const masked = names.flatMap((name): NamedFieldData[] => {
         const field = getStructFieldData(data, name);
         if (data.schema !== undefined && field.schema === undefined) return [];
-        return [{ name, ...maskedType(field), value: maskOf(field, replacement) }];
+        return [{ name, ...maskedType(field, isJsonMask), value: maskOf(field, replacement) }];
       });
       return withFields(data, masked, schemas);
     };
@@ -57,12 +58,22 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
   },
 });
 
-/** A masked string is no longer a decimal, a time or a UUID. */
-function maskedType(field: Data): Omit<Data, "value"> {
+function isJsonText(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** A masked string is no longer a decimal, a time or a UUID. It is JSON only if its mask is. */
+function maskedType(field: Data, isJsonMask: boolean): Omit<Data, "value"> {
   const { schema, logical } = field;
   // The type is kept for later records, so it must not depend on this value.
   if (schema === undefined) return { logical: logical && isText(logical) ? { kind: "string" } : logical };
-  if (schema.type !== "string" || valueTypeOfConnectData(field)?.kind === "string") return { schema };
+  const kind = valueTypeOfConnectData(field)?.kind;
+  if (schema.type !== "string" || kind === "string" || (kind === "json" && isJsonMask)) return { schema };
   return { schema: { ...schema, logical: { kind: "string" } } };
 }
 

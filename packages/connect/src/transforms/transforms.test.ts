@@ -5,6 +5,7 @@ import { parseLosslessJson, parseType } from "@samsa/values";
 import { createTransformChain } from "../configuration/transform-chain.ts";
 import type { Schema, SinkRecord } from "../connector/index.ts";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
+import { rowToDocument } from "../connectors/row-changes/document.ts";
 import { sinkRecordToRowChange } from "../connectors/row-changes/row-change.ts";
 import { plainConverter } from "../converters/plain-converter.ts";
 import { customTransformPlugin, transform, withPlainValues } from "./custom-transform.ts";
@@ -627,4 +628,31 @@ test("TimestampConverter reads a decimal object as a number if its text does not
     const convert = chainOf({ type: "TimestampConverter", "target.type": "unix", format });
     assert.equal(written(convert(recordOf(decimal))), "1709164800000");
   }
+});
+
+test("a masked JSON field is text in a sink's document, unless its replacement is JSON", () => {
+  const fields = [{ ...text, name: "io.debezium.data.Json", field: "data" }];
+  const value = { schema: { type: "struct", fields }, value: { data: '{"card":1}' } } as const;
+  const masked = (settings: Readonly<Record<string, string>>) => {
+    const record = chainOf({ type: "MaskField", fields: "data", ...settings })({ ...recordOf(null), value });
+    const row = sinkRecordToRowChange(record as SinkRecord, true)!.row!;
+    return [row.get("data")?.type?.kind, rowToDocument(row).fields.data];
+  };
+  assert.deepEqual(masked({}), ["string", ""]);
+  assert.deepEqual(masked({ replacement: "[hidden]" }), ["string", "[hidden]"]);
+  assert.deepEqual(masked({ replacement: "{}" }), ["json", {}]);
+});
+
+test("Cast omits a default that cannot be cast, and casts the values of that field", () => {
+  const fields = [{ ...text, default: "unknown", field: "id" }];
+  const value = { schema: { type: "struct", fields }, value: { id: "7" } } as const;
+  assert.deepEqual(chainOf({ type: "Cast", spec: "id:int32" })({ ...recordOf(null), value })?.value, {
+    schema: { type: "struct", fields: [{ type: "int32", optional: true, field: "id" }] },
+    value: { id: 7 },
+  });
+});
+
+test("Cast gives a Date the same integer as its milliseconds", () => {
+  const cast = chainOf({ type: "Cast", spec: "int32" });
+  assert.equal(written(cast(recordOf(new Date(2 ** 40 + 5)))), "5");
 });

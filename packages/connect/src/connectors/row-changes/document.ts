@@ -54,7 +54,9 @@ function jsonValue(value: unknown, schema: Schema | undefined, path: string, onA
     type === undefined && schema?.fields?.some((each) => each.field === "value" && each.type === "string");
   const text = hasTextValue ? undefined : formatTypedValue(value, type, path);
   if (text !== undefined) return toPostgresEraNotation(text);
-  if (type?.kind === "json" && typeof value === "string") return parsed(value, path);
+  // MaskField keeps the name of a schema whose values are no longer JSON.
+  if (type?.kind === "json" && typeof value === "string" && schema?.logical?.kind !== "string")
+    return parsed(value, path);
   if (Buffer.isBuffer(value)) return value.toString("base64");
   if (typeof value === "number" && !Number.isFinite(value)) return String(value);
   if (Array.isArray(value))
