@@ -149,7 +149,7 @@ async function write(
     writers.forget();
     if (error instanceof RecordRefused) throw error;
     const { code, message } = error as { readonly code?: unknown; readonly message?: string };
-    if (code === lockNotAvailable) throw new Error(lockHint, { cause: error });
+    if (code === lockNotAvailable) throw new Error(`${lockHint} PostgreSQL reports`, { cause: error });
     if (typeof code !== "string" || !dataErrors.test(code)) throw error;
     const reason = code === foreignKeyViolation ? `${message}. ${foreignKeyHint}` : (message ?? code);
     throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason, { cause: error });
