@@ -80,3 +80,7 @@ test("RowReader returns the same column values for JSON bytes and objects, and a
       );
   }
 });
+
+test("a listed time is refused unless its digits name a unit, because seconds would be read as milliseconds", () => {
+  for (const digits of [0, 2, 4]) assert.throws(() => parseColumnList(`at timestamptz(${digits})`), /3, 6 or 9/);
+});

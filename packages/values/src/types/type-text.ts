@@ -151,8 +151,10 @@ class TypeParser {
 
   #digits(): FractionalSecondDigits {
     if (!this.#skip("(")) return 6;
-    const digits = this.#integer("the digits of a second", 0, 9);
-    return this.#expect(")") && (digits <= 3 ? 3 : digits <= 6 ? 6 : 9);
+    // The digits are also the unit of numbers.
+    const digits = ([3, 6, 9] as const).find((each) => this.#skip(String(each)));
+    if (digits === undefined) throw this.#error("3, 6 or 9 digits of a second");
+    return this.#expect(")") && digits;
   }
 
   #integer(what: string, min: number, max: number): number {
