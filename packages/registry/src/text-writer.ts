@@ -22,15 +22,20 @@ export type JsonTextSerializer = (text: string) => Buffer;
 const subjectNotFound = 40401;
 const atOnce = { forMs: 0 };
 
-/** Resolves with undefined if the registry has no such subject. */
+function refuse(problem: string): never {
+  throw new Error(problem);
+}
+
+/** Resolves with undefined if the registry has no such subject. Without `warn`, an ambiguous value is refused. */
 export async function createJsonTextSerializer(
   options: RegistryOptions,
   subject: string,
+  warn: (problem: string) => void = refuse,
 ): Promise<JsonTextSerializer | undefined> {
   const latest = await latestSchema(createStore(options), subject);
   if (latest === undefined) return undefined;
   const { encoder, prefix } = createSchemaWriter(latest, { message: undefined });
-  const parse = createJsonTextParser(latest.source);
+  const parse = createJsonTextParser(latest.source, undefined, (_, problem) => warn(problem));
   const slab = new SlabAllocator();
   return (text) => encoder.encode(parse(text), prefix, slab);
 }
@@ -51,13 +56,17 @@ export async function encodeEditedValue(
   const { key, rest } = readSchemaPrefix(original, undefined);
   const [latest] = await Promise.all([latestSchema(store, subject), store.load(key, atOnce)]);
   const { source } = store.get(key);
-  const isEdited = text !== decodeValueToJsonText(source, rest);
+  const originalText = decodeValueToJsonText(source, rest);
+  const isEdited = text !== originalText;
   if (!isEdited && (latest === undefined || (await isVersionOf(options, subject, key)))) return original;
   if (latest === undefined) return undefined;
   requireLosslessJson(source, rest);
   const message = protobufMessageNameForEdit(source, rest, latest.source);
   const { encoder, prefix } = createSchemaWriter(latest, { message });
-  const edit = { text, value: createJsonTextParser(latest.source, message)(text), source: latest.source };
+  const parse = createJsonTextParser(latest.source, message, (digits, problem) => {
+    if (!originalText.includes(`"${digits}"`)) refuse(problem);
+  });
+  const edit = { text, value: parse(text), source: latest.source };
   requireEditPreservesStrings(source, rest, edit);
   requireEditPreservesStructs(source, rest, edit);
   return encoder.encode(edit.value, prefix, new SlabAllocator());

@@ -113,7 +113,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         await using ofCluster = new ClusterSchemaRegistry(kafka, cluster, terminal);
         const address =
           (await registryOptionsFromProperties(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
-        const writers = address && (await loadSchemaEncoders(address, topic));
+        const writers = address && (await loadSchemaEncoders(address, topic, others.logger));
         const parse = writers === undefined ? parseLine : withSchemaEncoding(parseLine, writers);
         await using producer = kafka.producer(settings);
         if (terminal.isTyped) terminal.writeMessage("Each line is sent as a record; Ctrl-D ends the input.");

@@ -74,13 +74,22 @@ export interface KeyValueEncoders {
 }
 
 /** Encodes texts with the newest schemas of the topic. Throws `StartError`. */
-export async function loadSchemaEncoders(options: RegistryOptions, topic: string): Promise<KeyValueEncoders> {
+export async function loadSchemaEncoders(
+  options: RegistryOptions,
+  topic: string,
+  logger: Logger,
+): Promise<KeyValueEncoders> {
+  const logged = new Set<string>();
+  const warn = (problem: string): void => {
+    if (!logged.has(problem)) logger.warn(`A value may be wrong: ${problem}.`);
+    logged.add(problem);
+  };
   const { createJsonTextSerializer: textWriter } = await import("@samsa/registry/text-writer");
-  const [key, value] = await Promise.all(["key", "value"].map((part) => textWriter(options, `${topic}-${part}`))).catch(
-    (error: unknown) => {
-      throw new StartError(messageOf(error), { cause: error });
-    },
-  );
+  const [key, value] = await Promise.all(
+    ["key", "value"].map((part) => textWriter(options, `${topic}-${part}`, warn)),
+  ).catch((error: unknown) => {
+    throw new StartError(messageOf(error), { cause: error });
+  });
   if (value !== undefined) return { key, value };
   throw new StartError(
     `The registry has no schema ${topic}-value. To register one: samsa schemas register ${topic}-value FILE`,

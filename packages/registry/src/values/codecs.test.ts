@@ -318,3 +318,12 @@ test("the Avro decoder reports invalid UTF-8 when it resolves a bytes field to a
   read(avro("bytes"), hex("06efbfbd"), avro("string"));
   assert.equal(lastInvalidUtf8Text(), undefined);
 });
+
+test("the text of an integer for an Avro decimal is refused, or reported if it may be printed base64", () => {
+  const source = avro(["null", { type: "bytes", logicalType: "decimal", precision: 10, scale: 2 }]);
+  const reported: string[] = [];
+  const parse = createJsonTextParser(source, undefined, (text) => reported.push(text));
+  for (const text of ["12", "100", "-100"]) assert.throws(() => parse(`{"a":"${text}"}`), /a is .*unscaled value/);
+  for (const text of ["1234", "AeJA"]) assert.deepEqual(parse(`{"a":"${text}"}`), { a: Buffer.from(text, "base64") });
+  assert.deepEqual(reported, ["1234"]);
+});

@@ -18,14 +18,23 @@ import { isIntegerText, jsonToBytes, jsonToFloat, mapObjectValues } from "../jso
 
 import { javaScriptKindOf } from "./written-values.ts";
 
+/** Gets the text of a decimal that is read as base64, but may be meant as a number. */
+export type AmbiguousDecimalListener = (text: string, problem: string) => void;
+
 /** Throws for unknown fields and invalid base64. The encoder refuses all other mismatches. */
-export function jsonToAvroValue(type: AvroType, json: unknown, path = ""): unknown {
+export function jsonToAvroValue(
+  type: AvroType,
+  json: unknown,
+  path: string,
+  onAmbiguous: AmbiguousDecimalListener,
+): unknown {
   if (json === null) return null;
   switch (type.kind) {
     case "union":
-      return ofUnion(type, json, path);
+      return ofUnion(type, json, path, onAmbiguous);
     case "bytes":
     case "fixed":
+      if (type.properties.logicalType === "decimal") checkDecimalText(json, path, onAmbiguous);
       return jsonToBytes(json);
     case "long":
       // Smaller ones are never printed as strings.
@@ -35,36 +44,49 @@ export function jsonToAvroValue(type: AvroType, json: unknown, path = ""): unkno
       return jsonToFloat(json);
     case "array":
       return Array.isArray(json)
-        ? json.map((item, index) => jsonToAvroValue(type.items, item, `${path}${index}.`))
+        ? json.map((item, index) => jsonToAvroValue(type.items, item, `${path}${index}.`, onAmbiguous))
         : json;
     case "map":
       return isPlainObject(json)
-        ? mapObjectValues(json, (key, item) => jsonToAvroValue(type.values, item, `${path}${key}.`))
+        ? mapObjectValues(json, (key, item) => jsonToAvroValue(type.values, item, `${path}${key}.`, onAmbiguous))
         : json;
     case "record":
-      return isPlainObject(json) ? ofRecord(type, json, path) : json;
+      return isPlainObject(json) ? ofRecord(type, json, path, onAmbiguous) : json;
     default:
       return json;
   }
 }
 
-function ofRecord({ fields }: AvroRecordType, json: PlainObject, path: string): unknown {
+function checkDecimalText(json: unknown, path: string, onAmbiguous: AmbiguousDecimalListener): void {
+  if (typeof json !== "string" || !/^-?\d+$/.test(json)) return;
+  const problem = `${path.slice(0, -1) || "the value"} is the text of a number, but a decimal is read as the base64 of its unscaled value`;
+  // Other texts are never printed for bytes.
+  if (!/^(?:\d{4})+$/.test(json)) throw new Error(problem);
+  onAmbiguous(json, problem);
+}
+
+function ofRecord(
+  { fields }: AvroRecordType,
+  json: PlainObject,
+  path: string,
+  onAmbiguous: AmbiguousDecimalListener,
+): unknown {
   const types = new Map(fields.map((field) => [field.name, field.type]));
   return mapObjectValues(json, (name, item) => {
     const type = types.get(name);
     if (type === undefined) throw new Error(`the schema has no field ${path}${name}`);
-    return jsonToAvroValue(type, item, `${path}${name}.`);
+    return jsonToAvroValue(type, item, `${path}${name}.`, onAmbiguous);
   });
 }
 
-function ofUnion(union: AvroUnionType, json: unknown, path: string): unknown {
+function ofUnion(union: AvroUnionType, json: unknown, path: string, onAmbiguous: AmbiguousDecimalListener): unknown {
   const [[name, inner] = []] = isPlainObject(json) ? Object.entries(json) : [];
   const named = namedBranchOf(union, json);
   if (isUnionWrapped(union))
-    return named === undefined ? json : { [unionBranchName(named)]: jsonToAvroValue(named, inner, path) };
+    return named === undefined ? json : { [unionBranchName(named)]: jsonToAvroValue(named, inner, path, onAmbiguous) };
   const bare = bareBranchOf(union, json);
-  if (named !== undefined && !isBareValue(bare, name, inner)) return jsonToAvroValue(named, inner, path);
-  return bare === undefined ? json : jsonToAvroValue(bare, json, path);
+  if (named !== undefined && !isBareValue(bare, name, inner)) return jsonToAvroValue(named, inner, path, onAmbiguous);
+  return bare === undefined ? json : jsonToAvroValue(bare, json, path, onAmbiguous);
 }
 
 /** The branch that an object with one property names. A short name counts if it is that of only one branch. */
