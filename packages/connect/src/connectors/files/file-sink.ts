@@ -10,13 +10,7 @@ import {
   UnconvertibleValue,
 } from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
-import type {
-  ConnectorContext,
-  OpenSink,
-  SettingDefinitions,
-  SinkConnector,
-  SinkRecord,
-} from "../../connector/index.ts";
+import type { OpenSink, SettingDefinitions, SinkConnector, SinkContext, SinkRecord } from "../../connector/index.ts";
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
@@ -39,7 +33,7 @@ const lineEnd = Buffer.from("\n");
 /** A last line without a line end may be one that another worker is writing, unless the file keeps its size so long. */
 const unfinishedLineMs = 200;
 
-type FileContext = Pick<ConnectorContext<SettingDefinitions>, "files" | "sleep">;
+type FileContext = Pick<SinkContext<SettingDefinitions>, "files" | "sleep" | "reportProblem">;
 type Append = (bytes: Buffer) => void;
 
 export const fileSink: SinkConnector = fileSinkFor("auto");
@@ -198,12 +192,18 @@ function openCsv(
       // Readers trim cells without quotes, and a single column does not show them the delimiter.
       quoted_match: columns.length === 1 ? /^\s|\s$|[,;|\t]/ : /^\s|\s$/,
     });
+    const bytes = Buffer.from(text);
     // Another worker may have written the header meanwhile.
-    if (header === undefined && file.sizeNow() !== size) write(append, file, records);
-    else {
-      append(Buffer.from(text));
-      written = { head: headOf(file, comparedBytes), header: { delimiter: used, columns } };
+    if (header === undefined && file.sizeNow() !== size) {
+      write(append, file, records);
+      return;
     }
+    append(bytes);
+    if (header === undefined && size === 0 && !headOf(file, bytes.length).equals(bytes))
+      context.reportProblem(
+        `Two workers began ${path} at the same time, so it has a second header line. Remove it. If it differs from the first, also correct the columns of the ${rows.length} rows after it.`,
+      );
+    else written = { head: headOf(file, comparedBytes), header: { delimiter: used, columns } };
   };
   return { write: (records) => withFile(context, path, (append, file) => write(append, file, records)) };
 }

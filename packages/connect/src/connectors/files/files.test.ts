@@ -140,7 +140,11 @@ test("a restarted file source reads appended lines, and reads a rewritten file f
   assert.deepEqual((await read({ file: "log.txt" }, second.offset)).values, ["another", "file, which is longer"]);
 });
 
-async function openSink(texts: Readonly<Record<string, string>>, files = world.files): Promise<OpenSink> {
+async function openSink(
+  texts: Readonly<Record<string, string>>,
+  files = world.files,
+  reportProblem = (_: string) => {},
+): Promise<OpenSink> {
   assert.ok(fileSink.type === "sink" && fileSink.open !== undefined);
   const { signal } = new AbortController();
   return fileSink.open({
@@ -150,7 +154,7 @@ async function openSink(texts: Readonly<Record<string, string>>, files = world.f
     sleep: async () => {},
     commitOffsets: async () => {},
     retrying: () => {},
-    reportProblem: () => {},
+    reportProblem,
   });
 }
 
@@ -190,6 +194,24 @@ test("the file sink keeps the lines that another worker appends during its write
   const sink = await openSink({ file: "shared.txt" }, { ...world.files, openNow });
   await sink.write([recordOf("own")]);
   assert.equal(readFileSync(join(folder, "shared.txt"), "utf8"), "other\nown\n");
+});
+
+test("the file sink reports a second CSV header, and follows the first, if another worker begins the file at once", async () => {
+  const openNow: typeof world.files.openNow = (path, mode) => {
+    const file = world.files.openNow(path, mode);
+    const writeNow = file.writeNow.bind(file);
+    file.writeNow = (parts, position) => {
+      if (position === 0) appendFileSync(path, "id,name\n1,a\n");
+      writeNow(parts, position);
+    };
+    return file;
+  };
+  const problems: string[] = [];
+  const sink = await openSink({ file: "begun.csv" }, { ...world.files, openNow }, (text) => void problems.push(text));
+  await sink.write([recordOf({ name: "b", id: 2 })]);
+  await sink.write([recordOf({ name: "c", id: 3 })]);
+  assert.equal(readFileSync(join(folder, "begun.csv"), "utf8"), "id,name\n1,a\nname,id\nb,2\n3,c\n");
+  assert.match(problems.join(), /second header/);
 });
 
 test("files are distributed among the file source's tasks, and an unreadable file does not block other files", async () => {
