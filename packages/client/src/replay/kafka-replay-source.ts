@@ -127,8 +127,8 @@ function partOf(state: ConsumedPartitionState): ReplayedBatch {
   while (state.hasReady && records.length < partRecordsMax) {
     const record = state.take();
     if (record === undefined) continue;
-    const { offset, key, value } = record;
-    records.push({ partition, offset, key: key?.toString() ?? null, value: value?.toString() ?? null });
+    const { offset, timestamp: timestampMs, key, value } = record;
+    records.push({ partition, offset, timestampMs, key: key?.toString() ?? null, value: value?.toString() ?? null });
   }
   const nextOffset = state.hasReady ? (records.at(-1)?.offset ?? -1) + 1 : (state.fetchOffset ?? 0);
   return { partition, records, nextOffset };

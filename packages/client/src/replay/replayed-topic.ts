@@ -9,6 +9,7 @@ import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 export interface ReplayedRecord {
   readonly partition: number;
   readonly offset: number;
+  readonly timestampMs?: number;
   readonly key: string | null;
   readonly value: string | null;
 }

@@ -35,3 +35,11 @@ test("a running source keeps its latest offset while the worker rereads connect-
   await replayed.promise;
   assert.deepEqual(offsets.get("shop", partition), { offset: 8 });
 });
+
+test("a source offset replaces the previous one of its partition in connect-offsets, even with an earlier timestamp", () => {
+  const offsets = new SourceOffsetStore();
+  offsets.replay(ownKey, '{"offset":3}', 0, 2000);
+  offsets.replay(ownKey, '{"offset":7}', 1, 3000);
+  offsets.replay(ownKey, '{"offset":8}', 1, 1000);
+  assert.deepEqual(offsets.get("shop", partition), { offset: 8 });
+});

@@ -13,33 +13,45 @@ interface Kept extends StoredOffset {
   readonly key: string;
   /** The key stays in this partition of the topic, even if more are added, because its records need an order. */
   readonly topicPartition: number;
+  readonly timestampMs: number;
 }
 
 export class SourceOffsetStore {
   /**
-   * A source partition can have several keys. They are in different partitions of the topic and have no order, so a
-   * tombstone only deletes its own key.
+   * A source partition can have several keys. They are in different partitions of the topic, so only their
+   * timestamps order them, the newest first. A tombstone only deletes its own key.
    */
   #connectors = new Map<string, Map<string, readonly Kept[]>>();
   /** Gets the records during a second replay. */
   #next: SourceOffsetStore | undefined;
   readonly #listeners = new Map<string, () => void>();
 
-  replay(key: string, text: string | undefined, topicPartition = 0): void {
-    if (this.#next === undefined) this.#apply(key, text, topicPartition);
-    else this.#next.replay(key, text, topicPartition);
+  replay(key: string, text: string | undefined, topicPartition = 0, timestampMs = 0): void {
+    if (this.#next === undefined) this.#apply(key, text, topicPartition, timestampMs);
+    else this.#next.replay(key, text, topicPartition, timestampMs);
   }
 
-  #apply(key: string, text: string | undefined, topicPartition: number): void {
+  #apply(key: string, text: string | undefined, topicPartition: number, writtenMs: number): void {
     const [connector, partition] = JSON.parse(key) as unknown[];
     if (typeof connector !== "string") return;
     const offsets = this.#connectors.get(connector) ?? new Map<string, readonly Kept[]>();
     this.#connectors.set(connector, offsets);
     const id = canonicalJson(partition);
     const offset = text === undefined ? null : JSON.parse(text);
-    const kept = offsets.get(id)?.filter((each) => each.key !== key || each.topicPartition !== topicPartition) ?? [];
+    const former = offsets.get(id) ?? [];
+    const kept = former.filter((each) => each.key !== key || each.topicPartition !== topicPartition);
+    // Within a partition of the topic the later record is the newer one, even if the workers' clocks differ.
+    const earlier = former.find((each) => each.topicPartition === topicPartition);
+    const timestampMs = Math.max(writtenMs, earlier?.timestampMs ?? writtenMs);
     if (offset !== null)
-      kept.unshift({ key, topicPartition, partition: asJsonObject(partition), offset: asJsonObject(offset) });
+      kept.unshift({
+        key,
+        topicPartition,
+        timestampMs,
+        partition: asJsonObject(partition),
+        offset: asJsonObject(offset),
+      });
+    kept.sort((a, b) => b.timestampMs - a.timestampMs);
     if (kept.length === 0) offsets.delete(id);
     else offsets.set(id, kept);
     if (offsets.size === 0) this.#connectors.delete(connector);

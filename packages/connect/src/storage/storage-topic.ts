@@ -12,7 +12,7 @@ export interface StorageTopicSettings {
 }
 
 export interface StorageTopicReplayTarget {
-  replay(key: string, value: string | undefined, partition: number): void;
+  replay(key: string, value: string | undefined, partition: number, timestampMs?: number): void;
   /** The topic has lost records, so everything is replayed again. `replayed` resolves after that. */
   clear(replayed: Promise<void>): void;
 }
@@ -36,10 +36,10 @@ export function createStorageTopic(
     source: createKafkaReplaySource(kafka, { ...settings, configs: { "cleanup.policy": "compact" }, check }),
     clock: kafka.cluster.world.clock,
     logger,
-    replay({ key, value, partition }) {
+    replay({ key, value, partition, timestampMs }) {
       if (key === null) return;
       try {
-        state.replay(key, value ?? undefined, partition);
+        state.replay(key, value ?? undefined, partition, timestampMs);
       } catch (error) {
         logger.warn(`The record ${key.slice(0, 200)} of ${name} is ignored: ${messageWithCauses(error)}`);
       }

@@ -419,3 +419,22 @@ test("a worker asks for a restart after partitions are added to connect-offsets,
   }
   await own.stop();
 });
+
+test("a source continues at its newest offset if two partitions of connect-offsets have its key", async (t) => {
+  const own = await startNode();
+  t.after(() => own.stop());
+  const names = ["rising", "falling"];
+  {
+    await using first = await openTestWorker(own.bootstrapServers, { connectors: { counter } });
+    const records = names.flatMap((name, index) => [
+      { key: `["${name}",{}]`, value: '{"count":2}', partition: index, timestamp: 1000 },
+      { key: `["${name}",{}]`, value: '{"count":4}', partition: 1 - index, timestamp: 2000 },
+    ]);
+    await first.kafka.producer().send("connect-offsets", records);
+  }
+  await using second = await openTestWorker(own.bootstrapServers, { connectors: { counter } });
+  for (const name of names) {
+    await second.worker.configure(name, { "connector.class": "counter", topic: name });
+    assert.equal((await second.read(name, 1))[0]?.value, '{"count":4}');
+  }
+});
