@@ -15,6 +15,7 @@ import {
   duplicateLinesWarning,
   isRotationOf,
   lostLinesWarning,
+  missedRotationsWarning,
   unfinishedFileWarning,
   unreadFileCopyWarning,
 } from "./lost-lines.ts";
@@ -43,6 +44,8 @@ export class RotatingFileReaders {
   readonly #nameless = new Set<FileReader>();
   readonly #status: SourceProblemReporter;
   #noMatch: string | undefined;
+  /** When the files were last listed and followed. */
+  #followedMs = 0;
 
   constructor(setting: string, options: FileReaderOptions, context: Context) {
     this.#setting = setting;
@@ -88,9 +91,11 @@ export class RotatingFileReaders {
 
   async *#poll(): Batches {
     try {
+      const nowMs = this.#context.clock.nowMs();
       const files = await this.#list();
       const displaced = await this.#displaced(files);
       if (displaced.length > 0) yield* this.#follow(displaced, files);
+      this.#followedMs = nowMs;
       await this.#addNew(files);
       await this.#findUnreadCopies(files);
       yield* this.#read(files);
@@ -188,6 +193,7 @@ export class RotatingFileReaders {
     }
     for (const move of moves)
       if (move.file.filename !== move.reading.origin) moved.push(...(await this.#addRotatedAfter(move, files)));
+    for (const reading of lost) this.#reportMissedRotations(reading, files);
     // The old names must not keep offsets of files that they no longer have.
     for (const filename of oldNames) if (!this.#readings.has(filename)) this.#add(filename, undefined);
     for (const reading of moved) yield reading.batchOf([]);
@@ -213,6 +219,18 @@ export class RotatingFileReaders {
       added.push(this.#add(filename, { origin, id: file.id }));
     }
     return added;
+  }
+
+  /** The rest of a deleted file is read while it is open, but not the files that had its name after it. */
+  #reportMissedRotations({ filename, isOpen, isRotated }: FileReader, files: Files): void {
+    if (!isOpen || isRotated) return;
+    const untilMs = files.get(filename)?.modifiedMs ?? Number.POSITIVE_INFINITY;
+    const unread = [...files.values()]
+      .filter(({ size, modifiedMs }) => size > 0 && modifiedMs > this.#followedMs && modifiedMs <= untilMs)
+      .map((file) => file.filename)
+      .filter((name) => !this.#pattern.includes(name) && this.#readings.get(name)?.isMissing !== false);
+    const warning = missedRotationsWarning(filename, unread);
+    if (warning !== undefined) this.#status.addDifference(warning);
   }
 
   async #filesOfOtherTasks(): Promise<readonly ListedFile[]> {

@@ -366,3 +366,26 @@ test("the file source reports text that is appended to an unterminated line that
   assert.deepEqual(folder.values, ["one", "tw", "o"]);
   assert.match(folder.problem, /split into two records at byte 6/);
 });
+
+for (const suffix of ["", ".gz"])
+  test(`a running file source reports app.log.1${suffix} if it has missed rotations and its own file is deleted`, async () => {
+    await using folder = new Folder("app.log");
+    const rotate = (line: string): void => {
+      folder.write("app.log", line);
+      folder.rename(`app.log.1${suffix}`, `app.log.2${suffix}`);
+      if (suffix === "") folder.rename("app.log", "app.log.1");
+      else folder.replace("app.log.1.gz", gzipSync(folder.read("app.log")));
+      folder.replace("app.log", "");
+    };
+    folder.write("app.log", "a\n");
+    await folder.poll();
+    for (const line of ["b\n", "c\n", "d\n"]) {
+      rotate(line);
+      await folder.poll();
+    }
+    assert.equal(folder.problem, "");
+    for (const line of ["e\n", "f\n", "g\n"]) rotate(line);
+    await folder.pause();
+    assert.deepEqual(folder.values, ["a", "b", "c", "d", "e"]);
+    assert.match(folder.problem, /rotated several times.*app\.log\.1/);
+  });

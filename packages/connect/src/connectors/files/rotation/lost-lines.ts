@@ -25,6 +25,13 @@ export function lostLinesWarning(reading: FileReader, files: ReadonlyMap<string,
   return `${filename} was truncated, and no copy has all ${position} bytes that were read. Lines that were written just before may be missing, and a shorter copy that matches the pattern is read again. Rotate by renaming, not with copytruncate.`;
 }
 
+/** `unread`: the files that were written since the last poll. One compressed file is the one that was being read. */
+export function missedRotationsWarning(filename: string, unread: readonly string[]): string | undefined {
+  const rotated = unread.filter((name) => isRotationOf(name, filename) || name === `${filename}.old`);
+  if (rotated.length <= 1 && rotated.every((name) => isCompressedFileName(name, filename))) return undefined;
+  return `${filename} was rotated several times while the connector was behind, so lines may be missing. Look for them in ${rotated.slice(0, 5).join(", ")}, and keep more rotated files uncompressed.`;
+}
+
 export const duplicateLinesWarning = ({ filename, position }: FileReader, renamed: string): string =>
   `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
 
