@@ -5,7 +5,7 @@
  */
 import { committedOffsetsOf, type TableMetadata } from "../table/table-metadata.ts";
 
-/** The time of the table's first commit, and the end offset that each partition had then. */
+/** When the read for the table's first commit began, and the end offset that each partition had then. */
 interface FirstRead {
   readonly startMs: number;
   readonly ends: Readonly<Record<number, number>>;
@@ -21,6 +21,8 @@ export interface CompactionLossCheckInput {
   readonly gapEnds: ReadonlyMap<number, number>;
   /** Since then, the topic has had the table without interruption. */
   readonly writerStartMs: number;
+  /** When the read for this commit began. */
+  readonly readStartMs: number;
   readonly nowMs: number;
   readonly deleteRetentionMs: () => Promise<number>;
   readonly brokerCount: () => Promise<number>;
@@ -36,7 +38,7 @@ export async function compactionLossProperties(
   // A table of an earlier release counts from its offsets on.
   const firstRead: FirstRead =
     stored === undefined
-      ? { startMs: check.nowMs, ends: Object.fromEntries([...check.ends, ...committedOffsetsOf(metadata)]) }
+      ? { startMs: check.readStartMs, ends: Object.fromEntries([...check.ends, ...committedOffsetsOf(metadata)]) }
       : JSON.parse(stored);
   return {
     ...(stored === undefined && { [firstReadProperty]: JSON.stringify(firstRead) }),
@@ -47,7 +49,7 @@ export async function compactionLossProperties(
 async function hasMissedRecords({ startMs, ends }: FirstRead, check: CompactionLossCheckInput): Promise<boolean> {
   const { gapEnds, writerStartMs, nowMs } = check;
   if (Array.from(gapEnds).some(([partition, end]) => end > (ends[partition] ?? 0))) return true;
-  if (gapEnds.size === 0 || nowMs === startMs || nowMs - startMs < (await check.deleteRetentionMs())) return false;
+  if (gapEnds.size === 0 || nowMs - startMs < (await check.deleteRetentionMs())) return false;
   // The first read has outlasted the tombstones, so a gap may have been one unless compaction has waited all the time.
   // Other brokers hear of a rebuilt or new table only later, and wait for the old one until then.
   return writerStartMs > startMs || (await check.brokerCount()) > 1;

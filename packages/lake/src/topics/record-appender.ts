@@ -100,6 +100,7 @@ export class RecordAppender {
     const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
     const history = await earlierReleaseDeletionProperties(metadata, reader);
     const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
+    const readStartMs = clock.nowMs();
     const { records: all, offsets, gapEnds, scanned, properties } = await this.#read(withHistory, progress, listed);
     const positions = new Map(progress.moved);
     for (const [partition, { offset: from, leaderEpoch }] of progress.behind) {
@@ -116,7 +117,7 @@ export class RecordAppender {
     const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
     const names = new Set(columns.map((column) => column.name));
     const compaction = await compactionLossProperties(metadata, {
-      ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, nowMs: clock.nowMs() },
+      ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, readStartMs, nowMs: clock.nowMs() },
       deleteRetentionMs: () => reader.deleteRetentionMs(),
       brokerCount: () => reader.brokerCount(),
     });

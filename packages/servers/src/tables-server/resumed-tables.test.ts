@@ -36,9 +36,13 @@ const compactionWarning = /Compaction has removed records.* deleted keys.*samsa 
 /** Writes the table of the latest rows until it has all records or its writer fails, and returns its state. */
 async function writeTable(
   topic: string,
-  { rebuild = false, versions = new FileMetadataStore(warehouse, topic) as TableMetadataStore } = {},
+  {
+    rebuild = false,
+    versions = new FileMetadataStore(warehouse, topic) as TableMetadataStore,
+    values = jsonOnlyValueReader,
+  } = {},
 ) {
-  const options = { world, kafka, values: jsonOnlyValueReader, commitIntervalMs: 1_000_000 };
+  const options = { world, kafka, values, commitIntervalMs: 1_000_000 };
   const tables = new TableService({ ...options, versionsOf: () => versions, committed: () => {} });
   const [found] = await admin.topics.describe([topic]);
   tables.setTopics([{ topic, topicId: found?.id ?? "", name: topic, isLed: false, isLatest: true }]);
@@ -250,6 +254,20 @@ test("an Iceberg table accepts an old record without a warning if no removed rec
   assert(await hasKey("quiet", "b"));
 });
 
+async function startBroker(nodeId: number) {
+  const directory = join(folder, `broker ${nodeId}`);
+  mkdirSync(directory);
+  const { clusterId } = await admin.cluster.describe();
+  writeFileSync(join(directory, "meta.properties"), `version=1\ncluster.id=${clusterId}\nnode.id=${nodeId}\n`);
+  return startNode({
+    ...{ directory, logger: silentLogger },
+    properties: {
+      ...{ "node.id": String(nodeId), "process.roles": "broker", listeners: "PLAINTEXT://127.0.0.1:0" },
+      "controller.quorum.voters": `1@127.0.0.1:${node.controllerPort}`,
+    },
+  });
+}
+
 test("an Iceberg table in a cluster warns of lost tombstones if its rebuild outlasts delete.retention.ms", async () => {
   const topic = "rebuilt";
   await admin.topics.create([{ name: topic, partitions: 40 }]);
@@ -257,17 +275,7 @@ test("an Iceberg table in a cluster warns of lost tombstones if its rebuild outl
     await producer.send(topic, { partition: 0, key: "a", value });
   for (let partition = 1; partition < 40; partition++)
     await producer.send(topic, { partition, key: "filler", value: "{}" });
-  const directory = join(folder, "second broker");
-  mkdirSync(directory);
-  const { clusterId } = await admin.cluster.describe();
-  writeFileSync(join(directory, "meta.properties"), `version=1\ncluster.id=${clusterId}\nnode.id=2\n`);
-  await using _ = await startNode({
-    ...{ directory, logger: silentLogger },
-    properties: {
-      ...{ "node.id": "2", "process.roles": "broker", listeners: "PLAINTEXT://127.0.0.1:0" },
-      "controller.quorum.voters": `1@127.0.0.1:${node.controllerPort}`,
-    },
-  });
+  await using _ = await startBroker(2);
   /** The topic's broker has not heard of the rebuild, and compacts after the first commit. */
   class SlowVersions extends FileMetadataStore {
     #commits = 0;
@@ -282,6 +290,20 @@ test("an Iceberg table in a cluster warns of lost tombstones if its rebuild outl
   const { warnings } = await writeTable(topic, { rebuild: true, versions: new SlowVersions(warehouse, topic) });
   assert(await hasKey(topic, "a"));
   assert.match(warnings.join(), compactionWarning);
+});
+
+test("an Iceberg table in a cluster warns of lost tombstones if the read for its first commit outlasts delete.retention.ms", async () => {
+  const topic = "slow";
+  await admin.topics.create([{ name: topic, partitions: 1 }]);
+  await producer.send(topic, { key: "a", value: Buffer.of(0, 0, 0, 0, 1, 0) });
+  // The tombstone is not in the first response.
+  for (const key of "bcdef") await producer.send(topic, { key, value: JSON.stringify({ text: "x".repeat(900_000) }) });
+  const { offset } = await producer.send(topic, { key: "a", value: null });
+  await using _ = await startBroker(3);
+  // The broker compacts while the writer waits for the schema of the first record.
+  await writeTable(topic, { values: { ...jsonOnlyValueReader, load: () => compact(topic, offset) } });
+  while (!(await hasKey(topic, "a"))) await sleep(world.clock, pollIntervalMs);
+  assert.match((await writeTable(topic)).warnings.join(), compactionWarning);
 });
 
 test("a node that has only followed an Iceberg table warns if it must create the table again", async () => {
