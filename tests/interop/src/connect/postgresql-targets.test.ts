@@ -42,6 +42,16 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await tableEquals("survey", ["(yes)"]);
   },
 
+  async "a record is stored if another session creates its schema at the same time"() {
+    await sql.begin(async (other) => {
+      await other.unsafe("CREATE SCHEMA raced");
+      await copy("eu.raced.rows", [[{ id: 1 }, { id: 1 }]]);
+      const waiting = "SELECT FROM pg_locks WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid))";
+      await eventuallyEquals(async () => (await other.unsafe(waiting)).length > 0, true);
+    });
+    await tableEquals("raced.rows", ["(1)"]);
+  },
+
   async "the status names topics that share a table, unless tables.merge is set"() {
     await copy("eu.public.orders", [[{ id: 1 }, { id: 1 }]]);
     await tableEquals("orders", ["(1)"]);

@@ -50,6 +50,7 @@ const definitions = {
 
 /** Classes of PostgreSQL's errors that speak of the data: two rows with equal keys, data exception, constraint violation. */
 const dataErrors = /^2[123]/;
+const uniqueViolation = "23505";
 const foreignKeyViolation = "23503";
 const foreignKeyHint =
   "Records of different topics are not ordered: set session.replication.role=replica, or drop the foreign key";
@@ -73,6 +74,12 @@ async function connect(context: ConnectorContext<typeof definitions>): Promise<S
     ...postgresConnectionOptions(await withCertificates(parsePostgresUrl(config.url, tls), context), name),
     max: 1,
   });
+}
+
+/** IF NOT EXISTS violates a key of the catalog if another task creates the same table or schema at the same time. */
+function isConcurrentCreation(error: unknown): boolean {
+  const { code, schema_name: schema } = error as { readonly code?: unknown; readonly schema_name?: unknown };
+  return code === uniqueViolation && schema === "pg_catalog";
 }
 
 interface Target {
@@ -102,8 +109,8 @@ export const postgresqlSink = sink({
     const format = config["table.name.format"] || "${schema}.${table}";
     const writers = new TableWriters(context.kafka, { format, isMerged: config["tables.merge"], report });
     try {
-      await offsets.create(sql);
-      await writers.create(sql);
+      for (const own of [offsets, writers])
+        await own.create(sql).catch((error) => (isConcurrentCreation(error) ? own.create(sql) : Promise.reject(error)));
     } catch (error) {
       await sql.end({ timeout: 0 });
       throw error;
@@ -126,11 +133,8 @@ export const postgresqlSink = sink({
   },
 });
 
-async function write(
-  sql: Sql,
-  records: readonly SinkRecord[],
-  { offsets, writers, tables, isReplica, decodesKeys }: Target,
-): Promise<void> {
+async function write(sql: Sql, records: readonly SinkRecord[], target: Target, isRetry = false): Promise<void> {
+  const { offsets, writers, tables, isReplica, decodesKeys } = target;
   try {
     await sql.begin(async (transaction) => {
       await transaction.unsafe(transactionLimits);
@@ -147,7 +151,8 @@ async function write(
     // Tables may have changed, and what this transaction created is gone.
     tables.forget();
     writers.forget();
-    if (error instanceof RecordRefused) throw error;
+    if (isConcurrentCreation(error) && !isRetry) return write(sql, records, target, true);
+    if (error instanceof RecordRefused || isConcurrentCreation(error)) throw error;
     const { code, message } = error as { readonly code?: unknown; readonly message?: string };
     if (code === lockNotAvailable) throw new Error(`${lockHint} PostgreSQL reports`, { cause: error });
     if (typeof code !== "string" || !dataErrors.test(code)) throw error;
