@@ -121,9 +121,10 @@ function attach({ node, address, isRequested, start, send }: SidecarHookContext<
     isOnDemand: tables.length === 0 && address.port !== 0 && !(isRequested && address.port > 0),
     receive(received: MessageFromTablesServer) {
       if (received.kind === "table topics") return sendTables();
+      // The writer of the topic's earlier table completes its commit. Retention must wait for the current table.
+      if (!tables.some(({ topicId, name }) => topicId === received.topicId && name === received.name)) return;
       node.tables.written(received.topicId, received.offsets);
-      if (tables.some(({ topicId, name }) => topicId === received.topicId && name === received.name))
-        expected.add(idOf(received));
+      expected.add(idOf(received));
     },
   };
 }
