@@ -132,7 +132,7 @@ test("a Protobuf Timestamp beyond the range of its column goes to kafka_unfit", 
   assert.deepEqual(await table.rows(), [unfit("+53872825-06-17T22:13:20.000000Z")]);
 });
 
-test("a decimal column reads Debezium's decimal object, and other objects with a value go to kafka_unfit", async () => {
+test("a decimal column decodes Debezium's base64 { value, scale }, and sends similar JSON objects to the kafka_unfit column", async () => {
   const table = new MemoryTable({ listedColumns: "v decimal(12,2)" });
   const others = [{ value: "1234", currency: "EUR" }, { value: "1234", scale: 2 }, { value: "free" }];
   await table.send(...[{ value: "BM4=", scale: 2 }, ...others].map((v) => JSON.stringify({ v })));

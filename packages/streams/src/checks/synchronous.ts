@@ -27,8 +27,8 @@ export function requireSynchronous<Result>(result: Result): Result {
   throw refusal("a promise");
 }
 
-/** Like `synchronous`, for functions that return several results. */
-export function requireSynchronousItems<Items extends Iterable<unknown>>(items: Items): Items {
+/** Like `requireSynchronous`, and also throws for an asynchronous iterable. */
+export function requireSynchronousIterable<Items extends Iterable<unknown>>(items: Items): Items {
   if (typeof items === "object" && items !== null && Symbol.asyncIterator in items)
     throw refusal("an asynchronous iterable");
   return requireSynchronous(items);

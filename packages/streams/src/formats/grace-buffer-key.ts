@@ -28,7 +28,11 @@ export function encodeGraceBufferKey({ timestamp, key, sequence }: GraceBufferKe
 export function decodeGraceBufferKey(bytes: Buffer): GraceBufferKey {
   const reader = new Reader(bytes);
   const order = reader.int8("order");
-  if (order !== timeFirst) throw new ProtocolError("order", `${order} is not supported by this store`);
+  if (order !== timeFirst)
+    throw new ProtocolError(
+      "order",
+      `the key of a join's grace buffer must begin with the byte ${timeFirst} (timestamp first), not ${order}`,
+    );
   return {
     timestamp: readInt64(reader, "timestamp"),
     key: readBytesBeforeSuffix(sequenceBytes, reader, "key"),

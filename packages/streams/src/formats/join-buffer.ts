@@ -58,7 +58,10 @@ export function decodeJoinBufferValues(bytes: Buffer): JoinBufferValue[] {
   const reader = new Reader(bytes);
   const listFormat = reader.int8("list format");
   if (listFormat !== variableSize)
-    throw new ProtocolError("list format", `${listFormat} is not supported by this store`);
+    throw new ProtocolError(
+      "list format",
+      `the value of a join buffer must begin with the byte ${variableSize} (list of variable-size entries), not ${listFormat}`,
+    );
   const values: JoinBufferValue[] = [];
   for (let left = reader.arrayLength(valueBytesMin, "values"); left > 0; left--) {
     const sideAndValue = new Reader(reader.bytes("value"));

@@ -1,5 +1,5 @@
 /** Forwards any number of results for each record. They are taken one by one, so a generator's need not fit into memory. */
-import { requireSynchronousItems } from "../checks/synchronous.ts";
+import { requireSynchronousIterable } from "../checks/synchronous.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
 import type { OperatorFactory } from "./operator.ts";
 import { BlockingAsyncCallQueue } from "./suspended-step-calls.ts";
@@ -25,7 +25,7 @@ export function flatMapOperator<Key, Value, Item>(
       }
     };
     const process = (record: StreamRecord<Key, Value>): void =>
-      forwardAll(record, iteratorOf(requireSynchronousItems(map(record.value, record.key))));
+      forwardAll(record, iteratorOf(requireSynchronousIterable(map(record.value, record.key))));
     return {
       get isFull() {
         return calls.isBlocked;

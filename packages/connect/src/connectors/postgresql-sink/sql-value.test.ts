@@ -101,7 +101,7 @@ test("the PostgreSQL sink unwraps Protobuf wrapper messages and converts Avro's 
   assert.equal(written(Buffer.alloc(16, 0xab), "uuid", uuid), '"abababab-abab-abab-abab-abababababab"');
 });
 
-test("an amount without a type whose value is digits is not decoded as a base64 decimal", () => {
+test("the PostgreSQL sink does not decode a schemaless { scale: 2, value: '1234' } as Debezium's base64 decimal", () => {
   assert.doesNotMatch(written({ scale: 2, value: "1234" }, "numeric"), /26588/);
 });
 

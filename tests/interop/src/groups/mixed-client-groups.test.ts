@@ -5,7 +5,7 @@
  *
  * A short list of steps by default. A hundred that are drawn (`SAMSA_SEED` draws others), at Apache Kafka:
  *   SAMSA_GROUP_STEPS=100 SAMSA_INTEROP_BROKER=apache-kafka node tools/run.mjs --bin node --test
- *   tests/interop/src/groups/client-strangers.test.ts
+ *   tests/interop/src/groups/mixed-client-groups.test.ts
  */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
@@ -127,7 +127,7 @@ describe("in a group of Samsa's and other clients, each partition has one consum
 }, () => {
   for (const balance of ["range", "cooperative-sticky", "consumer"] as const) {
     test(`in a group of Samsa's and other clients, each partition has one consumer with the assignor ${balance} (${brokerUnderTest})`, async () => {
-      const topic = `strangers-${balance}`;
+      const topic = `mixed-clients-${balance}`;
       await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
       const group = new MemberGroup(setup.bootstrap, topic);
       const feed = new PacedProducer(setup.bootstrap, topic, group);
