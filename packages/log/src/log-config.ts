@@ -38,6 +38,5 @@ export const defaultLogConfig: LogConfig = {
   maxCompactionLagMs: Number.POSITIVE_INFINITY,
   deleteRetentionMs: 86400000,
   minInSyncReplicas: 1,
-  uncleanLeaderElectionEnable: false,
   scrubEnable: true,
 };

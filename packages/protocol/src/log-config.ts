@@ -67,8 +67,6 @@ export interface LogConfig {
   readonly deleteRetentionMs: number;
   /** `min.insync.replicas` */
   readonly minInSyncReplicas: number;
-  /** `unclean.leader.election.enable` */
-  readonly uncleanLeaderElectionEnable: boolean;
   /** `samsa.scrub.enable` */
   readonly scrubEnable: boolean;
 }

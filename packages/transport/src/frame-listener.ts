@@ -118,8 +118,6 @@ export interface FrameListener {
    * `bytes` are freed. Returns how many were.
    */
   closeStalled(stalledMs: number, bytes: number): number;
-  /** Closes every open connection after everything is sent. */
-  endConnections(): void;
   /** Closes every open connection at once. */
   destroyConnections(): void;
 }
@@ -185,9 +183,6 @@ export async function openFrameListener(
       return listener.close();
     },
     closeStalled: (stalledMs, bytes) => closeStalled(shared, stalledMs, bytes),
-    endConnections() {
-      for (const connection of shared.connections) connection.end();
-    },
     destroyConnections() {
       for (const connection of [...shared.connections]) connection.destroy();
     },

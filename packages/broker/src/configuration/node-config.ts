@@ -124,7 +124,6 @@ export interface QuorumTimings {
   readonly fetchTimeoutMs: number;
   readonly requestTimeoutMs: number;
   readonly retryBackoffMs: number;
-  readonly appendLingerMs: number;
 }
 
 /** `metadata.*` */

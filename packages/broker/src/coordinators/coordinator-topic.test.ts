@@ -74,7 +74,6 @@ test("a restarted broker loads no coordinator until the controller confirms its 
   let brokerEpoch = -1;
   const coordinated = new CoordinatorTopic({
     topic,
-    clock,
     logger,
     controller: {} as ControllerRequests,
     partitions: { get: () => ({ isLeader: true, leaderEpoch: 3 }) } as unknown as HostedPartitions,

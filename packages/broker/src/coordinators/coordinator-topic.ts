@@ -6,7 +6,7 @@
  */
 
 import { type CoordinatorLog, coordinatorPartitionFor } from "@samsa/coordinator";
-import type { Clock, Logger } from "@samsa/env";
+import type { Logger } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";
@@ -28,7 +28,6 @@ interface Coordinators {
 
 export interface CoordinatorTopicOptions {
   readonly topic: string;
-  readonly clock: Clock;
   readonly logger: Logger;
   readonly controller: ControllerRequests;
   readonly partitions: HostedPartitions;

@@ -55,7 +55,6 @@ export class GroupCoordinator {
     });
     this.topic = new CoordinatorTopic({
       topic: offsetsTopic,
-      clock,
       logger,
       controller,
       partitions,

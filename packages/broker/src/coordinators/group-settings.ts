@@ -13,7 +13,6 @@ export function readGroupSettings(broker: BrokerConfig, configurations: Configur
     offsetMetadataBytesMax: broker.number("offset.metadata.max.bytes"),
     offsetsRetentionMs: broker.number("offsets.retention.minutes") * msPerMinute,
     offsetsRetentionCheckIntervalMs: broker.number("offsets.retention.check.interval.ms"),
-    protocols: broker.list("group.coordinator.rebalance.protocols"),
     consumerMembersMax: broker.number("group.consumer.max.size"),
     consumerAssignors: broker.list("group.consumer.assignors"),
     migrationPolicy: migrationPolicyOf(broker.string("group.consumer.migration.policy")),

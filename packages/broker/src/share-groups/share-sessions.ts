@@ -61,10 +61,6 @@ export class ShareSessions {
     this.#options = options;
   }
 
-  get size(): number {
-    return this.#sessions;
-  }
-
   hasMembers(groupId: string): boolean {
     return this.#groups.has(groupId);
   }

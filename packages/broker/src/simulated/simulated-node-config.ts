@@ -87,7 +87,6 @@ const { quorum, metadataLog }: Pick<NodeConfig, "quorum" | "metadataLog"> = {
     fetchTimeoutMs: 2000,
     requestTimeoutMs: 2000,
     retryBackoffMs: 20,
-    appendLingerMs: 25,
   },
   // Small segments and frequent snapshots, so that tests cover starts from snapshots and deleted segments.
   metadataLog: {

@@ -6,6 +6,9 @@ import type { TutorialChapter } from "./chapter.ts";
 import type { EventExplanation, SimulationFrame } from "./frame.ts";
 import { ChapterSimulation } from "./run.ts";
 
+/** The simulated time for the effects of one action. */
+const actionMsMax = 120_000;
+
 /** Four lines on a phone, with and without the button that ends a pause. */
 const charactersMax = 140;
 const pauseCharactersMax = 90;
@@ -23,13 +26,13 @@ export type ChapterTestAction = readonly [name: string, argument?: string];
 export async function playChapter<State>(
   chapter: TutorialChapter<State>,
   actions: readonly ChapterTestAction[],
-  { seed = 1, eachMsMax = 120_000 }: { readonly seed?: number; readonly eachMsMax?: number } = {},
+  { seed = 1 }: { readonly seed?: number } = {},
 ): Promise<ChapterTestRun<State>> {
   const run = await ChapterSimulation.begin(chapter, seed);
   const frames = await run.advance(run.nowMs);
   for (const [name, argument = ""] of actions) {
     frames.push(...(await run.act(name, argument)));
-    frames.push(...(await run.advance(run.nowMs + eachMsMax, { framesMax: Number.POSITIVE_INFINITY })));
+    frames.push(...(await run.advance(run.nowMs + actionMsMax, { framesMax: Number.POSITIVE_INFINITY })));
     assert(!run.isActing, `${name} comes to an end`);
   }
   const last = frames.at(-1);

@@ -51,7 +51,6 @@ const defaults: GroupSettings = {
   offsetMetadataBytesMax: 4096,
   offsetsRetentionMs: 604_800_000,
   offsetsRetentionCheckIntervalMs: 600_000,
-  protocols: ["classic", "consumer"],
   consumerMembersMax: 3,
   consumerAssignors: ["uniform", "range"],
   migrationPolicy: "bidirectional",

@@ -55,7 +55,6 @@ const settings: GroupSettings = {
   offsetMetadataBytesMax: 10,
   offsetsRetentionMs: 100_000,
   offsetsRetentionCheckIntervalMs: 10_000,
-  protocols: ["classic", "consumer"],
   consumerMembersMax: 3,
   consumerAssignors: ["uniform", "range"],
   migrationPolicy: "bidirectional",

@@ -11,8 +11,6 @@ export interface GroupSettings {
   readonly offsetsRetentionMs: number;
   /** `offsets.retention.check.interval.ms` */
   readonly offsetsRetentionCheckIntervalMs: number;
-  /** `group.coordinator.rebalance.protocols` */
-  readonly protocols: readonly string[];
   /** `group.consumer.max.size` */
   readonly consumerMembersMax: number;
   /** `group.consumer.assignors`; the first is the default. */

@@ -58,7 +58,6 @@ export class SimulationTimeline {
   readonly trace = new EventTraceHash();
   readonly faults: FaultCounts = zeroFaultCounts();
   nowUs = 0;
-  eventsTaken = 0;
   #scheduled = 0;
   /** A binary heap. */
   #events: Event[] = [];
@@ -124,7 +123,6 @@ export class SimulationTimeline {
     if (event === undefined) return false;
     assert(event.atUs >= this.nowUs);
     this.nowUs = event.atUs;
-    this.eventsTaken++;
     this.trace.number(event.atUs);
     this.trace.text(event.process.host);
     this.trace.text(event.kind);

@@ -83,10 +83,6 @@ export class ProducerState {
     return this.#committed.values();
   }
 
-  get count(): number {
-    return this.#committed.size;
-  }
-
   /** Replaces the state by a snapshot's entries. */
   load(entries: readonly ProducerEntry[], endOffset: number): void {
     this.clear(endOffset);

@@ -41,7 +41,6 @@ test("the default topic config equals Kafka's", () => {
     maxCompactionLagMs: Number.POSITIVE_INFINITY,
     deleteRetentionMs: 86400000,
     minInSyncReplicas: 1,
-    uncleanLeaderElectionEnable: false,
     scrubEnable: true,
     retentionResumeMs: 0,
     isBeingRestored: false,

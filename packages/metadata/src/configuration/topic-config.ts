@@ -84,7 +84,6 @@ export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, brok
     maxCompactionLagMs: unlimited("max.compaction.lag.ms"),
     deleteRetentionMs: unlimited("delete.retention.ms"),
     minInSyncReplicas: number("min.insync.replicas"),
-    uncleanLeaderElectionEnable: effective("unclean.leader.election.enable") === true,
     scrubEnable: effective("samsa.scrub.enable") === true,
   };
 }

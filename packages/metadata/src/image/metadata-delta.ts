@@ -31,10 +31,6 @@ export class MetadataDelta {
     return this.#featuresChanges;
   }
 
-  get cluster(): ClusterDelta | undefined {
-    return this.#clusterChanges;
-  }
-
   get topics(): TopicsDelta | undefined {
     return this.#topicsChanges;
   }

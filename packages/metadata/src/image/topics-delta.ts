@@ -17,14 +17,12 @@ import { type TopicImage, TopicsImage } from "./topics-image.ts";
 export class TopicDelta {
   /** The topic before the changes; without partitions if it is new. */
   readonly base: TopicImage;
-  readonly isNew: boolean;
   /** Partition index → its new state. */
   readonly partitionChanges: ReadonlyMap<number, PartitionImage>;
   readonly #changed = new Map<number, PartitionImage>();
 
-  constructor(base: TopicImage, isNew: boolean) {
+  constructor(base: TopicImage) {
     this.base = base;
-    this.isNew = isNew;
     this.partitionChanges = this.#changed;
   }
 
@@ -72,10 +70,10 @@ export class TopicsDelta {
     if (existing !== undefined) {
       // Only a snapshot repeats existing topics; their partitions are compared when their records are replayed.
       assert(existing.name === record.name, "the name of a topic id must not change");
-      this.#changed.set(record.topicId, new TopicDelta(existing, false));
+      this.#changed.set(record.topicId, new TopicDelta(existing));
     } else {
       const topic = { name: record.name, id: record.topicId, partitions: SortedMap.empty<number, PartitionImage>() };
-      this.#changed.set(record.topicId, new TopicDelta(topic, true));
+      this.#changed.set(record.topicId, new TopicDelta(topic));
     }
     this.#changedIdsByName.set(record.name, record.topicId);
   }
@@ -138,7 +136,7 @@ export class TopicsDelta {
     if (delta === undefined) {
       const base = this.base.topicById(topicId);
       assert(base !== undefined && !this.#deleted.has(topicId), "the record refers to a topic that does not exist");
-      delta = new TopicDelta(base, false);
+      delta = new TopicDelta(base);
       this.#changed.set(topicId, delta);
       this.#changedIdsByName.set(base.name, topicId);
     }

@@ -7,7 +7,7 @@
  * and created again since. After that they get every image, in order.
  */
 import type { Logger } from "@samsa/env";
-import type { CommittedBatch, LeaderAndEpoch, LoadedSnapshot, RaftClient, RaftListener } from "@samsa/raft";
+import type { CommittedBatch, LoadedSnapshot, RaftClient, RaftListener } from "@samsa/raft";
 import { MetadataDelta } from "../image/metadata-delta.ts";
 import { emptyMetadataImage, imageToRecords, type MetadataImage } from "../image/metadata-image.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
@@ -25,8 +25,6 @@ export interface MetadataImageUpdateSource {
 export interface MetadataPublisher {
   readonly name: string;
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage, source: MetadataImageUpdateSource): void;
-  /** Called when the leader of the metadata log changes. */
-  onLeaderChange?(leader: LeaderAndEpoch): void;
 }
 
 export class MetadataLoader implements RaftListener<MetadataRecord> {
@@ -75,9 +73,7 @@ export class MetadataLoader implements RaftListener<MetadataRecord> {
     this.#publish(this.#replay.replaySnapshot(snapshot), "snapshot", snapshot.id.offset);
   }
 
-  handleLeaderChange(leader: LeaderAndEpoch): void {
-    for (const publisher of this.#publishers) publisher.onLeaderChange?.(leader);
-  }
+  handleLeaderChange(): void {}
 
   beginShutdown(): void {}
 

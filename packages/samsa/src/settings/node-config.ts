@@ -123,7 +123,6 @@ function quorumSettings(config: BrokerConfig): Pick<NodeConfig, "quorum" | "meta
       fetchTimeoutMs: config.number("controller.quorum.fetch.timeout.ms"),
       requestTimeoutMs: config.number("controller.quorum.request.timeout.ms"),
       retryBackoffMs: config.number("controller.quorum.retry.backoff.ms"),
-      appendLingerMs: config.number("controller.quorum.append.linger.ms"),
     },
     metadataLog: {
       segmentBytes:

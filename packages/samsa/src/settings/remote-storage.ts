@@ -34,10 +34,7 @@ export function remoteStorageSettings(location: string): ReadonlyMap<string, str
 }
 
 /** Returns undefined unless remote storage is enabled. Throws `StartError` if its settings cannot be served. */
-export function parseRemoteStorageConfig(
-  config: BrokerConfig,
-  environment: Readonly<Record<string, string | undefined>> = process.env,
-): RemoteStorageConfig | undefined {
+export function parseRemoteStorageConfig(config: BrokerConfig): RemoteStorageConfig | undefined {
   if (!config.boolean(enabledKey) || !config.list("process.roles").includes("broker")) return undefined;
   const { fixed } = config.layers;
   const text = (key: string): string | undefined => fixed.get(`rsm.config.${key}`)?.trim() || undefined;
@@ -48,7 +45,7 @@ export function parseRemoteStorageConfig(
   const ofTopic = (key: string): number | undefined =>
     Number(fixed.get(`rlmm.config.remote.log.metadata.topic.${key}`) ?? NaN) || undefined;
   return {
-    open: openerOf(text, environment),
+    open: openerOf(text, process.env),
     prefix: text("key.prefix") ?? "",
     decryption: decryptionOf(text),
     topic: {

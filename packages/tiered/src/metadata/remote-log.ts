@@ -79,13 +79,13 @@ export class RemoteLog {
       if (this.#segments.has(segment.id)) return false;
       this.#segments.set(segment.id, segment);
     } else {
-      const { remoteLogSegmentId, remoteLogSegmentState: state, eventTimestampMs } = record.message;
+      const { remoteLogSegmentId, remoteLogSegmentState: state } = record.message;
       const { fence = this.#fence } = record;
       if (state === remoteSegmentState.copied) this.#fence = fence;
       else if (fence !== this.#fence) return false;
       const known = this.#segments.get(remoteLogSegmentId.id);
       if (known === undefined || nextStates[known.state]?.includes(state) !== true) return known?.state === state;
-      const changed = { ...known, state, changedMs: Number(eventTimestampMs) };
+      const changed = { ...known, state };
       if (state === remoteSegmentState.deleted) this.#segments.delete(known.id);
       else this.#segments.set(known.id, changed);
       if (state === remoteSegmentState.copied) this.#addReadable(changed);
@@ -174,7 +174,6 @@ function segmentOf(message: Extract<RemoteLogRecord, { type: "segment" }>["messa
     brokerId: message.brokerId,
     hasAbortedTransactions: !message.txnIndexEmpty,
     state: message.remoteLogSegmentState,
-    changedMs: Number(message.eventTimestampMs),
   };
 }
 

@@ -26,6 +26,4 @@ export interface RemoteSegment {
   readonly brokerId: number;
   readonly hasAbortedTransactions: boolean;
   readonly state: number;
-  /** When the state was written. */
-  readonly changedMs: number;
 }

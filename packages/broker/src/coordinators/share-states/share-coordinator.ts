@@ -61,7 +61,7 @@ export class ShareCoordinator {
     });
     this.topic = new CoordinatorTopic({
       topic: shareStateTopic,
-      ...{ clock, logger, controller, partitions, nodeId, brokerEpoch, requestTimeoutMs },
+      ...{ logger, controller, partitions, nodeId, brokerEpoch, requestTimeoutMs },
       coordinators: {
         begin: (partition, log) => this.#runtime.begin(partition, log),
         end: (partition) => this.#runtime.end(partition),

@@ -71,7 +71,7 @@ export class TransactionCoordinator {
     });
     this.topic = new CoordinatorTopic({
       topic: transactionsTopic,
-      ...{ clock, logger, controller, partitions, requestTimeoutMs: config.requestTimeoutMs },
+      ...{ logger, controller, partitions, requestTimeoutMs: config.requestTimeoutMs },
       ...{ nodeId: config.nodeId, brokerEpoch },
       coordinators: {
         begin: (partition, log) => this.#runtime.begin(partition, log),

@@ -18,7 +18,6 @@ export interface OrderConsumerOptions {
 }
 
 export class SimulatedOrderConsumer {
-  readonly host: string;
   /** The current order. */
   inHand: ConsumedOrder | undefined;
   /** Finished orders that could not be committed, because the group had reassigned the partition. */
@@ -26,7 +25,6 @@ export class SimulatedOrderConsumer {
   readonly #consumer: Consumer<Buffer | null, string>;
 
   constructor(stage: SimulationEnvironment, { host, group, topic, workMs, finished }: OrderConsumerOptions) {
-    this.host = host;
     this.#consumer = stage.client(host).consumer({
       group,
       topics: topic,

@@ -10,18 +10,18 @@ const exact = new Intl.DateTimeFormat("en", { ...day, ...clock, fractionalSecond
 const exactWithYear = new Intl.DateTimeFormat("en", { year: "numeric", ...day, ...clock, fractionalSecondDigits: 3 });
 
 /** For example `Dec 20, 19:53:43`, with the year if it is not the current one. */
-export function formatTime(time: number, now: number = Date.now()): string {
-  return format(time, now, short, withYear);
+export function formatTime(time: number): string {
+  return format(time, short, withYear);
 }
 
 /** Like `formatTime`, with milliseconds. */
-export function formatTimeWithMillis(time: number, now: number = Date.now()): string {
-  return format(time, now, exact, exactWithYear);
+export function formatTimeWithMillis(time: number): string {
+  return format(time, exact, exactWithYear);
 }
 
-function format(time: number, now: number, thisYear: Intl.DateTimeFormat, other: Intl.DateTimeFormat): string {
+function format(time: number, thisYear: Intl.DateTimeFormat, other: Intl.DateTimeFormat): string {
   if (time === -1) return "no timestamp";
   if (Math.abs(time) > timeMax) return String(time);
-  const isThisYear = new Date(time).getFullYear() === new Date(now).getFullYear();
+  const isThisYear = new Date(time).getFullYear() === new Date().getFullYear();
   return (isThisYear ? thisYear : other).format(time);
 }
