@@ -16,7 +16,6 @@ export {
 } from "./files/file-names.ts";
 export { computeBaseSequence } from "./producers/producer-entry.ts";
 export { decodeProducerSnapshot } from "./producers/producer-snapshot.ts";
-export { readInt64 } from "./segments/int64-bytes.ts";
 export { offsetIndexEntryBytes } from "./segments/offset-index.ts";
 export { timeIndexEntryBytes } from "./segments/time-index.ts";
 export { transactionIndexEntryBytes } from "./segments/transaction-index.ts";

@@ -16,7 +16,7 @@ export {
   frameEncodedResponse,
   type RequestHeader,
 } from "./headers.ts";
-export { type Int64, int64FromHalves } from "./int64.ts";
+export { type Int64, readInt64, writeInt64 } from "./int64.ts";
 export { murmur2, murmur2PartitionForKey } from "./murmur2.ts";
 export { ProtocolError } from "./protocol-error.ts";
 export { Reader } from "./reader.ts";

@@ -11,3 +11,18 @@ export function int64FromHalves(high: number, low: number): Int64 {
   const value = high * 0x1_0000_0000 + low;
   return Number.isSafeInteger(value) ? value : (BigInt(high) << 32n) | BigInt(low);
 }
+
+/** Reads a signed big-endian value. */
+export function readInt64(buffer: Buffer, at: number): Int64 {
+  return int64FromHalves(buffer.readInt32BE(at), buffer.readUInt32BE(at + 4));
+}
+
+/** Writes a signed big-endian value. */
+export function writeInt64(buffer: Buffer, at: number, value: Int64): void {
+  if (typeof value === "bigint") {
+    buffer.writeBigInt64BE(value, at);
+    return;
+  }
+  buffer.writeInt32BE(Math.floor(value / 0x1_0000_0000), at);
+  buffer.writeUInt32BE(value >>> 0, at + 4);
+}

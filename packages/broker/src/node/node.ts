@@ -255,7 +255,7 @@ class RunningNode implements KafkaNode {
       this.#parts = await openNode(world, { ...identity, aborted, onFault: (error) => this.#fail(error) });
     } catch (error) {
       this.#stopping ??= Promise.resolve();
-      if (error !== stoppedDuringStart) this.#fault ??= asError(error);
+      if (error !== stoppedDuringStart) this.#fault ??= toError(error);
       this.#settleStopped(this.#fault);
       throw error;
     }
@@ -278,7 +278,7 @@ class RunningNode implements KafkaNode {
 
   /** A part has failed without which the node cannot continue. */
   #fail(error: unknown): void {
-    this.#fault ??= asError(error);
+    this.#fault ??= toError(error);
     // The end of a journal fails several parts, and its owner logs the reason.
     if (this.#world.journal?.hasEnded !== true)
       this.#world.logger.error("The node shuts down because of an error", { error });
@@ -287,7 +287,3 @@ class RunningNode implements KafkaNode {
 }
 
 const stoppedDuringStart = new Error("The node was stopped during its startup");
-
-function asError(error: unknown): Error {
-  return toError(error);
-}

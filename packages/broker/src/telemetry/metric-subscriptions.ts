@@ -2,6 +2,7 @@
  * Which metrics clients should push: `client-metrics` resources, each for the clients that satisfy all of its `match`
  * patterns.
  */
+import { splitCommaList } from "@samsa/env";
 import type { ConfigurationsImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 import { crc32c } from "@samsa/protocol/records";
@@ -30,8 +31,8 @@ export function findMetricSubscription(
   for (const resource of configurations.resources()) {
     if (resource.resourceType !== configResourceType["client-metrics"]) continue;
     const { properties } = resource;
-    if (!listOf(properties.get("match")).every((pattern) => isMatch(client, pattern))) continue;
-    for (const name of listOf(properties.get("metrics"))) metrics.add(name);
+    if (!splitCommaList(properties.get("match")).every((pattern) => isMatch(client, pattern))) continue;
+    for (const name of splitCommaList(properties.get("metrics"))) metrics.add(name);
     intervalMs = Math.min(intervalMs, Number(properties.get("interval.ms") ?? intervalMsDefault));
   }
   const requested = metrics.has(allMetrics) ? [allMetrics] : [...metrics].sort();
@@ -48,17 +49,10 @@ export function hasMetricSubscriptions(configurations: ConfigurationsImage): boo
   const found = [...configurations.resources()].some(
     (resource) =>
       resource.resourceType === configResourceType["client-metrics"] &&
-      listOf(resource.properties.get("metrics")).length > 0,
+      splitCommaList(resource.properties.get("metrics")).length > 0,
   );
   subscribed.set(configurations, found);
   return found;
-}
-
-function listOf(text = ""): string[] {
-  return text
-    .split(",")
-    .map((entry) => entry.trim())
-    .filter((entry) => entry !== "");
 }
 
 /** For example `client_id=shop-.*`; the pattern must match the whole property. */

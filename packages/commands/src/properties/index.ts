@@ -1,4 +1,4 @@
 export { decodeTextFile } from "./file-text.ts";
 export { javaSystemProperty, withAllowedOAuthUrls } from "./java-options.ts";
 export { resolveConfigProviders } from "./provided-values.ts";
-export { parseProperties, readProperties, splitCommaList } from "./read-properties.ts";
+export { parseProperties, readProperties } from "./read-properties.ts";

@@ -5,10 +5,9 @@
  *
  * Invariant: an error names the reference and never contains its value.
  */
-import { messageOf } from "@samsa/env";
+import { messageOf, splitCommaList } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 import { type ConfigProviderLookup, configProvidersByClassName } from "./provider-classes.ts";
-import { splitCommaList } from "./read-properties.ts";
 
 type Settings = ReadonlyMap<string, string>;
 

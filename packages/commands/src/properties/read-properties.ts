@@ -28,11 +28,3 @@ export function readProperties(file: string, unmarked: "utf-8" | "latin1" = "lat
     throw new StartError(`${file} cannot be read: ${messageOf(error)}`);
   }
 }
-
-/** Splits a comma-separated list. */
-export function splitCommaList(text = ""): readonly string[] {
-  return text
-    .split(",")
-    .map((name) => name.trim())
-    .filter((name) => name !== "");
-}

@@ -42,7 +42,7 @@ export function resolveTargetAssignment(
   const { target } = group;
   const { assignmentIntervalMs } = state.settings().consumerGroup(group.id);
   if (target.epoch >= groupEpoch || !isAssignmentDue(state, group, assignmentIntervalMs))
-    return { epoch: target.epoch, assignment: targetOf(group, member) };
+    return { epoch: target.epoch, assignment: memberTargetAssignment(group, member) };
   const members = listMembersWithUpdate(group, member);
   const assignment = assign(where, members);
   recordTargetAssignment(state, group, { epoch: groupEpoch, members, assignment }, form, change);
@@ -58,7 +58,7 @@ export function listMembersWithUpdate(group: ConsumerGroup, member: ConsumerMemb
 }
 
 /** A static member that rejoins with another member id keeps its target assignment. */
-function targetOf(group: ConsumerGroup, { id, instanceId }: ConsumerMember): Assignment {
+export function memberTargetAssignment(group: ConsumerGroup, { id, instanceId }: ConsumerMember): Assignment {
   const memberId = instanceId === null ? id : (group.instances.get(instanceId) ?? id);
   return group.targets.get(memberId) ?? emptyAssignment;
 }
@@ -73,7 +73,7 @@ function assign(
       id: member.id,
       instanceId: member.instanceId,
       topicIds: new Set(idsOf(subscribedTopicsOfMember(member, group.regexes), topics)),
-      assigned: targetOf(group, member),
+      assigned: memberTargetAssignment(group, member),
     }),
   );
   const name = preferredAssignor(members, state.settings().consumerAssignors, member);

@@ -3,7 +3,7 @@
  * assignment.
  */
 import type { MetadataImage, TopicImage } from "@samsa/metadata/image";
-import { type Int64, int64FromHalves, uuidToBytes } from "@samsa/protocol";
+import { type Int64, readInt64, uuidToBytes } from "@samsa/protocol";
 import { xxh3Hash64 } from "./xxh3.ts";
 
 /** The version of the hashed format. */
@@ -20,7 +20,7 @@ export function computeTopicMetadataHash(topicNames: Iterable<string>, image: Me
   for (const [index, topic] of topics.entries()) bytes.writeBigInt64LE(topicHash(topic, image), 8 * index);
   const hash = Buffer.alloc(8);
   hash.writeBigInt64BE(xxh3Hash64(bytes));
-  return int64FromHalves(hash.readInt32BE(0), hash.readUInt32BE(4));
+  return readInt64(hash, 0);
 }
 
 function topicHash(topic: TopicImage, image: MetadataImage): bigint {

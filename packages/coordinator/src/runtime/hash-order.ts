@@ -47,3 +47,9 @@ export function compareUuids(a: string, b: string): number {
   }
   return 0;
 }
+
+/** Compares strings as Java does: by their UTF-16 code units. */
+export function compareStrings(a: string, b: string): number {
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
+}

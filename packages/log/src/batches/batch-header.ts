@@ -2,7 +2,7 @@
  * Header fields of stored batches in any message format: last offset, largest timestamp, leader epoch. Formats before
  * v2 are only read, never written.
  */
-import { type Int64, int64FromHalves } from "@samsa/protocol";
+import { type Int64, readInt64 } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 
 const oldMessageTimestampAt = 18;
@@ -20,7 +20,7 @@ export function batchMaxTimestamp(b: Buffer, at: number): Int64 {
     case 2:
       return recordBatch.maxTimestamp(b, at);
     case 1:
-      return int64FromHalves(b.readInt32BE(at + oldMessageTimestampAt), b.readUInt32BE(at + oldMessageTimestampAt + 4));
+      return readInt64(b, at + oldMessageTimestampAt);
     default:
       return -1;
   }

@@ -6,9 +6,8 @@
  * an append of several batches). An entry of the time index contains the largest timestamp up to its batch. Zeros after
  * the entries are space that a running Kafka has preallocated.
  */
-import type { Int64 } from "@samsa/protocol";
+import { type Int64, readInt64 } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
-import { readInt64 } from "../segments/int64-bytes.ts";
 import { offsetIndexEntryBytes } from "../segments/offset-index.ts";
 import { timeIndexEntryBytes } from "../segments/time-index.ts";
 import { transactionIndexEntryBytes } from "../segments/transaction-index.ts";

@@ -6,10 +6,9 @@
  * largest timestamp.
  */
 import assert from "node:assert";
-import type { Int64 } from "@samsa/protocol";
+import { type Int64, readInt64, writeInt64 } from "@samsa/protocol";
 import type { CachedFileHandle } from "../files/file-cache.ts";
 import { IndexFile } from "./index-file.ts";
-import { readInt64, writeInt64 } from "./int64-bytes.ts";
 
 export const timeIndexEntryBytes = 12;
 

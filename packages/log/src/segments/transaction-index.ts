@@ -5,9 +5,9 @@
  *
  * Invariant: last offsets increase from entry to entry.
  */
+import { readInt64, writeInt64 } from "@samsa/protocol";
 import type { CachedFileHandle } from "../files/file-cache.ts";
 import { IndexFile } from "./index-file.ts";
-import { readInt64, writeInt64 } from "./int64-bytes.ts";
 
 export const transactionIndexEntryBytes = 34;
 const entryVersion = 0;

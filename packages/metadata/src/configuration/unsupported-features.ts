@@ -2,6 +2,7 @@
  * Keys that enable a feature that Samsa does not support yet. They stop the node from starting, with the reason. Keys
  * that only tune something that works differently here are accepted without effect. docs/gaps.md lists both.
  */
+import { splitCommaList } from "@samsa/env";
 import { standardAuthorizerClassName } from "./authorizer-settings.ts";
 import type { BrokerConfig } from "./broker-config.ts";
 import { tokenValidatorClassNames } from "./logins/token-check.ts";
@@ -30,11 +31,6 @@ interface Refusal {
 
 const isTrue = (text: string) => text.trim().toLowerCase() === "true";
 const notEmpty = (text: string) => text.trim() !== "";
-const entries = (text: string) =>
-  text
-    .split(",")
-    .map((entry) => entry.trim())
-    .filter((entry) => entry !== "");
 
 /** All unsupported features, in the order in which they are reported at startup. */
 export const unsupportedFeatures: readonly Refusal[] = [
@@ -91,22 +87,22 @@ export const unsupportedFeatures: readonly Refusal[] = [
   },
   {
     keys: ["metric.reporters"],
-    enables: (text) => entries(text).some((entry) => entry !== "org.apache.kafka.common.metrics.JmxReporter"),
+    enables: (text) => splitCommaList(text).some((entry) => entry !== "org.apache.kafka.common.metrics.JmxReporter"),
     missing: "Java plug-in classes cannot be loaded",
   },
   {
     keys: ["group.consumer.assignors"],
-    enables: (text) => entries(text).some((entry) => entry !== "uniform" && entry !== "range"),
+    enables: (text) => splitCommaList(text).some((entry) => entry !== "uniform" && entry !== "range"),
     missing: "Java plug-in classes cannot be loaded; uniform and range are the names that pass",
   },
   {
     keys: ["group.share.assignors"],
-    enables: (text) => entries(text).some((entry) => entry !== "simple"),
+    enables: (text) => splitCommaList(text).some((entry) => entry !== "simple"),
     missing: "Java plug-in classes cannot be loaded; simple is the name that passes",
   },
   {
     keys: ["group.streams.assignors"],
-    enables: (text) => entries(text).some((entry) => entry !== "sticky"),
+    enables: (text) => splitCommaList(text).some((entry) => entry !== "sticky"),
     missing: "Java plug-in classes cannot be loaded; sticky is the name that passes",
   },
   {

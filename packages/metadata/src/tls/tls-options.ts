@@ -1,5 +1,5 @@
 /** TLS options from `ssl.*`, for a listener and for the connections that a node or client opens. */
-import type { FileSystem, TlsListenerOptions, TlsOptions, TlsVersion } from "@samsa/env";
+import { type FileSystem, splitCommaList, type TlsListenerOptions, type TlsOptions, type TlsVersion } from "@samsa/env";
 import type { BrokerConfig } from "../configuration/broker-config.ts";
 import { ConfigurationError } from "../configuration/configuration-error.ts";
 import { openSslCipherName } from "./cipher-suites.ts";
@@ -66,12 +66,12 @@ function clientAuthOf(text: string): ClientAuth {
 }
 
 function protocolOptions(settings: TlsSettingLookup): Pick<TlsOptions, "ciphers" | "minVersion" | "maxVersion"> {
-  const enabled = listOf(settings("ssl.enabled.protocols") ?? versions.join());
+  const enabled = splitCommaList(settings("ssl.enabled.protocols") ?? versions.join());
   const unknown = enabled.find((name) => !versions.some((version) => version === name));
   if (unknown !== undefined)
     throw new ConfigurationError(`ssl.enabled.protocols: ${unknown} is not supported; expected ${versions.join(", ")}`);
   const [minVersion, maxVersion = minVersion] = versions.filter((version) => enabled.includes(version));
-  const suites = listOf(settings("ssl.cipher.suites") ?? "");
+  const suites = splitCommaList(settings("ssl.cipher.suites") ?? "");
   const ciphers = suites.map((name) => {
     const cipher = openSslCipherName(name);
     if (cipher === undefined) throw new ConfigurationError(`ssl.cipher.suites: unknown cipher suite ${name}`);
@@ -81,11 +81,4 @@ function protocolOptions(settings: TlsSettingLookup): Pick<TlsOptions, "ciphers"
     ...(ciphers.length === 0 ? {} : { ciphers: ciphers.join(":") }),
     ...(minVersion === undefined ? {} : { minVersion, maxVersion }),
   };
-}
-
-function listOf(text: string): string[] {
-  return text
-    .split(",")
-    .map((name) => name.trim())
-    .filter((name) => name !== "");
 }

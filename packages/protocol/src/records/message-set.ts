@@ -6,8 +6,7 @@
  * offsets within a compressed message of magic 1 are returned as absolute ones.
  */
 import { decompress } from "#decompression";
-import type { Int64 } from "../int64.ts";
-import { int64FromHalves } from "../int64.ts";
+import { type Int64, readInt64 } from "../int64.ts";
 import { ProtocolError } from "../protocol-error.ts";
 import { crc32Range } from "./crc32c-table.ts";
 import { type Compression, compression, type TimestampType, timestampType } from "./record-batch.ts";
@@ -77,12 +76,8 @@ function wrong(at: number, what: string): ProtocolError {
   return new ProtocolError("messageSet", `byte ${at}: ${what}`);
 }
 
-function int64At(bytes: Buffer, at: number): Int64 {
-  return int64FromHalves(bytes.readInt32BE(at), bytes.readUInt32BE(at + 4));
-}
-
 function readMessage(bytes: Buffer, start: number, end: number): ShallowMessage {
-  const offset = int64At(bytes, start);
+  const offset = readInt64(bytes, start);
   if (typeof offset !== "number") throw wrong(start, "its offset is beyond 2^53");
   const crcAt = start + overheadBytes;
   const magicAt = crcAt + crcBytes;
@@ -99,7 +94,7 @@ function readMessage(bytes: Buffer, start: number, end: number): ShallowMessage 
   return {
     offset,
     magic,
-    timestamp: magic === 0 ? -1 : int64At(bytes, magicAt + 2),
+    timestamp: magic === 0 ? -1 : readInt64(bytes, magicAt + 2),
     timestampType: magic === 0 ? -1 : typeOf(attributes),
     key,
     value,

@@ -6,7 +6,7 @@
  * partition leader epoch, so they may be changed freely; after any other change the caller must set the CRC again.
  */
 import { crc32cRange } from "#crc32c";
-import { type Int64, int64FromHalves } from "../int64.ts";
+import { type Int64, readInt64, writeInt64 } from "../int64.ts";
 import { ProtocolError } from "../protocol-error.ts";
 
 /** The size of the base offset and the length, which the length itself does not include. */
@@ -48,19 +48,6 @@ function readSafe(b: Buffer, at: number, field: string): number {
   const value = b.readInt32BE(at) * 0x1_0000_0000 + b.readUInt32BE(at + 4);
   if (!Number.isSafeInteger(value)) throw new ProtocolError(field, "is beyond 2^53");
   return value;
-}
-
-function readInt64(b: Buffer, at: number): Int64 {
-  return int64FromHalves(b.readInt32BE(at), b.readUInt32BE(at + 4));
-}
-
-function writeInt64(b: Buffer, at: number, value: Int64): void {
-  if (typeof value === "bigint") {
-    b.writeBigInt64BE(value, at);
-    return;
-  }
-  b.writeInt32BE(Math.floor(value / 0x1_0000_0000), at);
-  b.writeUInt32BE(value >>> 0, at + 4);
 }
 
 /** The header fields that the writer of a batch chooses; sizes, counts and the CRC are computed. */

@@ -6,13 +6,19 @@
  * leadership ends, or when `maxWaitMs` has passed; at most `waitingFetchesMax` fetches wait, further ones complete at
  * once.
  */
-import { errorCode, type Int64 } from "@samsa/protocol";
+import { errorCode } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import type { FetchSnapshotRequest } from "@samsa/protocol/messages/fetch-snapshot-request";
 import { batchBytesMax } from "../batches.ts";
 import type { ReplicaKey } from "../core/voter-set.ts";
 import type { SnapshotId } from "../raft-client.ts";
-import { fetchTopicIdentifier, isMetadataPartition, metadataPartitionIndex, metadataTopic } from "./messages.ts";
+import {
+  fetchTopicIdentifier,
+  isMetadataPartition,
+  metadataPartitionIndex,
+  metadataTopic,
+  toSafeOffset,
+} from "./messages.ts";
 import {
   findEpochEndOffset,
   isOtherClusterId,
@@ -90,11 +96,11 @@ export class QuorumFetchHandler {
     { snapshotId, position, replicaDirectoryId }: FetchSnapshotRequest["topics"][number]["partitions"][number],
   ) {
     const { snapshots } = this.#replica;
-    const id = { offset: offsetOf(snapshotId.endOffset), epoch: snapshotId.epoch };
+    const id = { offset: toSafeOffset(snapshotId.endOffset), epoch: snapshotId.epoch };
     // The snapshot at offset 0 was written by `storage format` and belongs to the node itself.
     if (id.offset <= 0 || !snapshots.has(id)) return { errorCode: errorCode.SNAPSHOT_NOT_FOUND };
     const size = await snapshots.sizeInBytes(id);
-    const from = offsetOf(position);
+    const from = toSafeOffset(position);
     if (from < 0 || from >= size) return { errorCode: errorCode.POSITION_OUT_OF_RANGE };
     const unalignedRecords = await snapshots.readPart(id, from, Math.min(maxBytes, batchBytesMax));
     const key = { id: replicaId, directoryId: replicaDirectoryId };
@@ -104,7 +110,7 @@ export class QuorumFetchHandler {
 
   async #read(partition: RequestedPartition, key: ReplicaKey): Promise<Fetched> {
     const { currentLeaderEpoch, lastFetchedEpoch } = partition;
-    const offset = offsetOf(partition.fetchOffset);
+    const offset = toSafeOffset(partition.fetchOffset);
     const position = await this.#replica.inTurn(async (): Promise<Fetched> => {
       const isPossible = offset >= 0 && lastFetchedEpoch >= 0 && lastFetchedEpoch <= currentLeaderEpoch;
       const error = isPossible ? leaderEpochError(this.#replica, currentLeaderEpoch) : errorCode.INVALID_REQUEST;
@@ -185,8 +191,4 @@ export class QuorumFetchHandler {
       ...(version < leaderVersion ? {} : { nodeEndpoints }),
     };
   }
-}
-
-function offsetOf(offset: Int64): number {
-  return typeof offset === "number" ? offset : -1;
 }

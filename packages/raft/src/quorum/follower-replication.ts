@@ -5,7 +5,8 @@
  * Invariants: only whole batches that continue the log are appended; a voter has synced them before it fetches again;
  * committed records are never truncated.
  */
-import { errorByCode, errorCode, type Int64, ProtocolError } from "@samsa/protocol";
+
+import { errorByCode, errorCode, ProtocolError } from "@samsa/protocol";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { FetchSnapshotResponse } from "@samsa/protocol/messages/fetch-snapshot-response";
 import { batchesUpToEpoch } from "@samsa/protocol/records";
@@ -14,6 +15,7 @@ import type { ControlRecord } from "../control-records.ts";
 import { isLocalVoter } from "../core/roles.ts";
 import type { LoadedControlRecord, RaftState } from "../core/state.ts";
 import type { SnapshotId } from "../raft-client.ts";
+import { toSafeOffset } from "./messages.ts";
 import { findEpochEndOffset, type RaftReplicaContext } from "./replica.ts";
 import { SnapshotDownload } from "./snapshot-download.ts";
 
@@ -66,9 +68,9 @@ export class FollowerReplication {
     if (partition.errorCode !== errorCode.NONE) return this.#refused(partition.errorCode);
     if (!this.#isRequested(requested)) return true;
     const { snapshotId, divergingEpoch } = partition;
-    if (divergingEpoch.epoch >= 0) await this.#cut(divergingEpoch.epoch, offsetOf(divergingEpoch.endOffset));
+    if (divergingEpoch.epoch >= 0) await this.#cut(divergingEpoch.epoch, toSafeOffset(divergingEpoch.endOffset));
     else if (snapshotId.epoch >= 0)
-      await this.#beginDownload({ offset: offsetOf(snapshotId.endOffset), epoch: snapshotId.epoch });
+      await this.#beginDownload({ offset: toSafeOffset(snapshotId.endOffset), epoch: snapshotId.epoch });
     else return this.#append(partition);
     return true;
   }
@@ -81,8 +83,8 @@ export class FollowerReplication {
     const download = this.#download;
     if (!this.#isRequested(requested) || download === undefined) return true;
     const isOther =
-      part.snapshotId.epoch !== download.id.epoch || offsetOf(part.snapshotId.endOffset) !== download.id.offset;
-    if (part.errorCode !== errorCode.NONE || isOther || offsetOf(part.position) !== download.position) {
+      part.snapshotId.epoch !== download.id.epoch || toSafeOffset(part.snapshotId.endOffset) !== download.id.offset;
+    if (part.errorCode !== errorCode.NONE || isOther || toSafeOffset(part.position) !== download.position) {
       // The leader has a newer snapshot by now; the next fetch returns its id.
       await this.abandonDownload();
       return this.#refused(part.errorCode);
@@ -93,7 +95,7 @@ export class FollowerReplication {
   async #addPart(download: SnapshotDownload, part: SnapshotPart): Promise<boolean> {
     const { replica, readSnapshot, writesDone } = this.#options;
     await download.add(part.unalignedRecords);
-    if (download.position < offsetOf(part.size)) return true;
+    if (download.position < toSafeOffset(part.size)) return true;
     this.#download = undefined;
     const { offset: endOffset, epoch } = download.id;
     const records = await download.finish((bytes) => readSnapshot(bytes, download.id));
@@ -165,7 +167,7 @@ export class FollowerReplication {
       await this.#write(batches);
     }
     const { epoch: lastEpoch, endOffset } = findEpochEndOffset(replica, epochMax);
-    const known = offsetOf(highWatermark);
+    const known = toSafeOffset(highWatermark);
     await replica.apply({
       type: "followed",
       endOffset,
@@ -213,8 +215,4 @@ function checkedControlRecords(batches: Buffer, startOffset: number): LoadedCont
       loaded.push({ offset: baseOffset + index, record });
   }
   return loaded;
-}
-
-function offsetOf(offset: Int64): number {
-  return typeof offset === "number" ? offset : -1;
 }

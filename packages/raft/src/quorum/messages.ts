@@ -1,5 +1,5 @@
 /** Kafka's messages between replicas, for the one partition of the metadata log. */
-import type { Encodable } from "@samsa/protocol";
+import type { Encodable, Int64 } from "@samsa/protocol";
 import { addRaftVoterRequest } from "@samsa/protocol/messages/add-raft-voter-request";
 import { addRaftVoterResponse } from "@samsa/protocol/messages/add-raft-voter-response";
 import { beginQuorumEpochRequest } from "@samsa/protocol/messages/begin-quorum-epoch-request";
@@ -73,3 +73,8 @@ export function fetchTopicIdentifier(version: number): { readonly topic?: string
 }
 
 const topicIdVersion = 13;
+
+/** An offset beyond the safe integers is in no log, so it counts as unknown (-1). */
+export function toSafeOffset(offset: Int64): number {
+  return typeof offset === "number" ? offset : -1;
+}

@@ -1,10 +1,10 @@
 /** Handles the requests of other voters: Vote, BeginQuorumEpoch, EndQuorumEpoch. Errors are Kafka's. */
-import { errorCode, type Int64 } from "@samsa/protocol";
+import { errorCode } from "@samsa/protocol";
 import type { BeginQuorumEpochRequest } from "@samsa/protocol/messages/begin-quorum-epoch-request";
 import type { EndQuorumEpochRequest } from "@samsa/protocol/messages/end-quorum-epoch-request";
 import type { VoteRequest } from "@samsa/protocol/messages/vote-request";
 import { endpointForListener, isSameReplica, type ReplicaKey } from "../core/voter-set.ts";
-import { isOnlyMetadataPartition, metadataPartitionIndex, metadataTopic } from "./messages.ts";
+import { isOnlyMetadataPartition, metadataPartitionIndex, metadataTopic, toSafeOffset } from "./messages.ts";
 import { isOtherClusterId, leaderResponseFields, type RaftReplicaContext } from "./replica.ts";
 
 export class VoteHandler {
@@ -19,7 +19,7 @@ export class VoteHandler {
     if (typeof partition === "number") return Promise.resolve({ errorCode: partition });
     return this.#replica.inTurn(async () => {
       const { replicaEpoch: epoch, replicaId, replicaDirectoryId, lastOffsetEpoch, preVote } = partition;
-      const endOffset = offsetOf(partition.lastOffset);
+      const endOffset = toSafeOffset(partition.lastOffset);
       const isPossible = lastOffsetEpoch >= 0 && (preVote ? lastOffsetEpoch <= epoch : lastOffsetEpoch < epoch);
       const error = endOffset < 0 || !isPossible ? errorCode.INVALID_REQUEST : this.#voterError(epoch, replicaId);
       if (error !== errorCode.NONE) return this.#votes(error, false);
@@ -111,8 +111,4 @@ export class VoteHandler {
       nodeEndpoints,
     };
   }
-}
-
-function offsetOf(offset: Int64): number {
-  return typeof offset === "number" ? offset : -1;
 }

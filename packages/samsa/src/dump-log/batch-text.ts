@@ -3,7 +3,7 @@
  * lines.
  */
 import { crc32 } from "node:zlib";
-import { type Int64, int64FromHalves, ProtocolError } from "@samsa/protocol";
+import { type Int64, ProtocolError, readInt64 } from "@samsa/protocol";
 import { formatRecordAsJson } from "@samsa/protocol/record-json";
 import {
   decodeControlRecord,
@@ -53,8 +53,7 @@ function oldBatchLine(b: Buffer, at: number, position: number): string {
   const end = at + recordBatch.sizeInBytes(b, at);
   const attributes = b.readInt8(at + oldMagicAt + 1);
   const magic = recordBatch.magic(b, at);
-  const timestamp =
-    magic === 0 ? -1 : int64FromHalves(b.readInt32BE(at + oldTimestampAt), b.readUInt32BE(at + oldTimestampAt + 4));
+  const timestamp = magic === 0 ? -1 : readInt64(b, at + oldTimestampAt);
   const crc = b.readUInt32BE(at + oldCrcAt);
   return (
     `offset: ${recordBatch.baseOffset(b, at)} position: ${position}` +

@@ -4,13 +4,12 @@ import {
   logSuffix,
   offsetIndexEntryBytes,
   offsetIndexSuffix,
-  readInt64,
   scanBatchesInFile,
   stopScanSignal,
   timeIndexEntryBytes,
   transactionIndexEntryBytes,
 } from "@samsa/log/inspect";
-import type { Int64 } from "@samsa/protocol";
+import { type Int64, readInt64 } from "@samsa/protocol";
 import { forEachRecord, readMessageSet, recordBatch } from "@samsa/protocol/records";
 import {
   baseOffsetFromFileName,

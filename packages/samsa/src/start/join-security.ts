@@ -7,8 +7,8 @@ import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { Admin } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
-import { readProperties, splitCommaList } from "@samsa/commands/properties";
-import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
+import { readProperties } from "@samsa/commands/properties";
+import { createRealWorld, messageOf, silentLogger, splitCommaList } from "@samsa/env";
 import {
   BrokerConfig,
   type BrokerListeners,

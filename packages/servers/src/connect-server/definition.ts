@@ -1,5 +1,5 @@
 /** The Connect worker of a node, and what its connectors may use on the machine. */
-import { splitCommaList } from "@samsa/commands/properties";
+import { splitCommaList } from "@samsa/env";
 import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
 

@@ -14,10 +14,9 @@ import {
   parseWholeNumber,
   withKafka,
 } from "@samsa/commands/connection";
-import { splitCommaList } from "@samsa/commands/properties";
 import { formatAddress, type Terminal } from "@samsa/commands/terminal";
 import { buildOfflineTutorialHtml } from "@samsa/console/server";
-import { createRealWorld } from "@samsa/env";
+import { createRealWorld, splitCommaList } from "@samsa/env";
 import type { Command } from "commander";
 import { loadCertificateFromProperties } from "../http-security/certificate-of-file.ts";
 import { type ClusterLoginFunction, createClusterLogin } from "../http-security/cluster-login.ts";

@@ -1,6 +1,7 @@
 /** Decides from a node's settings and flags which servers run, and at which addresses. */
+
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
-import { splitCommaList } from "@samsa/commands/properties";
+import { splitCommaList } from "@samsa/env";
 import { type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
 import { type ServerAddress, type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
 import { serverDefinitions } from "../server-table.ts";

@@ -1,7 +1,6 @@
 /** The options and the start that the commands of the registry, the Connect worker and the SQL server share. */
 import { addClusterOptions, type ClusterOptions, parseWholeNumber } from "@samsa/commands/connection";
-import { splitCommaList } from "@samsa/commands/properties";
-import { createRealWorld } from "@samsa/env";
+import { createRealWorld, splitCommaList } from "@samsa/env";
 import type { Command } from "commander";
 import type { ServerDefinition } from "../definition/define-server.ts";
 import { createStdoutLogWriter } from "../process/log-lines.ts";

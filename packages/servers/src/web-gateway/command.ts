@@ -2,7 +2,7 @@
 
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { addClusterOptions, type ClusterOptions, parseWholeNumber } from "@samsa/commands/connection";
-import { splitCommaList } from "@samsa/commands/properties";
+import { splitCommaList } from "@samsa/env";
 import { type Command, InvalidArgumentError } from "commander";
 import { addLogOptions, type LogCommandOptions } from "../process/log-options.ts";
 import { webGatewayServer } from "./definition.ts";

@@ -1,7 +1,8 @@
 /** The gateway for browser clients of a node. */
+
 import type { KafkaNode } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
-import { splitCommaList } from "@samsa/commands/properties";
+import { splitCommaList } from "@samsa/env";
 import { defineServer, type SidecarHookContext, type SidecarNodeHooks } from "../definition/define-server.ts";
 import { anyOrigin, parseAllowedOrigins } from "../http-security/allowed-origins.ts";
 import { findListenerForBrowsers } from "../http-security/login-listener.ts";

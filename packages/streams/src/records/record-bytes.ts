@@ -12,7 +12,7 @@ export function serializeValue<Value>(type: ValueType<Value>, value: Value, what
   try {
     return serializeWithoutWrappingError(type, value);
   } catch (cause) {
-    throw new KafkaError("BAD_VALUE", `${what()} cannot be serialized: ${reasonOf(cause)}`, { cause });
+    throw new KafkaError("BAD_VALUE", `${what()} cannot be serialized: ${messageOf(cause)}`, { cause });
   }
 }
 
@@ -34,7 +34,7 @@ export function deserializeValue<Value>(
   try {
     return requireSynchronous(type.decode(bytes, origin));
   } catch (cause) {
-    throw new KafkaError("BAD_VALUE", `${what()} cannot be deserialized: ${reasonOf(cause)}`, { cause });
+    throw new KafkaError("BAD_VALUE", `${what()} cannot be deserialized: ${messageOf(cause)}`, { cause });
   }
 }
 
@@ -53,8 +53,4 @@ export function delegatePrepareToInnerType(
       return all.length === 0 ? undefined : Promise.all(all);
     },
   };
-}
-
-function reasonOf(cause: unknown): string {
-  return messageOf(cause);
 }

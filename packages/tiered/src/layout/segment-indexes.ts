@@ -1,7 +1,7 @@
 /** Searches the indexes of a segment, which have the format of Kafka's index files. */
 
 import type { AbortedTransaction } from "@samsa/log";
-import { type Int64, int64FromHalves } from "@samsa/protocol";
+import { type Int64, readInt64 } from "@samsa/protocol";
 
 const offsetEntryBytes = 8;
 const timeEntryBytes = 12;
@@ -24,7 +24,7 @@ export function lookUpPositionOfOffset({ offsets, startOffset }: SegmentIndexes,
 
 /** Returns an offset below which all records are older than `timestamp`. */
 export function lookUpOffsetBeforeTimestamp({ times, startOffset }: SegmentIndexes, timestamp: Int64): number {
-  const after = countEntries(times, timeEntryBytes, (at) => timestampAt(times, at) < timestamp);
+  const after = countEntries(times, timeEntryBytes, (at) => readInt64(times, at) < timestamp);
   return startOffset + (after === 0 ? 0 : times.readInt32BE((after - 1) * timeEntryBytes + 8));
 }
 
@@ -51,10 +51,6 @@ export function collectAbortedTransactions(
 
 function int64At(bytes: Buffer, at: number): number {
   return Number(bytes.readBigInt64BE(at));
-}
-
-function timestampAt(bytes: Buffer, at: number): Int64 {
-  return int64FromHalves(bytes.readInt32BE(at), bytes.readUInt32BE(at + 4));
 }
 
 function countEntries(index: Buffer, entryBytes: number, matches: (at: number) => boolean): number {

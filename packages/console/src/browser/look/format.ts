@@ -33,6 +33,10 @@ export function formatCount(count: number): string {
   return count.toLocaleString("en");
 }
 
+export function formatRecordCount(count: number): string {
+  return `${formatCount(count)} record${count === 1 ? "" : "s"}`;
+}
+
 /** One decimal place for small amounts: 1.5, 12, 340. */
 function roundTo(amount: number): string {
   return (Math.abs(amount) < 10 ? Math.round(amount * 10) / 10 : Math.round(amount)).toLocaleString("en");

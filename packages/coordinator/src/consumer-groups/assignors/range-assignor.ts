@@ -2,7 +2,9 @@
  * `range`: each member gets a contiguous range of partitions of each topic it subscribes to. So partitions with the
  * same number in topics of the same size go to the same member.
  */
+
 import type { Assignment } from "../../groups/assignment.ts";
+import { compareStrings } from "../../runtime/hash-order.ts";
 import type { Assignor, MemberToAssign } from "./assignor.ts";
 
 export const rangeAssignor: Assignor = ({ members, partitionCount }) => {
@@ -37,12 +39,7 @@ function run(first: number, count: number): Set<number> {
 
 /** Static members come first: they return with the same instance id, so fewer partitions move. */
 function compareMembers(a: MemberToAssign, b: MemberToAssign): number {
-  if (a.instanceId !== null && b.instanceId !== null) return compareTexts(a.instanceId, b.instanceId);
+  if (a.instanceId !== null && b.instanceId !== null) return compareStrings(a.instanceId, b.instanceId);
   if (a.instanceId !== null || b.instanceId !== null) return a.instanceId !== null ? -1 : 1;
-  return compareTexts(a.id, b.id);
-}
-
-function compareTexts(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
+  return compareStrings(a.id, b.id);
 }

@@ -1,4 +1,5 @@
 /** Downgrades a consumer group to a classic group when its last member with the new protocol leaves (KIP-848). */
+
 import { ClassicGroup } from "../../classic-groups/classic-group.ts";
 import { type ClassicMember, emptyBuffer, memberProtocolMetadata } from "../../classic-groups/classic-member.ts";
 import { rebalanceInBackground, renewMemberSession } from "../../classic-groups/rebalance.ts";
@@ -9,6 +10,7 @@ import { cancelMemberTimers } from "../../groups/members/member-timers.ts";
 import { mergePartitionEpochs, type PartitionsByTopicId } from "../../groups/partition-epochs.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
 import type { ConsumerMember } from "../members/consumer-member.ts";
+import { memberTargetAssignment } from "../target-assignment.ts";
 import { encodeConsumerAssignment } from "./consumer-protocol.ts";
 
 export interface GroupDowngradePlan {
@@ -37,7 +39,7 @@ export function downgradeToClassicGroup(
   classic.protocol = classic.selectProtocol();
   classic.enter("Stable", state.services.nowMs());
   const assignments = new Map(
-    members.map((member) => [member.id, needsRebalance ? heldBy(member) : targetOf(group, member)]),
+    members.map((member) => [member.id, needsRebalance ? heldBy(member) : memberTargetAssignment(group, member)]),
   );
   const record = classic.recorded((member) => {
     const assignment = assignments.get(member.id) ?? emptyAssignment;
@@ -76,12 +78,6 @@ function classicMember({ classic, ...member }: ConsumerMember): ClassicMember {
  */
 function heldBy({ assigned, revoking }: ConsumerMember): PartitionsByTopicId {
   return mergePartitionEpochs(assigned, revoking);
-}
-
-/** A static member may have rejoined with another member id. */
-function targetOf(group: ConsumerGroup, { id, instanceId }: ConsumerMember): PartitionsByTopicId {
-  const memberId = instanceId === null ? id : (group.instances.get(instanceId) ?? id);
-  return group.targets.get(memberId) ?? emptyAssignment;
 }
 
 /** The record contains only the selected protocol, but the members support others too. */

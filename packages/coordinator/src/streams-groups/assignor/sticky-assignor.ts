@@ -4,7 +4,7 @@
  *
  * Every step uses Kafka's order, and gives the same result.
  */
-import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { compareStrings, sortInJavaHashOrder } from "../../runtime/hash-order.ts";
 import { javaStringHashCode } from "../../runtime/java-hash.ts";
 import { noTasks, type TaskSet, type TasksByKind } from "../tasks.ts";
 import { JavaPriorityQueue } from "./java-heap.ts";
@@ -204,14 +204,9 @@ function sorted(tasks: readonly TaskId[], compare: (a: TaskId, b: TaskId) => num
 }
 
 function comparePartitions(a: TaskId, b: TaskId): number {
-  return a.partition - b.partition || compareTexts(a.subtopologyId, b.subtopologyId);
+  return a.partition - b.partition || compareStrings(a.subtopologyId, b.subtopologyId);
 }
 
 function compareSubtopologies(a: TaskId, b: TaskId): number {
-  return compareTexts(a.subtopologyId, b.subtopologyId) || a.partition - b.partition;
-}
-
-function compareTexts(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
+  return compareStrings(a.subtopologyId, b.subtopologyId) || a.partition - b.partition;
 }

@@ -1,6 +1,7 @@
 /** The topics of connectors. A worker lists those of one connector at a time, so they are reused for a while. */
+
 import { type ConnectorConfig, type ConnectRestClient, WorkerResponseError } from "@samsa/commands/connect-service";
-import { splitCommaList } from "@samsa/commands/properties";
+import { splitCommaList } from "@samsa/env";
 
 const reuseMs = 10_000;
 const concurrentRequestsMax = 8;

@@ -3,9 +3,9 @@
  * committed offsets but without a member have a row of their own.
  */
 import { useState } from "react";
-import { formatCount } from "../../../look/format.ts";
+import { formatCount, formatRecordCount } from "../../../look/format.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
-import { formatRecordCount, type GroupProgress } from "./format-group.tsx";
+import type { GroupProgress } from "./format-group.tsx";
 import { RemoveMemberDialog } from "./group-changes.tsx";
 
 type Group = NonNullable<GroupProgress["group"]>;

@@ -46,7 +46,3 @@ export function formatLagTrend({ readPerSecond, writtenPerSecond }: NonNullable<
   if (perMinute === 0) return "stays the same";
   return `${perMinute < 0 ? "falls" : "rises"} by ${formatCount(Math.abs(perMinute))} a minute`;
 }
-
-export function formatRecordCount(count: number): string {
-  return `${formatCount(count)} record${count === 1 ? "" : "s"}`;
-}

@@ -1,10 +1,10 @@
 /** The dialogs that confirm deleting a group, deleting its offsets for a topic, and removing a member. */
 import { useState } from "react";
-import { formatCount } from "../../../look/format.ts";
+import { formatCount, formatRecordCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
 import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
-import { formatRecordCount, type GroupProgress, groupCommandName } from "./format-group.tsx";
+import { type GroupProgress, groupCommandName } from "./format-group.tsx";
 
 interface DialogProps {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** One group: its members, their partitions, and the lag, with the largest first. */
 import { useMemo, useState } from "react";
 import { Link, useLocation } from "wouter";
-import { formatCount, formatDuration } from "../../../look/format.ts";
+import { formatCount, formatDuration, formatRecordCount } from "../../../look/format.ts";
 import { useFeed } from "../../live.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
@@ -14,7 +14,6 @@ import { GroupAssignmentView } from "./assignment.tsx";
 import {
   formatLagForecast,
   formatLagTrend,
-  formatRecordCount,
   type GroupProgress,
   GroupStateBadge,
   groupCommandName,

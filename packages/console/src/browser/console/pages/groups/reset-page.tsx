@@ -5,7 +5,7 @@
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { Link } from "wouter";
-import { formatCount } from "../../../look/format.ts";
+import { formatCount, formatRecordCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
@@ -17,7 +17,7 @@ import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { singleClickButtonProps } from "../../parts/single-click-button.ts";
-import { formatRecordCount, type GroupProgress, groupCommandName, groupPagePath } from "./format-group.tsx";
+import { type GroupProgress, groupCommandName, groupPagePath } from "./format-group.tsx";
 import "./groups.css";
 import {
   isOffsetResetMode,

@@ -1,9 +1,9 @@
 /** The groups that are behind, or that nobody reads for, each in a sentence. */
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { formatCount, formatDuration } from "../../../look/format.ts";
+import { formatCount, formatDuration, formatRecordCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
-import { formatLagForecast, formatRecordCount, groupPagePath } from "../groups/format-group.tsx";
+import { formatLagForecast, groupPagePath } from "../groups/format-group.tsx";
 
 type Groups = ApiResult<"findLateGroups">;
 type Late = Groups["late"][number];

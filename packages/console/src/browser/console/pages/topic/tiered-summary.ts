@@ -1,7 +1,6 @@
 /** Shows where the records of a tiered topic are, with sizes and times if they are known. */
 import type { PartitionLog } from "../../../../server/live/topic-log.ts";
-import { formatBytes, formatDuration } from "../../../look/format.ts";
-import { formatRecordCount } from "./to-log-view-input.ts";
+import { formatBytes, formatDuration, formatRecordCount } from "../../../look/format.ts";
 
 interface TieredSummary {
   readonly local: string;

@@ -2,7 +2,7 @@
 import type { PartitionLog, TopicLog } from "../../../../server/live/topic-log.ts";
 import type { TopicConsumerGroup } from "../../../../server/topic-log/topic-group-offsets.ts";
 import type { PartitionLogViewModel } from "../../../log-view/shown-log.ts";
-import { formatCount } from "../../../look/format.ts";
+import { formatCount, formatRecordCount } from "../../../look/format.ts";
 
 /** The number of distinguishable colours. */
 const kinds = 6;
@@ -59,10 +59,6 @@ export function toLogViewModels(
 function factsOf({ start, highWatermark, trouble }: PartitionLog): string[] {
   if (trouble !== undefined) return ["not known"];
   return [formatRecordCount(highWatermark - start), `${formatCount(start)} – ${formatCount(highWatermark)}`];
-}
-
-export function formatRecordCount(count: number): string {
-  return `${formatCount(count)} record${count === 1 ? "" : "s"}`;
 }
 
 function sentenceOf(

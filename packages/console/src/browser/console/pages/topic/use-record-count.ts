@@ -1,8 +1,9 @@
 /** The number of records in a topic, without transaction markers and aborted or compacted records if it is small. */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
+import { formatRecordCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
-import { formatRecordCount, visibleRecordCount } from "./to-log-view-input.ts";
+import { visibleRecordCount } from "./to-log-view-input.ts";
 
 /** Counting reads the records, again after each change of the log. */
 const countedMax = { offsets: 1000, partitions: 50 };
