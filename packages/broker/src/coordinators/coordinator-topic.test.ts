@@ -69,7 +69,7 @@ test("a single node creates its internal topics with one replica, with or withou
 });
 
 test("a restarted broker loads no coordinator until the controller confirms its leadership", () => {
-  const { clock, logger } = createSimulation({ seed: 1 }).world("broker");
+  const { logger } = createSimulation({ seed: 1 }).world("broker");
   const begun: number[] = [];
   let brokerEpoch = -1;
   const coordinated = new CoordinatorTopic({
