@@ -3,8 +3,8 @@ export class ConnectError extends Error {
   override readonly name = "ConnectError";
   readonly statusCode: number;
 
-  constructor(statusCode: number, message: string, options?: ErrorOptions) {
-    super(message, options);
+  constructor(statusCode: number, message: string) {
+    super(message);
     this.statusCode = statusCode;
   }
 }

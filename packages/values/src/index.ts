@@ -8,7 +8,6 @@ export { type JsonKind, type JsonNumberMode, JsonScanner } from "./json/json-sca
 export * from "./json/parse-json.ts";
 export { printJson, printUnquotedJson } from "./json/print-json.ts";
 export * from "./records/envelope.ts";
-export * from "./records/row-reader.ts";
 export * from "./records/types-header.ts";
 export * from "./records/unchanged.ts";
 export * from "./scalars/bytes.ts";

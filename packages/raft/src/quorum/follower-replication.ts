@@ -5,7 +5,6 @@
  * Invariants: only whole batches that continue the log are appended; a voter has synced them before it fetches again;
  * committed records are never truncated.
  */
-
 import { errorByCode, errorCode, ProtocolError } from "@samsa/protocol";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { FetchSnapshotResponse } from "@samsa/protocol/messages/fetch-snapshot-response";

@@ -1,8 +1,7 @@
 /** GROUP BY: one row for each group, or for each window of a group. */
 import { bytes, hopping, session, type Table, type ValueType, type Windowed } from "@samsa/streams";
 import { rowValueType } from "../formats/row-bytes.ts";
-import type { AggregateStep, AggregationWindow } from "../plan/steps.ts";
-import type { KeyWindow } from "../sources/source.ts";
+import { type AggregateStep, toKeyWindow } from "../plan/steps.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { KeyFormatAndColumns, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "./flow.ts";
 import { evaluateOrLog, type ProcessingLog, type TopologyContext } from "./graph-context.ts";
@@ -22,7 +21,7 @@ export function aggregateRows(step: AggregateStep, flow: RowStreamOrTable, conte
     kind: "table",
     table: stored.mapValues((states, recordKey) => rowOf(recordKey, states), { value: rowValueType }),
     key,
-    window: keyWindowOf(window),
+    window: toKeyWindow(window),
     // The store also has results that are not final yet, which must not be visible.
     rows: step.isFinal
       ? undefined
@@ -126,9 +125,4 @@ function rowMaker({ results }: GroupAggregator, key: KeyFormatAndColumns): (key:
 
 function isWindowed(key: SerializedKey): key is Windowed<Uint8Array> {
   return "startMs" in key;
-}
-
-function keyWindowOf(window: AggregationWindow | undefined): KeyWindow | undefined {
-  if (window === undefined) return undefined;
-  return window.type === "SESSION" ? { type: "SESSION" } : { type: window.type, sizeMs: window.sizeMs };
 }

@@ -15,7 +15,7 @@ import { type PlanContext, planExpression } from "./plan-context.ts";
 import { windowColumnNames } from "./read-source.ts";
 import type { KeyColumn, Relation, RelationColumn } from "./relation.ts";
 import type { PlanStage } from "./stage.ts";
-import type { AggregateCall, AggregateStep, AggregationWindow } from "./steps.ts";
+import { type AggregateCall, type AggregateStep, type AggregationWindow, toKeyWindow } from "./steps.ts";
 
 /**
  * The default grace period is a day, as it once was in Kafka Streams. With EMIT FINAL it is zero, since results would
@@ -61,7 +61,7 @@ export function planGroupBy(
       const type = by[index]?.type ?? bigintType;
       return { type, name: defaultColumnName(expression), texts: [texts[index] ?? ""], expression };
     }),
-    window: keyWindowOf(step.window),
+    window: toKeyWindow(step.window),
   };
   const windowTexts = windowed.map(({ name }) => canonicalExpressionText(columnNamed(name), named));
   const known = new Map<string, ColumnIndexAndType>([
@@ -147,9 +147,4 @@ function checkRetention({ retention }: WindowClause, spanMs: number, window: Agg
     retention,
     `RETENTION must be at least as long as the window with its GRACE PERIOD, which is ${neededMs} MILLISECONDS.`,
   );
-}
-
-function keyWindowOf(window: AggregationWindow | undefined): Relation["window"] {
-  if (window === undefined) return undefined;
-  return window.type === "SESSION" ? { type: "SESSION" } : { type: window.type, sizeMs: window.sizeMs };
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Aggregator, TableFunction } from "../functions/sql-function.ts";
-import type { DataSource } from "../sources/source.ts";
+import type { DataSource, KeyWindow } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 
@@ -113,6 +113,12 @@ export type AggregationWindow =
 interface WindowTimes {
   readonly graceMs: number;
   readonly retentionMs?: number;
+}
+
+/** The window in the keys of the aggregation's result. */
+export function toKeyWindow(window: AggregationWindow | undefined): KeyWindow | undefined {
+  if (window === undefined) return undefined;
+  return window.type === "SESSION" ? { type: "SESSION" } : { type: window.type, sizeMs: window.sizeMs };
 }
 
 /** Replaces the columns of a row. The key stays the same. */

@@ -1,21 +1,13 @@
-/** The header, the envelope and the row reader. */
+/** The types header and the envelope. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
-  JsonScanner,
-  type PlainObject,
   parseColumnList,
-  parseExactJson,
   parseType,
-  placeholderPredicate,
   printType,
   printTypesHeader,
-  type RowCellValue,
-  RowReader,
   rowTypeOfSourceColumns,
   TypesHeaderReader,
-  UnconvertibleValue,
-  unchangedValueMarker,
   withDeclaredTypes,
 } from "../index.ts";
 import { boundaryValueSets } from "../testing/index.ts";
@@ -56,29 +48,6 @@ test("source.columns gives column types by position, unless a column name is a n
     "struct<a decimal(10,2) as text,b list<timestamptz(6) as text>,c json as inline>",
   );
   assert.equal(rowTypeOfSourceColumns({ source, after: { a: 1, 2024: 2, c: 3 } }), undefined);
-});
-
-test("RowReader returns the same column values for JSON bytes and objects, and a type mismatch affects only its column", () => {
-  const from = parseColumnList("id int64, price decimal(9,2) as text, note string, skipped date");
-  const to = parseColumnList("ID int64, PRICE decimal(9,2), NOTE string, extra string");
-  const reader = new RowReader(from, to, { isPlaceholder: placeholderPredicate() });
-  const cases: [string, unknown[]][] = [
-    ['{"id":9007199254740993,"price":"1.5","skipped":"x","extra":[1.10]}', [9007199254740993n, 150n, null, "[1.10]"]],
-    [
-      '{"note":"__debezium_unavailable_value", "price":"NaN","id":1}',
-      [1, 'PRICE: "NaN" is not a decimal', unchangedValueMarker, null],
-    ],
-  ];
-  for (const [json, expected] of cases) {
-    const rows: [RowCellValue[], RowCellValue[]] = [[], []];
-    reader.readJson(new JsonScanner().reset(Buffer.from(json)), rows[0]);
-    reader.readObject(parseExactJson(json) as PlainObject, rows[1]);
-    for (const row of rows)
-      assert.deepEqual(
-        row.map((cell) => (cell instanceof UnconvertibleValue ? cell.message : cell)),
-        expected,
-      );
-  }
 });
 
 test("a listed time is refused unless its digits name a unit, because seconds would be read as milliseconds", () => {

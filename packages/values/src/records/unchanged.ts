@@ -3,9 +3,6 @@ import { isMap, isPlainObject } from "../json/exact-number.ts";
 import { printJson } from "../json/print-json.ts";
 import { toBufferView } from "../scalars/bytes.ts";
 
-/** Stands in a row for the key's previous value. */
-export const unchangedValueMarker: unique symbol = Symbol("unchanged");
-
 export const defaultUnavailablePlaceholder = "__debezium_unavailable_value";
 
 /** What Debezium derives from the default placeholder for a list of UUIDs. */

@@ -63,8 +63,8 @@ test("a call that matches no overload is rejected with a list of the overloads",
 test("the SQL function registry lists its functions", () => {
   assert.deepEqual(registry.names(), ["PICK", "TOTAL"]);
   assert.deepEqual(
-    [registry.isAggregate("TOTAL"), registry.isAggregate("PICK"), registry.isAggregate("X")],
-    [true, false, false],
+    ["TOTAL", "PICK", "X"].map((name) => registry.find(name)[0]?.kind),
+    ["aggregate", "scalar", undefined],
   );
   assert.equal(registry.find("PICK").length, 7);
 });

@@ -55,10 +55,6 @@ export class FunctionRegistry {
     return (this.#signatures.get(name) ?? []).map(({ definition }) => definition);
   }
 
-  isAggregate(name: string): boolean {
-    return this.find(name)[0]?.kind === "aggregate";
-  }
-
   /** Whether that argument is a unit of time, and so not a column. */
   takesUnit(name: string, index: number): boolean {
     return this.#signatures.get(name)?.some(({ parameters }) => parameters[index]?.kind === "unit") ?? false;
