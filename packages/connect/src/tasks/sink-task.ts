@@ -73,7 +73,7 @@ export async function runSinkTask(
   });
   const task: SinkTask = new SinkTask(context, sink, storage);
   const subscription = new Subscription(context);
-  const group = sinkGroup(connectorName, framework);
+  const group = sinkGroupId(connectorName, framework);
   // After a crash the task gets its partitions back at once, not when the session of its former self has expired.
   const instanceId = `connect-${connectorName}-${context.task}`;
   /** The group's offsets of the partitions that continue at an offset of the sink's own. */
@@ -168,11 +168,15 @@ async function commitOffsets(
 }
 
 function fetchCommittedOffsets({ kafka, connectorName, configuration }: TaskContext) {
-  return kafka.admin().groups.offsets(sinkGroup(connectorName, configuration.framework));
+  return kafka.admin().groups.offsets(sinkGroupId(connectorName, configuration.framework));
 }
 
-function sinkGroup(connectorName: string, framework: TaskContext["configuration"]["framework"]): string {
-  return framework["consumer.override.group.id"] ?? `connect-${connectorName}`;
+/** Takes raw settings too, because the group counts even if another setting of the connector is wrong. */
+export function sinkGroupId(
+  connectorName: string,
+  config: { readonly "consumer.override.group.id"?: string | undefined },
+): string {
+  return config["consumer.override.group.id"] ?? `connect-${connectorName}`;
 }
 
 /** A sink that opens only after the task was stopped is closed at once. */

@@ -1,10 +1,12 @@
 /** How far connectors are, and how to change it: positions of sources, and offsets of the groups of sinks. */
+
 import type { Kafka, OffsetToCommit } from "@samsa/client";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
+import { sinkGroupId } from "../tasks/sink-task.ts";
 import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
 import { formatConfigurationErrors } from "./check-configuration.ts";
 import type { WorkerContext } from "./connector-setup.ts";
@@ -38,7 +40,7 @@ export class ConnectorOffsets {
       await this.#storage.ofSources.caughtUp();
       return this.#storage.offsets.of(name);
     }
-    const committed = await this.#committed(groupOf(name, config));
+    const committed = await this.#committed(sinkGroupId(name, config));
     return committed.map(({ topic, partition, offset }) => ({
       partition: { kafka_partition: partition, kafka_topic: topic },
       offset: { kafka_offset: offset },
@@ -47,7 +49,7 @@ export class ConnectorOffsets {
 
   /** Rejects if the lag of the sink is unknown. */
   behind({ name, config }: ConfiguredConnector): Promise<SinkLag> {
-    return fetchSinkLag(this.#kafka, groupOf(name, config), config);
+    return fetchSinkLag(this.#kafka, sinkGroupId(name, config), config);
   }
 
   /** The connector must be stopped. `entries`: undefined resets everything. */
@@ -72,7 +74,7 @@ export class ConnectorOffsets {
       );
       return;
     }
-    const groupId = groupOf(name, config);
+    const groupId = sinkGroupId(name, config);
     const { groups } = this.#kafka.admin();
     const requested = entries?.map(sinkOffset);
     const reset = requested?.filter(({ offset }) => offset === undefined) ?? (await this.#committed(groupId));
@@ -119,11 +121,6 @@ export class ConnectorOffsets {
     const found = await this.#kafka.admin().groups.offsets(groupId);
     return found.filter(({ error }) => error === undefined);
   }
-}
-
-/** The group counts even if another setting of the connector is wrong. */
-function groupOf(name: string, config: ConfiguredConnector["config"]): string {
-  return config["consumer.override.group.id"] ?? `connect-${name}`;
 }
 
 /** `Number` would read null and an empty text as 0. */
