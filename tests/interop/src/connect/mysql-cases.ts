@@ -121,7 +121,7 @@ export const mysqlCases: Cases = {
       services,
       "granted",
       `CREATE TABLE t (id int PRIMARY KEY, v int INVISIBLE DEFAULT 7); INSERT INTO t VALUES (1); ${keyed("hidden", 1)}
-      CREATE USER granted@localhost; GRANT SELECT (id), SHOW VIEW ON t TO granted@localhost;
+      CREATE USER granted@localhost, granted@'%'; GRANT SELECT (id), SHOW VIEW ON t TO granted@'%';
       GRANT RELOAD, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO granted@localhost`,
     );
     await shop.add({ url: services.server.url("granted").replace("root", "granted") });

@@ -144,8 +144,8 @@ async function takeOver(reading: MysqlSourceRun, { isForeign, isInSnapshot }: St
 /** Lists new tables as unfinished, and forgets those that the settings no longer include. */
 async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable[]): SourceBatches {
   if (reading.context.config["snapshot.mode"] !== "initial_only") await findUnloggedChanges(reading, tables);
-  // Only privileges on columns have parentheses.
-  if ((await reading.database.grants()).includes("("))
+  // SHOW GRANTS omits the privileges that the user has through an account with another host.
+  if (!/^GRANT (?:SELECT|ALL)\b.* ON \*\.\* /m.test(await reading.database.grants()))
     for (const table of tables) await reading.noteHiddenDefinition(table);
   const names = tables.map(fullTableName);
   const listed = new Set(reading.position.unfinished);
