@@ -1,3 +1,4 @@
+export { isWithinFolder } from "./allowed-paths.ts";
 export { decodeTextFile } from "./file-text.ts";
 export { javaSystemProperty, withAllowedOAuthUrls } from "./java-options.ts";
 export { resolveConfigProviders } from "./provided-values.ts";

@@ -4,9 +4,10 @@
  */
 
 import { readFileSync, realpathSync, statSync } from "node:fs";
-import { basename, isAbsolute, join, relative } from "node:path";
+import { basename, isAbsolute, join } from "node:path";
 import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
+import { isWithinFolder } from "./allowed-paths.ts";
 import { decodeTextFile } from "./file-text.ts";
 import { parseProperties } from "./read-properties.ts";
 
@@ -77,7 +78,7 @@ function allowedPaths(list = ""): (path: string) => string | undefined {
   });
   return (path) => {
     const real = realPath(path);
-    return real !== undefined && allowed.some((each) => isWithin(each, real)) ? real : undefined;
+    return real !== undefined && allowed.some((each) => isWithinFolder(each, real)) ? real : undefined;
   };
 }
 
@@ -87,9 +88,4 @@ function realPath(path: string): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function isWithin(allowedPath: string, path: string): boolean {
-  const way = relative(allowedPath, path);
-  return way === "" || (!isAbsolute(way) && way.split(/[\\/]/)[0] !== "..");
 }

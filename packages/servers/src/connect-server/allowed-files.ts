@@ -1,7 +1,7 @@
 /** What connectors of a worker may reach on its machine: folders for their files, and secrets. All is named at its start. */
-import { isAbsolute, relative, resolve } from "node:path";
+import { resolve } from "node:path";
 import { StartError } from "@samsa/commands/calling";
-import { readProperties } from "@samsa/commands/properties";
+import { isWithinFolder, readProperties } from "@samsa/commands/properties";
 import type { SecretProviders } from "@samsa/connect";
 import { ConfigurationRefused } from "@samsa/connect/connector";
 
@@ -15,10 +15,7 @@ export function createAllowedPathResolver(folders: readonly string[]): (path: st
         "The connectors of this worker have no access to files. Allow a folder with --files FOLDER at the start, or with the node's setting samsa.connect.files.",
       );
     const full = resolve(first, path);
-    const isInside = roots.some((root) => {
-      const from = relative(root, full);
-      return from !== "" && !from.startsWith("..") && !isAbsolute(from);
-    });
+    const isInside = roots.some((root) => root !== full && isWithinFolder(root, full));
     if (isInside && !path.includes("\0")) return full;
     throw new ConfigurationRefused(`${path} is outside the folders that connectors may access: ${roots.join(", ")}.`);
   };

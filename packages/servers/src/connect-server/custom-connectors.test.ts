@@ -1,6 +1,6 @@
 /** Connectors and transforms from folders and npm packages. */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
@@ -14,12 +14,16 @@ for (const [path, content] of Object.entries({
   "node_modules/@shop/samsa-connector-bills/package.json": '{"version":"2.1.0","exports":{"import":"./main.mjs"}}',
   "node_modules/@shop/samsa-connector-bills/main.mjs": `export const bills = ${sink}; export default bills; export const helper = 1;
     export const run = { type: "transform", config: {}, apply: (record) => record.headers[0].value(record) };`,
-  "node_modules/common/package.json": "{}",
+  "node_modules/common/package.json": "\ufeff{}",
   "node_modules/common/index.js": `module.exports = { default: ${sink}, archive: ${sink} };`,
   "node_modules/required/package.json": "{}",
   "node_modules/required/index.js": 'module.exports = require("samsa/connect").transform((record) => record);',
   "node_modules/empty/package.json": "{}",
-  "node_modules/empty/index.js": "",
+  "node_modules/empty/index.js": "module.exports = null;",
+  "uploads/linked/package.json": "{}",
+  "uploads/linked/index.js": `module.exports = ${sink};`,
+  "uploads/..data/bills.mjs": `export default ${sink};`,
+  "links/package.json": "{}",
   "own/bills.mjs": `export default ${sink};`,
 })) {
   mkdirSync(dirname(join(project, path)), { recursive: true });
@@ -27,10 +31,12 @@ for (const [path, content] of Object.entries({
 }
 
 const bills = "@shop/samsa-connector-bills";
+const warnings: string[] = [];
 const load = (names: readonly string[], files: readonly string[] = []) =>
   loadCustomPlugins(
     names.map((name) => join(project, name)),
     files,
+    (message) => warnings.push(message),
   );
 
 test("the exports of ES and CommonJS packages become connectors and transforms", async () => {
@@ -51,6 +57,22 @@ test("a connector package is refused if it is missing, exports no connector, is 
   await assert.rejects(load(["empty"]), /The package empty does not export source/);
   await assert.rejects(load([bills], [project]), /where every connector can write/);
   await assert.rejects(load(["own", bills]), /Two connectors are called bills/);
+});
+
+test("connectors are refused if a symbolic link puts their code into a folder that connectors can write", async () => {
+  const uploads = join(project, "uploads");
+  symlinkSync(join(uploads, "linked"), join(project, "node_modules/linked"));
+  symlinkSync(join(uploads, "..data/bills.mjs"), join(project, "links/bills.mjs"));
+  symlinkSync(join(project, "own"), join(project, "alias"));
+  for (const source of ["linked", "links", "uploads/..data"])
+    await assert.rejects(load([source], [uploads]), /where every connector can write/, source);
+  await assert.rejects(load(["own"], [join(project, "alias")]), /where every connector can write/);
+  assert.equal((await load(["alias"], [uploads, join(project, "missing")])).connectors.length, 1);
+});
+
+test("a folder without connector files gives a warning", async () => {
+  await load(["node_modules/@shop"]);
+  assert.match(warnings.join(), /@shop has no TypeScript or JavaScript files/);
 });
 
 test("when a custom transform changes a record's key, sinks get the new key and not the old key's columns", async () => {

@@ -2,11 +2,12 @@
  * Connectors and transforms of the user. Each TypeScript or JavaScript file of a folder exports one as its default, and an
  * npm package exports any number.
  */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { createRequire, findPackageJSON, type ResolveHookSync, registerHooks } from "node:module";
-import { resolve as absolute, isAbsolute, join, parse, relative, sep } from "node:path";
+import { resolve as absolute, isAbsolute, join, parse, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { StartError } from "@samsa/commands/calling";
+import { isWithinFolder } from "@samsa/commands/properties";
 import {
   type ConnectorPlugin,
   type CustomTransform,
@@ -38,19 +39,25 @@ const declarations = "source({…}), sink({…}) or transform(…) of samsa/conn
  * `sources`: folders and packages. `files`: the folders that connectors write to. Rejects with `StartError` if a file
  * cannot be loaded, or if a connector could write one that is.
  */
-export async function loadCustomPlugins(sources: readonly string[], files: readonly string[]): Promise<CustomPlugins> {
+export async function loadCustomPlugins(
+  sources: readonly string[],
+  files: readonly string[],
+  warn: (message: string) => void,
+): Promise<CustomPlugins> {
   if (sources.length > 0) registerHooks({ resolve });
   const found: FoundPlugin[] = [];
   for (const source of sources) {
     const npm = packageOf(source);
-    for (const location of npm === undefined ? [source] : [npm.manifest, join(npm.folder, "node_modules")]) {
-      const open = files.find((each) => !relative(absolute(each), absolute(location)).startsWith(".."));
-      if (open !== undefined)
-        throw new StartError(
-          `--connectors ${source} is in --files ${open}, where every connector can write, and so add code. Choose separate folders.`,
-        );
-    }
-    found.push(...(await (npm === undefined ? loadFolder(source) : loadPackage(npm))));
+    const modules = npm === undefined ? filesIn(source) : [];
+    const locations = npm === undefined ? [source, ...modules] : [npm.manifest, join(npm.folder, "node_modules")];
+    const open = files.find((folder) => locations.some((location) => contains(folder, location)));
+    if (open !== undefined)
+      throw new StartError(
+        `--connectors ${source} is in --files ${open}, where every connector can write, and so add code. Choose separate folders.`,
+      );
+    if (npm === undefined && modules.length === 0)
+      warn(`--connectors ${source} has no TypeScript or JavaScript files. For an npm package, give its name.`);
+    found.push(...(await (npm === undefined ? loadFiles(modules) : loadPackage(npm))));
   }
   const connectors: ConnectorPlugin[] = [];
   const transforms: TransformPlugin[] = [];
@@ -74,6 +81,12 @@ export async function loadCustomPlugins(sources: readonly string[], files: reado
     }
   }
   return { connectors, transforms };
+}
+
+/** Compares the paths both as they are written and behind symbolic links, which `npm link` and workspaces create. */
+function contains(folder: string, path: string): boolean {
+  const formsOf = (given: string): string[] => (existsSync(given) ? [given, realpathSync(given)] : [given]);
+  return formsOf(folder).some((root) => formsOf(path).some((each) => isWithinFolder(root, each)));
 }
 
 interface NpmPackage {
@@ -141,9 +154,9 @@ function importOrRefuse(specifier: string, origin: string): Promise<Readonly<Rec
   });
 }
 
-async function loadFolder(folder: string): Promise<FoundPlugin[]> {
+async function loadFiles(files: readonly string[]): Promise<FoundPlugin[]> {
   const found: FoundPlugin[] = [];
-  for (const file of filesIn(folder)) {
+  for (const file of files) {
     const { default: definition } = await importOrRefuse(pathToFileURL(file).href, file);
     if (!isDefinition(definition))
       throw new StartError(`${file} is not a connector: its default export must be ${declarations}.`);
@@ -156,8 +169,9 @@ async function loadFolder(folder: string): Promise<FoundPlugin[]> {
 async function loadPackage({ name, folder, manifest }: NpmPackage): Promise<FoundPlugin[]> {
   const from = new URLSearchParams({ from: pathToFileURL(join(folder, "package.json")).href });
   const { "module.exports": commonJs, ...module } = await importOrRefuse(`${packageScheme}${name}?${from}`, name);
-  const exported = commonJs === undefined || isDefinition(commonJs) ? module : (commonJs as object);
-  const { version = "1" } = JSON.parse(readFileSync(manifest, "utf8"));
+  const exported = commonJs === undefined || isDefinition(commonJs) ? module : (commonJs ?? {});
+  // TextDecoder drops a byte order mark, which npm accepts.
+  const { version = "1" } = JSON.parse(new TextDecoder().decode(readFileSync(manifest)));
   const shortName = name.replace(/^(?:@[^/]+\/)?(?:samsa-(?:connector|transform)-)?/, "");
   const found = Object.entries(exported).flatMap(([key, definition]) =>
     isDefinition(definition) ? [{ name: key === "default" ? shortName : key, definition, origin: name, version }] : [],

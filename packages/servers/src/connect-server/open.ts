@@ -26,7 +26,9 @@ export async function openServer(
 ): Promise<OpenedServer> {
   const { commandConfig, endpoint } = options;
   const properties = readWorkerProperties(commandConfig);
-  const custom = await loadCustomPlugins(options.connectors ?? [], options.files ?? []);
+  const custom = await loadCustomPlugins(options.connectors ?? [], options.files ?? [], (message) =>
+    world.logger.warn(message),
+  );
   const plugins = new PluginRegistry([...custom.connectors, ...builtInConnectors(version)], version, custom.transforms);
   const secrets = loadConnectorSecrets(options.secretEnv ?? [], options.secretFile ?? []);
   const allowedPath = createAllowedPathResolver(options.files ?? []);
