@@ -49,6 +49,10 @@ test("retention keeps a topic's records until they are in its Iceberg table", as
     node.tables.written(tables[0]?.topicId ?? "", new Map([[0, 2]]));
     await pause(60_000);
     assert.equal(await start(), 2);
+    node.tables.written(tables[0]?.topicId ?? "", new Map([[0, 3]]));
+    await kafka.admin().configs.alter([{ type: "topic", name: "orders", set: { "samsa.table.name": "second" } }]);
+    await pause(60_000);
+    assert.equal(await start(), 2, "the topic's new table has no records yet");
     await kafka.admin().configs.alter([{ type: "topic", name: "orders", remove: ["samsa.table.name"] }]);
     assert.deepEqual(tables, []);
     await pause(60_000);

@@ -79,13 +79,14 @@ export class TableTopicRegistry {
     this.#image = image;
     const before = this.#tables;
     this.#check();
-    this.#hold();
-    const ids = new Set(this.#tables.map(({ topicId }) => topicId));
-    for (const { topic, topicId } of before) {
-      if (ids.has(topicId)) continue;
-      this.#written.delete(topicId);
+    const names = new Map(this.#tables.map(({ topicId, name }) => [topicId, name]));
+    for (const { topic, topicId, name } of before) {
+      // Another name means another table, which may lack the records of this one.
+      if (names.get(topicId) !== name) this.#written.delete(topicId);
+      if (names.has(topicId)) continue;
       for (const { log } of this.#partitions.ofTopic(topic)) log.holdRetention(retentionHolder, undefined);
     }
+    this.#hold();
     if (!isSame(before, this.#tables)) for (const changed of this.#followers) changed(this.#tables);
   }
 
