@@ -111,7 +111,7 @@ export function descriptorToProtoText(bytes: Uint8Array): string {
     file.package ? `package ${file.package};` : "",
     ...(file.dependency ?? []).map((name, index) => `import ${publicImports.has(index) ? "public " : ""}"${name}";`),
     ...optionsOf(file.options, FileOptions).map((option) => `option ${option};`),
-    ...(file.messageType ?? []).map((message) => messageText(message, syntax)),
+    ...(file.messageType ?? []).map((message) => messageText(message, syntax, file.extension)),
     ...(file.enumType ?? []).map(enumText),
     ...extensionTexts(file.extension, syntax),
     ...(file.service ?? []).map(serviceText),
@@ -175,7 +175,10 @@ interface ServiceDescriptor {
   }[];
 }
 
-function messageText(message: Message, syntax: string): string {
+/** `extensions`: those of the same scope. One of them may declare the message as a group. */
+function messageText(message: Message, syntax: string, extensions: readonly Field[] = []): string {
+  const group = extensions.find((field) => isGroup(field, syntax) && lastPart(field.typeName) === message.name);
+  if (group !== undefined) return extensionText(group, syntax, { nestedType: [message] });
   return `message ${message.name} {\n${messageBody(message, syntax)}}`;
 }
 
@@ -199,7 +202,7 @@ function messageBody(message: Message, syntax: string): string {
   const types = new Set(
     (first === -1 ? [] : declared.slice(first)).map((each) => {
       const group = groups.get(each.name);
-      return group === undefined ? messageText(each, syntax) : line(group);
+      return group === undefined ? messageText(each, syntax, message.extension) : line(group);
     }),
   );
   const fields = (message.field ?? []).filter(
@@ -286,7 +289,11 @@ function enumText(type: EnumDescriptor): string {
 }
 
 function extensionTexts(extensions: readonly Field[] | undefined, syntax: string): readonly string[] {
-  return (extensions ?? []).map((field) => `extend ${field.extendee} {\n${fieldText(field, syntax, {}, new Map())}\n}`);
+  return (extensions ?? []).filter((field) => !isGroup(field, syntax)).map((field) => extensionText(field, syntax, {}));
+}
+
+function extensionText(field: Field, syntax: string, scope: Message): string {
+  return `extend ${field.extendee} {\n${fieldText(field, syntax, scope, new Map())}\n}`;
 }
 
 function serviceText({ name, method = [] }: ServiceDescriptor): string {

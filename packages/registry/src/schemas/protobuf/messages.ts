@@ -20,7 +20,7 @@ export function messageTypeAtIndexes({ messages }: ProtobufSchema, indexes: read
 
 /** Without a name it is the first message. Throws if there is no such message. */
 export function messageTypeByName({ messages, packageName }: ProtobufSchema, name: string | undefined): protobuf.Type {
-  const [first] = messages;
+  const first = messages.find((message) => !("group" in message && message.group));
   if (first === undefined) throw new Error("the Protobuf schema defines no message type");
   if (name === undefined) return first;
   const local = packageName !== "" && name.startsWith(`${packageName}.`) ? name.slice(packageName.length + 1) : name;

@@ -84,8 +84,9 @@ function print(statements: readonly ProtoStatement[], order: readonly string[], 
   let followsMessage = false;
   for (const statement of statements) {
     // A group declares a message, so moving it would change the indexes that records contain.
-    const kind: number = followsMessage && isGroup(statement) ? messages : kindOf(statement);
-    followsMessage ||= kind === messages && protoKeywordOf(statement) === "message";
+    const isInPlace: boolean = isGroup(statement) ? followsMessage : protoMessageNamesOf(statement).length > 0;
+    const kind = isInPlace ? messages : kindOf(statement);
+    followsMessage ||= isInPlace;
     sections[kind] += printStatement(statement, indent);
   }
   return sections.filter((section) => section !== "").join("\n");
@@ -93,6 +94,17 @@ function print(statements: readonly ProtoStatement[], order: readonly string[], 
 
 const isGroup = ({ tokens, body }: ProtoStatement): boolean =>
   body !== undefined && tokens.includes("group") && tokens.includes("=");
+
+/** The messages that a `message` or the groups of an `extend` declare. */
+export function protoMessageNamesOf(statement: ProtoStatement): readonly string[] {
+  const { tokens, body } = statement;
+  if (body === undefined) return [];
+  if (protoKeywordOf(statement) === "message") return tokens.slice(-1);
+  if (protoKeywordOf(statement) !== "extend") return [];
+  const names = body.filter(isGroup).map((group) => group.tokens[group.tokens.indexOf("=") - 1] ?? "");
+  // The parser capitalizes the name of a group.
+  return names.map((name) => name.charAt(0).toUpperCase() + name.slice(1));
+}
 
 /** Also true for a field whose type is called `message`. */
 function isField({ tokens, body }: ProtoStatement): boolean {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findSchemaIncompatibilities, InvalidSchema, parseSchema } from "../index.ts";
 import { googleTypeSchemas } from "./google-types.ts";
-import { messageTypeAtIndexes, type ProtobufSchema } from "./index.ts";
+import { messageTypeAtIndexes, messageTypeByName, type ProtobufSchema } from "./index.ts";
 
 function parse(schema: string, dependencies: { readonly [name: string]: string } = {}) {
   return parseSchema({
@@ -279,4 +279,33 @@ test("a nested Protobuf message keeps its index if a group follows it", () => {
     const names = [0, 1, 2].map((index) => messageTypeAtIndexes(parse(each) as ProtobufSchema, [0, index]).name);
     assert.deepEqual(names, ["A", "G", "B"]);
   }
+});
+
+test("a group in an extension counts as a message in the indexes, and is not the default message", () => {
+  const types = "extend M { optional group G = 1 { optional int32 x = 1; } } message B {}";
+  const text = `syntax = "proto2"; ${types} message M { extensions 1 to 9; message N { ${types.replace("1", "2")} } }`;
+  for (const each of [text, parse(text).canonicalText]) {
+    const schema = parse(each) as ProtobufSchema;
+    const names = [[0], [1], [2], [2, 0, 0], [2, 0, 1]].map((indexes) => messageTypeAtIndexes(schema, indexes).name);
+    assert.deepEqual(names, ["G", "B", "M", "G", "B"]);
+    assert.equal(messageTypeByName(schema, undefined).name, "B");
+  }
+});
+
+test("a group in an extension of a serialized descriptor keeps its fields and its index", () => {
+  // From protoc: message M { extensions 1 to 9; } extend M { optional group G = 1 { optional int32 x = 1; } } message B {}
+  const schema = parse(
+    "Cgd4LnByb3RvIgkKAU0qBAgBEAoiEQoBRxIMCgF4GAEgASgFUgF4IgMKAUI6FAoBZxICLk0YASABKAoyAi5HUgFn",
+  ) as ProtobufSchema;
+  assert.deepEqual(
+    schema.messages.map(({ name }) => name),
+    ["M", "G", "B"],
+  );
+  assert.equal(messageTypeAtIndexes(schema, [0]).fieldsById[1]?.resolvedType, messageTypeAtIndexes(schema, [1]));
+  assert.ok(messageTypeAtIndexes(schema, [1]).fields.x);
+});
+
+test("a stored schema is readable if a group in an extension has a name in lower case", () => {
+  const text = 'syntax = "proto2"; message M { extensions 1 to 9; } extend M { optional group g = 1 {} }';
+  assert.equal(messageTypeAtIndexes(parse(text) as ProtobufSchema, [1]).name, "G");
 });

@@ -8,7 +8,7 @@ import { addWellKnownImport } from "./known-imports.ts";
 import { withProtoMapSyntax } from "./map-entries.ts";
 import { checkMessageSizes } from "./message-sizes.ts";
 import { normalizeProto } from "./normalize-proto.ts";
-import { type ProtoStatement, parseProtoStatements, printProtoStatements, protoKeywordOf } from "./proto-statements.ts";
+import { parseProtoStatements, printProtoStatements, protoMessageNamesOf } from "./proto-statements.ts";
 
 export interface ProtobufSchema extends ParsedSchema {
   readonly schemaType: "PROTOBUF";
@@ -37,9 +37,9 @@ export function parseProtobuf(
     ? readFiles(mapsIn(text), new Map(Array.from(references, ([name, each]) => [name, mapsIn(each)])))
     : file;
   const packageName = file.package ?? "";
-  const messages = messagesOf(statements).map((name) =>
-    root.lookupType(packageName === "" ? `.${name}` : `.${packageName}.${name}`),
-  );
+  const messages = statements
+    .flatMap(protoMessageNamesOf)
+    .map((name) => root.lookupType(packageName === "" ? `.${name}` : `.${packageName}.${name}`));
   if (!isStored) messages.forEach(checkNumbers);
   return {
     schemaType: "PROTOBUF",
@@ -98,10 +98,4 @@ function readFile(root: protobuf.Root, text: string, imported: Set<string>, pref
   } catch (error) {
     throw new InvalidSchema(`${prefix}${messageOf(error)}`);
   }
-}
-
-function messagesOf(statements: readonly ProtoStatement[]): readonly string[] {
-  return statements
-    .filter((statement) => statement.body !== undefined && protoKeywordOf(statement) === "message")
-    .map(({ tokens }) => tokens.at(-1) ?? "");
 }
