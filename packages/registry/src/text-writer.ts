@@ -5,6 +5,7 @@ import { RegistryError } from "./client/registry-error.ts";
 import { type RegistryOptions, resolveRegistryOptions } from "./client/registry-options.ts";
 import { type SchemaIdOrGuid, SchemaStore, type StoredSchema } from "./client/schema-store.ts";
 import {
+  base64TextsOf,
   decodeValueToJsonText,
   protobufMessageNameForEdit,
   requireEditPreservesStrings,
@@ -56,15 +57,15 @@ export async function encodeEditedValue(
   const { key, rest } = readSchemaPrefix(original, undefined);
   const [latest] = await Promise.all([latestSchema(store, subject), store.load(key, atOnce)]);
   const { source } = store.get(key);
-  const originalText = decodeValueToJsonText(source, rest);
-  const isEdited = text !== originalText;
+  const isEdited = text !== decodeValueToJsonText(source, rest);
   if (!isEdited && (latest === undefined || (await isVersionOf(options, subject, key)))) return original;
   if (latest === undefined) return undefined;
   requireLosslessJson(source, rest);
   const message = protobufMessageNameForEdit(source, rest, latest.source);
   const { encoder, prefix } = createSchemaWriter(latest, { message });
+  const shownBytes = base64TextsOf(source, rest);
   const parse = createJsonTextParser(latest.source, message, (digits, problem) => {
-    if (!originalText.includes(`"${digits}"`)) refuse(problem);
+    if (!shownBytes.has(digits)) refuse(problem);
   });
   const edit = { text, value: parse(text), source: latest.source };
   requireEditPreservesStrings(source, rest, edit);

@@ -19,6 +19,13 @@ export function decodeValueToJsonText(source: SchemaSource, bytes: Buffer): stri
   return printJson(decodedValue(source, bytes));
 }
 
+/** The texts in that JSON that stand for bytes. */
+export function base64TextsOf(source: SchemaSource, bytes: Buffer): ReadonlySet<string> {
+  const texts = new Set<string>();
+  forEachText(decodedValue(source, bytes), "", (_, text, isBase64) => isBase64 && texts.add(text));
+  return texts;
+}
+
 /** Throws if the unedited JSON of the value would be encoded as another value. */
 export function requireLosslessJson(source: SchemaSource, bytes: Buffer): void {
   if (source.schemaType === "JSON") {

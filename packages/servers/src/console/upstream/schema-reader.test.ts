@@ -135,6 +135,18 @@ test("a value edited in the console is encoded with its subject's latest schema 
   const addAvro = (subject: string, type: unknown) =>
     registry.add(subject, JSON.stringify({ type: "record", name: "R", fields: [{ name: "a", type }] }));
 
+  await context.test("digits for an Avro decimal are refused unless the original has them as bytes", async () => {
+    const decimal = { type: "bytes", logicalType: "decimal", precision: 10, scale: 2 };
+    const fields = [
+      { name: "id", type: "string" },
+      { name: "price", type: decimal },
+    ];
+    const id = registry.add("prices-value", JSON.stringify({ type: "record", name: "R", fields }));
+    const edited = '{"id":"1234","price":"1234"}';
+    await assert.rejects(writeEdited("prices-value", edited, id, "08313233340201"), /unscaled value/);
+    assert.equal(await writeEdited("prices-value", edited, id, "026106d76df8"), "083132333406d76df8");
+  });
+
   await context.test(
     "an unedited value is resent with the same bytes, and is re-encoded only if the target subject has other schemas",
     async () => {
