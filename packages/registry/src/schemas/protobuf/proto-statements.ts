@@ -81,10 +81,13 @@ function print(statements: readonly ProtoStatement[], order: readonly string[], 
   };
   const sections = order.map(() => "");
   const messages = order.indexOf("message enum");
+  const last = statements.findLastIndex((each) => isGroup(each) || (each.body && protoKeywordOf(each) === "message"));
   let followsMessage = false;
-  for (const statement of statements) {
+  for (const [index, statement] of statements.entries()) {
     // A group declares a message, so moving it would change the indexes that records contain.
-    const isInPlace: boolean = isGroup(statement) ? followsMessage : protoMessageNamesOf(statement).length > 0;
+    const isInPlace: boolean = isGroup(statement)
+      ? followsMessage
+      : index <= last && protoMessageNamesOf(statement).length > 0;
     const kind = isInPlace ? messages : kindOf(statement);
     followsMessage ||= isInPlace;
     sections[kind] += printStatement(statement, indent);

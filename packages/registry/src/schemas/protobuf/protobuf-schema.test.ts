@@ -309,3 +309,8 @@ test("a stored schema is readable if a group in an extension has a name in lower
   const text = 'syntax = "proto2"; message M { extensions 1 to 9; } extend M { optional group g = 1 {} }';
   assert.equal(messageTypeAtIndexes(parse(text) as ProtobufSchema, [1]).name, "G");
 });
+
+test("an extension with a group stays in the section of extensions if no message follows it", () => {
+  const text = 'syntax = "proto2"; message M { extensions 1 to 9; } extend M { optional group G = 1 {} }';
+  assert.match(parse(text).canonicalText, /}\n\nextend M/);
+});
