@@ -18,6 +18,7 @@ import {
   missedRotationsWarning,
   unfinishedFileWarning,
   unreadFileCopyWarning,
+  unwatchedRotationWarning,
 } from "./lost-lines.ts";
 import { isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
 
@@ -222,14 +223,16 @@ export class RotatingFileReaders {
   }
 
   /** The rest of a deleted file is read while it is open, but not the files that had its name after it. */
-  #reportMissedRotations({ filename, isOpen, isRotated }: FileReader, files: Files): void {
+  #reportMissedRotations(reading: FileReader, files: Files): void {
+    const { filename, isOpen, isRotated } = reading;
     if (!isOpen || isRotated) return;
     const untilMs = files.get(filename)?.modifiedMs ?? Number.POSITIVE_INFINITY;
     const unread = [...files.values()]
       .filter(({ size, modifiedMs }) => size > 0 && modifiedMs > this.#followedMs && modifiedMs <= untilMs)
       .map((file) => file.filename)
       .filter((name) => !this.#pattern.includes(name) && this.#readings.get(name)?.isMissing !== false);
-    const warning = missedRotationsWarning(filename, unread);
+    const unwatchedMs = this.#context.clock.nowMs() - this.#followedMs;
+    const warning = missedRotationsWarning(filename, unread) ?? unwatchedRotationWarning(reading, unwatchedMs);
     if (warning !== undefined) this.#status.addDifference(warning);
   }
 

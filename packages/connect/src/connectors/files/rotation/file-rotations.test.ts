@@ -78,6 +78,11 @@ class Folder implements AsyncDisposable {
     }
   }
 
+  /** Lets the time of day pass without a poll. */
+  fallBehind(): void {
+    this.#modifiedMs += 60_000;
+  }
+
   /** Polls before and after a long pause of the writer. */
   async pause(): Promise<void> {
     await this.poll();
@@ -388,4 +393,26 @@ for (const suffix of ["", ".gz"])
     await folder.pause();
     assert.deepEqual(folder.values, ["a", "b", "c", "d", "e"]);
     assert.match(folder.problem, /rotated several times.*app\.log\.1/);
+  });
+
+for (const rotated of ["old/app.log.1", "app.log.1.gz"])
+  test(`a running file source reports that lines may be missing if its log becomes ${rotated} while it is behind`, async () => {
+    await using folder = new Folder("app.log");
+    fs.mkdirSync(folder.pathOf("old"));
+    const rotate = (line: string): void => {
+      folder.write("app.log", line);
+      if (rotated.endsWith(".gz")) folder.replace(rotated, gzipSync(folder.read("app.log")));
+      else folder.rename("app.log", rotated);
+      folder.replace("app.log", "");
+    };
+    folder.write("app.log", "a\n");
+    await folder.poll();
+    rotate("b\n");
+    await folder.poll();
+    assert.equal(folder.problem, "");
+    folder.fallBehind();
+    for (const line of ["c\n", "d\n"]) rotate(line);
+    await folder.pause();
+    assert.deepEqual(folder.values, ["a", "b", "c"]);
+    assert.match(folder.problem, /rotated more than once/);
   });

@@ -32,6 +32,15 @@ export function missedRotationsWarning(filename: string, unread: readonly string
   return `${filename} was rotated several times while the connector was behind, so lines may be missing. Look for them in ${rotated.slice(0, 5).join(", ")}, and keep more rotated files uncompressed.`;
 }
 
+/** A log is hardly rotated twice within this time. */
+const unwatchedMsMin = 10_000;
+
+/** Rotated files that are moved to another folder or deleted leave no trace of how many there were. */
+export function unwatchedRotationWarning({ filename, hasGrown }: FileReader, unwatchedMs: number): string | undefined {
+  if (unwatchedMs < unwatchedMsMin || !(hasGrown || /\.log$/i.test(filename))) return undefined;
+  return `${filename} was moved, compressed or deleted while the connector was behind for ${Math.round(unwatchedMs / 1000)} seconds. It is read to its end, but if it was rotated more than once in that time, the later files are not read. Keep rotated files uncompressed in the same folder.`;
+}
+
 export const duplicateLinesWarning = ({ filename, position }: FileReader, renamed: string): string =>
   `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
 
