@@ -19,7 +19,7 @@ test("a source offset survives a tombstone whose JSON key has the same fields in
 test("resetting a source offset deletes its records in connect-offsets for every field order of the JSON key", () => {
   const offsets = new SourceOffsetStore();
   for (const key of [ownKey, otherKey]) offsets.replay(key, '{"offset":7}');
-  for (const { key } of offsets.replacingRecords("shop", partition, undefined)) offsets.replay(key, undefined);
+  for (const { key } of offsets.recordsForAllKeys("shop", partition, undefined)) offsets.replay(key, undefined);
   assert.deepEqual(offsets.of("shop"), []);
 });
 

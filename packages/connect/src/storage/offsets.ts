@@ -92,11 +92,11 @@ export class SourceOffsetStore {
     return { key: kept.key, partition: kept.topicPartition, value: offset };
   }
 
-  /** Like `record`, and deletes the partition's other keys. */
-  replacingRecords(connector: string, partition: SourcePartition, offset: SourceOffset | undefined): RecordToStore[] {
+  /** Like `record`, for each of the partition's keys, so that no outdated offset can win by its timestamp. */
+  recordsForAllKeys(connector: string, partition: SourcePartition, offset: SourceOffset | undefined): RecordToStore[] {
     const others = this.#kept(connector, partition).slice(1);
     return [
-      ...others.map(({ key, topicPartition }) => ({ key, partition: topicPartition, value: undefined })),
+      ...others.map(({ key, topicPartition }) => ({ key, partition: topicPartition, value: offset })),
       this.record(connector, partition, offset),
     ];
   }

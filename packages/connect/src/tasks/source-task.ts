@@ -263,18 +263,17 @@ class SourceTask {
   /** `newest`: the last batch of each source partition. */
   async #send(toSend: readonly ToSend[], newest: readonly OffsetToStore[]): Promise<void> {
     const { storage } = this.#options;
-    const positions = newest.map(
-      ({ owner = this.#context.connectorName, partition, offset, offsetJson }): RoutedRecord => {
-        const { key, value: _, ...location } = storage.offsets.record(owner, partition, offset);
-        return {
+    const positions = newest.flatMap(({ owner = this.#context.connectorName, partition, offset, offsetJson }) =>
+      storage.offsets.recordsForAllKeys(owner, partition, offset).map(
+        ({ key, value: _, ...location }): RoutedRecord => ({
           topic: storage.topic,
           record: {
             ...location,
             key: Buffer.from(key),
             value: offsetJson === undefined ? null : Buffer.from(offsetJson),
           },
-        };
-      },
+        }),
+      ),
     );
     const offsets = await this.#producer.transaction((transaction) =>
       sendRecords(transaction, [...toSend, ...positions]),

@@ -70,7 +70,7 @@ export class ConnectorOffsets {
       const { offsets } = this.#storage;
       const requested = entries ?? offsets.of(name).map(({ partition }) => ({ partition, offset: null }));
       await this.#storage.storeOffsets(
-        requested.flatMap(({ partition, offset }) => offsets.replacingRecords(name, partition, offset ?? undefined)),
+        requested.flatMap(({ partition, offset }) => offsets.recordsForAllKeys(name, partition, offset ?? undefined)),
       );
       return;
     }

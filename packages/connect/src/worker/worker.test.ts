@@ -438,3 +438,16 @@ test("a source continues at its newest offset if two partitions of connect-offse
     assert.equal((await second.read(name, 1))[0]?.value, '{"count":4}');
   }
 });
+
+test("a source stores its offset in both partitions of connect-offsets that have its key, so that clocks do not matter", async (t) => {
+  const own = await startNode();
+  t.after(() => own.stop());
+  await using test = await openTestWorker(own.bootstrapServers, { connectors: { counter } });
+  const key = '["doubled",{}]';
+  const timestamp = Date.now() + 600_000;
+  const records = [0, 1].map((partition) => ({ key, value: '{"count":2}', partition, timestamp }));
+  await test.kafka.producer().send("connect-offsets", records);
+  await test.worker.configure("doubled", { "connector.class": "counter", topic: "doubled", to: "3" });
+  const stored = await test.read("connect-offsets", 4);
+  assert.equal(stored.filter(({ value }) => value === '{"count":3}').length, 2);
+});
