@@ -316,7 +316,10 @@ test("rebuilding a table keeps gc.enabled and history.expire.*, and drops the ot
   const options = {
     topic: memoryTableTopic,
     topicId: "1",
-    kafka: { cluster: { world: otherEngineWorld } },
+    kafka: {
+      cluster: { world: otherEngineWorld },
+      admin: () => ({ topics: { describe: () => [{ id: "1", partitions: [] }] }, records: { offsets: () => [] } }),
+    },
     versions,
     random,
   };

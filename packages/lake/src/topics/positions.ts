@@ -51,6 +51,18 @@ export interface TableProgress extends LostOffsetCounts {
 const epochPrefix = "samsa.leader.epoch.";
 const missedProperty = "samsa.missed.records";
 const truncatedProperty = "samsa.truncated.records";
+const rebuildStartsProperty = "samsa.rebuild.starts";
+
+/** Other brokers hear of a rebuild only later, so they may delete records before the table has its first positions. */
+export function rebuildStartProperties(starts: ReadonlyMap<number, number>): Record<string, string> {
+  return { [rebuildStartsProperty]: JSON.stringify([...starts]) };
+}
+
+function missedSinceRebuild(metadata: TableMetadata, offsets: ReadonlyMap<number, number>): number {
+  if (committedOffsetsOf(metadata).size > 0) return 0;
+  const starts: [number, number][] = JSON.parse(metadata.properties[rebuildStartsProperty] ?? "[]");
+  return starts.reduce((sum, [partition, start]) => sum + Math.max(0, (offsets.get(partition) ?? 0) - start), 0);
+}
 
 export function partitionPositionsOf(metadata: TableMetadata): PartitionPositions {
   return new Map(
@@ -69,13 +81,14 @@ export function readLostOffsetCounts({ properties }: TableMetadata): LostOffsetC
 export function partitionPositionProperties(
   metadata: TableMetadata,
   positions: PartitionPositions,
-  added: LostOffsetCounts,
+  added: LostOffsetCounts & Pick<TableProgress, "offsets">,
 ): Record<string, string> {
   const { missed, truncated } = readLostOffsetCounts(metadata);
   const properties: Record<string, string> = {};
   for (const [partition, { offset, leaderEpoch }] of positions)
     properties[`${epochPrefix}${partition}`] = `${leaderEpoch}@${offset}`;
-  if (added.missed > 0) properties[missedProperty] = String(missed + added.missed);
+  const newlyMissed = added.missed + missedSinceRebuild(metadata, added.offsets);
+  if (newlyMissed > 0) properties[missedProperty] = String(missed + newlyMissed);
   if (added.truncated > 0) properties[truncatedProperty] = String(truncated + added.truncated);
   return properties;
 }

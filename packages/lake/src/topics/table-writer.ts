@@ -24,6 +24,7 @@ import {
   type OffsetRangesByPartition,
   type PartitionPositions,
   partitionPositionsOf,
+  rebuildStartProperties,
   type TableProgress,
 } from "./positions.ts";
 import { randomUuid } from "./random-uuid.ts";
@@ -160,12 +161,13 @@ export class TableWriter {
     return this.#exclusively(async () => {
       this.#appender.reset();
       const version = (await this.versions.load()) ?? (await this.#create());
-      const keepsMapping = !upgrade && topicOfTable(version.metadata)?.topicId === this.#options.topicId;
-      const empty = this.#empty(keepsMapping ? typeMappingVersionOf(version.metadata) : 2);
+      const isOwn = topicOfTable(version.metadata)?.topicId === this.#options.topicId;
+      const starts = isOwn ? await this.#reader.startOffsets() : new Map<number, number>();
+      const empty = this.#empty(isOwn && !upgrade ? typeMappingVersionOf(version.metadata) : 2);
       const kept = Object.entries(version.metadata.properties).filter(([name]) => retentionProperty.test(name));
       await this.versions.replace(version, {
         ...empty,
-        properties: { ...Object.fromEntries(kept), ...empty.properties },
+        properties: { ...Object.fromEntries(kept), ...empty.properties, ...rebuildStartProperties(starts) },
       });
       // Retention waits again for the records that the old table had.
       this.#options.committed(new Map());

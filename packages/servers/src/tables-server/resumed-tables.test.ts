@@ -323,3 +323,24 @@ test("a node that has only followed an Iceberg table warns if it must create the
   await tables.writerOf(topic).catchUp();
   assert.match((await tables.state(topic))?.warnings.join() ?? "", /earlier table/);
 });
+
+test("a rebuilt Iceberg table counts the records that are deleted before its first commit", async () => {
+  const topic = "expired";
+  await admin.topics.create([{ name: topic, partitions: 1 }]);
+  for (const key of "abcd") await producer.send(topic, { key, value: "{}" });
+  await writeTable(topic);
+  await admin.records.delete([{ topic, partition: 0, offset: 1 }]);
+  /** The topic's broker has not heard of the rebuild, and deletes records that the old table had. */
+  class ExpiringVersions extends FileMetadataStore {
+    override async replace(...change: Parameters<FileMetadataStore["replace"]>) {
+      const version = await super.replace(...change);
+      await admin.records.delete([{ topic, partition: 0, offset: 3 }]);
+      return version;
+    }
+  }
+  const { rows, missedRecords } = await writeTable(topic, {
+    rebuild: true,
+    versions: new ExpiringVersions(warehouse, topic),
+  });
+  assert.deepEqual({ rows, missedRecords }, { rows: 1, missedRecords: 2 });
+});
