@@ -116,7 +116,9 @@ export const mysqlCases: Cases = {
     await shop.untilStatus(/^FAILED.*no longer has the changes/);
   },
 
-  async "the status names a table if the user has no SELECT on it, or only on its columns"(services) {
+  async "the status names a table if the user has no SELECT on it, or only on its columns, and a snapshot follows the grant"(
+    services,
+  ) {
     const shop = await Shop.create(
       services,
       "granted",
@@ -130,6 +132,37 @@ export const mysqlCases: Cases = {
     await shop.untilStatus(/^RUNNING The user lacks SELECT on the whole table granted.t,/);
     await shop.sql.query("INSERT INTO hidden VALUES (2)");
     await shop.untilStatus(/^RUNNING The user lacks SELECT on the whole table granted.hidden,/);
+    await shop.sql.query("GRANT SELECT ON *.* TO granted@localhost");
+    await shop.request("POST", "snapshots", { table: "granted.hidden" });
+    const hidden = await shop.follow("hidden");
+    await eventuallyEquals(() => hidden().includes("r(id)1"), true);
+  },
+
+  async "the status names a table with privileges on columns if a partial revoke limits a global SELECT"(services) {
+    const shop = await Shop.create(
+      services,
+      "revoked",
+      `CREATE TABLE t (id int PRIMARY KEY, v int INVISIBLE); SET GLOBAL partial_revokes = ON; CREATE USER revoked@localhost;
+      GRANT SELECT, RELOAD, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO revoked@localhost;
+      REVOKE SELECT ON revoked.* FROM revoked@localhost; GRANT SELECT (id) ON t TO revoked@localhost`,
+    );
+    await shop.add({ url: services.server.url("revoked").replace("root", "revoked") });
+    await shop.untilStatus(/^RUNNING The user lacks SELECT on the whole table revoked.t,/);
+  },
+
+  async "a table that a view has replaced is reported as dropped, and not as lacking SELECT"(services) {
+    const shop = await Shop.create(
+      services,
+      "viewed",
+      `${keyed("t", 1)} CREATE USER viewed@localhost; GRANT SELECT ON viewed.* TO viewed@localhost;
+      GRANT RELOAD, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO viewed@localhost`,
+    );
+    await shop.add({ url: services.server.url("viewed").replace("root", "viewed") });
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.stop();
+    await shop.sql.query("INSERT INTO t VALUES (2); RENAME TABLE t TO u; CREATE VIEW t AS SELECT * FROM u");
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^RUNNING (?!.*lacks SELECT).*viewed.t was dropped/s);
   },
 
   async "the MySQL source fails on an unrelated server, and continues on a replica if GTIDs are enabled"(services) {

@@ -114,7 +114,14 @@ export async function readCatalogColumns(
 /** Without SELECT on the whole table, the user may not see its foreign keys, or some of its columns. */
 export async function isDefinitionHidden(server: MysqlDatabase, table: TableName): Promise<boolean> {
   const declared = await server.countDeclaredColumns(table);
-  if (declared === undefined) return true;
+  if (declared === undefined) {
+    // The definition of a view needs another privilege.
+    const views = await server.query(
+      `SELECT 1 FROM information_schema.TABLES WHERE ${ofTable} AND TABLE_TYPE = 'VIEW'`,
+      [table.database, table.table],
+    );
+    return views.length === 0;
+  }
   // The second count differs if a column was dropped meanwhile.
   return (
     declared > (await readCatalogColumns(server, table)).length &&

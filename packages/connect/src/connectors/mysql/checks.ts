@@ -125,8 +125,8 @@ async function tableErrors(server: MysqlDatabase, config: MysqlSettings): Promis
       if ((await server.access(table)) === "denied") errors.push(denied(fullTableName(table)));
   }
   if (tables.length > 0) return errors;
-  // The catalog hides tables without privileges. The server checks privileges before it looks for a table.
-  if ((await server.access({ database: database ?? "samsa_check", table: "samsa_check" })) === "denied") {
+  // The catalog hides tables without privileges.
+  if (!(await server.mayReadDatabase(database ?? "samsa_check"))) {
     if (!isSnapshotEnabled(config)) return [];
     const hasList = config["table.include.list"].length + config["database.include.list"].length > 0;
     if (!hasList) return [denied(`${database ?? "*"}.*`)];

@@ -48,7 +48,7 @@ export class MysqlDatabase implements AsyncDisposable {
   readonly flavor: MysqlServerFlavor;
   /** Its `sslMode` is not `preferred`. */
   readonly address: MysqlAddress;
-  readonly #connection: Connection;
+  #connection: Connection;
   #version = 0;
 
   private constructor(address: MysqlAddress, flavor: MysqlServerFlavor) {
@@ -77,6 +77,12 @@ export class MysqlDatabase implements AsyncDisposable {
       throw error;
     }
     return database;
+  }
+
+  /** Begins a new session, because a session keeps the global privileges and the roles that it had at its login. */
+  async reconnect(): Promise<void> {
+    await using other = await MysqlDatabase.open(this.address, this.flavor);
+    [this.#connection, other.#connection] = [other.#connection, this.#connection];
   }
 
   async #checkVersion(): Promise<void> {
@@ -170,6 +176,14 @@ export class MysqlDatabase implements AsyncDisposable {
       if (missingCodes.has(errno)) return "missing";
       throw error;
     }
+  }
+
+  /**
+   * Whether the user has SELECT on the whole database. The server checks privileges before it looks for a table. SHOW GRANTS
+   * can differ from that: it omits accounts with other hosts, and lists global privileges that this session lacks.
+   */
+  async mayReadDatabase(database: string): Promise<boolean> {
+    return (await this.access({ database, table: "samsa_check" })) === "missing";
   }
 
   /** All rows of a table, with values in the types that `createColumnCodec` reads. */

@@ -28,6 +28,7 @@ export async function* writeRequestedSnapshot(
 ): SourceBatches {
   const { context, records, status } = reading;
   const name = request.table;
+  await reading.database.reconnect();
   const table = (await readCatalogTables(reading.database)).find(
     (each) => fullTableName(each) === name && reading.isRead(each),
   );

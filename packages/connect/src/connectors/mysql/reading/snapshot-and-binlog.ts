@@ -144,9 +144,9 @@ async function takeOver(reading: MysqlSourceRun, { isForeign, isInSnapshot }: St
 /** Lists new tables as unfinished, and forgets those that the settings no longer include. */
 async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable[]): SourceBatches {
   if (reading.context.config["snapshot.mode"] !== "initial_only") await findUnloggedChanges(reading, tables);
-  // SHOW GRANTS omits the privileges that the user has through an account with another host.
-  if (!/^GRANT (?:SELECT|ALL)\b.* ON \*\.\* /m.test(await reading.database.grants()))
-    for (const table of tables) await reading.noteHiddenDefinition(table);
+  for (const [database, own] of Map.groupBy(tables, (table) => table.database))
+    if (!(await reading.database.mayReadDatabase(database)))
+      for (const table of own) await reading.noteHiddenDefinition(table);
   const names = tables.map(fullTableName);
   const listed = new Set(reading.position.unfinished);
   const needed = names.filter((name) => listed.has(name) || !reading.tables.has(name));
