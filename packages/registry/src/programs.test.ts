@@ -199,3 +199,15 @@ test("the registry client warns once of invalid UTF-8, and once of a Protobuf fi
   type.decode(old.encode({ a: 1 }) as Buffer);
   assert.match(warnings.join(), /has another type for the field a/);
 });
+
+test("a Protobuf record has the message indexes of the registry's text if the registry has moved a group", async () => {
+  const first = 'syntax = "proto2"; message M { extensions 1 to 9; }';
+  const group = "extend M { optional group G = 1 { optional int32 x = 1; } }";
+  const last = "message B { optional int32 b = 1; }";
+  const id = server.add("moved-value", `${first} ${last} ${group}`, { schemaType: "PROTOBUF" });
+  server.intercept = ({ method }) => (method === "POST" ? [200, { id }] : undefined);
+  const type = await registry().protobuf("moved-value", `${first} ${group} ${last}`, { message: "B" });
+  server.intercept = () => undefined;
+  const reader = await registry().protobuf("moved-value", undefined, { message: "B" });
+  assert.deepEqual(Buffer.from(type.encode({ b: 7 }) as Buffer), Buffer.from(reader.encode({ b: 7 }) as Buffer));
+});

@@ -119,7 +119,9 @@ export class Registry {
     await schemas.loadVersions(subject, retry);
     const reader = { source, messageName: options.message };
     const guid = options.inHeader === true ? await this.#guidOf(stored, schemas) : undefined;
-    const writer = createSchemaWriter(stored, { guid, message: options.message });
+    // Message indexes refer to the registry's text, in which a Protobuf group may have moved.
+    const hasGroup = schemaType === "PROTOBUF" && /\bgroup\s+\w+\s*=/.test(source.schema);
+    const writer = createSchemaWriter(hasGroup ? schemas.get(stored.id) : stored, { guid, message: options.message });
     return createRegistryValueType({ schemas, reader, logger: this.#logger }, writer);
   }
 
