@@ -145,3 +145,28 @@ test("the PostgreSQL sink creates a primary key that includes the field that the
 test("the PostgreSQL sink creates no primary key for events whose value has only some fields of their key", async () => {
   assert.doesNotMatch(await writeToNewTable({ user: 1, tenant: "a" }, { user: 1, action: "login" }), /PRIMARY KEY/);
 });
+
+test("a tombstone whose untyped key has scale and value deletes both the object and the decimal in a text column", async () => {
+  const deletedFrom = async (name: string, id: unknown, typeText = name) => {
+    const column = { column: "id", name, typeText, length: null, isGenerated: false, isKey: true };
+    const deleted: unknown[] = [];
+    const unsafe = async (text: string, [rows = ""]: string[]) => {
+      if (text.startsWith("DELETE")) deleted.push(...JSON.parse(rows).map((row: { id: unknown }) => row.id));
+      return text.includes("pg_attribute") ? [column] : [];
+    };
+    const table = new TargetTable(
+      { schema: "public", table: "items" },
+      { isPlaceholder: () => false, decodesKeys: true, isCompacted: async () => false, isEvolving: true, report() {} },
+    );
+    const record = { topic: "items", key: { value: { id } }, value: { value: null }, headers: [] };
+    await table.apply({ unsafe } as unknown as TransactionSql, [
+      sinkRecordToRowChange(record as unknown as SinkRecord, true)!,
+    ]);
+    return deleted;
+  };
+  const id = { scale: 2, value: "1234" };
+  assert.deepEqual(await deletedFrom("text", id), [id, "-26588.24"]);
+  assert.deepEqual(await deletedFrom("varchar", id, "character varying(28)"), ["-26588.24"]);
+  assert.deepEqual(await deletedFrom("numeric", id), ["-26588.24"]);
+  assert.deepEqual(await deletedFrom("text", "a"), ["a"]);
+});

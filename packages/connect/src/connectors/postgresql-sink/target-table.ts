@@ -4,9 +4,16 @@ import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { physicalTableFieldName } from "../../connector/source-table.ts";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
-import { defaultKeyColumnName, type Row, type RowChange, withKeyColumns } from "../row-changes/row-change.ts";
+import {
+  defaultKeyColumnName,
+  type Row,
+  type RowChange,
+  type TypedColumnValue,
+  withKeyColumns,
+} from "../row-changes/row-change.ts";
 import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
 import { hasConflictingKeyField, missingPrimaryKeyErrorText, primaryKeyError } from "./key-problem.ts";
+import { isDecimalGuessed } from "./rounding.ts";
 import { RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
 import {
@@ -142,6 +149,8 @@ export class TargetTable {
     for (const change of changes) {
       // The source has no key, so the update may have changed that of this table.
       if (change.before !== undefined) put(change, [change.before], undefined);
+      const literalKey = this.#literalKeyOf(change);
+      if (literalKey !== undefined) put(change, [literalKey], undefined);
       if (change.row !== undefined || change.before === undefined) put(change, [change.key, change.row], change.row);
     }
     // The statements below change the order of different keys.
@@ -171,6 +180,19 @@ export class TargetTable {
         this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
       }
     }
+  }
+
+  /** A tombstone does not show whether a text column has its key as a decimal or as an object, so it deletes both. */
+  #literalKeyOf({ key, row, isEnvelope }: RowChange): Row | undefined {
+    if (key === undefined || row !== undefined || isEnvelope) return undefined;
+    const objects = [...key].flatMap(([name, value]): [string, TypedColumnValue][] => {
+      const column = this.#columns.get(name);
+      if (column === undefined || !isDecimalGuessed({ ...value, isFromDebezium: false }, column)) return [];
+      // A longer text would fail the statement. PostgreSQL prints the object with three spaces.
+      const lengthMax = Number(/\((\d+)\)/.exec(column.baseTypeText ?? column.typeText)?.[1] ?? Infinity);
+      return printJson(value.value).length + 3 > lengthMax ? [] : [[name, { ...value, type: { kind: "json" } }]];
+    });
+    return objects.length === 0 ? undefined : new Map([...key, ...objects]);
   }
 
   #keyValues({ record, before }: RowChange, key: readonly string[], candidates: readonly (Row | undefined)[]): Row {
