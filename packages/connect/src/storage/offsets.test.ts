@@ -13,7 +13,7 @@ test("a source offset survives a tombstone whose JSON key has the same fields in
   offsets.replay(otherKey, '{"offset":3}');
   offsets.replay(otherKey, undefined);
   assert.deepEqual(offsets.of("shop"), [{ partition, offset: { offset: 7 } }]);
-  assert.equal(offsets.record("shop", partition, {}).key, ownKey);
+  assert.ok(offsets.recordsForAllKeys("shop", partition, {}).some(({ key }) => key === ownKey));
 });
 
 test("resetting a source offset deletes its records in connect-offsets for every field order of the JSON key", () => {
@@ -42,4 +42,20 @@ test("a source offset replaces the previous one of its partition in connect-offs
   offsets.replay(ownKey, '{"offset":7}', 1, 3000);
   offsets.replay(ownKey, '{"offset":8}', 1, 1000);
   assert.deepEqual(offsets.get("shop", partition), { offset: 8 });
+});
+
+test("a tombstone deletes the older copies of its key in other partitions of connect-offsets, in any replay order", () => {
+  const records = [
+    [ownKey, '{"offset":3}', 0, 1000],
+    [ownKey, undefined, 1, 2000],
+  ] as const;
+  for (const order of [records, records.toReversed()]) {
+    const offsets = new SourceOffsetStore();
+    for (const [key, text, at, timestampMs] of order) offsets.replay(key, text, at, timestampMs);
+    assert.deepEqual([offsets.get("shop", partition), offsets.of("shop")], [undefined, []]);
+    // The clock of this worker is behind.
+    for (const record of offsets.recordsForAllKeys("shop", partition, { offset: 1 }))
+      offsets.replay(record.key, JSON.stringify(record.value), record.partition, 500);
+    assert.deepEqual(offsets.get("shop", partition), { offset: 1 });
+  }
 });

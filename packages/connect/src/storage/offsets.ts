@@ -8,7 +8,10 @@ export interface StoredOffset {
   readonly offset: SourceOffset;
 }
 
-interface Kept extends StoredOffset {
+interface Kept {
+  readonly partition: SourcePartition;
+  /** Undefined for a tombstone. */
+  readonly offset: SourceOffset | undefined;
   /** As the topic has it: other workers write the names of a partition in another order. */
   readonly key: string;
   /** The key stays in this partition of the topic, even if more are added, because its records need an order. */
@@ -19,7 +22,7 @@ interface Kept extends StoredOffset {
 export class SourceOffsetStore {
   /**
    * A source partition can have several keys. They are in different partitions of the topic, so only their
-   * timestamps order them, the newest first. A tombstone only deletes its own key.
+   * timestamps order them, the newest first. As in Kafka Connect, a tombstone deletes its own key in all of them.
    */
   #connectors = new Map<string, Map<string, readonly Kept[]>>();
   /** Gets the records during a second replay. */
@@ -43,18 +46,15 @@ export class SourceOffsetStore {
     // Within a partition of the topic the later record is the newer one, even if the workers' clocks differ.
     const earlier = former.find((each) => each.topicPartition === topicPartition);
     const timestampMs = Math.max(writtenMs, earlier?.timestampMs ?? writtenMs);
-    if (offset !== null)
-      kept.unshift({
-        key,
-        topicPartition,
-        timestampMs,
-        partition: asJsonObject(partition),
-        offset: asJsonObject(offset),
-      });
+    kept.unshift({
+      key,
+      topicPartition,
+      timestampMs,
+      partition: asJsonObject(partition),
+      offset: offset === null ? undefined : asJsonObject(offset),
+    });
     kept.sort((a, b) => b.timestampMs - a.timestampMs);
-    if (kept.length === 0) offsets.delete(id);
-    else offsets.set(id, kept);
-    if (offsets.size === 0) this.#connectors.delete(connector);
+    offsets.set(id, kept);
     this.#listeners.get(`${id} ${connector}`)?.();
   }
 
@@ -76,32 +76,31 @@ export class SourceOffsetStore {
 
   of(connector: string): readonly StoredOffset[] {
     const stored = this.#connectors.get(connector)?.values() ?? [];
-    return [...stored].flatMap(([kept]) =>
-      kept === undefined ? [] : { partition: kept.partition, offset: kept.offset },
-    );
+    return [...stored].flatMap((kept) => newestOffset(kept) ?? []);
   }
 
   get(connector: string, partition: SourcePartition): SourceOffset | undefined {
-    return this.#kept(connector, partition)[0]?.offset;
+    return newestOffset(this.#kept(connector, partition))?.offset;
   }
 
-  /** `offset`: undefined deletes it. */
-  record(connector: string, partition: SourcePartition, offset: SourceOffset | undefined): RecordToStore {
-    const [kept] = this.#kept(connector, partition);
-    if (kept === undefined) return { key: JSON.stringify([connector, partition]), value: offset };
-    return { key: kept.key, partition: kept.topicPartition, value: offset };
-  }
-
-  /** Like `record`, for each of the partition's keys, so that no outdated offset can win by its timestamp. */
+  /** Each of the partition's keys is written, so that no outdated one can win by its timestamp. Undefined deletes. */
   recordsForAllKeys(connector: string, partition: SourcePartition, offset: SourceOffset | undefined): RecordToStore[] {
-    const others = this.#kept(connector, partition).slice(1);
-    return [
-      ...others.map(({ key, topicPartition }) => ({ key, partition: topicPartition, value: offset })),
-      this.record(connector, partition, offset),
-    ];
+    const kept = this.#kept(connector, partition);
+    if (kept.length === 0) return [{ key: JSON.stringify([connector, partition]), value: offset }];
+    return kept.map(({ key, topicPartition }) => ({ key, partition: topicPartition, value: offset })).reverse();
   }
 
   #kept(connector: string, partition: SourcePartition): readonly Kept[] {
     return this.#connectors.get(connector)?.get(canonicalJson(partition)) ?? [];
   }
+}
+
+function newestOffset(kept: readonly Kept[]): StoredOffset | undefined {
+  for (const { key, timestampMs, partition, offset } of kept) {
+    const isDeleted = kept.some(
+      (each) => each.offset === undefined && each.key === key && each.timestampMs > timestampMs,
+    );
+    if (offset !== undefined && !isDeleted) return { partition, offset };
+  }
+  return undefined;
 }

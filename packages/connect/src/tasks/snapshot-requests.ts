@@ -10,12 +10,12 @@ import type { SourceOffsetStore } from "../storage/offsets.ts";
 
 const requested = "snapshot requested";
 
-export function snapshotRequestRecord(
+export function snapshotRequestRecords(
   offsets: SourceOffsetStore,
   connector: string,
   { table, truncate, id }: Pick<SnapshotRequest, "table" | "truncate"> & { readonly id: string },
-): RecordToStore {
-  return offsets.record(connector, { samsa: requested, table }, { id, truncate });
+): RecordToStore[] {
+  return offsets.recordsForAllKeys(connector, { samsa: requested, table }, { id, truncate });
 }
 
 /** Returns `takeSnapshotRequests` for one run of a task. */

@@ -237,7 +237,7 @@ function sinkKeyStorage({ storage, logger }: WorkerContext): SinkKeyFormatStorag
     offsetOf: (partition) => storage.offsets.get(keyFormatsConnectorName, partition),
     store(partition, offset) {
       storage
-        .storeOffsets([storage.offsets.record(keyFormatsConnectorName, partition, offset)])
+        .storeOffsets(storage.offsets.recordsForAllKeys(keyFormatsConnectorName, partition, offset))
         .catch((error) => logger.warn(`The format of a sink's keys could not be stored: ${messageWithCauses(error)}`));
     },
   };

@@ -3,7 +3,7 @@ import { readConnectorConfiguration } from "../configuration/connector-configura
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
 import { createTopicRouting } from "../tasks/row-keys/source-keys.ts";
-import { snapshotRequestRecord } from "../tasks/snapshot-requests.ts";
+import { snapshotRequestRecords } from "../tasks/snapshot-requests.ts";
 import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
 import { formatConfigurationErrors, validationTimeoutMs } from "./check-configuration.ts";
 import type { WorkerContext } from "./connector-setup.ts";
@@ -35,6 +35,6 @@ export async function requestSnapshot(
     .finally(() => timer.cancel());
   if (problem !== undefined) throw new ConnectError(400, hide(problem));
   const id = Buffer.from(random.bytes(8)).toString("hex");
-  await setup.storage.storeOffsets([snapshotRequestRecord(setup.storage.offsets, name, { ...request, id })]);
+  await setup.storage.storeOffsets(snapshotRequestRecords(setup.storage.offsets, name, { ...request, id }));
   return warning && hide(warning);
 }

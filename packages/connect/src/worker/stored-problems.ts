@@ -45,9 +45,9 @@ export function withStoredProblems(
     problem(reason) {
       if (reason === undefined || problems.includes(hide(reason))) return;
       problems = [hide(reason), ...problems].slice(0, storedMax);
-      const record = storage.offsets.record(connector, partitionOf(task), { problems: JSON.stringify(problems) });
+      const stored = { problems: JSON.stringify(problems) };
       storage
-        .storeOffsets([record])
+        .storeOffsets(storage.offsets.recordsForAllKeys(connector, partitionOf(task), stored))
         .catch((error) => logger.warn(`A problem report could not be stored: ${messageWithCauses(error)}`));
       show();
     },
@@ -77,8 +77,8 @@ export async function clearStoredProblems(
   connector: string,
   task?: number,
 ): Promise<void> {
-  const records = storedProblemsOf(storage, connector, task).map(({ partition }) =>
-    storage.offsets.record(connector, partition, undefined),
+  const records = storedProblemsOf(storage, connector, task).flatMap(({ partition }) =>
+    storage.offsets.recordsForAllKeys(connector, partition, undefined),
   );
   if (records.length === 0) return;
   await storage

@@ -174,7 +174,7 @@ test("a problem of a task that tasks.max has removed stays in the status, until 
   await worker.configure("fewer", { "connector.class": "idle", topics: "connect-status" }, { initialState: "STOPPED" });
   await opened.reaches("fewer", "STOPPED");
   const stored = { problems: '["A row is missing."]' };
-  await storage.storeOffsets([storage.offsets.record("fewer", { samsa: "problems", task: 1 }, stored)]);
+  await storage.storeOffsets(storage.offsets.recordsForAllKeys("fewer", { samsa: "problems", task: 1 }, stored));
   await worker.setTarget("fewer", "STARTED");
   await opened.reaches("fewer", "RUNNING", 0);
   const status = () => storage.statuses.tasks("fewer").get(0);

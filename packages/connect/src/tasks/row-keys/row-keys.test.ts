@@ -69,7 +69,7 @@ function connectors() {
   const offsets = new SourceOffsetStore();
   const offsetOf = (partition: SourcePartition) => offsets.get(keyFormatsConnectorName, partition);
   const store = (partition: SourcePartition, offset: SourceOffset | undefined) =>
-    offsets.replay(offsets.record(keyFormatsConnectorName, partition, offset).key, offset && JSON.stringify(offset));
+    offsets.replay(JSON.stringify([keyFormatsConnectorName, partition]), offset && JSON.stringify(offset));
   const run = async (settings: StringMap, records: readonly ConnectRecord[]) => {
     const configuration = await configured({
       "connector.class": "postgresql",
