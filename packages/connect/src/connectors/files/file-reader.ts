@@ -126,6 +126,16 @@ export class FileReader {
     return this.#file !== undefined;
   }
 
+  /** Whether more lines are expected in the file. */
+  get isLog(): boolean {
+    return this.hasGrown || /\.log$/i.test(this.filename);
+  }
+
+  /** How long this run of the task has seen the same size. */
+  get unchangedMs(): number {
+    return this.#context.clock.monotonicMs() - this.#unchangedSinceMs;
+  }
+
   get behindBytes(): number {
     return this.isMissing && !this.isOpen ? 0 : Math.max(0, (this.#compared?.size ?? 0) - this.position);
   }

@@ -232,7 +232,8 @@ export class RotatingFileReaders {
       .map((file) => file.filename)
       .filter((name) => !this.#pattern.includes(name) && this.#readings.get(name)?.isMissing !== false);
     const unwatchedMs = this.#context.clock.nowMs() - this.#followedMs;
-    const warning = missedRotationsWarning(filename, unread) ?? unwatchedRotationWarning(reading, unwatchedMs);
+    const warning =
+      missedRotationsWarning(filename, unread) ?? unwatchedRotationWarning(reading, files.has(filename), unwatchedMs);
     if (warning !== undefined) this.#status.addDifference(warning);
   }
 

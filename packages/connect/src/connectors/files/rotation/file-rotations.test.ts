@@ -416,3 +416,27 @@ for (const rotated of ["old/app.log.1", "app.log.1.gz"])
     assert.deepEqual(folder.values, ["a", "b", "c"]);
     assert.match(folder.problem, /rotated more than once/);
   });
+
+test("a running file source reports that lines may be missing if a file of any name is replaced while it is behind", async () => {
+  await using folder = new Folder("events");
+  folder.write("events", "a\n");
+  await folder.poll();
+  folder.fallBehind();
+  for (const line of ["b\n", "c\n"]) folder.replace("events", line);
+  await folder.pause();
+  assert.deepEqual(folder.values, ["a", "c"]);
+  assert.match(folder.problem, /rotated more than once/);
+});
+
+test("a file source with more logs than it keeps open reports a closed log that leaves its folder", async () => {
+  await using folder = new Folder("*.log");
+  fs.mkdirSync(folder.pathOf("old"));
+  for (let index = 0; index <= 100; index++) folder.write(`${index}.log`, `${index}\n`);
+  await folder.poll();
+  folder.write("0.log", "last\n");
+  folder.rename("0.log", "old/0.log");
+  folder.write("0.log", "new\n");
+  await folder.pause();
+  assert.deepEqual(folder.values.slice(101), ["new"]);
+  assert.match(folder.problem, /0\.log.*after byte 2/);
+});

@@ -4,6 +4,9 @@ import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
 import { isCompressedFileName, isRotatedFileName, stripRotationSuffix } from "./rotated-names.ts";
 
+/** A log that disappears after this time without a new line has expired, unless a new file has its name. */
+const expiredLogMsMin = 3_600_000;
+
 /**
  * For a reading whose file is gone or overwritten, and not open. Returns undefined if the file was read to its end and
  * no more lines were expected.
@@ -21,6 +24,8 @@ export function lostLinesWarning(reading: FileReader, files: ReadonlyMap<string,
   if (!reading.wasSeen)
     return `${filename} ${event} while the connector was stopped. If it had lines after byte ${position}, they are not read. ${advice}`;
   const isTruncated = files.get(filename)?.id === reading.id;
+  if (!isTruncated && reading.isLog && (files.has(filename) || reading.unchangedMs < expiredLogMsMin))
+    return `${filename} ${event} while it was not open, because the task has too many files. If it had lines after byte ${position}, they are not read. ${advice}`;
   if (!isTruncated || !(reading.hasGrown || names.some((name) => isRotationOf(name, origin)))) return undefined;
   return `${filename} was truncated, and no copy has all ${position} bytes that were read. Lines that were written just before may be missing, and a shorter copy that matches the pattern is read again. Rotate by renaming, not with copytruncate.`;
 }
@@ -36,9 +41,13 @@ export function missedRotationsWarning(filename: string, unread: readonly string
 const unwatchedMsMin = 10_000;
 
 /** Rotated files that are moved to another folder or deleted leave no trace of how many there were. */
-export function unwatchedRotationWarning({ filename, hasGrown }: FileReader, unwatchedMs: number): string | undefined {
-  if (unwatchedMs < unwatchedMsMin || !(hasGrown || /\.log$/i.test(filename))) return undefined;
-  return `${filename} was moved, compressed or deleted while the connector was behind for ${Math.round(unwatchedMs / 1000)} seconds. It is read to its end, but if it was rotated more than once in that time, the later files are not read. Keep rotated files uncompressed in the same folder.`;
+export function unwatchedRotationWarning(
+  { filename, isLog }: FileReader,
+  isReplaced: boolean,
+  unwatchedMs: number,
+): string | undefined {
+  if (unwatchedMs < unwatchedMsMin || !(isLog || isReplaced)) return undefined;
+  return `${filename} was replaced, moved or deleted while the connector was behind for ${Math.round(unwatchedMs / 1000)} seconds. It is read to its end, but if it was rotated more than once in that time, the later files are not read. Keep rotated files uncompressed in the same folder.`;
 }
 
 export const duplicateLinesWarning = ({ filename, position }: FileReader, renamed: string): string =>
