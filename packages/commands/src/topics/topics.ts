@@ -19,6 +19,7 @@ import { type DescribeTopicsFilters, describeTopics, hasDescribeFilter } from ".
 import {
   addIcebergTableOptions,
   addUnsupportedTableHint,
+  describeTableConfigs,
   type IcebergTableOptions,
   tableConfigChanges,
   topicConfigsForTable,
@@ -230,9 +231,10 @@ async function alterTables(
   const topics = await existing(admin, requested, options);
   const names = topics.map(({ name }) => name);
   const change = tableConfigChanges(options, names);
+  const earlier = options.table === true && names[0] !== undefined ? await describeTableConfigs(admin, names[0]) : {};
   const outcomes = await admin.configs.alter(names.map((name) => ({ type: "topic" as const, name, ...change })));
   const altered = successfulOutcomes(terminal, outcomes.map(addUnsupportedTableHint));
-  if (options.table === true) for (const { name } of altered) await addTable(terminal, admin, name, options);
+  if (options.table === true) for (const { name } of altered) await addTable(terminal, admin, name, options, earlier);
   else
     printResult(terminal, options, outcomes, () =>
       altered
@@ -243,8 +245,14 @@ async function alterTables(
     );
 }
 
-async function addTable(terminal: Terminal, admin: Admin, topic: string, options: TopicsOptions): Promise<void> {
-  const made = await waitForIcebergTable({ terminal, admin }, topic, options);
+async function addTable(
+  terminal: Terminal,
+  admin: Admin,
+  topic: string,
+  options: TopicsOptions,
+  earlier: Readonly<Record<string, string>> = {},
+): Promise<void> {
+  const made = await waitForIcebergTable({ terminal, admin }, topic, options, earlier);
   if (made !== undefined && options.json !== true)
     printResult(terminal, options, made, () => `The table ${made.name} is at ${made.location}.\n`);
 }

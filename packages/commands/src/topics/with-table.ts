@@ -33,6 +33,7 @@ export interface IcebergTableOptions extends ServerOptions {
 const tableNameKey = "samsa.table.name";
 const tableLatestKey = "samsa.table.latest";
 const tableColumnsKey = "samsa.table.columns";
+const tableKeys = [tableNameKey, tableLatestKey, tableColumnsKey];
 /** A node starts the server of the tables with the first one. */
 const waitMsMax = 20_000;
 const pollIntervalMs = 100;
@@ -98,6 +99,13 @@ export function tableConfigChanges(
   return { set, remove: [tableNameKey, tableLatestKey].filter((key) => set[key] === undefined) };
 }
 
+/** Returns the table settings that the topic has. */
+export async function describeTableConfigs(admin: Admin, topic: string): Promise<Record<string, string>> {
+  const [described] = await admin.configs.describe([{ type: "topic", name: topic }], { keys: tableKeys });
+  if (described?.error !== undefined) throw described.error;
+  return Object.fromEntries(described?.configs.flatMap(({ name, value }) => (value ? [[name, value]] : [])) ?? []);
+}
+
 /** Apache Kafka's controllers refuse settings that they do not know. */
 export function addUnsupportedTableHint<Outcome extends { readonly error?: KafkaError | undefined }>(
   outcome: Outcome,
@@ -110,11 +118,12 @@ export function addUnsupportedTableHint<Outcome extends { readonly error?: Kafka
   return { ...outcome, error: Object.assign(outcome.error, { message: `${message}. ${hint}` }) };
 }
 
-/** Rejects with `StartError` if the topic cannot have this table; then it has none. */
+/** Rejects with `StartError` if the topic cannot have this table; then it has its `earlier` settings again. */
 export async function waitForIcebergTable(
   { terminal, admin }: { readonly terminal: Terminal; readonly admin: Admin },
   topic: string,
   options: IcebergTableOptions,
+  earlier: Readonly<Record<string, string>>,
 ): Promise<IcebergTableStatus | undefined> {
   await using found = await findCatalog(options, terminal);
   if (found === undefined) {
@@ -152,7 +161,9 @@ export async function waitForIcebergTable(
       const isReplacing = options.replaceTable === true && !isReplaced;
       const refusal = isReplacing ? await refusalToRebuild(service, topic) : state.problem;
       if (refusal !== undefined) {
-        await admin.configs.alter([{ type: "topic", name: topic, remove: [tableNameKey, tableLatestKey] }]);
+        // Retention must keep waiting for the table that the topic had.
+        const remove = tableKeys.filter((key) => earlier[key] === undefined);
+        await admin.configs.alter([{ type: "topic", name: topic, set: earlier, remove }]);
         throw new StartError(`No table was created for topic ${topic}: ${refusal}`);
       }
       isReplaced = true;
