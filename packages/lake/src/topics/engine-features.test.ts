@@ -318,7 +318,11 @@ test("rebuilding a table keeps gc.enabled and history.expire.*, and drops the ot
     topicId: "1",
     kafka: {
       cluster: { world: otherEngineWorld },
-      admin: () => ({ topics: { describe: () => [{ id: "1", partitions: [] }] }, records: { offsets: () => [] } }),
+      // The rebuild needs no leader.
+      admin: () => ({
+        topics: { describe: async () => [{ id: "1", partitions: [{ partition: 0 }] }] },
+        records: { offsets: () => Promise.reject(new Error("offline")) },
+      }),
     },
     versions,
     random,

@@ -51,16 +51,19 @@ export interface TableProgress extends LostOffsetCounts {
 const epochPrefix = "samsa.leader.epoch.";
 const missedProperty = "samsa.missed.records";
 const truncatedProperty = "samsa.truncated.records";
-const rebuildStartsProperty = "samsa.rebuild.starts";
+const initialOffsetsProperty = "samsa.initial.offsets";
 
-/** Other brokers hear of a rebuild only later, so they may delete records before the table has its first positions. */
-export function rebuildStartProperties(starts: ReadonlyMap<number, number>): Record<string, string> {
-  return { [rebuildStartsProperty]: JSON.stringify([...starts]) };
+/**
+ * The log start offsets for an empty table. Records can be deleted before its first commit: by DeleteRecords, or by a
+ * broker that has not heard of a rebuild yet.
+ */
+export function initialOffsetProperties(starts: ReadonlyMap<number, number>): Record<string, string> {
+  return { [initialOffsetsProperty]: JSON.stringify([...starts]) };
 }
 
-function missedSinceRebuild(metadata: TableMetadata, offsets: ReadonlyMap<number, number>): number {
+function missedBeforeFirstCommit(metadata: TableMetadata, offsets: ReadonlyMap<number, number>): number {
   if (committedOffsetsOf(metadata).size > 0) return 0;
-  const starts: [number, number][] = JSON.parse(metadata.properties[rebuildStartsProperty] ?? "[]");
+  const starts: [number, number][] = JSON.parse(metadata.properties[initialOffsetsProperty] ?? "[]");
   return starts.reduce((sum, [partition, start]) => sum + Math.max(0, (offsets.get(partition) ?? 0) - start), 0);
 }
 
@@ -87,7 +90,7 @@ export function partitionPositionProperties(
   const properties: Record<string, string> = {};
   for (const [partition, { offset, leaderEpoch }] of positions)
     properties[`${epochPrefix}${partition}`] = `${leaderEpoch}@${offset}`;
-  const newlyMissed = added.missed + missedSinceRebuild(metadata, added.offsets);
+  const newlyMissed = added.missed + missedBeforeFirstCommit(metadata, added.offsets);
   if (newlyMissed > 0) properties[missedProperty] = String(missed + newlyMissed);
   if (added.truncated > 0) properties[truncatedProperty] = String(truncated + added.truncated);
   return properties;

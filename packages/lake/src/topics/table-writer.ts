@@ -10,6 +10,7 @@ import { TableMaintenance } from "../maintenance/maintenance.ts";
 import {
   committedOffsetsOf,
   createTableMetadata,
+  type TableMetadata,
   type TableSourceTopic,
   type TypeMappingVersion,
   topicOfTable,
@@ -21,10 +22,10 @@ import {
   areOffsetRangesStale,
   checkNotAheadOfLog,
   computeTableProgress,
+  initialOffsetProperties,
   type OffsetRangesByPartition,
   type PartitionPositions,
   partitionPositionsOf,
-  rebuildStartProperties,
   type TableProgress,
 } from "./positions.ts";
 import { randomUuid } from "./random-uuid.ts";
@@ -129,8 +130,9 @@ export class TableWriter {
 
   async #create(): Promise<TableVersion> {
     const isMissing = this.#options.isExpected || this.#hasFoundTable;
+    const empty = this.#empty(await this.#reader.availableStartOffsets());
     try {
-      return await this.versions.create(isMissing ? markedAsRecreated(this.#empty()) : this.#empty());
+      return await this.versions.create(isMissing ? markedAsRecreated(empty) : empty);
     } catch (error) {
       if (!(error instanceof LakeError) || error.problem !== "conflict") throw error;
       const version = await this.versions.load();
@@ -139,15 +141,16 @@ export class TableWriter {
     }
   }
 
-  #empty(mapping: TypeMappingVersion = 2) {
+  #empty(starts: ReadonlyMap<number, number>, mapping: TypeMappingVersion = 2): TableMetadata {
     const { topic, topicId, isLatest, random } = this.#options;
     const { columns, lastId } = initialColumns;
-    return createTableMetadata({
+    const metadata = createTableMetadata({
       ...{ topic, topicId, isLatest, mapping, columns, lastColumnId: lastId },
       uuid: randomUuid(random.bytes(16)),
       location: this.versions.location,
       nowMs: this.#clock.nowMs(),
     });
+    return { ...metadata, properties: { ...metadata.properties, ...initialOffsetProperties(starts) } };
   }
 
   /** Returns the topic to which the table belongs, or else that of its name; undefined if there is no table. */
@@ -160,14 +163,14 @@ export class TableWriter {
   replace({ upgrade }: { readonly upgrade: boolean }): Promise<void> {
     return this.#exclusively(async () => {
       this.#appender.reset();
+      const starts = await this.#reader.availableStartOffsets();
       const version = (await this.versions.load()) ?? (await this.#create());
-      const isOwn = topicOfTable(version.metadata)?.topicId === this.#options.topicId;
-      const starts = isOwn ? await this.#reader.startOffsets() : new Map<number, number>();
-      const empty = this.#empty(isOwn && !upgrade ? typeMappingVersionOf(version.metadata) : 2);
+      const keepsMapping = !upgrade && topicOfTable(version.metadata)?.topicId === this.#options.topicId;
+      const empty = this.#empty(starts, keepsMapping ? typeMappingVersionOf(version.metadata) : 2);
       const kept = Object.entries(version.metadata.properties).filter(([name]) => retentionProperty.test(name));
       await this.versions.replace(version, {
         ...empty,
-        properties: { ...Object.fromEntries(kept), ...empty.properties, ...rebuildStartProperties(starts) },
+        properties: { ...Object.fromEntries(kept), ...empty.properties },
       });
       // Retention waits again for the records that the old table had.
       this.#options.committed(new Map());

@@ -43,6 +43,7 @@ const bytesMax = 32 * 1024 * 1024;
 const fieldBytes = 16;
 const requestBytes = { min: 64 * 1024, max: 4 * 1024 * 1024 };
 const responseMsMax = 30_000;
+const startOffsetsMsMax = 5000;
 
 export class TopicReader {
   readonly #kafka: Kafka;
@@ -88,6 +89,22 @@ export class TopicReader {
   /** The log start offset of each partition. Rejects like `ranges`. */
   startOffsets(): Promise<ReadonlyMap<number, number>> {
     return this.#listOffsets("earliest", "offset");
+  }
+
+  /** Like `startOffsets`, but never rejects: a table can be created or emptied while partitions are offline. */
+  async availableStartOffsets(): Promise<ReadonlyMap<number, number>> {
+    const { topics, records } = this.#kafka.admin();
+    const { topic, topicId } = this.#topic;
+    const options = { timeoutMs: startOffsetsMsMax };
+    const [described] = await topics.describe([topic], options).catch(() => []);
+    if (described?.error !== undefined || described?.id !== topicId) return new Map();
+    // A timeout ends the whole call, so each leader gets its own.
+    const calls = Array.from(Map.groupBy(described.partitions, ({ leader }) => leader).values(), (led) => {
+      const partitions = led.map(({ partition }) => ({ topic, partition }));
+      return records.offsets(partitions, "earliest", options).catch(() => []);
+    });
+    const found = (await Promise.all(calls)).flat();
+    return new Map(found.flatMap((each) => (each.error === undefined ? [[each.partition, each.offset]] : [])));
   }
 
   /** The latest timestamp of each partition that has one. Rejects like `ranges`. */

@@ -344,3 +344,17 @@ test("a rebuilt Iceberg table counts the records that are deleted before its fir
   });
   assert.deepEqual({ rows, missedRecords }, { rows: 1, missedRecords: 2 });
 });
+
+test("a new Iceberg table counts the records that are deleted before its first commit", async () => {
+  const topic = "stalled";
+  await admin.topics.create([{ name: topic, partitions: 1 }]);
+  for (const key of "abcd") await producer.send(topic, { key, value: "{}" });
+  await admin.records.delete([{ topic, partition: 0, offset: 1 }]);
+  const versions = Object.assign(new FileMetadataStore(warehouse, topic), {
+    commit: () => Promise.reject(new Error("interrupted")),
+  });
+  await writeTable(topic, { versions });
+  await admin.records.delete([{ topic, partition: 0, offset: 3 }]);
+  const { rows, missedRecords } = await writeTable(topic);
+  assert.deepEqual({ rows, missedRecords }, { rows: 1, missedRecords: 2 });
+});
