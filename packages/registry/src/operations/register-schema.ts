@@ -81,13 +81,18 @@ export function lookUpSchema(
   const { state, known } = parts;
   const versions = state.versionsOf(subject).filter(({ isDeleted }) => isDeletedFound || !isDeleted);
   if (versions.length === 0) throw new RegistryError(40401, `Subject '${subject}' not found.`);
-  const { content } = toStoredSchemaContent(parts, subject, request, {
-    normalize: normalize || effectiveSubjectConfig(state, subject).normalize,
+  const isNormalized = normalize || effectiveSubjectConfig(state, subject).normalize;
+  const { content, parsed } = toStoredSchemaContent(parts, subject, request, {
+    normalize: isNormalized,
     isStored: true,
   });
   const same = versionWith(known, versions, content);
-  if (same === undefined) throw new RegistryError(40403, "Schema not found");
-  return same;
+  if (same !== undefined) return same;
+  // A program that may not register must still find the version that Samsa 0.1.0 stored for its schema.
+  const schema = parsed.legacyText?.(isNormalized);
+  const legacy = schema === undefined ? undefined : versionWith(known, versions, { ...content, schema });
+  if (legacy === undefined) throw new RegistryError(40403, "Schema not found");
+  return legacy;
 }
 
 /** Returns the content in the form in which it is stored. `isStored` allows what only older registries accepted. */

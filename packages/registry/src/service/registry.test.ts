@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { deleteSubject, deleteVersion } from "../operations/delete-schemas.ts";
-import { registerSchema, type SchemaRequest } from "../operations/register-schema.ts";
+import { lookUpSchema, registerSchema, type SchemaRequest } from "../operations/register-schema.ts";
 import { restoreSchemas } from "../operations/restore-schemas.ts";
 import { deleteConfig, setConfig } from "../operations/settings.ts";
 import type { SchemasTopicRecord } from "../records/stored-record.ts";
@@ -240,3 +240,42 @@ test("the registry loads schemas with invalid names that another registry has st
   assert.partialDeepStrictEqual(await register(registry, "new", order("a")), { id: 101 });
   assert.equal(registry.parts.state.foreignSchemas.size, 99);
 });
+
+const movedGroups = [
+  {
+    place: "a message",
+    given: 'syntax = "proto2"; message M { message A {} optional group G = 1 {} optional int32 b = 2; }',
+    stored: 'syntax = "proto2"; message M { optional group G = 1 {} optional int32 b = 2; message A {} }',
+  },
+  {
+    place: "an extension",
+    given: 'syntax = "proto2"; extend M { optional group G = 1 {} } message M { extensions 1 to 9; }',
+    stored: 'syntax = "proto2"; message M { extensions 1 to 9; } extend M { optional group G = 1 {} }',
+  },
+  {
+    place: "a serialized descriptor",
+    // The first schema of this list.
+    given: "IikKAU0SDwoBZxgBIAEoCjIELk0uRxIJCgFiGAIgASgFGgMKAUEaAwoBRw==",
+    stored: 'syntax = "proto2"; message M { optional group G = 1 {} optional int32 b = 2; message A {} }',
+  },
+];
+
+for (const { place, given, stored } of movedGroups)
+  test(`a lookup finds the version with a moved Protobuf group in ${place}, until the schema is registered`, async () => {
+    for (const normalize of [false, true]) {
+      await using registry = await openTestRegistry(new FakeSchemasTopic());
+      const request = (schema: string): SchemaRequest => ({ schemaType: "PROTOBUF", schema, references: [] });
+      const add = (schema: string) =>
+        registry.change((parts) => registerSchema(parts, "s", request(schema), { normalize }));
+      const lookUp = (schema: string) =>
+        registry.change((parts) => ({
+          records: [],
+          result: lookUpSchema(parts, "s", request(schema), { normalize, isDeletedFound: false }).identified.id,
+        }));
+      await add(stored);
+      assert.equal(await lookUp(given), 1);
+      await assert.rejects(lookUp(stored.replace("G = 1", "G = 3")), /Schema not found/);
+      assert.equal((await add(given)).id, 2);
+      assert.deepEqual([await lookUp(given), await lookUp(stored)], [2, 1]);
+    }
+  });

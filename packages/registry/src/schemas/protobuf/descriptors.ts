@@ -93,8 +93,8 @@ function syntheticLast(type: protobuf.Type, descriptor: IDescriptorProto): IDesc
   return descriptor;
 }
 
-/** Returns the text of a compiled schema. Throws InvalidSchema. */
-export function descriptorToProtoText(bytes: Uint8Array): string {
+/** Returns the text of a compiled schema. Throws InvalidSchema. `movesGroups` gives the text of Samsa 0.1.0. */
+export function descriptorToProtoText(bytes: Uint8Array, { movesGroups = false } = {}): string {
   let file: Descriptor;
   try {
     file = FileDescriptorProto.toObject(FileDescriptorProto.decode(bytes), {
@@ -105,6 +105,12 @@ export function descriptorToProtoText(bytes: Uint8Array): string {
     throw new InvalidSchema(`the schema is neither .proto text nor a serialized file descriptor: ${messageOf(error)}`);
   }
   const { syntax = "proto2", edition = "" } = file;
+  if (movesGroups)
+    file = {
+      ...file,
+      messageType: (file.messageType ?? []).map(withMovedGroups),
+      extension: withoutGroupTypes(file.extension),
+    };
   const publicImports = new Set(file.publicDependency ?? []);
   return [
     syntax === "editions" ? `edition = "${edition.replace("EDITION_", "")}";` : `syntax = "${syntax}";`,
@@ -117,6 +123,20 @@ export function descriptorToProtoText(bytes: Uint8Array): string {
     ...(file.service ?? []).map(serviceText),
   ].join("\n");
 }
+
+/** Groups that precede all messages are printed among the fields, and entry types that follow them as maps. */
+function withMovedGroups(message: Message): Message {
+  const groups = (message.field ?? [])
+    .filter(({ type }) => type === "TYPE_GROUP")
+    .map(({ typeName }) => lastPart(typeName));
+  const rankOf = ({ name = "", options }: Message) => (groups.includes(name) ? 0 : options?.mapEntry === true ? 2 : 1);
+  const nestedType = (message.nestedType ?? []).map(withMovedGroups).sort((a, b) => rankOf(a) - rankOf(b));
+  return { ...message, nestedType, extension: withoutGroupTypes(message.extension) };
+}
+
+/** Samsa 0.1.0 printed the group of an extension without its type, and the type as a message. */
+const withoutGroupTypes = (extensions: readonly Field[] = []): readonly Field[] =>
+  extensions.map((field) => (field.type === "TYPE_GROUP" ? { ...field, typeName: "" } : field));
 
 /** The part of a FileDescriptorProto that is printed, with the names of enums' values. */
 interface Descriptor {
@@ -289,7 +309,9 @@ function enumText(type: EnumDescriptor): string {
 }
 
 function extensionTexts(extensions: readonly Field[] | undefined, syntax: string): readonly string[] {
-  return (extensions ?? []).filter((field) => !isGroup(field, syntax)).map((field) => extensionText(field, syntax, {}));
+  return (extensions ?? [])
+    .filter((field) => !isGroup(field, syntax) || field.typeName === "")
+    .map((field) => extensionText(field, syntax, {}));
 }
 
 function extensionText(field: Field, syntax: string, scope: Message): string {

@@ -69,11 +69,17 @@ export function protoKeywordOf({ tokens }: ProtoStatement): string {
 const fileOrder = ["syntax edition package", "import", "option", "message enum", "extend", "service"];
 const messageOrder = ["reserved", "option", "", "oneof", "extensions", "message enum", "extend"];
 
-export function printProtoStatements(statements: readonly ProtoStatement[]): string {
-  return print(statements, fileOrder, "");
+/** `movesGroups` sorts groups like other fields and extensions, which changes message indexes. */
+export function printProtoStatements(statements: readonly ProtoStatement[], { movesGroups = false } = {}): string {
+  return print(statements, fileOrder, "", movesGroups);
 }
 
-function print(statements: readonly ProtoStatement[], order: readonly string[], indent: string): string {
+function print(
+  statements: readonly ProtoStatement[],
+  order: readonly string[],
+  indent: string,
+  movesGroups: boolean,
+): string {
   const kinds = order.map((kind) => kind.split(" "));
   const kindOf = (statement: ProtoStatement) => {
     const found = kinds.findIndex((words) => words.includes(protoKeywordOf(statement)) && !isField(statement));
@@ -88,9 +94,9 @@ function print(statements: readonly ProtoStatement[], order: readonly string[], 
     const isInPlace: boolean = isGroup(statement)
       ? followsMessage
       : index <= last && protoMessageNamesOf(statement).length > 0;
-    const kind = isInPlace ? messages : kindOf(statement);
+    const kind = isInPlace && !movesGroups ? messages : kindOf(statement);
     followsMessage ||= isInPlace;
-    sections[kind] += printStatement(statement, indent);
+    sections[kind] += printStatement(statement, indent, movesGroups);
   }
   return sections.filter((section) => section !== "").join("\n");
 }
@@ -114,13 +120,15 @@ function isField({ tokens, body }: ProtoStatement): boolean {
   return body === undefined && tokens.includes("=") && !["option", "syntax", "edition"].includes(tokens[0] ?? "");
 }
 
-function printStatement(statement: ProtoStatement, indent: string): string {
+function printStatement(statement: ProtoStatement, indent: string, movesGroups: boolean): string {
   const { tokens, body } = statement;
   // Methods may have an empty block.
   if (body === undefined || (body.length === 0 && tokens[0] === "rpc")) return `${indent}${join(tokens, indent)};\n`;
   const isMessage = protoKeywordOf(statement) === "message" || tokens.includes("group");
   const inner = `${indent}  `;
-  const lines = isMessage ? print(body, messageOrder, inner) : body.map((each) => printStatement(each, inner)).join("");
+  const lines = isMessage
+    ? print(body, messageOrder, inner, movesGroups)
+    : body.map((each) => printStatement(each, inner, movesGroups)).join("");
   return `${indent}${join(tokens, indent)} {\n${lines}${indent}}\n`;
 }
 

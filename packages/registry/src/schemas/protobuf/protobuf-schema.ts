@@ -47,6 +47,13 @@ export function parseProtobuf(
     packageName,
     canonicalText: printProtoStatements(statements),
     normalizedText: () => printProtoStatements(normalizeProto(statements, file.root, packageName)),
+    legacyText(isNormalized) {
+      if (!/\bgroup\b/.test(text)) return undefined;
+      const moved = parseProtoStatements(textOf(schema, { movesGroups: true }));
+      return printProtoStatements(isNormalized ? normalizeProto(moved, file.root, packageName) : moved, {
+        movesGroups: true,
+      });
+    },
     textAs: (format) => (format === "serialized" ? serializeFileDescriptor(file, statements) : undefined),
   };
 }
@@ -76,10 +83,10 @@ function checkNumbers(message: protobuf.Type): void {
 }
 
 /** Some clients send the compiled schema, a FileDescriptorProto, in base64. */
-function textOf(schema: string): string {
+function textOf(schema: string, { movesGroups = false } = {}): string {
   checkSchemaTextSize(schema);
   return /^[A-Za-z0-9+/]+={0,2}$/.test(schema)
-    ? descriptorToProtoText(Buffer.from(schema, "base64"))
+    ? descriptorToProtoText(Buffer.from(schema, "base64"), { movesGroups })
     : stripBom(schema);
 }
 
