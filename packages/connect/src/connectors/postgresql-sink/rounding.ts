@@ -1,6 +1,11 @@
 /** Finds values that PostgreSQL stores with fewer digits, without their time zone or as other words, and without an error. */
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
-import { formatTypedValue, isAmbiguousDecimal, logicalTypeOfSchemaName } from "../row-changes/typed-text.ts";
+import {
+  formatTypedValue,
+  isAmbiguousDecimal,
+  isAmountOrDecimal,
+  logicalTypeOfSchemaName,
+} from "../row-changes/typed-text.ts";
 import type { TargetColumn } from "./target-columns.ts";
 import { fitsColumnType } from "./widening.ts";
 
@@ -34,10 +39,12 @@ export function isWordReplaced(written: unknown, column: TargetColumn): boolean 
   return /^_?(?:date|time)/.test(column.name) && /\b(?:now|today|tomorrow|yesterday)\b/i.test(written);
 }
 
-/** Columns of numbers and of JSON determine what an object is. */
+/** A column of JSON keeps the object. A column of numbers decodes it, which is a guess if its value is a number. */
 export function isDecimalGuessed(given: TypedColumnValue | undefined, column: TargetColumn): boolean {
-  if (given === undefined || given.type || given.isFromDebezium || !/text|char/.test(column.name)) return false;
-  return Array.isArray(given.value) ? given.value.some(isAmbiguousDecimal) : isAmbiguousDecimal(given.value);
+  if (given === undefined || given.type || given.isFromDebezium || typeof given.value !== "object") return false;
+  const values = [given.value].flat(Infinity);
+  if (/^_?(?:int[248]|float[48]|numeric)$/.test(column.name)) return values.some(isAmountOrDecimal);
+  return /text|char/.test(column.name) && values.some(isAmbiguousDecimal);
 }
 
 export const canColumnRoundValues = ({ name }: TargetColumn): boolean => roundingTypes.test(name);

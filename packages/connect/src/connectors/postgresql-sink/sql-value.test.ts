@@ -101,8 +101,19 @@ test("the PostgreSQL sink unwraps Protobuf wrapper messages and converts Avro's 
   assert.equal(written(Buffer.alloc(16, 0xab), "uuid", uuid), '"abababab-abab-abab-abab-abababababab"');
 });
 
-test("the PostgreSQL sink does not decode a schemaless { scale: 2, value: '1234' } as Debezium's base64 decimal", () => {
-  assert.doesNotMatch(written({ scale: 2, value: "1234" }, "numeric"), /26588/);
+test("an untyped object of scale and digits is decoded and reported in a column of numbers, and kept in others", () => {
+  const value = { scale: 2, value: "1234" };
+  const isReported = (value: unknown, name: string, isFromDebezium = false) =>
+    isDecimalGuessed({ value, schema: undefined, type: undefined, sourceType: undefined, isFromDebezium }, {
+      name,
+    } as TargetColumn);
+  for (const name of ["numeric", "float8"]) {
+    assert.equal(written(value, name), '"-26588.24"');
+    assert.equal(written([value], `_${name}`), '["-26588.24"]');
+    assert.ok(isReported(value, name) && isReported([value], `_${name}`));
+    assert.ok(!isReported(value, name, true));
+  }
+  for (const name of ["text", "jsonb"]) assert.doesNotMatch(written(value, name), /26588/);
 });
 
 test("a decimal of Debezium whose base64 is digits is decoded, also in an array", () => {

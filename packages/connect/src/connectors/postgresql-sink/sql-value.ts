@@ -58,7 +58,8 @@ export function toPostgresValue(
     case "hstore":
       return typeof value === "string" && value.startsWith("{") ? hstoreText(JSON.parse(value)) : hstoreText(value);
   }
-  const plain = scalarValue(unwrapped({ ...given, value: resolveAmbiguousDecimals(given) }, path), column, path);
+  const resolved = resolveAmbiguousDecimals(given, numberColumns.test(column.name));
+  const plain = scalarValue(unwrapped({ ...given, value: resolved }, path), column, path);
   if (typeof plain !== "string") return plain;
   if (plain.includes("\0"))
     convertOrRejectRecord(

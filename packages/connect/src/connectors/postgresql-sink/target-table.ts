@@ -187,7 +187,8 @@ export class TargetTable {
     if (key === undefined || row !== undefined || isEnvelope) return undefined;
     const objects = [...key].flatMap(([name, value]): [string, TypedColumnValue][] => {
       const column = this.#columns.get(name);
-      if (column === undefined || !isDecimalGuessed({ ...value, isFromDebezium: false }, column)) return [];
+      if (column === undefined || !/text|char/.test(column.name)) return [];
+      if (!isDecimalGuessed({ ...value, isFromDebezium: false }, column)) return [];
       // A longer text would fail the statement. PostgreSQL prints the object with three spaces.
       const lengthMax = Number(/\((\d+)\)/.exec(column.baseTypeText ?? column.typeText)?.[1] ?? Infinity);
       return printJson(value.value).length + 3 > lengthMax ? [] : [[name, { ...value, type: { kind: "json" } }]];

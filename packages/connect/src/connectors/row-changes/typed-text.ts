@@ -86,17 +86,24 @@ const isAmount = ({ value }: PlainObject): boolean => typeof value === "string" 
 export const isAmbiguousDecimal = (plain: unknown): boolean =>
   isVariableDecimal(plain) && typeof plain.value === "string" && !plain.value.endsWith("=");
 
-export const ambiguousDecimalsWarning = (column: string, place: string): string =>
-  `The column ${column} of ${place} has objects of scale and value without a type, which may be Debezium's decimals. They are decoded as base64 unless the value is a number. Write the records with a schema, or with decimal.handling.mode=string.`;
+/** An object that is only decoded where it must be a decimal. */
+export const isAmountOrDecimal = (plain: unknown): boolean => isVariableDecimal(plain) && isAmount(plain);
 
-/** Returns the value with bytes in place of base64, if its type or its origin shows that it has decimals. */
-export function resolveAmbiguousDecimals(column: Omit<TypedColumnValue, "sourceType">): unknown {
+export const ambiguousDecimalsWarning = (column: string, place: string): string =>
+  `The column ${column} of ${place} has objects of scale and value without a type, which may be Debezium's decimals. They are decoded as base64 unless the value is a number and the column accepts objects. Write the records with a schema, or with decimal.handling.mode=string.`;
+
+/** Returns the value with bytes in place of base64, if its type, its origin or its target shows that it has decimals. */
+export function resolveAmbiguousDecimals(
+  column: Omit<TypedColumnValue, "sourceType">,
+  isTargetNumeric = false,
+): unknown {
   const { value, type, isFromDebezium } = column;
   if (Array.isArray(value) && value.some((item) => typeof item === "object")) {
     const items = type?.kind === "list" ? type.items : type;
     return value.map((item) => resolveAmbiguousDecimals({ ...column, value: item, type: items }));
   }
-  const isDecimal = type === undefined ? isFromDebezium : type.kind === "numeric" || type.kind === "decimal";
+  const isDecimal =
+    type === undefined ? isFromDebezium || isTargetNumeric : type.kind === "numeric" || type.kind === "decimal";
   if (!isDecimal || !isVariableDecimal(value) || typeof value.value !== "string") return value;
   return { ...value, value: Buffer.from(value.value, "base64") };
 }
