@@ -10,6 +10,7 @@ import type { SchemaValueDecoder, SchemaValueEncoder } from "./codec.ts";
 import { lastInvalidUtf8Text } from "./invalid-utf8.ts";
 import { exactJsonDecoder, jsonDecoder } from "./json-codec.ts";
 import { type ProtobufReader, protobufDecoders } from "./protobuf/protobuf-codec.ts";
+import type { SkippedFieldListener } from "./protobuf/skipped-fields.ts";
 import { SlabAllocator } from "./slab.ts";
 import { decodeMessageIndexes, readSchemaPrefix, schemaIdHeaderName, schemaIdPrefixBytes } from "./wire-format.ts";
 
@@ -32,6 +33,8 @@ export interface SchemaReaderOptions {
   readonly namesBranches?: PrintedJsonForm;
   /** Gets one warning for each schema and each kind of data that its values lack. */
   readonly logger?: Logger;
+  /** Gets the Protobuf fields that are skipped, in place of `logger`. */
+  readonly onSkipped?: SkippedFieldListener;
 }
 
 /** If `writing` is undefined, the type can only deserialize. */
@@ -150,7 +153,7 @@ function readersFor(source: SchemaSource, reading: SchemaReaderOptions, warn: Wa
     // A reader's schema selects the fields that it needs.
     else if (reader === undefined) warn?.("fields that the schema lacks, which are skipped");
   };
-  const decoderOf = protobufDecoders(source, reader, warn && onSkipped);
+  const decoderOf = protobufDecoders(source, reader, reading.onSkipped ?? (warn && onSkipped));
   const known = new Map<string, SchemaValueDecoder>();
   return {
     ofMessage(indexes) {

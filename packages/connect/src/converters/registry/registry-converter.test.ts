@@ -539,3 +539,17 @@ test("the Protobuf converter skips reserved field numbers when it adds a field t
   await converterNamed("protobuf").toBytes("reserved", { value: { a: 1, b: 2 } });
   assert.match(newestSchemaOf("reserved"), / b = 6;/);
 });
+
+test("the Protobuf converter reports fields that the record's schema lacks, only for the records that have them", async () => {
+  const text = 'syntax="proto2"; message M { optional int32 a = 1; optional M m = 2; optional string s = 3; }';
+  const id = registry.add("lacking-value", text, { schemaType: "PROTOBUF" });
+  const converter = converterNamed("protobuf");
+  const lossOf = async (...data: number[]) =>
+    (await converter.fromBytes("lacking", Buffer.from([0, 0, 0, 0, id, 0, ...data]))).loss;
+  assert.match(String(await lossOf(8, 1, 80, 5)), /fields that their schema lacks/);
+  assert.equal(await lossOf(8, 1), undefined);
+  assert.match(String(await lossOf(18, 2, 80, 5)), /fields that their schema lacks/);
+  assert.match(String(await lossOf(80, 5, 26, 1, 0xe9)), /schema lacks.*not valid UTF-8/);
+  await assert.rejects(lossOf(80, 5, 10, 0), /the field a has another type/);
+  assert.equal(await lossOf(8, 1), undefined);
+});

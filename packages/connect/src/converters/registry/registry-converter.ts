@@ -9,6 +9,7 @@ import {
   lastInvalidUtf8Text,
   readSchemaPrefix,
   SchemaStore,
+  throwOnWireTypeMismatch,
 } from "@samsa/registry/values";
 import { parseLosslessJson } from "@samsa/values";
 import type { Data } from "../../connector/index.ts";
@@ -29,6 +30,8 @@ export class RegistryConverter implements Converter {
   readonly #values: ValueType<unknown>;
   readonly #writers: SchemaWriterCache;
   readonly #readers = new Map<string, Reader>();
+  /** Whether the last decoded value has a Protobuf field that its schema lacks. */
+  #hasUnknownField = false;
 
   constructor(
     options: Omit<SchemaWriterCacheOptions, "isKey" | "schemas" | "warn">,
@@ -39,7 +42,11 @@ export class RegistryConverter implements Converter {
     this.structs = { hasSchema: true, decimals: options.format.decimals };
     this.#part = isKey ? "key" : "value";
     this.#schemas = new SchemaStore(new RegistryApi(world, logger, optionsOf(registry, logger)), world.clock);
-    this.#values = createRegistryValueType({ schemas: this.#schemas, reader: undefined }, undefined);
+    const onSkipped = (number: number, name: string | undefined): void => {
+      throwOnWireTypeMismatch(number, name);
+      this.#hasUnknownField = true;
+    };
+    this.#values = createRegistryValueType({ schemas: this.#schemas, reader: undefined, onSkipped }, undefined);
     const warn = (message: string): void => world.logger.warn(message);
     this.#writers = new SchemaWriterCache({ ...options, registry, isKey, warn, schemas: this.#schemas });
   }
@@ -60,13 +67,20 @@ export class RegistryConverter implements Converter {
   #read(bytes: Buffer, origin: RecordOrigin | undefined): Data {
     const { key, rest, data } = readSchemaPrefix(bytes, origin);
     const { source } = this.#schemas.get(key);
+    this.#hasUnknownField = false;
     // The registry's own decoder rounds decimals to doubles.
     const plain = source.schemaType === "JSON" ? parseLosslessJson(data ?? rest) : this.#values.decode(bytes, origin);
     const isReplaced = source.schemaType !== "JSON" && lastInvalidUtf8Text() !== undefined;
     const message = source.schemaType === "PROTOBUF" ? decodeMessageIndexes(rest).indexes : undefined;
     const create = (): Reader => readerFor(schemaToAnnotatedType(source, message), source.schemaType);
     const read = memoize(this.#readers, `${key} ${message ?? ""}`, create)(plain);
-    return isReplaced ? { ...read, loss: "the bytes of strings that are not valid UTF-8, which become U+FFFD" } : read;
+    const result = isReplaced
+      ? { ...read, loss: "the bytes of strings that are not valid UTF-8, which become U+FFFD" }
+      : read;
+    if (!this.#hasUnknownField) return result;
+    // Every record may have such a field, so it must not hide another loss.
+    const other = result.loss === undefined ? "" : `, and without ${result.loss}`;
+    return { ...result, loss: `the fields that their schema lacks${other}` };
   }
 }
 
