@@ -241,27 +241,38 @@ test("the registry loads schemas with invalid names that another registry has st
   assert.equal(registry.parts.state.foreignSchemas.size, 99);
 });
 
-const movedGroups = [
+const legacyTexts = [
   {
-    place: "a message",
+    shape: "a group after a message",
     given: 'syntax = "proto2"; message M { message A {} optional group G = 1 {} optional int32 b = 2; }',
     stored: 'syntax = "proto2"; message M { optional group G = 1 {} optional int32 b = 2; message A {} }',
   },
   {
-    place: "an extension",
+    shape: "a group in an extension",
     given: 'syntax = "proto2"; extend M { optional group G = 1 {} } message M { extensions 1 to 9; }',
     stored: 'syntax = "proto2"; message M { extensions 1 to 9; } extend M { optional group G = 1 {} }',
   },
   {
-    place: "a serialized descriptor",
+    shape: "a group in a serialized descriptor",
     // The first schema of this list.
     given: "IikKAU0SDwoBZxgBIAEoCjIELk0uRxIJCgFiGAIgASgFGgMKAUEaAwoBRw==",
     stored: 'syntax = "proto2"; message M { optional group G = 1 {} optional int32 b = 2; message A {} }',
   },
+  {
+    shape: "a serialized map before a nested message",
+    given:
+      "IkgKAU0SFAoBdBgBIAMoCzIJLk0uVEVudHJ5GigKBlRFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBGgMKAUdiBnByb3RvMw==",
+    stored: 'syntax = "proto3"; message M { map<string, string> t = 1; message G {} }',
+  },
+  {
+    shape: "a serialized edition with features",
+    given: "Ig4KAU0SCQoBZxgBIAEoBUIFkgMCCAJiCGVkaXRpb25zcOgH",
+    stored: 'edition = "2023"; message M { int32 g = 1; }',
+  },
 ];
 
-for (const { place, given, stored } of movedGroups)
-  test(`a lookup finds the version with a moved Protobuf group in ${place}, until the schema is registered`, async () => {
+for (const { shape, given, stored } of legacyTexts)
+  test(`a lookup finds the text that 0.1.0 stored for ${shape}, until the Protobuf schema is registered again`, async () => {
     for (const normalize of [false, true]) {
       await using registry = await openTestRegistry(new FakeSchemasTopic());
       const request = (schema: string): SchemaRequest => ({ schemaType: "PROTOBUF", schema, references: [] });
@@ -274,7 +285,7 @@ for (const { place, given, stored } of movedGroups)
         }));
       await add(stored);
       assert.equal(await lookUp(given), 1);
-      await assert.rejects(lookUp(stored.replace("G = 1", "G = 3")), /Schema not found/);
+      await assert.rejects(lookUp(stored.replace("= 1", "= 3")), /Schema not found/);
       assert.equal((await add(given)).id, 2);
       assert.deepEqual([await lookUp(given), await lookUp(stored)], [2, 1]);
     }

@@ -93,8 +93,8 @@ function syntheticLast(type: protobuf.Type, descriptor: IDescriptorProto): IDesc
   return descriptor;
 }
 
-/** Returns the text of a compiled schema. Throws InvalidSchema. `movesGroups` gives the text of Samsa 0.1.0. */
-export function descriptorToProtoText(bytes: Uint8Array, { movesGroups = false } = {}): string {
+/** Returns the text of a compiled schema. Throws InvalidSchema. `isLegacy` gives the text of Samsa 0.1.0. */
+export function descriptorToProtoText(bytes: Uint8Array, { isLegacy = false } = {}): string {
   let file: Descriptor;
   try {
     file = FileDescriptorProto.toObject(FileDescriptorProto.decode(bytes), {
@@ -105,12 +105,7 @@ export function descriptorToProtoText(bytes: Uint8Array, { movesGroups = false }
     throw new InvalidSchema(`the schema is neither .proto text nor a serialized file descriptor: ${messageOf(error)}`);
   }
   const { syntax = "proto2", edition = "" } = file;
-  if (movesGroups)
-    file = {
-      ...file,
-      messageType: (file.messageType ?? []).map(withMovedGroups),
-      extension: withoutGroupTypes(file.extension),
-    };
+  if (isLegacy) file = toLegacyDescriptor(file);
   const publicImports = new Set(file.publicDependency ?? []);
   return [
     syntax === "editions" ? `edition = "${edition.replace("EDITION_", "")}";` : `syntax = "${syntax}";`,
@@ -122,6 +117,13 @@ export function descriptorToProtoText(bytes: Uint8Array, { movesGroups = false }
     ...extensionTexts(file.extension, syntax),
     ...(file.service ?? []).map(serviceText),
   ].join("\n");
+}
+
+/** Samsa 0.1.0 moved groups and entry types, and dropped the features of editions. */
+function toLegacyDescriptor(given: Descriptor): Descriptor {
+  const file: Descriptor = JSON.parse(JSON.stringify(given, (key, value) => (key === "features" ? undefined : value)));
+  const messageType = (file.messageType ?? []).map(withMovedGroups);
+  return { ...file, messageType, extension: withoutGroupTypes(file.extension) };
 }
 
 /** Groups that precede all messages are printed among the fields, and entry types that follow them as maps. */

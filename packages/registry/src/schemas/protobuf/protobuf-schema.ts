@@ -48,8 +48,7 @@ export function parseProtobuf(
     canonicalText: printProtoStatements(statements),
     normalizedText: () => printProtoStatements(normalizeProto(statements, file.root, packageName)),
     legacyText(isNormalized) {
-      if (!/\bgroup\b/.test(text)) return undefined;
-      const moved = parseProtoStatements(textOf(schema, { movesGroups: true }));
+      const moved = parseProtoStatements(textOf(schema, { isLegacy: true }));
       return printProtoStatements(isNormalized ? normalizeProto(moved, file.root, packageName) : moved, {
         movesGroups: true,
       });
@@ -83,10 +82,10 @@ function checkNumbers(message: protobuf.Type): void {
 }
 
 /** Some clients send the compiled schema, a FileDescriptorProto, in base64. */
-function textOf(schema: string, { movesGroups = false } = {}): string {
+function textOf(schema: string, { isLegacy = false } = {}): string {
   checkSchemaTextSize(schema);
   return /^[A-Za-z0-9+/]+={0,2}$/.test(schema)
-    ? descriptorToProtoText(Buffer.from(schema, "base64"), { movesGroups })
+    ? descriptorToProtoText(Buffer.from(schema, "base64"), { isLegacy })
     : stripBom(schema);
 }
 
