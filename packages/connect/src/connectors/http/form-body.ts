@@ -3,7 +3,7 @@
 /** A repeated name gets a list. Throws at an invalid escape, which URLSearchParams would replace. */
 export function parseFormBody(text: string, contentType = ""): Record<string, string | string[]> {
   // Any text can be split into fields, so only the header shows another format.
-  const [other] = /^(?:multipart\/|application\/(?:[\w.-]+\+)?(?:json|xml))[\w-]*/i.exec(contentType) ?? [];
+  const [other] = /^(?:multipart\/|[\w.+/-]*(?:json|xml))[\w-]*/i.exec(contentType) ?? [];
   if (other !== undefined) throw new Error(`Its Content-Type is ${other}.`);
   const decoded = (part: string): string => decodeURIComponent(part.replaceAll("+", " "));
   const fields = new Map<string, string[]>();

@@ -68,3 +68,10 @@ test("parseFormBody keeps repeated names and __proto__, and throws for an invali
   assert.equal(JSON.stringify(form), '{"a":"1 +=ä","b":"","c":["1","2"],"__proto__":"x"}');
   assert.throws(() => parseFormBody("a=%E4"), URIError);
 });
+
+test("parseFormBody throws for each media type of JSON and XML, but not for a form's parameters or plain text", () => {
+  for (const type of ["text/xml; charset=utf-8", "text/json", "application/x-ndjson", "application/soap+xml"])
+    assert.throws(() => parseFormBody("a=1", type), /Its Content-Type is/);
+  for (const type of ["application/x-www-form-urlencoded; profile=json", "text/plain"])
+    assert.deepEqual(parseFormBody("a=1", type), { a: "1" });
+});
