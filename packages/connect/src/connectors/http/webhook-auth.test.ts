@@ -69,9 +69,9 @@ test("parseFormBody keeps repeated names and __proto__, and throws for an invali
   assert.throws(() => parseFormBody("a=%E4"), URIError);
 });
 
-test("parseFormBody throws for each media type of JSON and XML, but not for a form's parameters or plain text", () => {
-  for (const type of ["text/xml; charset=utf-8", "text/json", "application/x-ndjson", "application/soap+xml"])
+test("parseFormBody throws for a body of another media type, but not for a form's parameters or plain text", () => {
+  for (const type of ["text/xml; charset=utf-8", "application/x-ndjson", "text/csv", "application/yaml", "text/html"])
     assert.throws(() => parseFormBody("a=1", type), /Its Content-Type is/);
-  for (const type of ["application/x-www-form-urlencoded; profile=json", "text/plain"])
+  for (const type of ["application/x-www-form-urlencoded; profile=json", "Text/Plain;charset=UTF-8", ""])
     assert.deepEqual(parseFormBody("a=1", type), { a: "1" });
 });
