@@ -124,7 +124,7 @@ test("under Debezium's class name, the MongoDB source writes Debezium's keys and
   await remove("dbz");
 });
 
-test("the MongoDB source emits a delete and an insert when a document's _id changes its type", async () => {
+test("the MongoDB source emits a delete and an insert with one key when a document's _id changes its type", async () => {
   const retyped = collection("retyped", "items");
   await retyped.insertOne({ _id: 1 });
   await copy("retyped", ["items"]);
@@ -136,7 +136,7 @@ test("the MongoDB source emits a delete and an insert when a document's _id chan
   await retyped.insertOne({ _id: 2 });
   const events = await eventsOf("retyped.retyped.items", 5);
   const operations = events.map((event) => event && `${event.op} ${JSON.parse(event.key).id}`);
-  assert.deepEqual(operations, ["r 1", "d 1", null, "c 1.0", "d 1.0"]);
+  assert.deepEqual(operations, ["r 1", "d 1", null, "c 1", "d 1"]);
   await copyEquals("retyped", "retyped-copy", "items");
   await remove("retyped", "retyped-copy");
 });

@@ -4,7 +4,7 @@
  * It reads the bytes, because the driver's objects move fields such as `2024` to the front, reorder the fields of a DBRef,
  * and lose dates outside JavaScript's range.
  */
-import { formatIsoTimestamp } from "@samsa/values";
+import { formatIsoTimestamp, parseDecimal, rescaleDecimalExactly } from "@samsa/values";
 import type { MongoDriver } from "../connection.ts";
 
 export interface BsonValue {
@@ -82,14 +82,35 @@ function doubleText(value: number): string {
   return /[.e]/.test(text) ? text : `${text}.0`;
 }
 
-/** `strict` keeps every type. `relaxed`, for keys, writes equal integers alike, as MongoDB compares them. */
+/** The most that `toPrecision` gives. MongoDB compares a decimal with the exact value of a double. */
+const doubleDigits = 100;
+
+/** Writes a number as an integer if it can, else as a double, else as a decimal without trailing zeros. */
+function normalizedNumberText(text: string): string {
+  const [double, decimal] = [Number(text), parseDecimal(text)];
+  if (decimal === undefined) return doubleText(double);
+  const integer = rescaleDecimalExactly(decimal, 0);
+  if (integer !== undefined && BigInt.asIntN(64, integer) === integer) return String(integer);
+  const nearest = parseDecimal(double.toPrecision(doubleDigits));
+  if (nearest && rescaleDecimalExactly(nearest, decimal.scale) === decimal.digits) return doubleText(double);
+  let { digits, scale } = decimal;
+  for (; digits % 10n === 0n; scale--) digits /= 10n;
+  return `{"$numberDecimal": "${digits}E${-scale}"}`;
+}
+
+/**
+ * `strict` keeps every type. `relaxed`, for Debezium's keys, writes equal integers alike. `normalized` writes all equal
+ * numbers alike, such as 1 and 1.0: they are one `_id`, whose changes must stay in one partition.
+ */
 export class ExtendedJsonWriter {
   readonly #driver: Pick<MongoDriver, "Decimal128">;
   readonly #isRelaxed: boolean;
+  readonly #isNormalized: boolean;
 
-  constructor(driver: Pick<MongoDriver, "Decimal128">, mode: "strict" | "relaxed") {
+  constructor(driver: Pick<MongoDriver, "Decimal128">, mode: "strict" | "relaxed" | "normalized") {
     this.#driver = driver;
-    this.#isRelaxed = mode === "relaxed";
+    this.#isRelaxed = mode !== "strict";
+    this.#isNormalized = mode === "normalized";
   }
 
   /** Throws if a text is not UTF-8. */
@@ -101,8 +122,10 @@ export class ExtendedJsonWriter {
         return this.#document(bytes);
       case bsonType.array:
         return `[${Array.from(readBsonFields(bytes), ([, item]) => this.write(item)).join(",")}]`;
-      case bsonType.double:
-        return doubleText(bytes.readDoubleLE());
+      case bsonType.double: {
+        const value = bytes.readDoubleLE();
+        return this.#isNormalized ? normalizedNumberText(value.toPrecision(doubleDigits)) : doubleText(value);
+      }
       case bsonType.int32:
         return String(bytes.readInt32LE());
       case bsonType.int64:
@@ -115,8 +138,10 @@ export class ExtendedJsonWriter {
         return `{"$oid": "${bytes.toString("hex")}"}`;
       case bsonType.date:
         return `{"$date": ${this.#date(bytes.readBigInt64LE())}}`;
-      case bsonType.decimal:
-        return `{"$numberDecimal": "${new this.#driver.Decimal128(bytes)}"}`;
+      case bsonType.decimal: {
+        const text = String(new this.#driver.Decimal128(bytes));
+        return this.#isNormalized ? normalizedNumberText(text) : `{"$numberDecimal": "${text}"}`;
+      }
       case bsonType.binary:
         return this.#binary(bytes);
       default:

@@ -7,7 +7,7 @@ import { asBsonDocument, ExtendedJsonWriter } from "./bson-to-json.ts";
 import { parseDocumentId, rowKeyOfDocumentId } from "./document-ids.ts";
 import { type BsonDocument, parseExtendedJson } from "./json-to-bson.ts";
 
-const jsonOf = (bytes: Uint8Array, mode: "strict" | "relaxed" = "strict"): string =>
+const jsonOf = (bytes: Uint8Array, mode: "strict" | "relaxed" | "normalized" = "strict"): string =>
   new ExtendedJsonWriter(driver, mode).write(asBsonDocument(Buffer.from(bytes)));
 
 const bytesOf = (json: string): Uint8Array => driver.BSON.serialize(parseExtendedJson(driver, json) as BsonDocument);
@@ -28,6 +28,29 @@ test("relaxed Extended JSON formats dates and longs as Debezium does in MongoDB 
   const json = '{"a": [{"$date": 1120},{"$date": 10000},{"$numberLong": "9007199254740993"}]}';
   const dates = '{"$date": "1970-01-01T00:00:01.12Z"},{"$date": "1970-01-01T00:00:10Z"}';
   assert.equal(jsonOf(bytesOf(json), "relaxed"), `{"a": [${dates},9007199254740993]}`);
+});
+
+test("normalized Extended JSON has one text for numbers that MongoDB treats as equal, and different texts for others", () => {
+  const decimal = (text: string): string => `{"$numberDecimal": "${text}"}`;
+  const groups = [
+    ["0", "-0.0", decimal("-0.00"), decimal("0E+5")],
+    ["-10", "-10.0", '{"$numberLong": "-10"}', decimal("-10.00"), decimal("-1E+1")],
+    ["1152921504606846976", "1152921504606847000.0", decimal("1152921504606846976.0")],
+    ["1152921504606847000", decimal("1152921504606847E+3")],
+    ["1e+21", decimal("1E+21")],
+    ["7.5", decimal("7.50")],
+    ["0.1"],
+    [decimal("0.1000000000000000055511151231257827")],
+    [decimal("0.1"), decimal("0.100")],
+    [decimal("1E+6144"), decimal("10E+6143")],
+    ['{"$numberDouble": "NaN"}', decimal("NaN")],
+    ['{"$numberDouble": "-Infinity"}', decimal("-Infinity")],
+  ];
+  const texts = groups.flatMap((group) => [
+    ...new Set(group.map((id) => jsonOf(bytesOf(`{"a": ${id}}`), "normalized"))),
+  ]);
+  assert.deepEqual([texts.length, new Set(texts).size], [groups.length, groups.length]);
+  for (const text of texts) assert.equal(jsonOf(bytesOf(text), "normalized"), text);
 });
 
 test("BSON values that the MongoDB driver cannot write are converted to JSON, and converting them back throws", () => {

@@ -102,7 +102,7 @@ export class MongoRecordBuilder {
     this.#options = options;
     this.#isRow = options.config["document.format"].toLowerCase() === "row";
     this.#documents = new ExtendedJsonWriter(driver, "strict");
-    this.#ids = new ExtendedJsonWriter(driver, "relaxed");
+    this.#ids = new ExtendedJsonWriter(driver, this.#isRow ? "normalized" : "relaxed");
   }
 
   topicOf({ db, coll }: MongoNamespace): string {
@@ -114,7 +114,7 @@ export class MongoRecordBuilder {
     return this.#record({ op: "r", namespace, time, isSnapshot: true, key: document, after: document });
   }
 
-  /** An update can give `_id` an equal value of another type, such as 1.0 for 1. That is a change of the key. */
+  /** An update can give `_id` an equal value of another type, such as 1.0 for 1. That changes Debezium's key. */
   ofEvent(op: string, namespace: MongoNamespace, time: OplogTime, event: ChangeStreamEvent): SourceRecord[] {
     const [key, after] = [event.get("documentKey"), event.get("fullDocument")];
     const change = { op, namespace, time, isSnapshot: false, key, after, event };
