@@ -100,7 +100,8 @@ function normalizedNumberText(text: string): string {
 
 /**
  * `strict` keeps every type. `relaxed`, for Debezium's keys, writes equal integers alike. `normalized` writes all equal
- * numbers alike, such as 1 and 1.0: they are one `_id`, whose changes must stay in one partition.
+ * values alike, such as 1 and 1.0, or a string and a symbol: they are one `_id`, whose changes must stay in one
+ * partition.
  */
 export class ExtendedJsonWriter {
   readonly #driver: Pick<MongoDriver, "Decimal128">;
@@ -163,7 +164,7 @@ export class ExtendedJsonWriter {
       case bsonType.codeWithScope:
         return `{"$code": ${quoted(4)},"$scope": ${this.#document(bytes.subarray(8 + bytes.readInt32LE(4)))}}`;
       case bsonType.symbol:
-        return `{"$symbol": ${quoted()}}`;
+        return this.#isNormalized ? quoted() : `{"$symbol": ${quoted()}}`;
       case bsonType.dbPointer:
         return `{"$dbPointer": {"$ref": ${quoted()},"$id": {"$oid": "${bytes.subarray(-12).toString("hex")}"}}}`;
       case bsonType.undefined:

@@ -2,9 +2,10 @@
  * The text of `_id` in keys. Debezium's is Extended JSON. A row has an ObjectId as its 24 digits and a string without
  * quotes, unless that could be taken for another type.
  *
- * Invariant: different ids have different texts, and `parseDocumentId` reads both forms.
+ * Invariant: unequal ids have different texts, and `parseDocumentId` reads both forms.
  */
 import type { MongoDriver } from "../connection.ts";
+import { asBsonDocument, ExtendedJsonWriter } from "./bson-to-json.ts";
 import { parseExtendedJson } from "./json-to-bson.ts";
 
 const objectId = /^[\da-f]{24}$/;
@@ -20,4 +21,14 @@ export function rowKeyOfDocumentId(extendedJson: string): string {
 export function parseDocumentId(driver: MongoDriver, text: string): unknown {
   if (objectId.test(text)) return driver.ObjectId.createFromHexString(text);
   return json.test(text) ? parseExtendedJson(driver, text) : text;
+}
+
+/** Whether the text is a key of Debezium's form that differs from the keys of equal ids, as 1.0 does from 1. */
+export function isUnnormalizedDocumentKey(driver: MongoDriver, text: string): boolean {
+  if (!/\d\.\d|"\$(?:numberDecimal|symbol)"/.test(text)) return false;
+  const bytes = Buffer.from(driver.BSON.serialize({ id: parseDocumentId(driver, text) }));
+  const [normalized, relaxed] = (["normalized", "relaxed"] as const).map((mode) =>
+    new ExtendedJsonWriter(driver, mode).write(asBsonDocument(bytes)),
+  );
+  return normalized !== relaxed && normalized !== `{"id": ${text}}`;
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import * as driver from "mongodb";
 import { validateMongoUrl } from "../connection.ts";
 import { asBsonDocument, ExtendedJsonWriter } from "./bson-to-json.ts";
-import { parseDocumentId, rowKeyOfDocumentId } from "./document-ids.ts";
+import { isUnnormalizedDocumentKey, parseDocumentId, rowKeyOfDocumentId } from "./document-ids.ts";
 import { type BsonDocument, parseExtendedJson } from "./json-to-bson.ts";
 
 const jsonOf = (bytes: Uint8Array, mode: "strict" | "relaxed" | "normalized" = "strict"): string =>
@@ -30,7 +30,7 @@ test("relaxed Extended JSON formats dates and longs as Debezium does in MongoDB 
   assert.equal(jsonOf(bytesOf(json), "relaxed"), `{"a": [${dates},9007199254740993]}`);
 });
 
-test("normalized Extended JSON has one text for numbers that MongoDB treats as equal, and different texts for others", () => {
+test("normalized Extended JSON has one text for values that MongoDB treats as equal, and different texts for others", () => {
   const decimal = (text: string): string => `{"$numberDecimal": "${text}"}`;
   const groups = [
     ["0", "-0.0", decimal("-0.00"), decimal("0E+5")],
@@ -40,6 +40,7 @@ test("normalized Extended JSON has one text for numbers that MongoDB treats as e
     ["1e+21", decimal("1E+21")],
     ["7.5", decimal("7.50")],
     ["0.1"],
+    ['"a"', '{"$symbol": "a"}'],
     [decimal("0.1000000000000000055511151231257827")],
     [decimal("0.1"), decimal("0.100")],
     [decimal("1E+6144"), decimal("10E+6143")],
@@ -51,6 +52,15 @@ test("normalized Extended JSON has one text for numbers that MongoDB treats as e
   ]);
   assert.deepEqual([texts.length, new Set(texts).size], [groups.length, groups.length]);
   for (const text of texts) assert.equal(jsonOf(bytesOf(text), "normalized"), text);
+});
+
+test("isUnnormalizedDocumentKey is true for Debezium's keys of equal ids, and false for row keys and fractions", () => {
+  const others = ["1.0", "-0.0", "1.0E10", '{"a": [2.0]}', '{"$numberDecimal": "0.10"}', '{"$symbol": "a"}'];
+  const normalized = ["1", "7.5", "1.0E21", '"1.0"', "v1.0", '{"a": {"$numberDecimal": "1E-1"}}'];
+  assert.deepEqual(
+    [...others, ...normalized].filter((text) => isUnnormalizedDocumentKey(driver, text)),
+    others,
+  );
 });
 
 test("BSON values that the MongoDB driver cannot write are converted to JSON, and converting them back throws", () => {

@@ -11,6 +11,7 @@ import {
   sink,
 } from "../../../connector/index.ts";
 import { listTopicPartitions } from "../../../connector/topic-records.ts";
+import { reportUnorderedEqualKeys } from "../../row-changes/equal-keys.ts";
 import {
   hasMergedTables,
   mergedTablesReason,
@@ -133,6 +134,8 @@ class MongoWriter {
   async #writeRows(collection: string, changes: readonly RowChange[]): Promise<void> {
     const target = { driver: this.#connection.driver, database: this.#database, collection };
     const writes = changes.map((change) => this.#documents.writeOf(change));
+    const unnormalized = writes.filter(({ hasUnnormalizedKey }) => hasUnnormalizedKey).map(({ change }) => change);
+    await reportUnorderedEqualKeys(this.#context.kafka, unnormalized, (problem) => this.#report(problem));
     for (const { change, unchanged } of await writeDocuments(target, writes))
       if (unchanged.length > 0) this.#report(missingToastValuesWarning(change.topic));
   }

@@ -14,9 +14,10 @@ import {
 } from "@samsa/values";
 import { RecordRefused } from "../../../connector/index.ts";
 import { requireWellFormedText } from "../../../connector/well-formed-text.ts";
+import { hasUnnormalizedNumberKey } from "../../row-changes/equal-keys.ts";
 import type { Row, RowChange } from "../../row-changes/row-change.ts";
 import type { MongoDriver } from "../connection.ts";
-import { parseDocumentId } from "../documents/document-ids.ts";
+import { isUnnormalizedDocumentKey, parseDocumentId } from "../documents/document-ids.ts";
 import { type BsonDocument, parseExtendedJson, toBsonDate } from "../documents/json-to-bson.ts";
 
 export interface DocumentWrite {
@@ -24,6 +25,8 @@ export interface DocumentWrite {
   readonly id: unknown;
   /** The same text for the same key. */
   readonly idText: string;
+  /** An equal `_id` can have another key, and so another partition. */
+  readonly hasUnnormalizedKey: boolean;
   /** Undefined for a deletion. */
   readonly document: BsonDocument | undefined;
   /** The fields that keep their stored values. */
@@ -70,9 +73,13 @@ export class RowToDocumentConverter {
       const { key, record } = change;
       const location = `${record.topicId || record.originalTopic}/${record.partition}/${record.offset}`;
       const idText = key === undefined ? location : keyText(key);
-      const write = change.source?.connector === "mongodb" ? this.#copied(change) : this.#ofRow(change, location);
+      const isCopied = change.source?.connector === "mongodb";
+      const write = isCopied ? this.#copied(change) : this.#ofRow(change, location);
       requireWellFormedTexts(write.document ?? write.id);
-      return { change, idText, ...write };
+      const hasUnnormalizedKey = isCopied
+        ? isUnnormalizedDocumentKey(this.#driver, String(key?.get("id")?.value))
+        : hasUnnormalizedNumberKey(change);
+      return { change, idText, hasUnnormalizedKey, ...write };
     } catch (error) {
       throw new RecordRefused(change.record, messageOf(error));
     }

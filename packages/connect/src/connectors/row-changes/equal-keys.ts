@@ -1,0 +1,33 @@
+/**
+ * Keys that a database treats as equal, such as 1 and 1.0, can be in different partitions. If a row's key changes from one
+ * to the other, the deletion can arrive last and remove the new row.
+ */
+import type { Kafka } from "@samsa/client";
+import { createDecoder, createValuePrinter, UnconvertibleValue } from "@samsa/values";
+import { listTopicPartitions } from "../../connector/topic-records.ts";
+import type { RowChange, TypedColumnValue } from "./row-change.ts";
+
+function isUnnormalizedNumber({ value = null, type }: TypedColumnValue): boolean {
+  if (type?.kind === "float32" || type?.kind === "float64") return Object.is(createDecoder(type)(value), -0);
+  // The other decimals have a fixed scale.
+  if (type?.kind !== "numeric") return false;
+  const decoded = createDecoder(type)(value) ?? null;
+  return !(decoded instanceof UnconvertibleValue) && /\.\d*0$/.test(createValuePrinter(type)(decoded));
+}
+
+/** Of the keys with equal numbers, this is true for all but one. */
+export const hasUnnormalizedNumberKey = ({ key, isEnvelope }: RowChange): boolean =>
+  isEnvelope && [...(key?.values() ?? [])].some(isUnnormalizedNumber);
+
+/** `changes` are those with unnormalized keys. */
+export async function reportUnorderedEqualKeys(
+  kafka: Kafka,
+  changes: readonly RowChange[],
+  report: (problem: string) => void,
+): Promise<void> {
+  for (const topic of new Set(changes.map(({ record }) => record.originalTopic)))
+    if ((await listTopicPartitions(kafka, topic)).length > 1)
+      report(
+        `The topic ${topic} has several partitions, and keys that the database treats as equal to others, as it does 1.0 and 1. If a row's key changes to an equal one, the copy can lose that row. Use a topic with one partition.`,
+      );
+}
