@@ -88,7 +88,7 @@ export function lookUpSchema(
   });
   const same = versionWith(known, versions, content);
   if (same !== undefined) return same;
-  // A program that may not register must still find the version that Samsa 0.1.0 stored for its schema.
+  // A program that may not register must still find the version that an earlier release stored for its schema.
   const schema = parsed.legacyText?.(isNormalized);
   const legacy = schema === undefined ? undefined : versionWith(known, versions, { ...content, schema });
   if (legacy === undefined) throw new RegistryError(40403, "Schema not found");

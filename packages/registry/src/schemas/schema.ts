@@ -25,7 +25,7 @@ export interface ParsedSchema {
    * The same text for schemas that differ only in the order of unordered elements, like Confluent's `normalize=true`.
    */
   normalizedText(): string;
-  /** The canonical or normalized text that Samsa 0.1.0 stored, for formats in which it can differ. */
+  /** The canonical or normalized text that an earlier release stored, for formats in which it can differ. */
   legacyText?(isNormalized: boolean): string;
   /** The text for the query parameter `format`; undefined if the schema has no such form. */
   textAs?(format: string): string | undefined;

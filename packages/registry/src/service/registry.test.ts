@@ -272,7 +272,7 @@ const legacyTexts = [
 ];
 
 for (const { shape, given, stored } of legacyTexts)
-  test(`a lookup finds the text that 0.1.0 stored for ${shape}, until the Protobuf schema is registered again`, async () => {
+  test(`a lookup finds the text that an earlier release stored for ${shape}, until the Protobuf schema is registered again`, async () => {
     for (const normalize of [false, true]) {
       await using registry = await openTestRegistry(new FakeSchemasTopic());
       const request = (schema: string): SchemaRequest => ({ schemaType: "PROTOBUF", schema, references: [] });

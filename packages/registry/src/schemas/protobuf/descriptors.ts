@@ -93,7 +93,7 @@ function syntheticLast(type: protobuf.Type, descriptor: IDescriptorProto): IDesc
   return descriptor;
 }
 
-/** Returns the text of a compiled schema. Throws InvalidSchema. `isLegacy` gives the text of Samsa 0.1.0. */
+/** Returns the text of a compiled schema. Throws InvalidSchema. `isLegacy` gives the text of an earlier release. */
 export function descriptorToProtoText(bytes: Uint8Array, { isLegacy = false } = {}): string {
   let file: Descriptor;
   try {
@@ -119,7 +119,7 @@ export function descriptorToProtoText(bytes: Uint8Array, { isLegacy = false } = 
   ].join("\n");
 }
 
-/** Samsa 0.1.0 moved groups and entry types, and dropped the features of editions. */
+/** An earlier release moved groups and entry types, and dropped the features of editions. */
 function toLegacyDescriptor(given: Descriptor): Descriptor {
   const file: Descriptor = JSON.parse(JSON.stringify(given, (key, value) => (key === "features" ? undefined : value)));
   const messageType = (file.messageType ?? []).map(withMovedGroups);
@@ -136,7 +136,7 @@ function withMovedGroups(message: Message): Message {
   return { ...message, nestedType, extension: withoutGroupTypes(message.extension) };
 }
 
-/** Samsa 0.1.0 printed the group of an extension without its type, and the type as a message. */
+/** An earlier release printed the group of an extension without its type, and the type as a message. */
 const withoutGroupTypes = (extensions: readonly Field[] = []): readonly Field[] =>
   extensions.map((field) => (field.type === "TYPE_GROUP" ? { ...field, typeName: "" } : field));
 
