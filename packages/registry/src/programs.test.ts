@@ -7,6 +7,7 @@ import { Builder, run } from "@samsa/streams";
 import { type RunningNode, startNode } from "samsa";
 import { Registry } from "./index.ts";
 import { FakeRegistry } from "./testing/fake-registry.ts";
+import { decodeMessageIndexes } from "./values/wire-format.ts";
 
 interface Order {
   readonly id: number;
@@ -202,7 +203,7 @@ test("the registry client warns once of invalid UTF-8, and once of a Protobuf fi
 
 test("a Protobuf record has the message indexes of the registry's text if the registry has moved a group", async () => {
   const first = 'syntax = "proto2"; message M { extensions 1 to 9; }';
-  const group = "extend M { optional group G = 1 { optional int32 x = 1; } }";
+  const group = "extend M { optional group /* a comment */ G = 1 { optional int32 x = 1; } }";
   const last = "message B { optional int32 b = 1; }";
   const id = server.add("moved-value", `${first} ${last} ${group}`, { schemaType: "PROTOBUF" });
   server.intercept = ({ method }) => (method === "POST" ? [200, { id }] : undefined);
@@ -210,4 +211,31 @@ test("a Protobuf record has the message indexes of the registry's text if the re
   server.intercept = () => undefined;
   const reader = await registry().protobuf("moved-value", undefined, { message: "B" });
   assert.deepEqual(Buffer.from(type.encode({ b: 7 }) as Buffer), Buffer.from(reader.encode({ b: 7 }) as Buffer));
+});
+
+test("a Protobuf record has the message indexes of the registry's text if that lacks the entry type of a map", async () => {
+  const stored = 'syntax = "proto3"; message M { map<string, string> t = 1; message G {} }';
+  const compiled =
+    "IkgKAU0SFAoBdBgBIAMoCzIJLk0uVEVudHJ5GigKBlRFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBGgMKAUdiBnByb3RvMw==";
+  const id = server.add("compiled-value", stored, { schemaType: "PROTOBUF" });
+  server.intercept = ({ method }) => (method === "POST" ? [200, { id }] : undefined);
+  const type = await registry().protobuf("compiled-value", compiled, { message: "M.G", register: false });
+  server.intercept = () => undefined;
+  assert.deepEqual(decodeMessageIndexes((type.encode({}) as Buffer).subarray(5)).indexes, [0, 0]);
+});
+
+test("a Protobuf reader refuses a record of another message with the same short name", async () => {
+  const created = (field: string) => `message Created { int64 ${field} = 1; }`;
+  const text = `syntax = "proto3"; message Order { ${created("id")} } message Payment { ${created("cents")} }`;
+  const typeOf = (schema: string, message: string) => registry().protobuf("events-value", schema, { message });
+  const bytes = (await typeOf(text, "Payment.Created")).encode({ cents: 7 }) as Buffer;
+  const read = async (schema: string, message: string) => {
+    const type = await typeOf(schema, message);
+    return type.decode(bytes);
+  };
+  await assert.rejects(read(text, "Order.Created"), /the record is a Payment\.Created, not a Order\.Created/);
+  assert.deepEqual(await read(text.replace(";", "; package shop;"), "Payment.Created"), { cents: 7 });
+  await assert.rejects(read(text.replace(";", "; package shop;"), "Order.Created"), /not a shop\.Order\.Created/);
+  // The message has moved.
+  assert.deepEqual(await read(`syntax = "proto3"; ${created("cents")}`, "Created"), { cents: 7 });
 });

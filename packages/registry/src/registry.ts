@@ -114,14 +114,14 @@ export class Registry {
     const { source } = stored;
     if (source.schemaType !== schemaType)
       throw new Error(`the schema of ${subject} is of the type ${source.schemaType}, not ${schemaType}`);
-    schemas.add(stored);
+    // The registry's text must not be replaced by that of the program.
+    if (!schemas.has(stored.id)) schemas.add(stored);
     // Stores of streams have values of all versions, and read them without waiting.
     await schemas.loadVersions(subject, retry);
     const reader = { source, messageName: options.message };
     const guid = options.inHeader === true ? await this.#guidOf(stored, schemas) : undefined;
-    // Message indexes refer to the registry's text, in which a Protobuf group may have moved.
-    const hasGroup = schemaType === "PROTOBUF" && /\bgroup\s+\w+\s*=/.test(source.schema);
-    const writer = createSchemaWriter(hasGroup ? schemas.get(stored.id) : stored, { guid, message: options.message });
+    const registered = schemas.get(stored.id).source;
+    const writer = createSchemaWriter(stored, { guid, message: options.message, registered });
     return createRegistryValueType({ schemas, reader, logger: this.#logger }, writer);
   }
 

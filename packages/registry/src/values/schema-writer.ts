@@ -12,18 +12,20 @@ export interface SchemaWriterOptions {
   readonly guid?: string | undefined;
   /** The name of the Protobuf message; by default the first one. */
   readonly message?: string | undefined;
+  /** The registry's text of the schema, if that may differ. */
+  readonly registered?: StoredSchema["source"];
 }
 
 /** Throws if the schema has no such message. */
 export function createSchemaWriter(
   { id, source }: StoredSchema,
-  { guid, message }: SchemaWriterOptions = {},
+  { guid, message, registered }: SchemaWriterOptions = {},
 ): SchemaWriter {
   const start = guid === undefined ? encodeSchemaIdPrefix(id) : encodeSchemaGuidPrefix(guid);
   let encoder: SchemaValueEncoder;
   let name = start;
   if (source.schemaType === "PROTOBUF") {
-    const ofMessage = protobufEncoder(source, message);
+    const ofMessage = protobufEncoder(source, message, registered);
     encoder = ofMessage;
     name = Buffer.concat([start, encodeMessageIndexes(ofMessage.indexes)]);
   } else encoder = source.schemaType === "AVRO" ? avroEncoder(source) : jsonEncoder(source);

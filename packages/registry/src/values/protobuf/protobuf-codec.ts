@@ -18,12 +18,20 @@ export interface ProtobufEncoder extends SchemaValueEncoder {
   readonly indexes: readonly number[];
 }
 
-/** If `messageName` is undefined, the first message of the file is used. Throws if there is no such message. */
-export function protobufEncoder(source: SchemaSource, messageName: string | undefined): ProtobufEncoder {
+/**
+ * If `messageName` is undefined, the first message of the file is used. Throws if there is no such message. The indexes
+ * are those of `registered`, the text that readers get, which can have its messages in another order.
+ */
+export function protobufEncoder(
+  source: SchemaSource,
+  messageName: string | undefined,
+  registered = source,
+): ProtobufEncoder {
   const schema = parseProtobuf(source);
   const type = messageTypeByName(schema, messageName);
+  const indexed = registered.schema === source.schema ? schema : parseProtobuf(registered);
   return {
-    indexes: indexesOf(type, schema),
+    indexes: indexesOf(messageTypeByName(indexed, type.fullName.slice(1)), indexed),
     encode(value, prefix, slab) {
       const data = type.encode(toProtobufMessage(type, value, "") as { [name: string]: unknown }).finish();
       const length = prefix.length + data.length;
@@ -56,7 +64,7 @@ export function protobufDecoders(
   const read = reader === undefined ? undefined : messageTypeByName(parseProtobuf(reader.source), reader.messageName);
   return (indexes) => {
     const type = messageTypeAtIndexes(written, indexes);
-    if (read !== undefined && read.name !== type.name)
+    if (read !== undefined && !isSameMessage(read, type))
       throw new Error(`the record is a ${type.fullName.slice(1)}, not a ${read.fullName.slice(1)}`);
     const as = read ?? type;
     prepareDecoding(as);
@@ -73,6 +81,17 @@ export function protobufDecoders(
     };
   };
 }
+
+/** A message can move between versions, but not if the writer's file has the reader's message too. */
+function isSameMessage(read: protobuf.Type, written: protobuf.Type): boolean {
+  if (read.name !== written.name) return false;
+  const name = packageOf(written).fullName + read.fullName.slice(packageOf(read).fullName.length);
+  // The lookup also finds nested messages with that name.
+  return written.fullName === name || written.root.lookup(name, [protobuf.Type])?.fullName !== name;
+}
+
+const packageOf = ({ parent, root }: protobuf.Type): protobuf.NamespaceBase =>
+  parent instanceof protobuf.Type ? packageOf(parent) : (parent ?? root);
 
 const mapEntryFieldNames = ["key", "value"];
 
