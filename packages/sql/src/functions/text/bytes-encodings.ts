@@ -1,10 +1,11 @@
 /** The four encodings of bytes in ksqlDB: hex, utf8, ascii and base64. */
 import { isUtf8 } from "@samsa/values";
+import { reportLoneSurrogates } from "../../formats/utf8-text.ts";
 import { reportValueLoss } from "../../values/value-losses.ts";
 
 const encodings = new Map<string, { read: (text: string) => Uint8Array; write: (bytes: Buffer) => string }>([
   ["hex", { read: readHex, write: (bytes) => bytes.toString("hex") }],
-  ["utf8", { read: (text) => Buffer.from(text), write: readUtf8 }],
+  ["utf8", { read: encodeUtf8, write: readUtf8 }],
   // Characters outside ASCII are written as ? and read as �, as in Java.
   ["ascii", { read: (text) => Buffer.from(asciiOnly(text, "?")), write: readAscii }],
   ["base64", { read: readBase64, write: (bytes) => bytes.toString("base64") }],
@@ -38,6 +39,11 @@ function asciiOnly(text: string, replacement: string): string {
   const replaced = text.replaceAll(/\P{ASCII}/gu, replacement);
   if (replaced !== text) reportValueLoss(`Characters outside ASCII are replaced in '${replaced}'.`);
   return replaced;
+}
+
+function encodeUtf8(text: string): Uint8Array {
+  reportLoneSurrogates(text, "The text", reportValueLoss);
+  return Buffer.from(text);
 }
 
 function readUtf8(bytes: Buffer): string {

@@ -1,4 +1,5 @@
 /** The functions for URLs: extracting parts, and encoding parameters. */
+import { reportLoneSurrogates } from "../../formats/utf8-text.ts";
 import { reportValueLoss } from "../../values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
@@ -79,6 +80,7 @@ function parameterOf(url: string, name: string): string | null {
 }
 
 function encodeParameter(text: string): string {
+  reportLoneSurrogates(text, "The text", reportValueLoss);
   return new URLSearchParams({ _: text }).toString().slice("_=".length);
 }
 
