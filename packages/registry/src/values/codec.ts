@@ -1,5 +1,5 @@
 /** Encodes and decodes the values of one schema. Each format has its own file. */
-import { isMap, isRawJsonNumber } from "@samsa/values";
+import { isMap, isOpaqueObject, isRawJsonNumber } from "@samsa/values";
 import type { SlabAllocator } from "./slab.ts";
 
 export interface SchemaValueEncoder {
@@ -52,7 +52,7 @@ export function isObjectWithFields(value: unknown): value is Properties {
 
 /** The entries of a Map or an object. Undefined for other values. */
 export function mapOrObjectEntries(value: unknown): Iterable<readonly [unknown, unknown]> | undefined {
-  if (isObjectWithFields(value)) return Object.entries(value);
+  if (isObjectWithFields(value) && !isOpaqueObject(value)) return Object.entries(value);
   return isMap(value) ? value : undefined;
 }
 

@@ -160,6 +160,11 @@ test("the schema codecs reject a value that they cannot encode exactly, and name
       /mail and phoneNo are both set/,
     ],
     [json({}), { a: Number.NaN }, /a is NaN/],
+    [json({}), { a: new Set([1]) }, /a is an object of the class Set/],
+    [json({}), { a: [new ArrayBuffer(1)] }, /0 is an object of the class ArrayBuffer/],
+    [json({}), { a: new Date(Number.NaN) }, /a is Invalid Date/],
+    [proto("map<string, string> a = 1;"), { a: new URLSearchParams("b=c") }, /class URLSearchParams/],
+    [avro({ type: "map", values: "string" }), { a: new Headers({ b: "c" }) }, /class Headers/],
   ];
   for (const [source, value, message] of refused) assert.throws(() => write(source, value), message);
 });

@@ -2,9 +2,9 @@
  * Values of JSON Schemas. Integers beyond 2^53 are bigints, because numbers would lose digits. The validator does not
  * support bigints, so it gets them rounded.
  */
-import { isMap, parseExactJson, parseJson, toBufferView, toRawJsonNumber } from "@samsa/values";
+import { isMap, isOpaqueObject, parseExactJson, parseJson, toBufferView, toRawJsonNumber } from "@samsa/values";
 import type { SchemaSource } from "../schemas/schema.ts";
-import { isBytes, type SchemaValueDecoder, type SchemaValueEncoder } from "./codec.ts";
+import { describeValue, isBytes, type SchemaValueDecoder, type SchemaValueEncoder } from "./codec.ts";
 import { recordInvalidUtf8Text, resetInvalidUtf8Text } from "./invalid-utf8.ts";
 import { createJsonValidator } from "./json-validator.ts";
 
@@ -59,7 +59,7 @@ function textOf(value: unknown): { readonly text: string; readonly isPlain: bool
   const text = JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, each: unknown) {
     const original = this[name];
     if (typeof original === "string" || typeof original === "boolean" || original === null) return each;
-    const json = typeof each === "number" ? jsonNumber(each, name) : jsonForm(original, each);
+    const json = typeof each === "number" ? jsonNumber(each, name) : jsonForm(original, each, name);
     isPlain &&= json === original && (typeof json === "number" || Array.isArray(json) || json?.constructor === Object);
     return json;
   });
@@ -67,9 +67,12 @@ function textOf(value: unknown): { readonly text: string; readonly isPlain: bool
   return { text, isPlain };
 }
 
+function refuse(name: string, description: string): never {
+  throw new Error(`${name || "the value"} is ${description}, which cannot be represented in JSON`);
+}
+
 function jsonNumber(number: number, name: string): unknown {
-  if (!Number.isFinite(number))
-    throw new Error(`${name || "the value"} is ${number}, which cannot be represented in JSON`);
+  if (!Number.isFinite(number)) refuse(name, String(number));
   if (Object.is(number, -0)) return toRawJsonNumber("-0");
   // JavaScript pads such a number with zeros, and other parsers would take them for its digits.
   const isPadded = Math.abs(number) > Number.MAX_SAFE_INTEGER && Math.abs(number) < 1e21;
@@ -77,10 +80,12 @@ function jsonNumber(number: number, name: string): unknown {
 }
 
 /** `converted` is the result of `toJSON`, if the original has it. */
-function jsonForm(original: unknown, converted: unknown): unknown {
+function jsonForm(original: unknown, converted: unknown, name: string): unknown {
   if (typeof converted === "bigint") return toRawJsonNumber(String(converted));
   if (original?.constructor === Object || Array.isArray(original)) return converted;
   if (isBytes(original)) return toBufferView(original).toString("base64");
+  if (isOpaqueObject(converted)) refuse(name, describeValue(converted));
+  if (converted === null && original?.constructor?.name === "Date") refuse(name, String(original));
   return isMap(converted) ? Object.fromEntries(converted as Map<string, unknown>) : converted;
 }
 

@@ -4,7 +4,16 @@
  */
 
 import type { AnnotatedType } from "@samsa/registry/types";
-import { isPlainObject, isRawJsonNumber, printJson, printUnquotedJson, type Type, toBufferView } from "@samsa/values";
+import {
+  isMap,
+  isOpaqueObject,
+  isPlainObject,
+  isRawJsonNumber,
+  printJson,
+  printUnquotedJson,
+  type Type,
+  toBufferView,
+} from "@samsa/values";
 import { parseDecimal, rescaleDecimal } from "../values/decimals.ts";
 import { droppedFieldWarning, lossyTextWarnings } from "../values/insert-losses.ts";
 import { formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
@@ -258,7 +267,11 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
       };
     }
     case "VARCHAR":
-      return (json) => (typeof json === "string" ? json : textOf(json));
+      return (json) => {
+        if (typeof json === "string") return json;
+        if (options.isInserted === true) refuseOpaqueObjects(json, path);
+        return textOf(json);
+      };
     case "BYTES":
       return otherReader(type, path, options);
     case "ARRAY": {
@@ -334,6 +347,13 @@ function otherReader(type: SqlType, path: string, { report, isInserted, check }:
 /** JSON that is not a string, as text. Numbers keep their digits, even nested ones. */
 function textOf(json: NonNullable<unknown>): string | null {
   return typeof json === "boolean" || isReadingExactNumbers() ? printUnquotedJson(json) : requestExactNumbers();
+}
+
+function refuseOpaqueObjects(value: unknown, path: string): void {
+  if (typeof value !== "object" || value === null || "toJSON" in value || ArrayBuffer.isView(value)) return;
+  if (isOpaqueObject(value))
+    throw new Error(`${path} has an object of the class ${value.constructor.name}, which JSON cannot represent.`);
+  for (const member of isMap(value) ? value.values() : Object.values(value)) refuseOpaqueObjects(member, path);
 }
 
 /** Characters of an invalid value that an error shows. */

@@ -1,4 +1,5 @@
 /** Inserts many rows into one stream or table, as objects with its column names. */
+import { isMap, isOpaqueObject } from "@samsa/values";
 import { findSource } from "../catalogue/catalogue.ts";
 import { runWithExactNumbers } from "../formats/json-digits.ts";
 import { jsonValueReader } from "../formats/json-readers.ts";
@@ -54,6 +55,8 @@ function rowReader(
     ),
   );
   return (row) => {
+    if (typeof row !== "object" || isMap(row) || isOpaqueObject(row))
+      throw new Error(`A row of ${name} must be an object with its columns as properties.`);
     const values = new Map<string, SqlValue>();
     for (const [written, value] of Object.entries(row)) {
       const column = readers.has(written) ? written : written.toUpperCase();

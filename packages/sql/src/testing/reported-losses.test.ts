@@ -64,6 +64,21 @@ test("an insert of JavaScript objects reports the fractions, digits and fields t
   await assert.rejects(inserter.insert({ raw: "a" }), /RAW is BYTES/);
 });
 
+test("an insert refuses objects whose content is not in their properties", async (context) => {
+  const service = open(context);
+  await executeStatements(service, "CREATE STREAM s (v VARCHAR) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON');");
+  const inserter = createRowInserter("s", {
+    state: { catalogue: service.catalogue } as CatalogueAndQueries,
+    producer: { send: async () => {} },
+    log: () => {},
+  });
+  for (const v of [new Set([1]), Promise.resolve("a"), { a: [new Map([["b", new Set([1])]])] }])
+    await assert.rejects(inserter.insert({ v }), /V has an object of the class (Set|Promise),/);
+  for (const row of [new Map([["v", "a"]]), 5])
+    await assert.rejects(inserter.insert(row as never), /must be an object/);
+  await inserter.insert({ v: { a: new Map([["b", new Date(0)]]) } });
+});
+
 const keySchemas = {
   AVRO: ["ROWKEY STRUCT<id INT> PRIMARY KEY", "AVRO", avroRecordSchema({ id: "int", region: "string" })],
   PROTOBUF: ["id INT PRIMARY KEY", "PROTOBUF", 'syntax = "proto3"; message K { int32 id = 1; string region = 2; }'],

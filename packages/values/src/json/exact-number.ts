@@ -21,6 +21,12 @@ export function isPlainObject(value: unknown): value is PlainObject {
 
 export const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> => tagOf(value) === "[object Map]";
 
+const opaqueTags =
+  /^\[object (\w*Set|WeakMap|\w*ArrayBuffer|Blob|File|FormData|Headers|Promise|RegExp|URLSearchParams)]$/;
+
+/** Whether it is a built-in object without a JSON form, which would be written as an empty object. */
+export const isOpaqueObject = (value: unknown): boolean => opaqueTags.test(tagOf(value));
+
 const tagOf = (value: unknown): string => Object.prototype.toString.call(value);
 
 /** An inherited property, such as `constructor`, is not a field. */
