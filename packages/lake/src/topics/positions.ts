@@ -61,10 +61,12 @@ export function initialOffsetProperties(starts: ReadonlyMap<number, number>): Re
   return { [initialOffsetsProperty]: JSON.stringify([...starts]) };
 }
 
+/** A partition without an initial offset is newer than the table, or was offline. It counts from offset 0. */
 function missedBeforeFirstCommit(metadata: TableMetadata, offsets: ReadonlyMap<number, number>): number {
-  if (committedOffsetsOf(metadata).size > 0) return 0;
-  const starts: [number, number][] = JSON.parse(metadata.properties[initialOffsetsProperty] ?? "[]");
-  return starts.reduce((sum, [partition, start]) => sum + Math.max(0, (offsets.get(partition) ?? 0) - start), 0);
+  const stored = metadata.properties[initialOffsetsProperty];
+  if (stored === undefined || committedOffsetsOf(metadata).size > 0) return 0;
+  const starts = new Map<number, number>(JSON.parse(stored));
+  return [...offsets].reduce((sum, [partition, offset]) => sum + Math.max(0, offset - (starts.get(partition) ?? 0)), 0);
 }
 
 export function partitionPositionsOf(metadata: TableMetadata): PartitionPositions {

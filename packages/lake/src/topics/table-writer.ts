@@ -48,6 +48,8 @@ export interface TableWriterOptions extends TableSourceTopic {
   readonly listedColumns: string;
   /** Whether the table should exist already. */
   readonly isExpected: boolean;
+  /** Those of the table's previous writer. */
+  readonly initialOffsets?: TableWriter["initialOffsets"];
   /** The number of keys for which there is room in memory. */
   readonly keysMax: () => number;
   /** Shared by all tables of the node. */
@@ -75,6 +77,8 @@ interface Run {
 export class TableWriter {
   readonly versions: TableMetadataStore;
   readonly maintenance: TableMaintenance;
+  /** The log start offsets when the topic got a new table. Records can be deleted while the store is unavailable. */
+  readonly initialOffsets: Promise<ReadonlyMap<number, number>> | undefined;
   readonly #options: TableWriterOptions;
   readonly #clock: Clock;
   readonly #reader: TopicReader;
@@ -92,6 +96,7 @@ export class TableWriter {
     this.#clock = clock;
     this.versions = options.versions;
     this.#reader = new TopicReader(options.kafka, options);
+    if (!options.isExpected) this.initialOffsets = options.initialOffsets ?? this.#reader.availableStartOffsets();
     this.#appender = new RecordAppender({ ...options, clock, reader: this.#reader });
     this.maintenance = new TableMaintenance({ ...options, clock, exclusively: (work) => this.#exclusively(work) });
   }
@@ -130,7 +135,8 @@ export class TableWriter {
 
   async #create(): Promise<TableVersion> {
     const isMissing = this.#options.isExpected || this.#hasFoundTable;
-    const empty = this.#empty(await this.#reader.availableStartOffsets());
+    const starts = isMissing ? undefined : this.initialOffsets;
+    const empty = this.#empty(await (starts ?? this.#reader.availableStartOffsets()));
     try {
       return await this.versions.create(isMissing ? markedAsRecreated(empty) : empty);
     } catch (error) {

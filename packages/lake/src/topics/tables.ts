@@ -119,12 +119,10 @@ export class TableService {
     this.#kept = new Map(
       tables.map((table) => {
         const known = before.get(table.topic);
-        const isSame =
-          known?.table.topicId === table.topicId &&
-          known.table.name === table.name &&
-          known.table.isLatest === table.isLatest &&
-          known.table.listedColumns === table.listedColumns;
-        return [table.topic, isSame ? Object.assign(known, { table }) : this.#keep(table)];
+        if (known?.table.topicId !== table.topicId || known.table.name !== table.name)
+          return [table.topic, this.#keep(table)];
+        const isSame = known.table.isLatest === table.isLatest && known.table.listedColumns === table.listedColumns;
+        return [table.topic, isSame ? Object.assign(known, { table }) : this.#keep(table, known.writer)];
       }),
     );
     const [old, current] = [new Set(before.values()), new Set(this.#kept.values())];
@@ -132,12 +130,13 @@ export class TableService {
     for (const kept of current) if (!old.has(kept) && kept.table.isLed) void this.#catchUp(kept);
   }
 
-  #keep(table: TopicTableDefinition): Kept {
+  #keep(table: TopicTableDefinition, previous?: TableWriter): Kept {
     const { world, kafka, versionsOf, values, committed } = this.#options;
     const { name, topic, topicId, isLatest = false, listedColumns = "", isExpected = false } = table;
     const writer: TableWriter = new TableWriter({
       ...{ name, topic, topicId, isLatest, listedColumns, isExpected, kafka, values },
       versions: versionsOf(name),
+      initialOffsets: previous?.initialOffsets,
       keysMax: () => keysInMemoryMax - this.#keysOfOtherTables(writer),
       commitSlots: this.#commitSlots,
       mergeSlots: this.#mergeSlots,

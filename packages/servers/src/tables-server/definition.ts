@@ -126,5 +126,9 @@ function attach({ node, address, isRequested, start, send }: SidecarHookContext<
       node.tables.written(received.topicId, received.offsets);
       expected.add(idOf(received));
     },
+    ended() {
+      // Only that process knew the initial offsets of the tables that it had not created yet.
+      expected = new Set(tables.map(idOf));
+    },
   };
 }

@@ -4,7 +4,7 @@ import type { RegisteredTableTopic } from "@samsa/broker";
 /** Sent on request and after each change. */
 export interface TableTopicsMessage {
   readonly kind: "table topics";
-  /** `isExpected`: the topic had this table when the node started, or the server has found it since. */
+  /** `isExpected`: the topic had this table when the node started or the server last ended, or it was found since. */
   readonly tables: readonly (RegisteredTableTopic & { readonly isExpected: boolean })[];
 }
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { after, mock, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { Deadline, fetchOnce } from "@samsa/client/internals";
 import { createRealWorld, silentLogger, sleep } from "@samsa/env";
@@ -355,6 +355,46 @@ test("a new Iceberg table counts the records that are deleted before its first c
   });
   await writeTable(topic, { versions });
   await admin.records.delete([{ topic, partition: 0, offset: 3 }]);
+  const { rows, missedRecords } = await writeTable(topic);
+  assert.deepEqual({ rows, missedRecords }, { rows: 1, missedRecords: 2 });
+});
+
+test("a new Iceberg table counts the records that are deleted while its store is unavailable, also if its columns change", async () => {
+  const topic = "unstored";
+  await admin.topics.create([{ name: topic, partitions: 1 }]);
+  for (const key of "abcd") await producer.send(topic, { key, value: "{}" });
+  await admin.records.delete([{ topic, partition: 0, offset: 1 }]);
+  const versions = new FileMetadataStore(warehouse, topic);
+  const outage = mock.method(versions, "check", () => Promise.reject(new Error("unavailable")));
+  const tables = new TableService({
+    ...{ world, kafka, values: jsonOnlyValueReader, commitIntervalMs: 1_000_000, committed: () => {} },
+    versionsOf: () => versions,
+  });
+  await using _ = { [Symbol.asyncDispose]: () => tables.close() };
+  const [found] = await admin.topics.describe([topic]);
+  const table = { topic, topicId: found?.id ?? "", name: topic, isLed: true };
+  tables.setTopics([table]);
+  await assert.rejects(tables.loadForReader(topic), /unavailable/);
+  await tables.writerOf(topic).initialOffsets;
+  await admin.records.delete([{ topic, partition: 0, offset: 3 }]);
+  tables.setTopics([{ ...table, listedColumns: "id long" }]);
+  outage.mock.restore();
+  await tables.loadForReader(topic);
+  const { rows, missedRecords } = (await tables.state(topic)) ?? {};
+  assert.deepEqual({ rows, missedRecords }, { rows: 1, missedRecords: 2 });
+});
+
+test("a new Iceberg table counts all deleted records of a partition whose start offset it does not know", async () => {
+  const topic = "unlisted";
+  await admin.topics.create([{ name: topic, partitions: 1 }]);
+  const versions = Object.assign(new FileMetadataStore(warehouse, topic), {
+    commit: () => Promise.reject(new Error("interrupted")),
+  });
+  await writeTable(topic, { versions });
+  await admin.topics.addPartitions([{ name: topic, partitions: 2 }]);
+  const later = kafka.producer();
+  for (const key of "abc") await later.send(topic, { partition: 1, key, value: "{}" });
+  await admin.records.delete([{ topic, partition: 1, offset: 2 }]);
   const { rows, missedRecords } = await writeTable(topic);
   assert.deepEqual({ rows, missedRecords }, { rows: 1, missedRecords: 2 });
 });
