@@ -186,6 +186,8 @@ function openCsv(
         );
       return columns.map((name) => cellOf(record, name));
     });
+    // Records without fields have no text, and cannot give the file its header.
+    if (columns.length === 0) return;
     const used = former?.delimiter ?? delimiter ?? ",";
     const text = stringify([...(header === undefined ? [columns.map(escapeCsvFormula)] : []), ...rows], {
       delimiter: used,
