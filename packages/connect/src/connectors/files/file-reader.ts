@@ -61,7 +61,7 @@ export class FileReader {
   isBehind: boolean;
   /** Whether the source has seen the file grow. */
   hasGrown: boolean;
-  /** The file's time when it was last seen, while nothing of it is read. */
+  /** The file's time when it was last seen, while no record of it is read. A CSV header does not identify a file. */
   unreadSinceMs: number | undefined;
   readonly #options: FileReaderOptions;
   readonly #context: Context;
@@ -170,13 +170,22 @@ export class FileReader {
     return at;
   }
 
+  /** Whether the open file has unread bytes that its replacement does not have. */
+  async hasRestOutside(replacement: ListedFile): Promise<boolean> {
+    const size = (await this.#file?.size()) ?? 0;
+    const end = size > this.position ? await this.#file?.verified({ position: size }, true) : undefined;
+    if (end === undefined) return false;
+    const opened = await TailedFile.open(this.#context.files, replacement);
+    return (await opened.verified(end, true).finally(() => opened.close())) === undefined;
+  }
+
   /** `at`: the result of `positionIn`. */
   moveTo(file: ListedFile, at: FilePosition): void {
     this.isOffsetDue ||= file.id !== this.id || this.isGone;
     this.isGone = false;
     this.wasSeen = true;
     this.isBehind = file.size > at.position;
-    this.unreadSinceMs ??= file.modifiedMs;
+    if (at.position === 0) this.unreadSinceMs ??= file.modifiedMs;
     this.filename = file.filename;
     this.id = file.id;
     this.isMissing = false;
@@ -224,7 +233,7 @@ export class FileReader {
       ...(this.hasGrown ? { hasGrown: true } : {}),
       ...(this.isGone ? { isGone: true } : {}),
       ...(this.isBehind ? { isBehind: true } : {}),
-      ...(this.position === 0 && this.unreadSinceMs !== undefined ? { unreadSinceMs: this.unreadSinceMs } : {}),
+      ...(this.unreadSinceMs === undefined ? {} : { unreadSinceMs: this.unreadSinceMs }),
     };
     return { partition: { filename: this.filename }, records, offset };
   }
@@ -242,6 +251,7 @@ export class FileReader {
     if (size !== this.#size) this.#unchangedSinceMs = nowMs;
     this.hasGrown ||= this.#size !== undefined && this.#size > 0 && size > this.#size;
     this.#size = size;
+    this.isBehind = size > this.position;
     this.#waiting = undefined;
     const isStill = nowMs - this.#unchangedSinceMs >= fileIdleMsMin;
     try {
@@ -249,6 +259,7 @@ export class FileReader {
     } catch (error) {
       if (!this.#options.isOneOfSeveral || !ConfigurationRefused.is(error)) throw error;
       this.#at = (await file.verified({ position: size }, true)) ?? this.#at;
+      this.unreadSinceMs = undefined;
       yield this.batchOf([{ value: { value: this.filename }, refused: error.message }]);
     }
     if (!this.isMissing || !isStill) return;
@@ -285,6 +296,7 @@ export class FileReader {
       chunks = 1;
       if (records.length > 0) this.#layoutLength ??= layout?.sampleLength;
       this.#at = read.after(ends.at(-1) ?? 0);
+      this.unreadSinceMs = undefined;
       yield this.batchOf(records);
     }
   }
@@ -305,6 +317,8 @@ export class FileReader {
     const isWhole = (mayEnd && head.isAtEnd) || this.#layoutLength !== undefined;
     const sample = head.text.slice(0, this.#layoutLength);
     const layout = detectCsvLayout(sample, { isWhole, delimiter: parseDelimiter(delimiter), hasHeader });
+    if (layout === undefined && (isWhole || !head.isAtEnd) && /[^\s,;|]/.test(sample))
+      this.#waiting = `${this.filename} has no header in its first rows, so it is not read. Remove the empty rows at its start, and check its quotes.`;
     if (layout === undefined || (layout.start === head.text.length && !/[\r\n]$/.test(head.text))) return undefined;
     if (!head.text.slice(0, layout.start).isWellFormed())
       throw new ConfigurationRefused(invalidEncodingErrorText(path, 0, head));

@@ -345,3 +345,14 @@ test("the file sink syncs its file and the folder of a new file before a write r
     [2, 1],
   );
 });
+
+test("the CSV file sink writes a header although its first record has no fields", async () => {
+  const sink = await openSink({ file: "late.csv" });
+  for (const row of [{}, { id: "1", name: "Ann" }]) await sink.write([recordOf(row)]);
+  assert.deepEqual((await read({ file: "late.csv" })).values, [{ id: "1", name: "Ann" }]);
+});
+
+test("the file source reports a CSV file in whose first rows it finds no header", async () => {
+  save("blank.csv", `${",\n".repeat(10)}id,name\n1,Ann\n`);
+  assert.match((await read({ file: "blank.csv" })).problems.join(), /blank\.csv has no header/);
+});

@@ -12,12 +12,14 @@ import { FileReader, type FileReaderOptions, fileIdleMsMin } from "../file-reade
 import { FileChanged, fileStartPosition, TailedFile } from "../followed-file.ts";
 import { findRotatedFiles, type RotatedFileMatch } from "./find-moves.ts";
 import {
+  duplicateCopyWarning,
   duplicateLinesWarning,
   isRotationOf,
   lostLinesWarning,
   missedRotationsWarning,
   unfinishedFileWarning,
   unreadFileCopyWarning,
+  unreadRestWarning,
   unwatchedRotationWarning,
 } from "./lost-lines.ts";
 import { isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
@@ -75,7 +77,10 @@ export class RotatingFileReaders {
   async *available(): Batches {
     for await (const batch of this.#poll()) {
       yield* this.#status.store();
-      yield batch;
+      const isFormerBehind = [...this.#nameless].some(
+        (each) => each.isBehind && each.filename === batch.partition?.filename,
+      );
+      yield isFormerBehind ? { ...batch, offset: { ...batch.offset, isFormerBehind } } : batch;
     }
     yield* this.#status.store();
     const problems = [this.#noMatch, this.#all.find(({ problem }) => problem)?.problem];
@@ -177,6 +182,7 @@ export class RotatingFileReaders {
     const taken = new Set([...this.#readings].flatMap(([filename, { isMissing }]) => (isMissing ? [] : [filename])));
     for (const { filename } of displaced) taken.delete(filename);
     const moves = await findRotatedFiles(displaced, files, taken, (filename) => this.#pattern.includes(filename));
+    for (const move of moves) await this.#reportInexactMove(move);
     const oldNames = moves.map(({ reading }) => reading.filename);
     const found = new Set(moves.map(({ reading }) => reading));
     const lost = displaced.filter((reading) => !found.has(reading));
@@ -198,6 +204,14 @@ export class RotatingFileReaders {
     // The old names must not keep offsets of files that they no longer have.
     for (const filename of oldNames) if (!this.#readings.has(filename)) this.#add(filename, undefined);
     for (const reading of moved) yield reading.batchOf([]);
+  }
+
+  async #reportInexactMove({ reading, file, isOutdated }: RotatedFileMatch): Promise<void> {
+    if (file.filename === reading.filename && (await reading.hasRestOutside(file)))
+      this.#status.addDifference(unreadRestWarning(reading, "was replaced"));
+    const isReadAsNew = isOutdated && file.id !== reading.id && this.#readings.get(file.filename)?.isRotated === false;
+    if (isReadAsNew && reading.unreadSinceMs === undefined)
+      this.#status.addDifference(duplicateCopyWarning(reading, file.filename));
   }
 
   /** After several rotations between two polls, there are files that were never seen under the original name. */
@@ -253,8 +267,12 @@ export class RotatingFileReaders {
     if (!reading.isOpen) {
       const doubled =
         renamed !== undefined && position > 0 ? duplicateLinesWarning(reading, renamed.filename) : undefined;
-      const difference = renamed === undefined ? lostLinesWarning(reading, files) : doubled;
-      if (difference !== undefined && !isKnown) this.#status.addDifference(difference);
+      const isSuperseded = reading.isRotated && (this.#readings.get(reading.origin)?.position ?? 0) > 0;
+      const difference = renamed === undefined ? lostLinesWarning(reading, files, isSuperseded) : doubled;
+      if (difference !== undefined && !isKnown) {
+        this.#context.logger.info(`${filename} is gone, and was read up to byte ${position}`);
+        this.#status.addDifference(difference);
+      }
       reading.setGone();
     }
     if (!files.has(filename)) return;
@@ -264,18 +282,18 @@ export class RotatingFileReaders {
     this.#add(filename, undefined);
   }
 
-  /** A file of which nothing is read has no content by which its copy could be recognized. */
+  /** A file of which no record is read has no content by which its copy could be recognized. */
   async #findUnreadCopies(files: Files): Promise<void> {
     for (const reading of this.#readings.values()) {
       const { filename, position, unreadSinceMs: sinceMs } = reading;
       const file = files.get(filename);
-      if (position > 0 || file === undefined || sinceMs === undefined || file.modifiedMs <= sinceMs) continue;
+      if (file === undefined || sinceMs === undefined || file.modifiedMs <= sinceMs) continue;
       const isUnread = (name: string): boolean =>
         isRotationOf(name, filename) && !this.#pattern.includes(name) && this.#readings.get(name)?.isMissing !== false;
       const names = await this.#pattern.namesInFolder().catch(() => []);
       for (const copy of (await this.#pattern.list(names.filter(isUnread))).values()) {
         // A copy is older than the truncation that follows it.
-        if (copy.size === 0 || copy.modifiedMs <= sinceMs || copy.modifiedMs > file.modifiedMs) continue;
+        if (copy.size <= position || copy.modifiedMs <= sinceMs || copy.modifiedMs > file.modifiedMs) continue;
         this.#status.addDifference(unreadFileCopyWarning(filename, copy.filename));
       }
       reading.unreadSinceMs = file.modifiedMs;
@@ -317,10 +335,7 @@ export class RotatingFileReaders {
     for (const reading of this.#nameless) {
       // The offset under this name belongs to the file that has it now.
       const current = this.#readings.get(reading.filename);
-      for await (const batch of reading.available(undefined)) {
-        const own = current?.batchOf(batch.records) ?? batch;
-        yield reading.isBehind ? { ...own, offset: { ...own.offset, isFormerBehind: true } } : own;
-      }
+      for await (const batch of reading.available(undefined)) yield current?.batchOf(batch.records) ?? batch;
       if (!reading.isOpen) this.#nameless.delete(reading);
     }
     const due = [...this.#readings.values()].filter((each) => !each.isMissing || each.isOpen || each.isOffsetDue);

@@ -440,3 +440,106 @@ test("a file source with more logs than it keeps open reports a closed log that 
   assert.deepEqual(folder.values.slice(101), ["new"]);
   assert.match(folder.problem, /0\.log.*after byte 2/);
 });
+
+test("a file source with more files than it keeps open reports closed files that disappear, in one line", async () => {
+  for (const isRotated of [false, true]) {
+    await using folder = new Folder("*.txt");
+    for (let index = 0; index < 102; index++) folder.write(`${index}.txt`, `${index}\n`);
+    await folder.poll();
+    if (isRotated) for (const name of ["0.txt", "1.txt"]) folder.rename(name, `${name}.1`);
+    await folder.poll({ afterMs: 7_200_000 });
+    for (const name of isRotated ? ["0.txt.1", "1.txt.1"] : ["0.txt", "1.txt"]) {
+      folder.write(name, "last\n");
+      fs.rmSync(folder.pathOf(name));
+    }
+    await folder.pause();
+    assert.equal(folder.problem.match(/not open/g)?.length, 1);
+  }
+});
+
+test("the file source reads or reports the rows of a rotated CSV file of which it had only read the header", async () => {
+  for (const rotation of ["delete", "rename", "copytruncate"]) {
+    for (const isStopped of [false, true]) {
+      await using folder = new Folder("audit.csv");
+      folder.write("audit.csv", "id,user\n");
+      await folder.poll();
+      if (isStopped) await folder.stop();
+      folder.write("audit.csv", "1,ann\n");
+      if (rotation === "delete") fs.rmSync(folder.pathOf("audit.csv"));
+      else if (rotation === "rename") folder.rename("audit.csv", "audit.csv.old");
+      else folder.write("audit.csv.1", folder.read("audit.csv"));
+      folder.write("audit.csv", "id,user\n2,bob\n", "w");
+      await folder.pause();
+      const isReadable = rotation === "rename" || (rotation === "delete" && !isStopped);
+      const rows = [...(isReadable ? [{ id: "1", user: "ann" }] : []), { id: "2", user: "bob" }];
+      assert.deepEqual([folder.values, folder.problem === ""], [rows, isReadable], `${rotation}, ${isStopped}`);
+    }
+  }
+});
+
+test("the file source reports a rotated log that is deleted during a stop, unless the writer had begun the new log", async () => {
+  for (const next of ["", "two\n"]) {
+    await using folder = new Folder("app.log");
+    folder.write("app.log", "one\n");
+    await folder.poll();
+    folder.rename("app.log", "app.log.1");
+    folder.write("app.log", next);
+    await folder.poll();
+    await folder.stop();
+    if (next === "") folder.write("app.log.1", "two\n");
+    fs.rmSync(folder.pathOf("app.log.1"));
+    await folder.poll();
+    assert.match(folder.problem, next === "" ? /app\.log\.1 was deleted .* after byte 4/ : /^$/);
+  }
+});
+
+test("the file source reports a stop while it waits for the unterminated last line of a replaced file", async () => {
+  for (const waits of [false, true]) {
+    await using folder = new Folder("app.log");
+    folder.write("app.log", "one\n");
+    await folder.poll();
+    folder.write("app.log", "two");
+    folder.replace("app.log", "three\n");
+    await (waits ? folder.pause() : folder.poll());
+    await folder.stop();
+    await folder.poll();
+    assert.equal(folder.values.includes("two"), waits);
+    assert.match(folder.problem, waits ? /^$/ : /stopped while it read the rest/);
+  }
+});
+
+test("the file source reports duplicate lines if it has read a copy long before the original is truncated", async () => {
+  await using folder = new Folder("app.log*");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  folder.write("app.log.1", folder.read("app.log"));
+  folder.fallBehind();
+  await folder.poll();
+  folder.write("app.log", "", "w");
+  await folder.poll();
+  assert.deepEqual(folder.values, ["one", "one"]);
+  assert.match(folder.problem, /app\.log\.1.*first 4 bytes are read twice/);
+});
+
+test("a running file source reports unread lines of a file that is replaced by one with the same first line", async () => {
+  for (const next of ["two\n", "one\ntwo\n"]) {
+    await using folder = new Folder("app.log");
+    folder.write("app.log", "banner\n");
+    await folder.poll();
+    folder.write("app.log", "one\n");
+    folder.replace("app.log", `banner\n${next}`);
+    await folder.pause();
+    assert.match(folder.problem, folder.values.includes("one") ? /^$/ : /before its lines after byte 7 were read/);
+  }
+});
+
+test("after copytruncate, the file source does not continue in an older CSV file that has the same header", async () => {
+  await using folder = new Folder("audit.csv");
+  folder.write("audit.csv-20260101", "id,user\n0,old\n");
+  folder.write("audit.csv", "id,user\n");
+  await folder.poll();
+  folder.write("audit.csv-20260102", "id,user\n1,ann\n");
+  folder.write("audit.csv", "", "w");
+  await folder.pause();
+  assert.deepEqual([folder.values, folder.problem], [[{ id: "1", user: "ann" }], ""]);
+});

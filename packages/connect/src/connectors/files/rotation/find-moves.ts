@@ -34,17 +34,23 @@ export async function findRotatedFiles(
         (isIncluded(filename) && (createdMs !== undefined || reading.isOpen)),
     );
   // Editors and rsync replace a file by a longer copy, and some keep the original as a backup.
-  const saved = ({ filename, position }: FileReader): ListedFile[] => {
+  const saved = ({ filename, position, unreadSinceMs }: FileReader): ListedFile[] => {
     const file = files.get(filename);
-    return file === undefined || position === 0 ? [] : [file];
+    return file === undefined || position === 0 || unreadSinceMs !== undefined ? [] : [file];
   };
   const setAside = (reading: FileReader): ListedFile[] =>
     reading.hasContent && files.has(reading.filename)
       ? withId(reading).filter(({ filename }) => rotatedNameMatcher([reading.origin])(filename))
       : [];
   // logrotate's copytruncate, or a rotation before the offset had an id.
-  const copied = ({ filename, hasContent }: FileReader): ListedFile[] =>
-    hasContent && files.has(filename) ? (byUnrotatedName.get(stripRotationSuffix(filename)) ?? []) : [];
+  const copied = ({ filename, hasContent, unreadSinceMs }: FileReader): ListedFile[] => {
+    const family = hasContent && files.has(filename) ? (byUnrotatedName.get(stripRotationSuffix(filename)) ?? []) : [];
+    if (unreadSinceMs === undefined) return family;
+    // All these files have the same CSV header, so only the time identifies the copy.
+    return family
+      .filter((file) => file.filename !== filename && file.modifiedMs >= unreadSinceMs)
+      .sort((a, b) => a.modifiedMs - b.modifiedMs);
+  };
   // The task has stopped after it had stored the offset of the copy.
   const copiedBefore = (reading: FileReader): ListedFile[] => copied(reading);
 

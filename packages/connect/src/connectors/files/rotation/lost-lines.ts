@@ -4,29 +4,36 @@ import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
 import { isCompressedFileName, isRotatedFileName, stripRotationSuffix } from "./rotated-names.ts";
 
-/** A log that disappears after this time without a new line has expired, unless a new file has its name. */
+/** A log that disappears after this time without a new line has probably expired, unless a new file has its name. */
 const expiredLogMsMin = 3_600_000;
+const advice = "If they exist in another file, add that to the connector's files.";
 
 /**
  * For a reading whose file is gone or overwritten, and not open. Returns undefined if the file was read to its end and
- * no more lines were expected.
+ * no more lines were expected. `isSuperseded`: the file was rotated, and its writer has begun the next one.
  */
-export function lostLinesWarning(reading: FileReader, files: ReadonlyMap<string, ListedFile>): string | undefined {
+export function lostLinesWarning(
+  reading: FileReader,
+  files: ReadonlyMap<string, ListedFile>,
+  isSuperseded: boolean,
+): string | undefined {
   const { filename, origin, position } = reading;
   const names = [...files.keys()];
   const compressed = reading.isRotated ? undefined : names.find((name) => isCompressedFileName(name, origin));
   if (compressed !== undefined && files.has(filename))
     return `${filename} was rotated and compressed before its end was seen. Lines after byte ${position} of the old file are not read; look for them in files such as ${compressed}. The files that were rotated after it are only read if the pattern matches them. logrotate's delaycompress avoids this for one rotation.`;
   const event = files.has(filename) ? "was replaced or truncated" : "was deleted or moved";
-  const advice = "If they exist in another file, add that to the connector's files.";
-  if (reading.isBehind) return `${filename} ${event} before its lines after byte ${position} were read. ${advice}`;
-  if (reading.isRotated || reading.id === undefined) return undefined;
+  if (reading.isBehind) return unreadRestWarning(reading, event);
+  if (isSuperseded || reading.id === undefined) return undefined;
   if (!reading.wasSeen)
     return `${filename} ${event} while the connector was stopped. If it had lines after byte ${position}, they are not read. ${advice}`;
   const isTruncated = files.get(filename)?.id === reading.id;
   if (!isTruncated && reading.isLog && (files.has(filename) || reading.unchangedMs < expiredLogMsMin))
     return `${filename} ${event} while it was not open, because the task has too many files. If it had lines after byte ${position}, they are not read. ${advice}`;
-  if (!isTruncated || !(reading.hasGrown || names.some((name) => isRotationOf(name, origin)))) return undefined;
+  // One text covers all others, so that a cleanup of old files does not displace other reports.
+  if (!isTruncated)
+    return "Files were deleted, moved or replaced while they were not open, because the task has too many files. Lines that were added in their last moment are not read. The worker's log names the files. Remove finished files sooner, or raise tasks.max.";
+  if (!(reading.hasGrown || names.some((name) => isRotationOf(name, origin)))) return undefined;
   return `${filename} was truncated, and no copy has all ${position} bytes that were read. Lines that were written just before may be missing, and a shorter copy that matches the pattern is read again. Rotate by renaming, not with copytruncate.`;
 }
 
@@ -50,11 +57,17 @@ export function unwatchedRotationWarning(
   return `${filename} was replaced, moved or deleted while the connector was behind for ${Math.round(unwatchedMs / 1000)} seconds. It is read to its end, but if it was rotated more than once in that time, the later files are not read. Keep rotated files uncompressed in the same folder.`;
 }
 
+export const unreadRestWarning = ({ filename, position }: FileReader, event: string): string =>
+  `${filename} ${event} before its lines after byte ${position} were read. ${advice}`;
+
+export const duplicateCopyWarning = ({ filename, position }: FileReader, copy: string): string =>
+  `${filename} was copied to ${copy} long before it was truncated, so its first ${position} bytes are read twice. Rotate by renaming, or use a pattern that leaves the copies out.`;
+
 export const duplicateLinesWarning = ({ filename, position }: FileReader, renamed: string): string =>
   `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
 
 export const unfinishedFileWarning = (filename: string): string =>
-  `${filename} was replaced, and the connector stopped while it read the rest of the old file. Those lines are missing. If they exist in another file, add that to the connector's files.`;
+  `${filename} was replaced, and the connector stopped while it read the rest of the old file. Those lines are missing. ${advice}`;
 
 export const unreadFileCopyWarning = (filename: string, copy: string): string =>
   `${filename} was copied and truncated before any of it was read. The lines of ${copy} are missing; add that file to the connector's files.`;
