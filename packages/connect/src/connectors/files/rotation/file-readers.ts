@@ -7,6 +7,7 @@ import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import { SourceProblemReporter } from "../../source-status.ts";
 import { isAssignedToTask } from "../../task-split.ts";
 import { createWarnOnce } from "../../warn-once.ts";
+import { resolveFileFormat } from "../file-formats.ts";
 import { FileGlob, isGlobPattern, type ListedFile } from "../file-glob.ts";
 import { FileReader, type FileReaderOptions, fileIdleMsMin } from "../file-reader.ts";
 import { FileChanged, fileStartPosition, TailedFile } from "../followed-file.ts";
@@ -117,7 +118,14 @@ export class RotatingFileReaders {
 
   #add(filename: string, offset: SourceBatch["offset"] | undefined): FileReader {
     const addDifference = (text: string): void => this.#status.addDifference(text);
-    const reading = new FileReader(filename, offset, this.#options, { ...this.#context, addDifference });
+    // The pattern `audit.csv*` finds `audit.csv.1`, which has the format of `audit.csv`.
+    const original = stripRotationSuffix(typeof offset?.origin === "string" ? offset.origin : filename);
+    const { format } = this.#options;
+    const options = {
+      ...this.#options,
+      format: this.#pattern.includes(original) ? resolveFileFormat(format, original) : format,
+    };
+    const reading = new FileReader(filename, offset, options, { ...this.#context, addDifference });
     this.#readings.set(filename, reading);
     return reading;
   }

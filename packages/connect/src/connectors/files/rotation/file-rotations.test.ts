@@ -543,3 +543,10 @@ test("after copytruncate, the file source does not continue in an older CSV file
   await folder.pause();
   assert.deepEqual([folder.values, folder.problem], [[{ id: "1", user: "ann" }], ""]);
 });
+
+test("the file source reads a rotated file that it finds by its pattern in the format of the original", async () => {
+  await using folder = new Folder("audit.csv*");
+  folder.write("audit.csv.1", "id,user\n1,ann\n");
+  await folder.poll();
+  assert.deepEqual(folder.values, [{ id: "1", user: "ann" }]);
+});
