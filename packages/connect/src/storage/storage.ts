@@ -91,7 +91,8 @@ export class WorkerStorage {
   }
 
   get ofSources(): SourceStorage {
-    return { offsets: this.offsets, topic: this.#offsetsTopic.name, caughtUp: () => this.#offsetsCaughtUp() };
+    const topics = [this.#configsTopic, this.#offsetsTopic, this.#statusesTopic].map(({ name }) => name);
+    return { offsets: this.offsets, topic: this.#offsetsTopic.name, topics, caughtUp: () => this.#offsetsCaughtUp() };
   }
 
   async #offsetsCaughtUp(): Promise<void> {

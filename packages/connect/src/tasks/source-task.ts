@@ -8,6 +8,7 @@ import type { Kafka, Producer } from "@samsa/client";
 import { printJson } from "@samsa/values";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
+import type { StorageTopicsContext } from "../connector/storage-topics.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
@@ -31,6 +32,8 @@ import { TypesHeaderCache } from "./types-header.ts";
 export interface SourceStorage {
   readonly offsets: SourceOffsetStore;
   readonly topic: string;
+  /** All of the worker's storage topics. */
+  readonly topics: readonly string[];
   /** Resolves when all committed offsets are known. */
   caughtUp(): Promise<void>;
 }
@@ -170,6 +173,7 @@ class SourceTask {
     const offsetOf = (partition: SourcePartition) => storage.offsets.get(connectorName, partition);
     const batches = connector.read({
       ...createConnectorContext({ ...this.#context, signal }),
+      ...({ storageTopics: storage.topics } satisfies StorageTopicsContext),
       task: this.#context.settings,
       offset: offsetOf({}),
       offsetOf,

@@ -44,10 +44,13 @@ export async function openTestWorker(
     secrets = noSecretProviders,
     access = {},
     port = 8083,
+    topicPrefix = "connect-",
     ...others
   }: Partial<Pick<WorkerOptions, "secrets" | "sessionTimeoutMs">> & {
     /** In the worker's address. Workers of one test need different ones. */
     readonly port?: number;
+    /** The start of the names of the worker's storage topics. */
+    readonly topicPrefix?: string;
     readonly access?: Partial<MachineAccess>;
     readonly connectors?: Readonly<Record<string, SourceConnector | SinkConnector>>;
     /** The Java classes that these connectors replace, by their names. */
@@ -70,9 +73,9 @@ export async function openTestWorker(
     defaults,
     groupId: "connect-cluster",
     topics: {
-      configs: topic("connect-configs", 1),
-      offsets: topic("connect-offsets", 2),
-      statuses: topic("connect-status", 1),
+      configs: topic(`${topicPrefix}configs`, 1),
+      offsets: topic(`${topicPrefix}offsets`, 2),
+      statuses: topic(`${topicPrefix}status`, 1),
     },
     ...others,
     access: {

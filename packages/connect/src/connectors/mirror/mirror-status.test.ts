@@ -1,6 +1,9 @@
 /** The mirror copies what it is configured to, and its lag and status show what it has not copied. */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
+import { Deadline } from "@samsa/client/internals";
+import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
+import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { startNode } from "samsa";
 import { openTestWorker, waitUntil } from "../../testing/open-worker.ts";
 import { fastMirrorSettings, type MirrorTestClusters, openMirrorTestClusters } from "../../testing/two-clusters.ts";
@@ -79,6 +82,56 @@ describe("the mirror connector", { concurrency: true }, () => {
     await write("new-1", "while stopped");
     await worker.setTarget("latest", "STARTED");
     assert.deepEqual(await copied("new-1", 1), ["while stopped"]);
+  });
+
+  test("the mirror with auto.offset.reset=latest copies what a later, empty topic gets while the mirror is stopped", async () => {
+    await write("idle-1", "old");
+    await clusters.mirror("idle", { topics: "idle-.*", "consumer.auto.offset.reset": "latest" });
+    const { worker, kafka } = clusters.target;
+    await waitUntil(kafka, () => worker.storage.offsets.of("idle").length === 1);
+    await write("idle-2");
+    await waitUntil(kafka, () => worker.storage.offsets.of("idle").length === 2);
+    await worker.setTarget("idle", "STOPPED");
+    await clusters.target.reaches("idle", "STOPPED");
+    await write("idle-2", "while stopped");
+    await worker.setTarget("idle", "STARTED");
+    assert.deepEqual(await copied("idle-2", 1), ["while stopped"]);
+  });
+
+  test("the mirror copies the offsets of a streams group", async () => {
+    await write("words", ..."0123");
+    const { cluster } = clusters.source;
+    const api = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
+    const member = { groupId: "counting", memberId: "one", activeTasks: [], standbyTasks: [], warmupTasks: [] };
+    const topology = { epoch: 0, subtopologies: [{ subtopologyId: "0", sourceTopics: ["words"] }] };
+    await commit("counting", "words", 3);
+    for (const part of [
+      { memberEpoch: 0, topology, processId: "one", rebalanceTimeoutMs: 1000 },
+      { memberEpoch: -1 },
+    ]) {
+      const deadline = new Deadline(cluster.world.clock, 10_000);
+      const response = await cluster.send({ group: "counting" }, api, () => ({ ...member, ...part }), { deadline });
+      assert.equal(response.errorCode, 0);
+    }
+    await clusters.mirror("streams", { topics: "words" });
+    await groupReaches("counting", 3);
+  });
+
+  test("the mirror does not copy into the storage topics of its worker, whatever their names are", async () => {
+    await using node = await startNode();
+    await using target = await openTestWorker(node.bootstrapServers, { topicPrefix: "shop-" });
+    const properties = { name: "old", "connector.class": "file-source" };
+    await write("shop-configs");
+    await using producer = clusters.source.producer();
+    await producer.send("shop-configs", { key: "connector-old", value: JSON.stringify({ properties }) });
+    await target.worker.configure("storage", {
+      ...fastMirrorSettings,
+      "source.cluster.bootstrap.servers": clusters.sourceNode.bootstrapServers,
+      topics: "shop-configs",
+    });
+    const trace = () => target.worker.storage.statuses.tasks("storage").get(0)?.trace ?? "";
+    await waitUntil(target.kafka, () => target.worker.names.length > 1 || /shop-configs.*not copied/.test(trace()));
+    assert.deepEqual(target.worker.names, ["storage"]);
   });
 
   test("the mirror propagates a group's offset reset, unless the group has consumed further in the target cluster", async () => {

@@ -92,9 +92,8 @@ export class MirroredPartitions {
         for (const found of await source.admin().records.offsets(partitions, at)) {
           if (found.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") continue;
           if (found.error !== undefined) throw found.error;
-          const position = { next: found.offset, topicId: ids.get(found.topic) };
-          // The end moves, so it is stored at once. The start can be found again.
-          this.#add(found, position, at === "latest" ? undefined : position);
+          // It is stored even without records, because the next run may start at the end otherwise.
+          this.#add(found, { next: found.offset, topicId: ids.get(found.topic) }, undefined);
         }
     }
     const names = new Set(own.map(formatTopicPartition));

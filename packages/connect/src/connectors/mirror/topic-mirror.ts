@@ -6,6 +6,7 @@
 import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
+import type { StorageTopicsContext } from "../../connector/storage-topics.ts";
 import { AclMirror } from "./acls/acl-mirror.ts";
 import { createHeaderCopier } from "./copied-headers.ts";
 import { MirrorCycleGuard } from "./cycle-guard.ts";
@@ -30,7 +31,7 @@ const servicesTopic =
 /** The status has this many messages of each kind; the log has all. */
 const problemsMax = 5;
 
-type Context = SourceContext<typeof replicationFlowSettings & typeof topicMirrorSettings>;
+type Context = SourceContext<typeof replicationFlowSettings & typeof topicMirrorSettings> & StorageTopicsContext;
 
 export class TopicMirror {
   readonly #context: Context;
@@ -222,6 +223,7 @@ export class TopicMirror {
     const policy = this.#policy;
     // Under the same names, the connectors and queries of the other cluster would run here, too.
     if (policy.keepsNames && servicesTopic.test(topic)) return false;
+    if (this.#context.storageTopics?.includes(policy.remoteTopic(topic))) return false;
     if (policy.isInternal(topic) || policy.isFromTarget(topic)) return false;
     if (policy.isHeartbeats(topic) && this.#context.config["heartbeats.replication.enabled"]) return true;
     // A move leaves out the heartbeats of mirrors, but not an application's topic of that name.

@@ -193,7 +193,7 @@ export class GroupMirror {
     const listed = await this.#source.admin().groups.list();
     this.#groups = listed
       // Groups without members that only commit offsets have no protocol type.
-      .filter(({ protocolType }) => protocolType === "consumer" || protocolType === "")
+      .filter(({ protocolType }) => ["consumer", "streams", ""].includes(protocolType))
       .map(({ groupId }) => groupId)
       .filter((group) => this.#isGroupSelected(group) && isAssignedToTask(group, this.#context.task));
   }
