@@ -11,6 +11,8 @@ export interface ConnectorPlugin {
   readonly version: string;
   /** The Java classes that it replaces. */
   readonly replaces: readonly string[];
+  /** Built-in sources never change a record that they have yielded, so the worker needs no copy of it. */
+  readonly isBuiltIn?: boolean;
   /** Connectors are loaded when they are first used, since their libraries are large. */
   load(): Promise<SourceConnector | SinkConnector>;
 }

@@ -6,7 +6,7 @@ const javaMirror = "org.apache.kafka.connect.mirror.";
 
 /** `version`: that of Samsa. */
 export function builtInConnectors(version: string): readonly ConnectorPlugin[] {
-  return [
+  const plugins: readonly ConnectorPlugin[] = [
     {
       name: "postgresql",
       type: "source",
@@ -141,4 +141,5 @@ export function builtInConnectors(version: string): readonly ConnectorPlugin[] {
       load: async () => (await import("./files/file-sink.ts")).fileStreamSink,
     },
   ];
+  return plugins.map((plugin) => ({ ...plugin, isBuiltIn: true }));
 }

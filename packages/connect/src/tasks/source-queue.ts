@@ -5,6 +5,7 @@
  */
 import type { Data, SourceBatch, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { estimateValueBytes } from "../connector/value-bytes.ts";
+import { copyData } from "../converters/copy-data.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import { TaskStopped } from "./task-context.ts";
 
@@ -16,6 +17,8 @@ export interface QueuedBatch {
   readonly partition: SourcePartition;
   /** The same text for the same partition. */
   readonly partitionId: string;
+  /** The partition when it was yielded, with the order of its names. */
+  readonly partitionJson: string;
   readonly offset: SourceOffset;
   /** The offset when it was yielded. The source may change its object afterwards. */
   readonly offsetJson: string;
@@ -23,10 +26,16 @@ export interface QueuedBatch {
 }
 
 export class SourceQueue {
+  readonly #copiesRecords: boolean;
   #waiting: QueuedBatch[] = [];
   #batches = 0;
   #records = 0;
   #bytes = 0;
+
+  /** `copiesRecords`: the source may change its records after it has yielded them. */
+  constructor({ copiesRecords }: { readonly copiesRecords: boolean }) {
+    this.#copiesRecords = copiesRecords;
+  }
 
   get records(): number {
     return this.#records;
@@ -47,7 +56,9 @@ export class SourceQueue {
       sizeInBytes += dataBytes("value", value) + dataBytes("key", key ?? noData);
       for (const header of headers) sizeInBytes += estimateValueBytes(header.value);
     }
-    const batch = { records, partition, partitionId, offset, offsetJson, sizeInBytes };
+    const kept = this.#copiesRecords ? records.map(copyRecord) : records;
+    const partitionJson = JSON.stringify(partition);
+    const batch = { records: kept, partition, partitionId, partitionJson, offset, offsetJson, sizeInBytes };
     this.#waiting.push(batch);
     this.#count(batch, 1);
   }
@@ -65,6 +76,23 @@ export class SourceQueue {
     this.#batches += sign;
     this.#records += sign * records.length;
     this.#bytes += sign * sizeInBytes;
+  }
+}
+
+/** Sources may recognize their own objects, so only those that they have changed since are replaced. */
+export function restoreYieldedPosition(batch: QueuedBatch): QueuedBatch {
+  const restore = (value: SourceOffset, json: string) => (JSON.stringify(value) === json ? value : JSON.parse(json));
+  const { partition, partitionJson, offset, offsetJson } = batch;
+  return { ...batch, partition: restore(partition, partitionJson), offset: restore(offset, offsetJson) };
+}
+
+function copyRecord(record: SourceRecord): SourceRecord {
+  const { key, value, headers } = record;
+  try {
+    return { ...record, key: key && copyData(key), value: copyData(value), headers: headers?.map(copyData) };
+  } catch {
+    // The converter refuses it as a bad record.
+    return { ...record };
   }
 }
 

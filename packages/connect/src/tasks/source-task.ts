@@ -18,7 +18,7 @@ import { createTopicRouting, type KeyFormatToStore, SourceKeyFormatChecker } fro
 import { type RoutedRecord, recordSizeInBytes, sendRecords } from "./send-records.ts";
 import { createSnapshotRequestReader } from "./snapshot-requests.ts";
 import { SourceLagTracker } from "./source-lag.ts";
-import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
+import { type QueuedBatch, restoreYieldedPosition, SourceQueue } from "./source-queue.ts";
 import { createConnectorContext, type TaskContext, taskStopTimeoutMs, whenAborted } from "./task-context.ts";
 import { MissingTopicCreator } from "./topics.ts";
 import {
@@ -106,7 +106,7 @@ class SourceTask {
   readonly #producer: Producer<Bytes, Bytes>;
   readonly #topics: MissingTopicCreator;
   readonly #bad: BadRecordReporter;
-  readonly #queue = new SourceQueue();
+  readonly #queue: SourceQueue;
   readonly #lag: SourceLagTracker;
   readonly #types: TypesHeaderCache | undefined;
   readonly #keys: SourceKeyFormatChecker;
@@ -125,6 +125,7 @@ class SourceTask {
       // A compacted topic would refuse dead letters without a key, and drop others.
       configs: topic === framework["errors.deadletterqueue.topic.name"] ? {} : newTopicConfigs,
     }));
+    this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true });
     this.#bad = new BadRecordReporter(context);
     this.#lag = new SourceLagTracker(context.counts);
     this.#keys = new SourceKeyFormatChecker(context.kafka, context.configuration, {
@@ -237,7 +238,7 @@ class SourceTask {
         else toSend.push(converted);
       }
     }
-    const offsets = new Map(batches.map((batch) => [batch.partitionId, batch]));
+    const lastBatches = [...new Map(batches.map((batch) => [batch.partitionId, batch])).values()];
     const formats = await this.#keys.take(this.#options.reportLoss);
     const keyFormats = formats.map((each) => ({
       ...each,
@@ -247,7 +248,7 @@ class SourceTask {
     for (;;) {
       toSend = await this.#withTopics(toSend);
       try {
-        await this.#send(toSend, [...offsets.values(), ...keyFormats]);
+        await this.#send(toSend, [...lastBatches.map(restoreYieldedPosition), ...keyFormats]);
         break;
       } catch (error) {
         if (!isRecordRejectedError(error)) throw error;
@@ -261,7 +262,7 @@ class SourceTask {
     const newest = batches.at(-1)?.records.at(-1)?.timestampMs;
     if (newest !== undefined) counts.newestMs = newest;
     this.#context.logger.debug("Records are committed", { records: toSend.length, skipped });
-    for (const { offset, partition } of offsets.values()) this.#committed(offset, partition);
+    for (const { offset, partition } of lastBatches.map(restoreYieldedPosition)) this.#committed(offset, partition);
   }
 
   /** `newest`: the last batch of each source partition. */

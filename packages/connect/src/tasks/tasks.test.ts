@@ -1,8 +1,9 @@
 /** The tasks of own connectors: large records, and batches that have the wrong form. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { parseExactJson } from "@samsa/values";
 import { type RunningNode, startNode } from "samsa";
-import { type SourceBatch, sink, source } from "../connector/index.ts";
+import { type SourceBatch, type SourceRecord, sink, source } from "../connector/index.ts";
 import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 import { customTransformPlugin, transform } from "../transforms/custom-transform.ts";
 import { sinkBatchBytesMax } from "./sink-task.ts";
@@ -71,6 +72,59 @@ test("a source task reads only a limited number of bytes ahead of Kafka, and sto
   await worker.storage.ofSources.caughtUp();
   assert.deepEqual(worker.storage.ofSources.offsets.get("rows", {}), { count: 80 });
   await worker.delete("rows");
+});
+
+test("a custom source can reuse its list of records, its values, its partition and its offset after it has yielded them", async () => {
+  const committed: string[] = [];
+  const reusing = source({
+    config: { topic: "string" },
+    async *read({ onCommitted }) {
+      onCommitted((offset, partition) => committed.push(JSON.stringify([partition, offset])));
+      const [row, key, partition, offset] = [{ shop: 0 }, Buffer.alloc(1), { shop: 0 }, { count: 0 }];
+      const records: SourceRecord[] = [];
+      for (const shop of [1, 2, 3]) {
+        row.shop = partition.shop = offset.count = shop;
+        key.write(String(shop));
+        records.push({ key: { value: key }, value: { value: { row } } });
+        yield { records, partition, offset };
+        records.length = 0;
+      }
+    },
+  });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { reusing } });
+  const { worker, kafka } = opened;
+  await worker.configure("reusing", { "connector.class": "reusing", topic: "reusing" });
+  await waitUntil(kafka, () => committed.length === 3);
+  assert.equal(worker.counts("reusing")[0]?.records, 3);
+  const shops = [1, 2, 3];
+  assert.deepEqual(
+    await opened.read("reusing", 3),
+    shops.map((shop) => ({ key: String(shop), value: JSON.stringify({ row: { shop } }) })),
+  );
+  assert.deepEqual(
+    committed,
+    shops.map((shop) => JSON.stringify([{ shop }, { count: shop }])),
+  );
+  await worker.storage.ofSources.caughtUp();
+  assert.deepEqual(
+    shops.map((shop) => worker.storage.offsets.get("reusing", { shop })?.count),
+    shops,
+  );
+  await worker.delete("reusing");
+});
+
+test("a custom source's value keeps the toJSON of its class, and a circular value is a bad record", async () => {
+  class Tags extends Set<string> {
+    toJSON = () => [...this].join();
+  }
+  const circular: Record<string, unknown> = {};
+  circular.self = circular;
+  const values = [circular, { tags: new Tags(["a", "b"]), big: parseExactJson("0.10000000000000000001") }];
+  const odd = once({ records: values.map((value) => ({ value: { value } })), offset: {} });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { odd } });
+  await opened.worker.configure("odd", { "connector.class": "odd", topic: "odd", "errors.tolerance": "all" });
+  assert.equal((await opened.read("odd", 1))[0]?.value, '{"tags":"a,b","big":0.10000000000000000001}');
+  await opened.worker.delete("odd");
 });
 
 test("a source's record above 1 MB is limited only by the topic's max.message.bytes, and the error names that config", async () => {

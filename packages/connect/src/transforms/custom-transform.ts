@@ -3,7 +3,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { isMap, isPlainObject } from "@samsa/values";
 import type { Data, Schema, SettingDefinitions, Settings } from "../connector/index.ts";
-import { isClassInstance, isDate, toPlainValue } from "../converters/plain-forms.ts";
+import { copyData } from "../converters/copy-data.ts";
+import { toPlainValue } from "../converters/plain-forms.ts";
 import type { ConnectRecord, TransformPlugin } from "./transform.ts";
 
 export interface CustomTransform<Definitions extends SettingDefinitions = SettingDefinitions> {
@@ -29,11 +30,12 @@ export function customTransformPlugin(name: string, custom: CustomTransform): Tr
     doc: "A custom transform.",
     config: custom.config,
     create: (config) => (record) => {
+      // The function may change its argument, but dead letters and the comparison of keys need the original.
       const own = {
         ...record,
-        key: copyOf(record.key),
-        value: copyOf(record.value),
-        headers: record.headers.map(copyOf),
+        key: copyData(record.key),
+        value: copyData(record.value),
+        headers: record.headers.map(copyData),
       };
       const result = custom.apply(own, config);
       if (result === null) return undefined;
@@ -54,20 +56,6 @@ export function withPlainValues(given: ConnectRecord, changed: ConnectRecord): C
   const plain = <Given extends Data>(data: Given): Given =>
     data.schema !== undefined || data === given.key ? data : { ...data, value: toPlainValue(data.value, undefined) };
   return { ...changed, key: plain(changed.key), value: plain(changed.value), headers: changed.headers.map(plain) };
-}
-
-/** The function may change its argument, but dead letters and the comparison of keys need the original. */
-function copyOf<Copied extends Data>(data: Copied): Copied {
-  const copy = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map(copy);
-    if (Buffer.isBuffer(value)) return Buffer.from(value);
-    if (isMap(value)) return new Map(Array.from(value, ([key, member]) => [copy(key), copy(member)]));
-    if (value instanceof Set) return new Set(Array.from(value, copy));
-    if (isDate(value) || ArrayBuffer.isView(value)) return structuredClone(value);
-    if (!isPlainObject(value) || isClassInstance(value)) return value;
-    return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
-  };
-  return { ...data, value: copy(data.value) };
 }
 
 function resultError(result: Partial<ConnectRecord> | undefined): string | undefined {

@@ -1,0 +1,28 @@
+/** Separates the worker's data from the objects that custom connectors and transforms can change. */
+import { isMap, isPlainObject } from "@samsa/values";
+import type { Data } from "../connector/index.ts";
+import { isClassInstance, isDate } from "./plain-forms.ts";
+
+/** The schema, and objects whose copy would be written in another form, are shared. Throws for a circular value. */
+export function copyData<Copied extends Data>(data: Copied): Copied {
+  return { ...data, value: copy(data.value) };
+}
+
+function copy(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  const copied = copyContent(value);
+  const isAlike = ["toJSON", Symbol.iterator].every((name) => Reflect.get(copied, name) === Reflect.get(value, name));
+  return isAlike ? copied : value;
+}
+
+function copyContent(value: object): object {
+  if (Array.isArray(value)) return Array.from(value, copy);
+  if (Buffer.isBuffer(value)) return Buffer.from(value);
+  if (isMap(value)) return new Map(Array.from(value, ([key, member]) => [copy(key), copy(member)]));
+  if (value instanceof Set) return new Set(Array.from(value, copy));
+  // A clone of a view would have its whole buffer.
+  if (ArrayBuffer.isView(value) && "slice" in value) return (value as Uint8Array).slice();
+  if (isDate(value) || ArrayBuffer.isView(value)) return structuredClone(value);
+  if (!isPlainObject(value) || isClassInstance(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
+}
