@@ -6,6 +6,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { builtInConnectors } from "../connectors/built-in.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "./connector-configuration.ts";
+import { buildConfigValidationResult } from "./describe-settings.ts";
 import { withoutSecrets } from "./hidden-secrets.ts";
 import { checkDeadLetterTopicLoop, withCreationDefaults } from "./new-connectors.ts";
 import { PluginRegistry } from "./plugins.ts";
@@ -96,6 +97,12 @@ test("masking a configuration keeps config provider references and non-secret se
     ...{ url: "[hidden]", headers: "${env:HEADERS}", topics: "orders" },
     ...{ "producer.sasl.jaas.config": "[hidden]", "value.converter.schema.registry.url": "http://shop:[hidden]@host" },
   });
+});
+
+test("a validation result hides literal passwords, and keeps references to secrets", async () => {
+  const { configs } = buildConfigValidationResult(await read({ headers: "${env:HEADERS}" }), []);
+  const values = Object.fromEntries(configs.map(({ value }) => [value.name, value.value]));
+  assert.deepEqual([values.url, values.headers, values.topics], ["[hidden]", "${env:HEADERS}", "orders"]);
 });
 
 test("a new source with the outbox transform does not get snapshot.on.alter, which would repeat outbox events", () => {

@@ -3,6 +3,7 @@ import type { SettingDefinitions, SettingError } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { commonConnectorSettings, commonSinkSettings, commonSourceSettings } from "./common-settings.ts";
 import type { ConnectorConfiguration } from "./connector-configuration.ts";
+import { withoutSecrets } from "./hidden-secrets.ts";
 import { newConnectorDefaults } from "./new-connectors.ts";
 import type { PluginRegistry } from "./plugins.ts";
 import { isSettingRequired, toSettingDefinition } from "./read-settings.ts";
@@ -95,13 +96,14 @@ export function buildConfigValidationResult(
     ...Object.fromEntries(unknown.map((setting) => [setting, { type: "string", optional: true, importance: "low" }])),
   };
   const groups = Object.values(all).flatMap((definition) => toSettingDefinition(definition).group ?? []);
+  const shown = withoutSecrets(written, definitions);
   return {
     name: plugin.name,
     error_count: errors.length,
     groups: [...new Set(groups)],
     configs: describeSettings(all).map((definition) => ({
       definition,
-      value: valueOfSetting(definition.name, all, written, errors),
+      value: valueOfSetting(definition.name, all, shown, errors),
     })),
   };
 }
