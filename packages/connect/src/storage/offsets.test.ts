@@ -59,3 +59,17 @@ test("a tombstone deletes the older copies of its key in other partitions of con
     assert.deepEqual(offsets.get("shop", partition), { offset: 1 });
   }
 });
+
+test("the offset store forgets an old tombstone, unless it deletes a copy of its key in another partition", () => {
+  const offsets = new SourceOffsetStore();
+  const partitionsOf = () => offsets.recordsForAllKeys("shop", partition, {}).map((record) => record.partition);
+  offsets.replay(ownKey, '{"offset":3}', 0, 1000);
+  offsets.replay(ownKey, undefined, 1, 2000);
+  offsets.forgetTombstones(3000);
+  assert.deepEqual([offsets.get("shop", partition), partitionsOf()], [undefined, [0, 1]]);
+  offsets.replay(ownKey, undefined, 0, 4000);
+  offsets.forgetTombstones(3000);
+  assert.deepEqual(partitionsOf(), [1, 0]);
+  offsets.forgetTombstones(5000);
+  assert.deepEqual(partitionsOf(), [undefined]);
+});

@@ -74,6 +74,15 @@ export class SourceOffsetStore {
     });
   }
 
+  /** Forgets the source partitions that were deleted before this time. Call it only when the whole topic is replayed. */
+  forgetTombstones(beforeMs: number): void {
+    for (const [connector, offsets] of this.#connectors) {
+      for (const [id, kept] of offsets)
+        if (kept.every(({ offset, timestampMs }) => offset === undefined && timestampMs < beforeMs)) offsets.delete(id);
+      if (offsets.size === 0) this.#connectors.delete(connector);
+    }
+  }
+
   of(connector: string): readonly StoredOffset[] {
     const stored = this.#connectors.get(connector)?.values() ?? [];
     return [...stored].flatMap((kept) => newestOffset(kept) ?? []);

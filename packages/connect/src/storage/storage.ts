@@ -28,6 +28,8 @@ export interface WorkerStorageOptions {
 
 /** Clients wait for the response. */
 const storingMsMax = 20_000;
+/** The default of `delete.retention.ms`. Until then, a deleted key stays in its partition of the offsets topic. */
+const tombstoneMs = 86_400_000;
 
 export class WorkerStorage {
   readonly configurations: ConfigStore;
@@ -102,6 +104,7 @@ export class WorkerStorage {
     if (count !== undefined && count > (this.#offsetPartitions ?? count))
       throw new ConnectError(500, `Partitions were added to ${topic.name}. Restart the worker, so that it reads them.`);
     await topic.caughtUp();
+    this.offsets.forgetTombstones(this.#kafka.cluster.world.clock.nowMs() - tombstoneMs);
   }
 
   /** Undefined if the broker does not know the new topic yet. */
