@@ -165,10 +165,14 @@ export class MysqlDatabase implements AsyncDisposable {
     return { file: String(file), pos: Number(pos), gtids };
   }
 
-  /** Whether the user may read all columns. In a transaction, the table cannot be altered from then on. */
+  /** Whether the user may read all columns that they can list. In a transaction, the table cannot be altered from then on. */
   async access(name: TableName): Promise<"readable" | "denied" | "missing"> {
+    const table = quoteQualifiedName(name);
     try {
-      await this.query(`SELECT * FROM ${quoteQualifiedName(name)} LIMIT 0`);
+      await this.query(`SELECT * FROM ${table} LIMIT 0`);
+      const invisible = await this.query(`SHOW COLUMNS FROM ${table} WHERE Extra LIKE '%INVISIBLE%'`);
+      if (invisible.length > 0)
+        await this.query(`SELECT ${invisible.map(({ Field }) => quoted(String(Field)))} FROM ${table} LIMIT 0`);
       return "readable";
     } catch (error) {
       const { errno } = error as { readonly errno?: number };
