@@ -60,7 +60,7 @@ export class BinlogTableMap {
     const columns = event.hasSelfDescribingMetadata() ? columnsOf(event, types, nullable) : undefined;
     this.table = { database: event.schemaName, table: event.tableName, columns };
     this.#corrections = (columns ?? []).flatMap(({ name, type }, at) => {
-      const correction = correctionOf(type.text, decodings[at]);
+      const correction = correctionOf(type.text, decodings[at], flavor);
       return correction === undefined ? [] : [[name, correction] as const];
     });
   }
@@ -103,8 +103,14 @@ function columnsOf(event: TableMapEvent, types: Buffer, nullable: Buffer): Mysql
   }));
 }
 
-function correctionOf(type: string, decode: CharsetDecoder | undefined): Correction | undefined {
+function correctionOf(
+  type: string,
+  decode: CharsetDecoder | undefined,
+  flavor: MysqlServerFlavor,
+): Correction | undefined {
   if (decode !== undefined) return (value) => decode(String(value));
+  // MariaDB's queries return a negative zero without its sign.
+  if (flavor === "mariadb" && /^(?:float|double)/.test(type)) return (value) => (value === 0 ? 0 : value);
   // Without strict mode, an invalid label is stored as the empty text.
   if (type.startsWith("enum")) return (value) => value ?? "";
   // The server writes no comma after an empty label that comes first.

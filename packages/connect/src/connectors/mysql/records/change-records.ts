@@ -182,10 +182,12 @@ function keyOf({ keySchema }: MysqlTableMapping, row: Row): { schema: MysqlTable
   return { schema: keySchema, value };
 }
 
+/** Keys whose bytes differ have different texts. */
 function keyText(shape: MysqlTableMapping, row: Row): string {
   return JSON.stringify(
-    Object.values(keyOf(shape, row).value).map((value) =>
-      Buffer.isBuffer(value) ? value.toString("hex") : String(value),
-    ),
+    Object.values(keyOf(shape, row).value).map((value) => {
+      if (Buffer.isBuffer(value)) return value.toString("hex");
+      return value === null ? null : Object.is(value, -0) ? "-0" : String(value);
+    }),
   );
 }

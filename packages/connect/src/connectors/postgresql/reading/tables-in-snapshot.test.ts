@@ -39,6 +39,13 @@ test("a restarted PostgreSQL snapshot skips the rows for which a newer change ha
   assert.deepEqual([loading.isOutdated(keyed, ["7"]), loading.isOutdated(keyed, ["8"])], [true, false]);
 });
 
+test("a change of a PostgreSQL row with the text null does not outdate a row with NULL", () => {
+  const loading = restarted();
+  const shape = { ...keyed, identity: [], columns: [{ name: "k" }] } as unknown as PostgresTableMapping;
+  loading.admit({ shape, change: { ...change, before: ["null"] }, transactionId: 100 }, records, () => truncate);
+  assert.deepEqual([loading.isOutdated(shape, ["null"]), loading.isOutdated(shape, [null])], [true, false]);
+});
+
 test("the PostgreSQL source holds back new changes of a keyless table until the table's snapshot is complete", () => {
   const loading = restarted();
   for (const transactionId of [99, 100])

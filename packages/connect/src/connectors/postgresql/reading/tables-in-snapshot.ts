@@ -246,7 +246,7 @@ function noteChange(attempt: Attempt, shape: PostgresTableMapping, change: Table
 function identityOf({ identity, columns }: PostgresTableMapping, tuple: PgoutputTuple): string {
   if (identity.length > 0) return JSON.stringify(identity.map((index) => tuple[index]));
   const values = columns.flatMap(({ name, current }, index) =>
-    current?.isGenerated ? [] : [`${name}=${tuple[index]}`],
+    current?.isGenerated ? [] : [`${name}=${JSON.stringify(tuple[index])}`],
   );
   return JSON.stringify(values.toSorted());
 }
