@@ -253,6 +253,41 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING Values of listed.t.v have U\+FFFD/);
   },
 
+  async "the status names tables that share a topic, also if one is created later"(services) {
+    const shop = await Shop.create(services, "shared", `${keyed("订单", 1)} ${keyed("用户", 1)} ${keyed("a_b", 1)}`);
+    await shop.add();
+    await shop.untilStatus(/^RUNNING The tables shared.\S\S and shared.\S\S share the topic shared.shared.__,/);
+    await shop.sql.query(keyed("a$b", 1));
+    await shop.untilStatus(/^RUNNING The tables shared.a_b and shared.a\$b share the topic shared.shared.a_b,/);
+  },
+
+  async "an update to a similar key deletes the old key"(services) {
+    const table = "CREATE TABLE t (id int PRIMARY KEY, k varchar(9), d float); INSERT INTO t VALUES (1, NULL, 0)";
+    const shop = await Shop.create(services, "similar", table);
+    await shop.add({ "message.key.columns": "similar.t:k,d" });
+    const rows = await shop.envelopes("t");
+    const operations = () => rows.map(({ op }) => op).join("");
+    await eventuallyEquals(operations, "r");
+    for (const change of ["k = 'null'", "k = 'Null'", "k = 'Null '", "d = -1e-60, id = 2", "id = 3"])
+      await shop.sql.query(`UPDATE t SET ${change}`);
+    // MariaDB's queries return a negative zero without its sign.
+    const [zero, last] = flavor === "mysql" ? [-0, "dc"] : [0, "u"];
+    await eventuallyEquals(operations, `rdcdcdc${last}u`);
+    assert.deepEqual(rows.at(-1)?.key, { k: "Null ", d: zero });
+  },
+
+  async "the binlog source's validation refuses a user who may write an invisible column but not read it"(services) {
+    const shop = await Shop.create(
+      services,
+      "unread",
+      `CREATE TABLE t (id int PRIMARY KEY, v int INVISIBLE); CREATE USER writer@localhost;
+      GRANT SELECT (id), INSERT ON t TO writer@localhost;
+      GRANT RELOAD, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO writer@localhost`,
+    );
+    const url = services.server.url("unread").replace("root", "writer");
+    await assert.rejects(shop.add({ url }), /GRANT SELECT ON unread.t TO/);
+  },
+
   async "the status names an offset within a transaction that has no GTID and is from another server"(services) {
     if (!hasGtids) return services.context.skip("A failover needs GTIDs.");
     const shop = await Shop.create(services, "foreign_offset", keyed("t", 1));

@@ -93,6 +93,12 @@ cases.set(
   },
 );
 
+cases.set("the status names PostgreSQL tables that share a topic", async (create) => {
+  const shop = await create(`CREATE TABLE "a$b" (id int PRIMARY KEY); CREATE TABLE a_b (id int PRIMARY KEY)`);
+  await shop.configure();
+  await shop.untilStatus(/The tables public.a.b and public.a.b share the topic \w+.public.a_b,/);
+});
+
 cases.set("ALTERs that change values of a partitioned PostgreSQL table reach the sink's table", async (create) => {
   const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v int) PARTITION BY RANGE (id);
     CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); INSERT INTO items VALUES (1, 1);

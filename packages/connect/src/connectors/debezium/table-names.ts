@@ -1,5 +1,8 @@
-/** Debezium's lists of regular expressions for tables and columns. */
+/** Debezium's lists of regular expressions for tables and columns, and tables whose names give the same topic. */
 import { RE2JS } from "re2js";
+import { sanitizeTopicName } from "./envelope-schema.ts";
+
+const namedTablesMax = 10;
 
 /** The whole name must match, in any case. Throws if an expression is invalid. */
 export function tableNameMatcher(include: readonly string[], exclude: readonly string[]): (name: string) => boolean {
@@ -19,4 +22,14 @@ export function parseMessageKeyColumns(text: string): (table: string) => readonl
     return [{ isMeant: tableNameMatcher([table], []), columns: columns.split(",").map((column) => column.trim()) }];
   });
   return (table) => entries.find(({ isMeant }) => isMeant(table))?.columns;
+}
+
+/** Names that differ only in characters that Kafka forbids, such as Chinese ones of equal length, give the same topic. */
+export function sharedTopicWarnings(prefix: string, tables: Iterable<string>): string[] {
+  return [...Map.groupBy(tables, (table) => sanitizeTopicName(`${prefix}.${table}`))]
+    .filter(([, names]) => names.length > 1)
+    .map(([topic, names]) => {
+      const others = names.length > namedTablesMax ? ["others"] : [];
+      return `The tables ${[...names.slice(0, namedTablesMax), ...others].join(" and ")} share the topic ${topic}, so the keys and truncate records of one can remove rows of another. Read them with separate connectors.`;
+    });
 }

@@ -2,7 +2,7 @@
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
-import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
+import { parseMessageKeyColumns, sharedTopicWarnings, tableNameMatcher } from "../../debezium/table-names.ts";
 import { SourceProblemReporter } from "../../source-status.ts";
 import { createWarnOnce } from "../../warn-once.ts";
 import type { TableName } from "../binlog/statements.ts";
@@ -122,11 +122,13 @@ export class MysqlSourceRun {
     return { records: this.records.take(), partition: { server: this.shapeSettings.prefix }, offset };
   }
 
-  /** Returns batches if `tables` or their keys or dropped columns have changed. */
+  /** Returns batches if `tables` or their keys or dropped columns have changed. Reports tables that share a topic. */
   storeTables(): SourceBatch[] {
     const ofKnown = (columns: ReadonlyMap<string, readonly string[]>) =>
       new Map([...columns].filter(([name]) => this.tables.has(name)));
     const hasDropped = this.droppedColumns.size > 0 || this.#knownDropped.tables !== undefined;
+    for (const text of sharedTopicWarnings(this.shapeSettings.prefix, this.tables.keys()))
+      this.status.addDifference(text);
     return [
       ...this.#known.store(new Map(this.tables)),
       ...this.#knownKeys.store(ofKnown(this.#keys)),

@@ -14,7 +14,7 @@ import { findTruncateProblem } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { droppedSnapshotRequestWarning, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
-import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
+import { parseMessageKeyColumns, sharedTopicWarnings, tableNameMatcher } from "../../debezium/table-names.ts";
 import type { SourceProblemReporter } from "../../source-status.ts";
 import {
   formatTableName,
@@ -174,6 +174,8 @@ export class TableDiscovery {
     this.#hasRun = true;
     status.setProblems(problems);
     for (const name of requests.keys()) if (!marks.has(name)) status.addDifference(droppedSnapshotRequestWarning(name));
+    const prefix = topicPrefixOf(this.#context.config, this.#context.name);
+    for (const text of sharedTopicWarnings(prefix, marks.keys())) status.addDifference(text);
     yield* status.store();
     if (isFirst || loading.unfinished.join() !== unfinished) yield position();
     yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
