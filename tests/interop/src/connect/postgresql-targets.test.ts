@@ -116,6 +116,64 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await tableEquals("spelled", [`(${id.toLowerCase()},3)`]);
   },
 
+  async "the status names a table in which a record meets the row of an equal key with another text"() {
+    await sql.unsafe(`CREATE EXTENSION citext;
+      CREATE COLLATION folded (provider = icu, locale = 'und-u-ks-level2', deterministic = false)`);
+    const types = [
+      ["citext", "a", "A"],
+      ["text COLLATE folded", "a", "A"],
+      ["bpchar", "a", "a "],
+      ["interval", "1 day", "24 hours"],
+      ["float8", "0", "-0"],
+      ["numeric[]", "{1}", "{1.0}"],
+      ["jsonb", "[1]", "[1.0]"],
+    ];
+    const checks = types.map(async ([type, first, second], at) => {
+      const write = (id: unknown): KeyAndValue => [{ id }, { id }];
+      const deletion: KeyAndValue = [{ id: first }, null];
+      const histories = { ordered: [deletion, write(second)], late: [[{ id: second }, null]], merged: [write(second)] };
+      for (const [name, records] of Object.entries(histories)) {
+        await sql.unsafe(
+          `CREATE TABLE ${name}${at} (id ${type} PRIMARY KEY); INSERT INTO ${name}${at} VALUES ('${first}')`,
+        );
+        await copy(name + at, records as KeyAndValue[]);
+      }
+      for (const name of ["late", "merged"]) await statusMatches(worker, name + at, /^RUNNING .* as equal/);
+      const stored = `SELECT FROM ordered${at} WHERE ROW(id)::text = ROW('${second}'::${type})::text`;
+      await eventuallyEquals(async () => (await sql.unsafe(stored)).length, 1);
+      assert.equal(await statusOf(worker, `ordered${at}`), "RUNNING");
+    });
+    await Promise.all(checks);
+  },
+
+  async "a deletion without a key removes the row with the same text, although its collation ignores the case"() {
+    await sql.unsafe(`CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+      CREATE TABLE letters (a text COLLATE caseless); INSERT INTO letters VALUES ('a'), ('A')`);
+    await copy("letters", [[null, { op: "d", source: {}, before: { a: "A" }, after: null }]]);
+    await tableEquals("letters", ["(a)"]);
+  },
+
+  async "a key with null identifies its row in a table without a primary key"() {
+    await sql.unsafe(
+      "CREATE TABLE nullable (a int, b int, v int); INSERT INTO nullable VALUES (1, NULL, 0), (2, NULL, 0)",
+    );
+    const change = (op: string, a: number, b: number | null): KeyAndValue => [
+      { a, b },
+      { op, source: {}, before: null, after: op === "d" ? null : { a, b, v: 1 } },
+    ];
+    await copy("nullable", [change("u", 1, null), change("d", 2, null), change("c", 1, 1)]);
+    await tableEquals("nullable", ["(1,,1)", "(1,1,1)"]);
+  },
+
+  async "records with the same key and different values for the primary key are separate rows, which is reported"() {
+    await copy("rekeyed", [
+      [{ id: 7 }, { id: 1 }],
+      [{ id: 7 }, { id: 2 }],
+    ]);
+    await tableEquals("rekeyed", ["(1)", "(2)"]);
+    await statusMatches(worker, "rekeyed", /^RUNNING The field id differs between/);
+  },
+
   async "the transaction of a frozen worker has a time limit, and the status explains a lock that lasts"() {
     await sql.unsafe(`CREATE USER impatient SUPERUSER; ALTER USER impatient SET lock_timeout = 100;
       CREATE TABLE locked (id integer, idle text DEFAULT current_setting('idle_in_transaction_session_timeout'))`);

@@ -1,6 +1,7 @@
 /** Compares the key of a record with the primary key of its table, which does not follow a redefined key of the source. */
 import { isPlainObject, printUnquotedJson } from "@samsa/values";
 import { defaultKeyColumnName, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
+import { toPostgresValue } from "./sql-value.ts";
 import type { TargetColumns } from "./target-columns.ts";
 
 export const missingPrimaryKeyErrorText = (table: string): string =>
@@ -24,9 +25,23 @@ export function primaryKeyError(
     return `The key of the records lacks the column ${missing} of the primary key of ${table}, so rows can be merged or doubled. ${advice}`;
   // The wider key of an envelope is used instead of the primary key, if the table has its columns.
   const extra = own.find((name) => !(change.isEnvelope ? columns.has(name) : primaryKey.includes(name)));
-  if (extra === undefined) return undefined;
+  if (extra === undefined) {
+    const differing = change.isEnvelope ? undefined : own.find((name) => differsFromKey(change, name, columns));
+    return (
+      differing &&
+      `The field ${differing} differs between the key and the value of some records, so deletions in ${table} can miss rows or remove others. Make them equal, for example by applying a transform to both.`
+    );
+  }
   if (primaryKey.length === 0) return missingPrimaryKeyErrorText(table);
   return `The primary key of ${table} lacks the column ${extra} of the records' key, so rows can be merged. ${advice}`;
+}
+
+/** Key and value can have different converters, so the case and the form of a number do not count. */
+function differsFromKey({ key, row }: RowChange, name: string, columns: TargetColumns): boolean {
+  const [own, field, column] = [key?.get(name), row?.get(name), columns.get(name)];
+  if (own === undefined || field === undefined || column === undefined || own.value === field.value) return false;
+  const [a, b] = [own, field].map((each) => printUnquotedJson(toPostgresValue(each, column, name)).toLowerCase());
+  return a !== b && Number(a) !== Number(b);
 }
 
 /** Whether the value has a field with the name that a bare key gets, but with another value. */

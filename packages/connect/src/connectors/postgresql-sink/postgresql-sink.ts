@@ -6,7 +6,6 @@ import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../
 import { isTopicCompacted } from "../debezium/earlier-rows.ts";
 import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
-import { hasUnnormalizedNumberKey, reportUnorderedEqualKeys } from "../row-changes/equal-keys.ts";
 import { type RowChange, sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
@@ -83,22 +82,12 @@ function isConcurrentCreation(error: unknown): boolean {
   return code === uniqueViolation && schema === "pg_catalog";
 }
 
-/** PostgreSQL also ignores the case of a `citext`, and treats the intervals `1 day` and `24 hours` as equal. */
-function hasUnnormalizedKey(change: RowChange): boolean {
-  for (const [name, { value }] of change.key ?? []) {
-    const type = change.row?.get(name)?.sourceType ?? "";
-    if (type.startsWith("interval") || (type.endsWith("citext") && value !== String(value).toLowerCase())) return true;
-  }
-  return hasUnnormalizedNumberKey(change);
-}
-
 interface Target {
   readonly offsets: SinkOffsetsTable;
   readonly writers: TableWriters;
   readonly tables: Tables;
   readonly isReplica: boolean;
   readonly decodesKeys: boolean;
-  reportEqualKeys(changes: readonly RowChange[]): Promise<void>;
 }
 
 export const postgresqlSink = sink({
@@ -136,10 +125,8 @@ export const postgresqlSink = sink({
     };
     const tables = new Tables(config["table.name.format"], options);
     const isReplica = config["session.replication.role"].toLowerCase() === "replica";
-    const reportEqualKeys = (changes: readonly RowChange[]): Promise<void> =>
-      reportUnorderedEqualKeys(context.kafka, changes.filter(hasUnnormalizedKey), report);
     return {
-      write: (records) => write(sql, records, { offsets, writers, tables, isReplica, decodesKeys, reportEqualKeys }),
+      write: (records) => write(sql, records, { offsets, writers, tables, isReplica, decodesKeys }),
       offsets: (partitions) => offsets.read(sql, partitions),
       close: () => sql.end({ timeout: 0 }),
     };
@@ -154,7 +141,6 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       const unwritten = await offsets.unwritten(transaction, records);
       const changes = unwritten.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
-      await target.reportEqualKeys(changes);
       for (const [table, ofTable] of tables.group(withTruncatedColumnNames(changes))) {
         await writers.admit(transaction, table.name, ofTable);
         await table.apply(transaction, ofTable);

@@ -30,7 +30,22 @@ const list = (names: readonly string[], write: (quoted: string) => string = Stri
     .map(quoteIdentifier)
     .map((quoted) => write(quoted))
     .join(separator);
-const equal = (key: readonly string[]): string => list(key, (name) => `t.${name} = k.${name}`, " AND ");
+
+/** IS NOT DISTINCT FROM cannot use an index, so it is only for columns in which a row has null. */
+function equal(key: readonly string[], rows: readonly Row[]): string {
+  const conditions = key.map((name) => {
+    const hasNull = rows.some((row) => (row.get(name)?.value ?? null) === null);
+    return `t.${quoteIdentifier(name)} ${hasNull ? "IS NOT DISTINCT FROM" : "="} k.${quoteIdentifier(name)}`;
+  });
+  return conditions.join(" AND ");
+}
+
+/** Without ROW, the cast would keep the column's collation, and drop the trailing spaces of a `bpchar`. */
+const sameText = (key: readonly string[]): string =>
+  `ROW(${list(key, (name) => `t.${name}`)})::text = ROW(${list(key, (name) => `k.${name}`)})::text`;
+
+const equalKeysWarning = (table: string): string =>
+  `${table} treats different keys of the records as equal, such as 1 and 1.0, or a and A, so rows can be merged or lost. If these are different rows, give the key a type and a collation that distinguish them. If a row's key has changed, use a topic with one partition. Then copy the table again.`;
 
 export class RowWriteStatements {
   readonly #sql: TransactionSql;
@@ -62,15 +77,27 @@ export class RowWriteStatements {
   async updateOrInsert(key: readonly string[], names: readonly string[], rows: readonly Row[]): Promise<number> {
     const updates = list(this.#updated(key, names), (name) => `${name} = k.${name}`);
     const all = [...new Set([...names, ...key])];
+    const isEqual = equal(key, rows);
     if (updates !== "") {
-      await this.#run(all, rows, (given) => `UPDATE ${this.#table} t SET ${updates} FROM ${given} WHERE ${equal(key)}`);
+      await this.#run(all, rows, (given) => `UPDATE ${this.#table} t SET ${updates} FROM ${given} WHERE ${isEqual}`);
     }
-    const isNew = `NOT EXISTS (SELECT FROM ${this.#table} t WHERE ${equal(key)})`;
+    const isNew = `NOT EXISTS (SELECT FROM ${this.#table} t WHERE ${isEqual})`;
     return this.#run(all, rows, (given) => `${this.#insertion(names, given)} WHERE ${isNew}`);
   }
 
   async delete(key: readonly string[], rows: readonly Row[]): Promise<void> {
-    await this.#run(key, rows, (given) => `DELETE FROM ${this.#table} t USING ${given} WHERE ${equal(key)}`);
+    const deletion = (given: string): string => `DELETE FROM ${this.#table} t USING ${given} WHERE ${equal(key, rows)}`;
+    if (this.#isExactKey(key)) return void (await this.#run(key, rows, deletion));
+    await this.#run(key, rows, (given) => `${deletion(given)} AND ${sameText(key)}`);
+    if ((await this.#run(key, rows, deletion)) > 0) this.#report(equalKeysWarning(this.#table));
+  }
+
+  /** Reports if one of the written rows has updated that of an equal key with another text. */
+  async verifyStoredKeys(key: readonly string[], rows: readonly Row[]): Promise<void> {
+    if (this.#isExactKey(key) || key.some((name) => this.#column(name).isGenerated)) return;
+    const isStored = `EXISTS (SELECT FROM ${this.#table} t WHERE ${equal(key, rows)} AND ${sameText(key)})`;
+    if ((await this.#run(key, rows, (given) => `SELECT FROM ${given} WHERE NOT ${isStored}`)) > 0)
+      this.#report(equalKeysWarning(this.#table));
   }
 
   /** Whether PostgreSQL finds some of the keys equal, such as 1 and "1", or UUIDs in upper and lower case. */
@@ -83,9 +110,8 @@ export class RowWriteStatements {
   /** Deletes one of the rows that equal this one. Values are compared as text, since `json` and others have no `=`. */
   async deleteOne(names: readonly string[], row: Row): Promise<void> {
     const isSame = names.map((name) => {
-      const [stored, given] = [`t.${quoteIdentifier(name)}`, `k.${quoteIdentifier(name)}`];
-      if ((row.get(name)?.value ?? null) === null) return `${stored}::text IS NULL`;
-      return comparable.test(this.#column(name).name) ? `${stored} = ${given}` : `${stored}::text = ${given}::text`;
+      if ((row.get(name)?.value ?? null) === null) return `t.${quoteIdentifier(name)}::text IS NULL`;
+      return this.#isExactKey([name]) ? equal([name], [row]) : sameText([name]);
     });
     // Rows of different partitions can have the same ctid.
     await this.#run(
@@ -104,6 +130,12 @@ export class RowWriteStatements {
 
   #insertion(names: readonly string[], given: string): string {
     return `INSERT INTO ${this.#table} (${list(names)}) OVERRIDING SYSTEM VALUE SELECT ${list(names)} FROM ${given}`;
+  }
+
+  /** Whether only keys with the same text are equal. */
+  #isExactKey(key: readonly string[]): boolean {
+    const columns = key.map((name) => this.#column(name));
+    return columns.every((column) => comparable.test(column.name) && !column.hasNondeterministicCollation);
   }
 
   #updated(key: readonly string[], names: readonly string[]): string[] {

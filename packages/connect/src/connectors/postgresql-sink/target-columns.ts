@@ -37,6 +37,8 @@ export interface TargetColumn extends ColumnType {
   readonly isKey: boolean;
   /** ON CONFLICT cannot use a deferrable key. */
   readonly isKeyDeferrable: boolean;
+  /** Different texts can be equal. */
+  readonly hasNondeterministicCollation: boolean;
 }
 
 /** Empty if there is no such table. */
@@ -49,6 +51,7 @@ export async function readTargetColumns(sql: TransactionSql, table: TableName): 
             format_type(b.oid, t.typtypmod) AS "baseTypeText",
             a.attidentity = 'a' AS "isAlwaysIdentity", NOT COALESCE(i.indimmediate, true) AS "isKeyDeferrable",
             a.attnotnull AND NOT a.atthasdef AND a.attidentity = '' AS "isRequired",
+            EXISTS (SELECT FROM pg_collation WHERE oid = a.attcollation AND NOT collisdeterministic) AS "hasNondeterministicCollation",
             COALESCE(a.attnum = ANY((i.indkey::int2[])[0:i.indnkeyatts - 1]), false) AS "isKey"
        FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid LEFT JOIN pg_type b ON b.oid = t.typbasetype
        LEFT JOIN pg_index i ON i.indrelid = a.attrelid AND i.indisprimary

@@ -151,7 +151,8 @@ test("a tombstone whose untyped key has scale and value deletes both the object 
     const column = { column: "id", name, typeText, length: null, isGenerated: false, isKey: true };
     const deleted: unknown[] = [];
     const unsafe = async (text: string, [rows = ""]: string[]) => {
-      if (text.startsWith("DELETE")) deleted.push(...JSON.parse(rows).map((row: { id: unknown }) => row.id));
+      if (text.startsWith("DELETE") && !text.includes("ROW("))
+        deleted.push(...JSON.parse(rows).map((row: { id: unknown }) => row.id));
       return text.includes("pg_attribute") ? [column] : [];
     };
     const table = new TargetTable(

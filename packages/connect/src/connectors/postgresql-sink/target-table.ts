@@ -151,7 +151,9 @@ export class TargetTable {
       if (change.before !== undefined) put(change, [change.before], undefined);
       const literalKey = this.#literalKeyOf(change);
       if (literalKey !== undefined) put(change, [literalKey], undefined);
-      if (change.row !== undefined || change.before === undefined) put(change, [change.key, change.row], change.row);
+      // The value of a plain record decides which row is written, whatever its key has.
+      const candidates = change.isEnvelope ? [change.key, change.row] : [change.row, change.key];
+      if (change.row !== undefined || change.before === undefined) put(change, candidates, change.row);
     }
     // The statements below change the order of different keys.
     const keys = Array.from(newest.values(), (each) => each.key);
@@ -180,6 +182,7 @@ export class TargetTable {
         this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
       }
     }
+    await statements.verifyStoredKeys(key, rows);
   }
 
   /** A tombstone does not show whether a text column has its key as a decimal or as an object, so it deletes both. */

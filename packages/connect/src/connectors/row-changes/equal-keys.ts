@@ -4,10 +4,13 @@
  */
 import type { Kafka } from "@samsa/client";
 import { createDecoder, createValuePrinter, UnconvertibleValue } from "@samsa/values";
-import { listTopicPartitions } from "../../connector/topic-records.ts";
 import type { RowChange, TypedColumnValue } from "./row-change.ts";
 
-function isUnnormalizedNumber({ value = null, type }: TypedColumnValue): boolean {
+function isUnnormalizedNumber({ value = null, type }: Pick<TypedColumnValue, "value" | "type">): boolean {
+  if (type?.kind === "list" && Array.isArray(value))
+    return value.some((item) => isUnnormalizedNumber({ value: item, type: type.items }));
+  if (type?.kind === "json" && typeof value === "string")
+    return /\.\d*0(?!\d)/.test(value.replaceAll(/"(?:[^"\\]|\\.)*"/g, ""));
   if (type?.kind === "float32" || type?.kind === "float64") return Object.is(createDecoder(type)(value), -0);
   // The other decimals have a fixed scale.
   if (type?.kind !== "numeric") return false;
@@ -15,18 +18,18 @@ function isUnnormalizedNumber({ value = null, type }: TypedColumnValue): boolean
   return !(decoded instanceof UnconvertibleValue) && /\.\d*0$/.test(createValuePrinter(type)(decoded));
 }
 
-/** Of the keys with equal numbers, this is true for all but one. */
-export const hasUnnormalizedNumberKey = ({ key, isEnvelope }: RowChange): boolean =>
-  isEnvelope && [...(key?.values() ?? [])].some(isUnnormalizedNumber);
+/** Of the keys with equal numbers, this is true for all but one. The key of a SQL result does not change. */
+export const hasUnnormalizedNumberKey = ({ key, record }: RowChange): boolean =>
+  record.key.columns === undefined && [...(key?.values() ?? [])].some(isUnnormalizedNumber);
 
-/** `changes` are those with unnormalized keys. */
-export async function reportUnorderedEqualKeys(
+/** `changes` are those with unnormalized keys. The consumer has the metadata of their topics. */
+export function reportUnorderedEqualKeys(
   kafka: Kafka,
   changes: readonly RowChange[],
   report: (problem: string) => void,
-): Promise<void> {
+): void {
   for (const topic of new Set(changes.map(({ record }) => record.originalTopic)))
-    if ((await listTopicPartitions(kafka, topic)).length > 1)
+    if ((kafka.cluster.metadata.topics.get(topic)?.partitions.length ?? 0) > 1)
       report(
         `The topic ${topic} has several partitions, and keys that the database treats as equal to others, as it does 1.0 and 1. If a row's key changes to an equal one, the copy can lose that row. Use a topic with one partition.`,
       );

@@ -141,7 +141,7 @@ test("the MongoDB source emits a delete and an insert with one key when a docume
   await remove("retyped", "retyped-copy");
 });
 
-test("the MongoDB and PostgreSQL sinks report a key such as 1.0 in a topic with several partitions", async () => {
+test("the MongoDB sink reports a key such as 1.0 in a topic with several partitions", async () => {
   await collection("equal", "items").insertOne({ _id: new Double(1) } as Document);
   const sql = postgres.connect("postgres");
   await sql.unsafe("CREATE TABLE amounts (id numeric PRIMARY KEY); INSERT INTO amounts VALUES (1.0)");
@@ -152,10 +152,7 @@ test("the MongoDB and PostgreSQL sinks report a key such as 1.0 in a topic with 
   await add("scaled", "postgresql", { url: postgres.url("postgres"), "table.include.list": "public.amounts" });
   await add("equal-copy", "mongodb-sink", { url: mongo.url("equal-copy"), topics: topics.join() });
   for (const topic of topics) await statusMatches(worker, "equal-copy", new RegExp(`${topic} has several partitions`));
-  const target = { url: postgres.url("postgres"), "table.name.format": "amounts_copy" };
-  await add("scaled-copy", "postgresql-sink", { ...target, topics: "scaled.public.amounts" });
-  await statusMatches(worker, "scaled-copy", /amounts has several partitions/);
-  await remove("equal", "scaled", "equal-copy", "scaled-copy");
+  await remove("equal", "scaled", "equal-copy");
 });
 
 test("the MongoDB sink treats keys with the same values under different field names as different keys", async () => {

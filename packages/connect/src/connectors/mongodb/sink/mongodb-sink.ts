@@ -135,7 +135,7 @@ class MongoWriter {
     const target = { driver: this.#connection.driver, database: this.#database, collection };
     const writes = changes.map((change) => this.#documents.writeOf(change));
     const unnormalized = writes.filter(({ hasUnnormalizedKey }) => hasUnnormalizedKey).map(({ change }) => change);
-    await reportUnorderedEqualKeys(this.#context.kafka, unnormalized, (problem) => this.#report(problem));
+    reportUnorderedEqualKeys(this.#context.kafka, unnormalized, (problem) => this.#report(problem));
     for (const { change, unchanged } of await writeDocuments(target, writes))
       if (unchanged.length > 0) this.#report(missingToastValuesWarning(change.topic));
   }
