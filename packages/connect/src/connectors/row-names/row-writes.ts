@@ -81,9 +81,9 @@ export async function planRowWrites(
   }));
   const stored = await readDocuments(
     store,
-    rows.flatMap(({ named: { name, escapedName }, row }) => {
+    rows.flatMap(({ named: { change, name, escapedName }, row }) => {
       if (escapedName !== undefined) return [name, escapedName];
-      return row !== undefined && row.unchanged.length > 0 ? [name] : [];
+      return (row !== undefined && row.unchanged.length > 0) || nullColumnsOf(change).length > 0 ? [name] : [];
     }),
   );
   // A name does not pass to another row within a batch, because a target may skip all but the last write of a name.
@@ -94,6 +94,10 @@ export async function planRowWrites(
     const isEscaped =
       escapedName !== undefined && (owners.has(escapedName) || hasRowKeyCollision(owners.get(named.name), change));
     const name = isEscaped ? escapedName : named.name;
+    if (hasNullCollision(current.get(name), change))
+      store.report(
+        `Keys of ${change.topic} with null and the text null have the same name, so their rows replace each other. Use key columns that cannot be null.`,
+      );
     if (row === undefined) {
       current.delete(name);
       return { change, name, escapedName, document: undefined };
@@ -120,6 +124,19 @@ export function hasRowKeyCollision(document: DocumentFields | undefined, { key }
   const own = columns.map(([, value]) => comparable(value));
   const stored = columns.map(([column, value]) => comparable(document[column] ?? value));
   return own.join(":") === stored.join(":") && own.some((text, at) => text !== stored[at]);
+}
+
+/** The columns of the key that are written as `null` in a name. */
+function nullColumnsOf({ key }: RowChange): string[] {
+  return [...(key ?? [])].flatMap(([column, { value }]) => (value === null || value === "null" ? [column] : []));
+}
+
+/** Whether the document has null where the key has the text `null`, or the reverse. A hash has no field for null. */
+function hasNullCollision(document: DocumentFields | undefined, change: RowChange): boolean {
+  if (document === undefined) return false;
+  return nullColumnsOf(change).some(
+    (column) => change.row?.has(column) !== false && (document[column] ?? null) !== change.key?.get(column)?.value,
+  );
 }
 
 /** Documents have dates and local times without the Z that they have in keys. */

@@ -1,0 +1,31 @@
+/** Rows whose keys have the same text. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { SinkRecord } from "../../connector/index.ts";
+import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
+import { changesWithRowNames, type DocumentFields, planRowWrites } from "./row-writes.ts";
+
+async function reported(stored: DocumentFields | undefined, ...texts: readonly (string | null)[]): Promise<string> {
+  const changes = texts.flatMap((text) => {
+    const data = { value: { id: 1, text } };
+    const record = { topic: "words", key: data, value: data, headers: [] } as unknown as SinkRecord;
+    const change = sinkRecordToRowChange(record, true)!;
+    return changesWithRowNames(change, change.key!, String);
+  });
+  const problems: string[] = [];
+  await planRowWrites(changes, {
+    ...{ isPlaceholder: () => false, keepsFields: false },
+    report: (problem) => problems.push(problem),
+    read: async (names) => names.map(() => stored),
+  });
+  return problems.join();
+}
+
+test("a key with null and one with the text null are reported if one replaces the other", async () => {
+  assert.match(await reported(undefined, null, "null"), /null and the text null/);
+  assert.match(await reported({ id: 1, text: "null" }, null), /null and the text null/);
+  // A hash has no field for null.
+  assert.match(await reported({ id: "1" }, "null"), /null and the text null/);
+  assert.equal(await reported({ id: "1" }, null, null), "");
+  assert.equal(await reported(undefined, "null", "null"), "");
+});
