@@ -1,6 +1,7 @@
 /** The mirror copies what it is configured to, and its lag and status show what it has not copied. */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
+import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
@@ -132,6 +133,23 @@ describe("the mirror connector", { concurrency: true }, () => {
     const trace = () => target.worker.storage.statuses.tasks("storage").get(0)?.trace ?? "";
     await waitUntil(target.kafka, () => target.worker.names.length > 1 || /shop-configs.*not copied/.test(trace()));
     assert.deepEqual(target.worker.names, ["storage"]);
+  });
+
+  test("the mirror reports a schema id that the registries of both clusters have given to different schemas", async () => {
+    const register = async (kafka: Kafka, subject: string, id: number, schema: string): Promise<void> => {
+      await kafka.admin().topics.create([{ name: "_schemas", partitions: 1 }]);
+      await using producer = kafka.producer();
+      const key = JSON.stringify({ keytype: "SCHEMA", subject, version: id, magic: 1 });
+      await producer.send("_schemas", { key, value: JSON.stringify({ subject, version: id, id, schema }) });
+    };
+    const { source, target } = clusters;
+    for (const id of [1, 2]) await register(target.kafka, "ages", id, '"int"');
+    await register(source, "prices", 1, '"int"');
+    await register(source, ":.other:prices", 1, '"float"');
+    await register(source, "prices", 2, '"long"');
+    await clusters.mirror("schemas", { topics: "_schemas" });
+    await waitUntil(target.kafka, () => /schema id/.test(traceOf("schemas")));
+    assert.match(traceOf("schemas"), /^The schema id 2 has one schema in ages and another in prices[^\n]*$/);
   });
 
   test("the mirror propagates a group's offset reset, unless the group has consumed further in the target cluster", async () => {

@@ -16,6 +16,7 @@ import { MirrorLag, mirrorLagIntervalMs } from "./mirror-lag.ts";
 import { type MirroredPartition, MirroredPartitions } from "./mirrored-partitions.ts";
 import { runPeriodically } from "./periodically.ts";
 import { heartbeatsTopic, type ReplicationPolicy } from "./replication-policy.ts";
+import { SchemaIdConflictFinder, schemasTopic } from "./schema-ids.ts";
 import {
   type ClusterMigrationOptions,
   createNameFilter,
@@ -43,10 +44,11 @@ export class TopicMirror {
   readonly #partitions: MirroredPartitions;
   readonly #lag: MirrorLag;
   readonly #direction: MirrorCycleGuard | undefined;
-  readonly #problems: Record<"uncreated" | "excluded" | "acls" | "lost", readonly string[]> = {
+  readonly #problems: Record<"uncreated" | "excluded" | "acls" | "schemas" | "lost", readonly string[]> = {
     uncreated: [],
     excluded: [],
     acls: [],
+    schemas: [],
     lost: [],
   };
   /** Batches without records, which store the ACLs that are copied. */
@@ -55,6 +57,7 @@ export class TopicMirror {
   /** The topics when the task started. All records of later ones are new. */
   #firstTopics: ReadonlyMap<string, SourceTopic> | undefined;
   #runs: OffsetSyncWriter | undefined;
+  #schemaIds: SchemaIdConflictFinder | undefined;
   #isYielding = false;
   #failure: { readonly error: unknown } | undefined;
   #wake = (): void => {};
@@ -111,6 +114,7 @@ export class TopicMirror {
     } finally {
       signal.removeEventListener("abort", stop);
       this.#partitions.close();
+      this.#schemaIds?.close();
       await this.#runs?.close();
       await this.#direction?.end();
     }
@@ -194,7 +198,15 @@ export class TopicMirror {
     start("refresh.topics", "Looking for new topics", () => this.#refresh());
     start("sync.topic.configs", "Copying the settings of topics", () => this.#targets.copySettings(this.#topics));
     this.#followLag().catch(this.#fail);
-    if (config["sync.topic.acls.enabled"] && (task.part ?? "0") === "0") this.#followAcls().catch(this.#fail);
+    if ((task.part ?? "0") !== "0") return;
+    if (config["sync.topic.acls.enabled"]) this.#followAcls().catch(this.#fail);
+    if (this.#policy.keepsNames) start("refresh.topics", "Comparing the ids of schemas", () => this.#checkSchemaIds());
+  }
+
+  async #checkSchemaIds(): Promise<void> {
+    if (!this.#topics.some(({ name }) => name === schemasTopic)) return;
+    this.#schemaIds ??= new SchemaIdConflictFinder(this.#context.kafka);
+    this.#problems.schemas = await this.#schemaIds.find(this.#context.signal);
   }
 
   async #followLag(): Promise<void> {
