@@ -70,6 +70,12 @@ test("connectors are refused if a symbolic link puts their code into a folder th
   assert.equal((await load(["alias"], [uploads, join(project, "missing")])).connectors.length, 1);
 });
 
+test("a connector package is refused if connectors can write to a folder inside it or inside a dependency", async () => {
+  symlinkSync(join(project, "uploads/linked"), join(project, "node_modules/workspace"));
+  for (const folder of ["uploads/linked/dist", "node_modules/common"])
+    await assert.rejects(load(["workspace"], [join(project, folder)]), /where every connector can write/, folder);
+});
+
 test("a folder without connector files gives a warning", async () => {
   await load(["node_modules/@shop"]);
   assert.match(warnings.join(), /@shop has no TypeScript or JavaScript files/);

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { createRequire, findPackageJSON, type ResolveHookSync, registerHooks } from "node:module";
-import { resolve as absolute, isAbsolute, join, parse, sep } from "node:path";
+import { resolve as absolute, dirname, isAbsolute, join, parse, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { StartError } from "@samsa/commands/calling";
 import { isWithinFolder } from "@samsa/commands/properties";
@@ -49,11 +49,15 @@ export async function loadCustomPlugins(
   for (const source of sources) {
     const npm = packageOf(source);
     const modules = npm === undefined ? filesIn(source) : [];
-    const locations = npm === undefined ? [source, ...modules] : [npm.manifest, join(npm.folder, "node_modules")];
-    const open = files.find((folder) => locations.some((location) => contains(folder, location)));
+    const locations =
+      npm === undefined ? [source, ...modules] : [dirname(npm.manifest), join(npm.folder, "node_modules")];
+    // Any folder of a package can have code.
+    const overlaps = (folder: string, location: string): boolean =>
+      contains(folder, location) || (npm !== undefined && contains(location, folder));
+    const open = files.find((folder) => locations.some((location) => overlaps(folder, location)));
     if (open !== undefined)
       throw new StartError(
-        `--connectors ${source} is in --files ${open}, where every connector can write, and so add code. Choose separate folders.`,
+        `--connectors ${source} overlaps --files ${open}, where every connector can write, and so add code. Choose separate folders.`,
       );
     if (npm === undefined && modules.length === 0)
       warn(`--connectors ${source} has no TypeScript or JavaScript files. For an npm package, give its name.`);
