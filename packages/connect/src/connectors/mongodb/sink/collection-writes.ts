@@ -46,9 +46,28 @@ export async function writeDocuments(
   return send(target, "update", updates);
 }
 
-function statementOf({ id, document, unchanged }: DocumentWrite): Document {
+async function hasCollation({ database, collection }: MongoWriteTarget): Promise<boolean> {
+  const [found] = await database.listCollections({ name: collection }, { nameOnly: false }).toArray();
+  return found?.options?.collation !== undefined;
+}
+
+/** Returns the conditions that `input` has exactly the texts of `value`. Hashes ignore the collation. */
+function exactTextConditions(value: unknown, input: unknown): Document[] {
+  if (Array.isArray(value))
+    return value.flatMap((item, at) => exactTextConditions(item, { $arrayElemAt: [input, at] }));
+  if (value instanceof Map)
+    return [...value].flatMap(([name, item]) =>
+      exactTextConditions(item, { $getField: { field: { $literal: name }, input } }),
+    );
+  if (typeof value !== "string") return [];
+  return [{ $eq: [{ $toHashedIndexKey: input }, { $toHashedIndexKey: { $literal: value } }] }];
+}
+
+/** A collation can treat the ids "a" and "A" as equal. The server then refuses a replacement, but not a deletion. */
+function statementOf({ id, document, unchanged }: DocumentWrite, isCollated: boolean): Document {
   const q = { _id: { $eq: id } };
-  if (document === undefined) return { q, limit: 1 };
+  if (document === undefined)
+    return { q: isCollated ? { ...q, $expr: { $and: exactTextConditions(id, "$_id") } } : q, limit: 1 };
   // A replacement cannot have top-level names with a dollar sign.
   if (unchanged.length === 0 && ![...document.keys()].some((name) => name.startsWith("$")))
     return { q, u: document, upsert: true };
@@ -79,16 +98,17 @@ async function send(
   const created: DocumentWrite[] = [];
   let some: DocumentWrite[] = [];
   let bytes = 0;
+  const isCollated = kind === "delete" && writes.length > 0 && (await hasCollation(target));
   for (const write of writes) {
-    const size = sizeOf(target.driver, write, statementOf(write));
+    const size = sizeOf(target.driver, write, statementOf(write, isCollated));
     if (some.length === statementsMax || (some.length > 0 && bytes + size > commandBytesMax)) {
-      created.push(...(await sendCommand(target, kind, some)));
+      created.push(...(await sendCommand(target, kind, some, isCollated)));
       [some, bytes] = [[], 0];
     }
     some.push(write);
     bytes += size;
   }
-  return some.length === 0 ? created : [...created, ...(await sendCommand(target, kind, some))];
+  return some.length === 0 ? created : [...created, ...(await sendCommand(target, kind, some, isCollated))];
 }
 
 const isEmptyTimestamp = ({ Timestamp }: MongoDriver, value: unknown): boolean =>
@@ -98,12 +118,13 @@ async function sendCommand(
   { driver, database, collection }: MongoWriteTarget,
   kind: "update" | "delete",
   writes: readonly DocumentWrite[],
+  isCollated: boolean,
 ): Promise<DocumentWrite[]> {
   // The server would replace such a timestamp with its time. Older servers do not know the option.
   const bypasses = writes.some(({ document }) =>
     [...(document?.values() ?? [])].some((each) => isEmptyTimestamp(driver, each)),
   );
-  const command = { [kind]: collection, [`${kind}s`]: writes.map(statementOf) };
+  const command = { [kind]: collection, [`${kind}s`]: writes.map((write) => statementOf(write, isCollated)) };
   const { writeErrors = [], upserted = [] } = await runWriteCommand(
     database,
     bypasses ? { ...command, bypassEmptyTsReplacement: true } : command,
