@@ -141,6 +141,65 @@ test("the MongoDB source emits a delete and an insert with one key when a docume
   await remove("retyped", "retyped-copy");
 });
 
+test("the MongoDB source deletes the old key of a document whose _id changes its type just before its deletion", async () => {
+  const items = collection("gone", "items");
+  // The server logs an update of a small document as a replacement.
+  const text = "x".repeat(500);
+  await items.insertMany([1, { part: 1 }].map((_id) => ({ _id, text }) as Document));
+  await add("gone", "mongodb", { url: mongo.url("gone"), "document.format": "string" });
+  await eventsOf("gone.gone.items", 2);
+  await stop("gone");
+  await items.updateOne({ _id: 1 }, [{ $set: { _id: new Double(1) } }]);
+  await items.updateOne({ "_id.part": 1 }, [{ $set: { "_id.part": new Double(1) } }]);
+  await items.deleteMany();
+  await items.insertOne({ _id: "last" });
+  await resume("gone");
+  await add("gone-copy", "mongodb-sink", { url: mongo.url("gone-copy"), topics: "gone.gone.items" });
+  await copyEquals("gone", "gone-copy", "items");
+  await remove("gone", "gone-copy");
+});
+
+test("the MongoDB source writes the documents that cloneCollectionAsCapped copies, also across a restart", async () => {
+  await collection("capped", "items").insertMany([{ _id: 1 }, { _id: 2 }]);
+  await copy("capped", ["items", "clone"]);
+  await copyEquals("capped", "capped-copy", "items");
+  await mongo.client.db("capped").command({ cloneCollectionAsCapped: "items", toCollection: "clone", size: 4096 });
+  await copyEquals("capped", "capped-copy", "clone");
+  await stop("capped");
+  await collection("capped", "clone").insertOne({ _id: 3 });
+  await resume("capped");
+  await copyEquals("capped", "capped-copy", "clone");
+  await remove("capped", "capped-copy");
+});
+
+test("the MongoDB source continues when the collection of its last event is removed from the include list", async () => {
+  for (const name of ["a", "b"]) await collection("fewer", name).insertOne({ _id: 1 });
+  await copy("fewer", ["a", "b"]);
+  await copyEquals("fewer", "fewer-copy", "b");
+  await collection("fewer", "b").insertOne({ _id: 2 });
+  await copyEquals("fewer", "fewer-copy", "b");
+  await stop("fewer");
+  await add("fewer", "mongodb", { url: mongo.url("fewer"), "collection.include.list": "fewer.a" });
+  await collection("fewer", "a").insertOne({ _id: 2 });
+  await resume("fewer");
+  await copyEquals("fewer", "fewer-copy", "a");
+  await remove("fewer", "fewer-copy");
+});
+
+test("the MongoDB sink deletes only the document with the exact key in a collection that ignores case", async () => {
+  await mongo.client.db("cased").createCollection("cased", { collation: { locale: "en", strength: 2 } });
+  const pair = (name: string) => ({ names: [name], part: 1 });
+  const stored = ["a", "b", 7, pair("a"), pair("b")].map((_id) => ({ _id }) as Document);
+  await collection("cased", "cased").insertMany(stored);
+  await using producer = kafka.producer();
+  for (const key of ["A", "b", { id: 7 }, pair("A"), pair("b")])
+    await producer.send("cased", { key: JSON.stringify(key), value: null });
+  await producer.send("cased", { key: "last", value: "{}" });
+  await add("cased", "mongodb-sink", { url: mongo.url("cased"), topics: "cased" });
+  await eventuallyEquals(() => collection("cased", "cased").distinct("_id"), ["a", "last", pair("a")]);
+  await remove("cased");
+});
+
 test("the MongoDB sink reports a key such as 1.0 in a topic with several partitions", async () => {
   await collection("equal", "items").insertOne({ _id: new Double(1) } as Document);
   const sql = postgres.connect("postgres");

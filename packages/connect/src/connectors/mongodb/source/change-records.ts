@@ -118,11 +118,14 @@ export class MongoRecordBuilder {
   ofEvent(op: string, namespace: MongoNamespace, time: OplogTime, event: ChangeStreamEvent): SourceRecord[] {
     const [key, after] = [event.get("documentKey"), event.get("fullDocument")];
     const change = { op, namespace, time, isSnapshot: false, key, after, event };
-    if (op !== "u" || haveSameId(key, after)) return this.#withTombstone(change);
+    if (op !== "u" || (isBsonDocument(after) && haveSameId(key, after))) return this.#withTombstone(change);
     const without = (...names: string[]): ChangeStreamEvent =>
       new Map([...event].filter(([name]) => !names.includes(name)));
+    const deletion = { ...change, op: "d", after: undefined, event: without("updateDescription") };
+    // The lookup has found nothing, so a later event deletes the document, but only under its last key.
+    if (!isBsonDocument(after)) return updatesId(event) ? this.#withTombstone(deletion) : [];
     return [
-      ...this.#withTombstone({ ...change, op: "d", after: undefined, event: without("updateDescription") }),
+      ...this.#withTombstone(deletion),
       this.#record({ ...change, op: "c", key: after, event: without("updateDescription", "fullDocumentBeforeChange") }),
     ];
   }
@@ -215,6 +218,12 @@ export class MongoRecordBuilder {
 function idIn(document: BsonValue): BsonValue | undefined {
   for (const [name, value] of readBsonFields(document.bytes)) if (name === "_id") return value;
   return undefined;
+}
+
+function updatesId(event: ChangeStreamEvent): boolean {
+  const fieldsOf = (value: BsonValue | undefined) => new Map(value && readBsonFields(value.bytes));
+  const updated = fieldsOf(fieldsOf(event.get("updateDescription")).get("updatedFields"));
+  return [...updated.keys()].some((path) => /^_id(?:\.|$)/.test(path));
 }
 
 function haveSameId(...documents: readonly (BsonValue | undefined)[]): boolean {

@@ -249,13 +249,10 @@ export class CollectionReader {
     }
     if (uuid !== undefined) this.#verifyUuid(name, uuid);
     if (this.#skipped.has(op)) return;
-    if (op !== "d" && !isBsonDocument(event.get("fullDocument"))) {
-      // The lookup has found nothing, so a later event deletes the document or its collection.
-      if (!usesPostImages(this.#context.config)) return;
+    if (op !== "d" && !isBsonDocument(event.get("fullDocument")) && usesPostImages(this.#context.config))
       throw new ConfigurationRefused(
         `The post-image of an update in ${name} is not stored, or has expired. Set capture.mode.full.update.type=lookup to continue. For later updates: ${enablePreAndPostImagesCommand(namespace)}`,
       );
-    }
     this.#pending.push(...this.#records.ofEvent(op, namespace, time, event));
     this.#context.report({ newestChangeMs: time.t * 1000 });
   }

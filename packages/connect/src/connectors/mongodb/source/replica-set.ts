@@ -34,6 +34,8 @@ export interface ChangeStreamBatch {
 const awaitMs = 1000;
 const rawBatches = { fieldsAsRaw: { firstBatch: true, nextBatch: true }, promoteLongs: false, useBigInt64: false };
 const documentOperations = ["insert", "update", "replace", "delete"];
+/** The server marks the inserts of `cloneCollectionAsCapped` as a migration, and would hide them. */
+const allEvents = { showExpandedEvents: true, showMigrationEvents: true };
 
 export const isChangeStreamHistoryLost = (error: unknown): boolean =>
   [136, 260, 280, 286].includes(mongoErrorCodeOf(error));
@@ -61,7 +63,7 @@ export class MongoReplicaSet {
   /** A resume token would not do: the server reports a missing one only at the next event, if ever. */
   async hasEventAt(database: string, time: OplogTime): Promise<boolean> {
     const { Timestamp, BSON } = this.#connection.driver;
-    const stream = { startAtOperationTime: new Timestamp(time), showExpandedEvents: true };
+    const stream = { startAtOperationTime: new Timestamp(time), ...allEvents };
     const pipeline = [{ $changeStream: stream }, { $project: { _id: 1 } }];
     const command = { aggregate: 1, pipeline, cursor: { batchSize: 0 } };
     for await (const { documents, token } of this.#cursor(database, command, { maxTimeMS: awaitMs, batchSize: 1 })) {
@@ -104,9 +106,9 @@ export class MongoReplicaSet {
       ...(database === undefined ? { allChangesForCluster: true } : {}),
       fullDocument: usesPostImages(this.#config) ? "whenAvailable" : "updateLookup",
       fullDocumentBeforeChange: usesPreImages(this.#config) ? "whenAvailable" : "off",
-      showExpandedEvents: true,
+      ...allEvents,
     };
-    const pipeline = [{ $changeStream: stream }, ...this.#filter(), { $changeStreamSplitLargeEvent: {} }];
+    const pipeline = [{ $changeStream: stream }, ...this.#filter(time), { $changeStreamSplitLargeEvent: {} }];
     const command = { aggregate: 1, pipeline, cursor: { batchSize: 0 } };
     let event = new Map<string, BsonValue>();
     for await (const { documents, token, isFirst } of this.#cursor(database ?? "admin", command, {
@@ -129,12 +131,14 @@ export class MongoReplicaSet {
   }
 
   /** Saves the transfer of other collections' documents. The reader applies all lists itself. */
-  #filter(): Document[] {
+  #filter(start: OplogTime): Document[] {
     const patterns = this.#config["collection.include.list"];
     if (patterns.length === 0) return [];
     const regex = `^(?:${patterns.map((pattern) => `(?:${pattern})`).join("|")})$`;
     const matches = { $regexMatch: { input: { $concat: ["$ns.db", ".", "$ns.coll"] }, regex, options: "i" } };
-    return [{ $match: { $or: [{ operationType: { $nin: documentOperations } }, { $expr: matches }] } }];
+    // The server must find the event of the resume token, even if its collection is no longer included.
+    const atStart = { clusterTime: new this.#connection.driver.Timestamp(start) };
+    return [{ $match: { $or: [{ operationType: { $nin: documentOperations } }, atStart, { $expr: matches }] } }];
   }
 
   async *#cursor(
