@@ -405,7 +405,8 @@ function badRecord({ topic, partition, key, value, timestampMs, onRefused }: Giv
     try {
       return Buffer.from(printJson(data.value));
     } catch {
-      return Buffer.from(String(data.value));
+      // `String` would overflow the stack in a deeply nested list, too.
+      return Buffer.from(Array.isArray(data.value) ? "[object Array]" : String(data.value));
     }
   };
   return {

@@ -184,7 +184,7 @@ test("the webhook source responds after the record is committed, and explains in
     topic: "events",
     secret: "s3cret",
   };
-  await opened.worker.configure("events", { ...config, key: "id", headers: "X-Kind", "body.bytes.max": "5000" });
+  await opened.worker.configure("events", { ...config, key: "id", headers: "X-Kind", "body.bytes.max": "50000" });
   await opened.reaches("events", "RUNNING", 0);
   const post = async (body: string, headers: Readonly<Record<string, string>> = {}, path = "/events") => {
     const init = { method: "POST", body, headers: { authorization: "Bearer s3cret", "x-kind": "order", ...headers } };
@@ -205,12 +205,13 @@ test("the webhook source responds after the record is committed, and explains in
     await post("{"),
     await post("{}"),
     await post(`{"id":"c","text":"${"x".repeat(2000)}"}`),
-    await post("x".repeat(6000)),
+    await post("[".repeat(20_000) + "]".repeat(20_000)),
+    await post("x".repeat(60_000)),
     await post('{"id":"d"}'),
   ];
   assert.deepEqual(
     statuses.map(([status]) => status),
-    [200, 401, 404, 400, 400, 400, 413, 200],
+    [200, 401, 404, 400, 400, 400, 400, 413, 200],
   );
   assert.match(statuses[3]?.[1] ?? "", /not JSON/);
   const records = await opened.read("events", 3);
