@@ -25,6 +25,7 @@ import {
   validateDelimiterSetting,
 } from "./file-formats.ts";
 import { fileChunkBytes } from "./followed-file.ts";
+import { endsInQuotedCell } from "./record-ends.ts";
 import { decodeText, detectTextEncoding, invalidEncodingErrorText } from "./text-encoding.ts";
 
 /** A CSV file that begins with the same bytes as before has the same header. */
@@ -32,6 +33,9 @@ const comparedBytes = 4096;
 const lineEnd = Buffer.from("\n");
 /** A last line without a line end may be one that another worker is writing, unless the file keeps its size so long. */
 const unfinishedLineMs = 200;
+/** So many bytes at the end of a CSV file are searched for an open quote. */
+const searchedBytes = 16 * 1024 * 1024;
+const quotedCellEnd = Buffer.from('"\n');
 
 type FileContext = Pick<SinkContext<SettingDefinitions>, "files" | "sleep" | "reportProblem">;
 type Append = (bytes: Buffer) => void;
@@ -99,23 +103,31 @@ function jsonLine({ value: { schema, value } }: SinkRecord): Buffer {
 
 /**
  * The file is opened for each write, because it may have been rotated or deleted since the last one. It is synced, because
- * the offsets are committed next.
+ * the offsets are committed next. `missingEndOf` returns the bytes that finish the file's last line, if it needs any.
  */
 async function withFile(
-  { files, sleep }: FileContext,
+  { files, sleep, reportProblem }: FileContext,
   path: string,
   use: (append: Append, file: File) => void,
+  missingEndOf = missingLineEnd,
 ): Promise<void> {
   const file = files.openNow(path, "append");
   try {
     let size = file.sizeNow();
-    let isUnfinished = false;
-    while (!isUnfinished && lacksLineEnd(file, size)) {
+    for (let end = missingEndOf(file, size); end !== undefined; end = missingEndOf(file, size)) {
       await sleep(unfinishedLineMs);
-      isUnfinished = file.sizeNow() === size;
-      size = file.sizeNow();
+      if (file.sizeNow() !== size) {
+        size = file.sizeNow();
+        continue;
+      }
+      appendBytes(file, end);
+      if (end === quotedCellEnd)
+        reportProblem(
+          `${path} ended within a quoted cell at byte ${size}, as after a power loss. The quote is closed now. Remove that incomplete row.`,
+        );
+      break;
     }
-    use((bytes) => appendBytes(file, isUnfinished ? [lineEnd, bytes] : [bytes]), file);
+    use((bytes) => appendBytes(file, bytes), file);
     await new Promise<void>((resolve, reject) => file.sync((error) => (error ? reject(error) : resolve())));
     // A folder that cannot be read, or that is on some network drives, cannot be synced.
     if (size === 0) await files.syncDirectory(path.replace(/[^/\\]*$/, "")).catch(() => {});
@@ -124,16 +136,16 @@ async function withFile(
   }
 }
 
-function lacksLineEnd(file: File, size: number): boolean {
+function missingLineEnd(file: File, size: number): Buffer | undefined {
   const last = Buffer.alloc(1);
-  return size > 0 && file.readNow(last, size - 1) === 1 && !last.equals(lineEnd);
+  return size > 0 && file.readNow(last, size - 1) === 1 && !last.equals(lineEnd) ? lineEnd : undefined;
 }
 
 /** A failed write is removed so that it can be tried again, unless another worker has appended meanwhile. */
-function appendBytes(file: File, parts: readonly Buffer[]): void {
+function appendBytes(file: File, bytes: Buffer): void {
   const size = file.sizeNow();
   try {
-    file.writeNow(parts, size);
+    file.writeNow([bytes], size);
   } catch (error) {
     if (error instanceof FileSystemError && file.sizeNow() === size + error.written) file.truncateNow(size);
     throw error;
@@ -207,7 +219,16 @@ function openCsv(
       );
     else written = { head: headOf(file, comparedBytes), header: { delimiter: used, columns } };
   };
-  return { write: (records) => withFile(context, path, (append, file) => write(append, file, records)) };
+  const missingEndOf = (file: File, size: number): Buffer | undefined => {
+    const end = missingLineEnd(file, size);
+    // Before the first write, a last line break may also be one within a cell.
+    if (end === undefined && written !== undefined) return undefined;
+    const used = layoutIn(file, delimiter)?.delimiter ?? delimiter ?? ",";
+    const tail = Buffer.alloc(Math.min(size, searchedBytes));
+    file.readNow(tail, size - tail.length);
+    return endsInQuotedCell(tail.toString(), used, tail.length === size) ? quotedCellEnd : end;
+  };
+  return { write: (records) => withFile(context, path, (append, file) => write(append, file, records), missingEndOf) };
 }
 
 function cellOf(record: SinkRecord, name: string): string {

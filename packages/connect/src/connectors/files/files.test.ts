@@ -356,3 +356,25 @@ test("the file source reports a CSV file in whose first rows it finds no header"
   save("blank.csv", `${",\n".repeat(10)}id,name\n1,Ann\n`);
   assert.match((await read({ file: "blank.csv" })).problems.join(), /blank\.csv has no header/);
 });
+
+test("the CSV file sink closes and reports a quoted cell that a power loss has cut off", async () => {
+  const cases = [
+    ['1,"a,', "a,"],
+    ['1,"a\n', "a\n"],
+    ['1,"a ""b""', 'a "b"'],
+    ['1,"', ""],
+    ['1,"a,"', undefined],
+    ['1, "a\n"\n', undefined],
+    ['1,5" nail\n', undefined],
+  ] as const;
+  for (const [end, cut] of cases) {
+    save("torn.csv", `id,note\n${end}`);
+    const problems: string[] = [];
+    const sink = await openSink({ file: "torn.csv" }, world.files, (text) => void problems.push(text));
+    await sink.write([recordOf({ id: "2", note: "b,c" })]);
+    const { values, refused } = await read({ file: "torn.csv" });
+    assert.deepEqual([values.slice(1), refused], [[{ id: "2", note: "b,c" }], []], end);
+    assert.equal(problems.length, cut === undefined ? 0 : 1, end);
+    if (cut !== undefined) assert.deepEqual(values[0], { id: "1", note: cut });
+  }
+});

@@ -47,3 +47,19 @@ export function* csvRowEndPositions(text: string, delimiter: string, isWhole: bo
   }
   if (isWhole && rowStart < text.length) yield text.length;
 }
+
+/** Whether a CSV file certainly ends within a quoted cell. Unless `isWhole`, its `tail` may begin within one. */
+export function endsInQuotedCell(tail: string, delimiter: string, isWhole: boolean): boolean {
+  const separators = `${delimiter}\r\n\uFEFF`;
+  let isQuoted = isWhole ? false : undefined;
+  for (const { 0: quotes, index } of tail.matchAll(/"+/g)) {
+    if (quotes.length % 2 === 0 || (index === 0 && !isWhole)) continue;
+    let before = index - 1;
+    while (tail[before] === " " && delimiter !== " ") before--;
+    const canOpen = separators.includes(tail[before] ?? "");
+    const canClose = `${separators} `.includes(tail[index + quotes.length] ?? "");
+    if (!canOpen) isQuoted = false;
+    else if (isQuoted !== undefined || !canClose) isQuoted = !isQuoted;
+  }
+  return isQuoted === true;
+}
