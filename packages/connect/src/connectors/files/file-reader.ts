@@ -25,6 +25,8 @@ const comparedBytesMax = 4 * 1024 * 1024;
 const comparedBytesPerMs = 1000;
 /** A log that the source has never seen growing is complete after so long. */
 const staticLogMsMin = 300_000;
+/** A log that has left its folder stays open so long after its last line, unless its writer begins the next one. */
+const missingLogOpenMs = 300_000;
 
 export interface FileReaderOptions {
   readonly format: string;
@@ -77,6 +79,7 @@ export class FileReader {
   /** The characters that the layout of a short CSV file was detected from. Later rows must not change it. */
   #layoutLength: number | undefined;
   #unchangedSinceMs = 0;
+  #missingSinceMs = 0;
   #waiting: string | undefined;
 
   /** `stored`: the committed offset. */
@@ -173,7 +176,8 @@ export class FileReader {
   /** Whether the open file has unread bytes that its replacement does not have. */
   async hasRestOutside(replacement: ListedFile): Promise<boolean> {
     const size = (await this.#file?.size()) ?? 0;
-    const end = size > this.position ? await this.#file?.verified({ position: size }, true) : undefined;
+    if (size <= this.position || (await this.#file?.verified(this.#at, true)) === undefined) return false;
+    const end = await this.#file?.verified({ position: size }, true);
     if (end === undefined) return false;
     const opened = await TailedFile.open(this.#context.files, replacement);
     return (await opened.verified(end, true).finally(() => opened.close())) === undefined;
@@ -195,6 +199,7 @@ export class FileReader {
 
   /** The file stays open, unless it was overwritten. */
   async setMissing(): Promise<void> {
+    if (!this.isMissing) this.#missingSinceMs = this.#context.clock.monotonicMs();
     this.isMissing = true;
     this.#compared = undefined;
     this.#waiting = undefined;
@@ -205,6 +210,13 @@ export class FileReader {
   setGone(): void {
     this.isOffsetDue ||= !this.isGone && this.id !== undefined;
     this.isGone = true;
+  }
+
+  /** A writer keeps a moved or deleted log open until it is told to reopen it. `isSuperseded`: it has done so. */
+  async closeIfEnded(isSuperseded: boolean): Promise<void> {
+    if (!this.isMissing || !this.isGone) return;
+    const idleMs = Math.min(this.unchangedMs, this.#context.clock.monotonicMs() - this.#missingSinceMs);
+    if (!this.isLog || idleMs >= (isSuperseded ? fileIdleMsMin : missingLogOpenMs)) await this.close();
   }
 
   /** Yields what is in the file now. `listed`: undefined if the file is missing. */
@@ -248,7 +260,10 @@ export class FileReader {
     // A listed size belongs to the content that was compared.
     const size = this.#compared?.size ?? (await file.size());
     const nowMs = this.#context.clock.monotonicMs();
-    if (size !== this.#size) this.#unchangedSinceMs = nowMs;
+    if (size !== this.#size) {
+      this.#unchangedSinceMs = nowMs;
+      this.isGone = false;
+    }
     this.hasGrown ||= this.#size !== undefined && this.#size > 0 && size > this.#size;
     this.#size = size;
     this.isBehind = size > this.position;
@@ -262,9 +277,7 @@ export class FileReader {
       this.unreadSinceMs = undefined;
       yield this.batchOf([{ value: { value: this.filename }, refused: error.message }]);
     }
-    if (!this.isMissing || !isStill) return;
-    await this.close();
-    this.setGone();
+    if (this.isMissing && isStill) this.setGone();
   }
 
   async *#read(file: TailedFile, path: string, size: number, isStill: boolean): Batches {

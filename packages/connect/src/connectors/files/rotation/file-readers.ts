@@ -16,6 +16,7 @@ import {
   duplicateCopyWarning,
   duplicateLinesWarning,
   isRotationOf,
+  linkedFileWarning,
   lostLinesWarning,
   missedRotationsWarning,
   unfinishedFileWarning,
@@ -23,7 +24,7 @@ import {
   unreadRestWarning,
   unwatchedRotationWarning,
 } from "./lost-lines.ts";
-import { isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
+import { isRotatedFileName, renameCopyNameOf, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
 
 /** So many files stay open between polls, so that their rest can be read after they are deleted. */
 const openFilesMax = 100;
@@ -215,7 +216,7 @@ export class RotatingFileReaders {
   }
 
   async #reportInexactMove({ reading, file, isOutdated }: RotatedFileMatch): Promise<void> {
-    if (file.filename === reading.filename && (await reading.hasRestOutside(file)))
+    if (file.id !== reading.id && (await reading.hasRestOutside(file)))
       this.#status.addDifference(unreadRestWarning(reading, "was replaced"));
     const isReadAsNew = isOutdated && file.id !== reading.id && this.#readings.get(file.filename)?.isRotated === false;
     if (isReadAsNew && reading.unreadSinceMs === undefined)
@@ -275,12 +276,11 @@ export class RotatingFileReaders {
     if (!reading.isOpen) {
       const doubled =
         renamed !== undefined && position > 0 ? duplicateLinesWarning(reading, renamed.filename) : undefined;
-      const isSuperseded = reading.isRotated && (this.#readings.get(reading.origin)?.position ?? 0) > 0;
-      const difference = renamed === undefined ? lostLinesWarning(reading, files, isSuperseded) : doubled;
-      if (difference !== undefined && !isKnown) {
-        this.#context.logger.info(`${filename} is gone, and was read up to byte ${position}`);
-        this.#status.addDifference(difference);
-      }
+      const isSuperseded = reading.isRotated && this.#isSuperseded(reading);
+      const unwatchedMs = this.#context.clock.nowMs() - this.#followedMs;
+      const difference = renamed === undefined ? lostLinesWarning(reading, files, isSuperseded, unwatchedMs) : doubled;
+      if (!isKnown) this.#context.logger.info(`${filename} is gone, and was read up to byte ${position}`);
+      if (!isKnown && difference !== undefined) this.#status.addDifference(difference);
       reading.setGone();
     }
     if (!files.has(filename)) return;
@@ -288,6 +288,12 @@ export class RotatingFileReaders {
       this.#context.logger.warn(`${filename} was replaced, and is read from the start`);
     this.#release(filename);
     this.#add(filename, undefined);
+  }
+
+  /** Whether the writer has begun another file under the original name. */
+  #isSuperseded(reading: FileReader): boolean {
+    const successor = this.#readings.get(reading.origin);
+    return successor !== undefined && successor !== reading && successor.position > 0;
   }
 
   /** A file of which no record is read has no content by which its copy could be recognized. */
@@ -317,19 +323,25 @@ export class RotatingFileReaders {
 
   async #addNew(files: Files): Promise<void> {
     const ids = new Set([...this.#readings.values()].flatMap(({ id, isMissing }) => (isMissing ? [] : [id])));
+    let foreign: ReadonlyMap<string | undefined, string> | undefined;
     for (const file of files.values()) {
       const { filename, id } = file;
       if (!this.#isOwn(filename) || this.#readings.get(filename)?.isMissing === false) continue;
       // The file has two names, or was renamed while the folder was listed.
       if ((id !== undefined && ids.has(id)) || (await this.#isFreshCopy(file, files))) continue;
+      foreign ??= new Map((await this.#filesOfOtherTasks()).map((other) => [other.id, other.filename]));
+      const link = id === undefined ? undefined : foreign.get(id);
+      if (link !== undefined) this.#status.addDifference(linkedFileWarning(filename, link));
       this.#add(filename, undefined).moveTo(file, fileStartPosition);
       ids.add(id);
     }
   }
 
-  /** copytruncate truncates the original next, and its reading then continues in the copy. */
+  /** logrotate truncates or deletes the original next, and its reading then continues in the copy. */
   async #isFreshCopy(file: ListedFile, files: Files): Promise<boolean> {
-    const original = files.get(stripRotationSuffix(file.filename));
+    const name = stripRotationSuffix(file.filename);
+    const renamed = name !== file.filename && this.#readings.get(renameCopyNameOf(name))?.origin === name;
+    const original = (renamed ? files.get(renameCopyNameOf(name)) : undefined) ?? files.get(name);
     if (original === undefined || original === file || !this.#readings.get(original.filename)?.hasContent) return false;
     if (Math.abs(this.#context.clock.nowMs() - file.modifiedMs) >= fileIdleMsMin) return false;
     const headOf = async (listed: ListedFile): Promise<Buffer> => {
@@ -344,6 +356,7 @@ export class RotatingFileReaders {
       // The offset under this name belongs to the file that has it now.
       const current = this.#readings.get(reading.filename);
       for await (const batch of reading.available(undefined)) yield current?.batchOf(batch.records) ?? batch;
+      await reading.closeIfEnded(this.#isSuperseded(reading));
       if (!reading.isOpen) this.#nameless.delete(reading);
     }
     const due = [...this.#readings.values()].filter((each) => !each.isMissing || each.isOpen || each.isOffsetDue);
@@ -352,6 +365,7 @@ export class RotatingFileReaders {
     due.sort((a, b) => ageOf(a) - ageOf(b) || (a.filename < b.filename ? -1 : 1));
     for (const [index, reading] of due.entries()) {
       yield* reading.available(reading.isMissing ? undefined : files.get(reading.filename));
+      await reading.closeIfEnded(this.#isSuperseded(reading));
       if (due.length - index > openFilesMax || reading.id === undefined) await reading.close();
     }
   }

@@ -447,7 +447,7 @@ test("a file source with more files than it keeps open reports closed files that
     for (let index = 0; index < 102; index++) folder.write(`${index}.txt`, `${index}\n`);
     await folder.poll();
     if (isRotated) for (const name of ["0.txt", "1.txt"]) folder.rename(name, `${name}.1`);
-    await folder.poll({ afterMs: 7_200_000 });
+    await folder.pause();
     for (const name of isRotated ? ["0.txt.1", "1.txt.1"] : ["0.txt", "1.txt"]) {
       folder.write(name, "last\n");
       fs.rmSync(folder.pathOf(name));
@@ -549,4 +549,70 @@ test("the file source reads a rotated file that it finds by its pattern in the f
   folder.write("audit.csv.1", "id,user\n1,ann\n");
   await folder.poll();
   assert.deepEqual(folder.values, [{ id: "1", user: "ann" }]);
+});
+
+test("the file source reads the lines that an idle log gets after it has left its folder, until its writer reopens it", async () => {
+  for (const isCreated of [false, true]) {
+    await using folder = new Folder("*.log");
+    fs.mkdirSync(folder.pathOf("old"));
+    folder.write("app.log", "one\n");
+    await folder.poll();
+    await folder.poll({ afterMs: 7_200_000 });
+    folder.rename("app.log", "old/app.log.1");
+    if (isCreated) folder.write("app.log", "");
+    await folder.pause();
+    folder.write("old/app.log.1", "two\n");
+    folder.write("app.log", "three\n");
+    await folder.pause();
+    assert.deepEqual([folder.values, folder.problem], [["one", "two", "three"], ""]);
+  }
+});
+
+test("the file source reports no data loss if a cleanup deletes idle files that it does not keep open", async () => {
+  await using folder = new Folder("*.txt");
+  for (let index = 0; index < 102; index++) folder.write(`${index}.txt`, `${index}\n`);
+  await folder.poll();
+  await folder.poll({ afterMs: 7_200_000 });
+  fs.rmSync(folder.pathOf("0.txt"));
+  await folder.poll();
+  assert.equal(folder.problem, "");
+});
+
+test("the file source does not reread a log that is copied and then deleted, as with logrotate's renamecopy", async () => {
+  for (let choices = 0; choices < 16; choices++) {
+    await using folder = new Folder(choices & 8 ? "app.log" : "app.log*");
+    folder.write("app.log", "one\n");
+    await folder.poll();
+    folder.write("app.log", "two\n");
+    folder.rename("app.log", "app.log.tmp");
+    if (choices & 1) folder.write("app.log", "");
+    if (choices & 2) await folder.poll();
+    folder.write("app.log.1", folder.read("app.log.tmp"));
+    if (choices & 4) await folder.poll();
+    fs.rmSync(folder.pathOf("app.log.tmp"));
+    await folder.poll();
+    folder.write("app.log", "three\n");
+    await folder.pause();
+    assert.deepEqual([folder.values, folder.problem], [["one", "two", "three"], ""], `${choices}`);
+  }
+});
+
+test("the file source reports the lines that a log gets between its copy and its replacement", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  folder.write("app.log.1", folder.read("app.log"));
+  folder.write("app.log", "two\n");
+  folder.replace("app.log", "three\n");
+  await folder.pause();
+  assert.match(folder.problem, /before its lines after byte 4 were read/);
+});
+
+test("the file source reports duplicate lines if a file and a link to it belong to different tasks", async () => {
+  await using folder = new Folder("*.txt", { tasks: 2 });
+  folder.write("a.txt", "one\n");
+  for (const name of ["b.txt", "c.txt", "d.txt", "e.txt"]) fs.symlinkSync("a.txt", folder.pathOf(name));
+  await folder.poll();
+  assert.deepEqual(folder.values, ["one", "one"]);
+  assert.match(folder.problem, /are the same file/);
 });

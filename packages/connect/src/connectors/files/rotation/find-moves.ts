@@ -7,7 +7,7 @@
 import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
 import type { FilePosition } from "../followed-file.ts";
-import { isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
+import { isRotatedFileName, renameCopyNameOf, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
 
 export interface RotatedFileMatch {
   readonly reading: FileReader;
@@ -42,9 +42,13 @@ export async function findRotatedFiles(
     reading.hasContent && files.has(reading.filename)
       ? withId(reading).filter(({ filename }) => rotatedNameMatcher([reading.origin])(filename))
       : [];
-  // logrotate's copytruncate, or a rotation before the offset had an id.
-  const copied = ({ filename, hasContent, unreadSinceMs }: FileReader): ListedFile[] => {
-    const family = hasContent && files.has(filename) ? (byUnrotatedName.get(stripRotationSuffix(filename)) ?? []) : [];
+  // logrotate's copytruncate and renamecopy, or a rotation before the offset had an id.
+  const copied = ({ filename, origin, hasContent, unreadSinceMs }: FileReader): ListedFile[] => {
+    const name = filename === renameCopyNameOf(origin) ? origin : filename;
+    const original = stripRotationSuffix(name);
+    // A rotated file that is missing has expired.
+    const canHaveCopy = hasContent && (files.has(filename) || name === original);
+    const family = canHaveCopy ? (byUnrotatedName.get(original) ?? []) : [];
     if (unreadSinceMs === undefined) return family;
     // All these files have the same CSV header, so only the time identifies the copy.
     return family

@@ -16,6 +16,7 @@ export function lostLinesWarning(
   reading: FileReader,
   files: ReadonlyMap<string, ListedFile>,
   isSuperseded: boolean,
+  unwatchedMs: number,
 ): string | undefined {
   const { filename, origin, position } = reading;
   const names = [...files.keys()];
@@ -30,7 +31,9 @@ export function lostLinesWarning(
   const isTruncated = files.get(filename)?.id === reading.id;
   if (!isTruncated && reading.isLog && (files.has(filename) || reading.unchangedMs < expiredLogMsMin))
     return `${filename} ${event} while it was not open, because the task has too many files. If it had lines after byte ${position}, they are not read. ${advice}`;
-  // One text covers all others, so that a cleanup of old files does not displace other reports.
+  const isExpired = !files.has(filename) && reading.unchangedMs >= expiredLogMsMin && unwatchedMs < unwatchedMsMin;
+  if (isExpired) return undefined;
+  // One text covers all others, so that a cleanup does not displace other reports.
   if (!isTruncated)
     return "Files were deleted, moved or replaced while they were not open, because the task has too many files. Lines that were added in their last moment are not read. The worker's log names the files. Remove finished files sooner, or raise tasks.max.";
   if (!(reading.hasGrown || names.some((name) => isRotationOf(name, origin)))) return undefined;
@@ -65,6 +68,9 @@ export const duplicateCopyWarning = ({ filename, position }: FileReader, copy: s
 
 export const duplicateLinesWarning = ({ filename, position }: FileReader, renamed: string): string =>
   `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
+
+export const linkedFileWarning = (filename: string, other: string): string =>
+  `${filename} and ${other} are the same file and belong to different tasks, so its lines are read twice. Use tasks.max=1, or a pattern that leaves links out.`;
 
 export const unfinishedFileWarning = (filename: string): string =>
   `${filename} was replaced, and the connector stopped while it read the rest of the old file. Those lines are missing. ${advice}`;

@@ -5,6 +5,9 @@ export function stripRotationSuffix(filename: string): string {
   return /^(.*\.[a-z]+)[._-]\d[\d._T-]*$/is.exec(filename)?.[1] ?? filename;
 }
 
+/** logrotate's renamecopy gives a file this name until it has copied it. */
+export const renameCopyNameOf = (original: string): string => `${original}.tmp`;
+
 /** Returns whether a name begins like an original without its extension, as `app.log.old` and `app-1.log` do. */
 export function rotatedNameMatcher(originals: readonly string[]): (filename: string) => boolean {
   const stems = new Set(
