@@ -76,3 +76,40 @@ test("time intervals are added to and subtracted from dates, times and timestamp
     "UNIX_TIMESTAMP() / 86400000 = UNIX_DATE()": "true",
   });
 });
+
+test("a text whose fields contradict each other is not parsed", () => {
+  for (const [call, letter] of [
+    ["PARSE_TIMESTAMP('2021-03-17 08:06:05', 'yyyy-MM-dd HH:MM:ss')", "M"],
+    ["PARSE_TIMESTAMP('2021-03-17 08:06', 'yyyy-mm-dd HH:mm')", "m"],
+    ["PARSE_TIMESTAMP('2021-03-17', 'yyyy-MM-DD')", "M"],
+    ["PARSE_TIMESTAMP('2021-03-17 Apr', 'yyyy-MM-dd LLL')", "L"],
+    ["PARSE_TIMESTAMP('2021-03-17 Apr', 'yyyy-MM-dd[ MMM]')", "M"],
+    ["STRINGTODATE('2021-17 18', 'yyyy-DD dd')", "d"],
+    ["STRINGTODATE('0044 BC', 'uuuu G')", "G"],
+    ["PARSE_DATE('2021-03-17', 'yyyy-MM-DD')", "M"],
+    ["PARSE_DATE('2021-03-11', 'yyyy-MM-MM')", "M"],
+    ["PARSE_TIME('01:06 PM', 'HH:mm a')", "a"],
+    ["PARSE_TIME('08:06:05.123', 'HH:mm:SS.SSS')", "S"],
+  ] as const)
+    assert.match(evaluateSql(call), new RegExp(`failed: .* letter ${letter} contradicts`), call);
+  check({
+    "PARSE_TIMESTAMP('2021-03-17 076 Mar 13:06 PM', 'yyyy-MM-dd DDD MMM HH:mm a')": "2021-03-17T13:06:00.000",
+    "PARSE_TIMESTAMP('2021-03-17 24:00 AM', 'yyyy-MM-dd HH:mm a')": "2021-03-18T00:00:00.000",
+    "PARSE_DATE('2021-03-17 076', 'yyyy-MM-dd DDD')": "2021-03-17",
+    "PARSE_TIME('PM', 'a')": "12:00",
+  });
+});
+
+test("an offset in the text overrides its zone, and a zone name resolves an ambiguous hour", () => {
+  for (const [zone, pattern, time] of [
+    ["-08:00 America/Los_Angeles", "XXX VV", "07T09:30"],
+    ["+0800 CST", "Z z", "06T17:30"],
+    ["PST", "z", "07T09:30"],
+    ["Pacific Standard Time", "zzzz", "07T09:30"],
+    ["PDT", "z", "07T08:30"],
+    ["GMT+01:00", "z", "07T00:30"],
+    ["UTC+01:00", "VV", "07T00:30"],
+    ["GMT+01:00", "zXXX", "07T00:30"],
+  ])
+    check({ [`PARSE_TIMESTAMP('2021-11-07 01:30 ${zone}', 'yyyy-MM-dd HH:mm ${pattern}')`]: `2021-11-${time}:00.000` });
+});

@@ -7,6 +7,7 @@ import { LocalDate } from "@js-joda/core";
 import { reportValueLoss } from "../value-losses.ts";
 import { calendarNamesByLetter, isTextPatternField } from "./names.ts";
 import type { FieldPatternPart, TimePatternPart } from "./read-pattern.ts";
+import { checkDateFields, setParsedField } from "./resolve-fields.ts";
 
 /** The fields by pattern letter. */
 type Fields = Map<string, number>;
@@ -27,6 +28,7 @@ export function parseDateWithPattern(pattern: string, parts: readonly TimePatter
     dayOfYear === undefined
       ? first.plusMonths(month - 1).plusDays((fields.get("d") ?? 1) - 1)
       : first.plusDays(dayOfYear - 1);
+  if (dayOfYear !== undefined) checkDateFields(fields, "MLd", date);
   const isValid =
     dayOfYear === undefined
       ? date.monthValue() === month && date.dayOfMonth() === (fields.get("d") ?? 1)
@@ -74,7 +76,7 @@ function readField(
   if (digits === null) return undefined;
   const value = Number(digits[1]);
   const isShortYear = letter === "y" && count <= 2 && value < 100;
-  fields.set(letter, isShortYear ? firstShortYear + ((value + 100 - (firstShortYear % 100)) % 100) : value);
+  setParsedField(fields, letter, isShortYear ? firstShortYear + ((value + 100 - (firstShortYear % 100)) % 100) : value);
   return at + digits[0].length;
 }
 
@@ -85,7 +87,7 @@ function readName(letter: string, text: string, at: number, fields: Fields): num
     for (const [index, name] of names.entries()) {
       const end = endOfWord(text, at, name);
       if (end === undefined) continue;
-      fields.set(letter, index + first);
+      setParsedField(fields, letter, index + first);
       return end;
     }
   return undefined;

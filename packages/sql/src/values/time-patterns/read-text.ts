@@ -1,9 +1,10 @@
 /** Parses texts according to a pattern, case-insensitively. */
 import { calendarNamesByLetter, isTextPatternField, namesForPatternWidth } from "./names.ts";
 import type { FieldPatternPart, TimePatternPart } from "./read-pattern.ts";
+import { setParsedField } from "./resolve-fields.ts";
 import { timeZonesByName } from "./time-zones.ts";
 
-/** The parsed fields, by pattern letter. */
+/** The parsed fields, by pattern letter; also `offset`, `zone` and `zoneName`. */
 export type ParsedTimeFields = Map<string, number | string>;
 
 /** Returns the index after the parsed text; undefined if it does not match. */
@@ -14,7 +15,8 @@ const digitsMax = 19;
 export function compileTimePatternParser(parts: readonly TimePatternPart[]): TimeFieldParser {
   const readers = parts.map((part, index) => {
     if (part.kind === "literal") return literalReader(part.text);
-    return part.kind === "optional" ? optionalReader(part.parts) : fieldReader(part, digitsBehind(parts, index));
+    if (part.kind === "optional") return optionalReader(part.parts);
+    return part.of === "zone" ? zoneReader(part, parts[index + 1]) : fieldReader(part, digitsBehind(parts, index));
   });
   return (text, start, fields) => {
     let at: number | undefined = start;
@@ -40,14 +42,13 @@ function optionalReader(parts: readonly TimePatternPart[]): TimeFieldParser {
     const found: ParsedTimeFields = new Map();
     const end = read(text, at, found);
     if (end === undefined) return at;
-    for (const [letter, value] of found) fields.set(letter, value);
+    for (const [letter, value] of found) setParsedField(fields, letter, value);
     return end;
   };
 }
 
 function fieldReader(part: FieldPatternPart, reserved: number): TimeFieldParser {
-  const { letter, count, of } = part;
-  if (of === "zone") return letter === "z" || letter === "V" ? readZone : readOffset;
+  const { letter, count } = part;
   const isNamed = isTextPatternField(letter, count);
   const names = isNamed && count < 5 && "MLEGa".includes(letter) ? calendarNamesByLetter.get(letter) : undefined;
   if (names !== undefined) return nameReader(letter, namesForPatternWidth(names, count), names.first);
@@ -61,7 +62,7 @@ function nameReader(letter: string, names: readonly string[], first: number): Ti
   return (text, at, fields) => {
     const found = expected.findIndex((name) => text.slice(at, at + name.length).toUpperCase() === name);
     if (found === -1) return undefined;
-    fields.set(letter, found + first);
+    setParsedField(fields, letter, found + first);
     return at + (expected[found]?.length ?? 0);
   };
 }
@@ -93,7 +94,7 @@ function numberReader(part: FieldPatternPart, reserved: number): TimeFieldParser
     const length = Math.max(end - at, min);
     const value = length <= max ? wholeNumber(text, at, at + length) : undefined;
     if (value === undefined) return undefined;
-    fields.set(letter, letter === "S" ? value * 10 ** (9 - length) : value);
+    setParsedField(fields, letter, letter === "S" ? value * 10 ** (9 - length) : value);
     return at + length;
   };
 }
@@ -105,12 +106,13 @@ function yearReader(part: FieldPatternPart, reserved: number): TimeFieldParser {
   return (text, at, fields) => {
     const sign = count !== 2 && (text[at] === "+" || text[at] === "-") ? text[at] : "";
     const start = at + sign.length;
-    const end = readNumber(text, start, fields);
+    const digits: ParsedTimeFields = new Map();
+    const end = readNumber(text, start, digits);
     if (end === undefined) return undefined;
     const isLong = count >= 4 && end - start > count;
     if (sign !== "-" && isLong !== (sign === "+")) return undefined;
-    const year = Number(fields.get(letter));
-    fields.set(letter, count === 2 ? 2000 + year : sign === "-" ? -year : year);
+    const year = Number(digits.get(letter));
+    setParsedField(fields, letter, count === 2 ? 2000 + year : sign === "-" ? -year : year);
     return end;
   };
 }
@@ -144,11 +146,22 @@ function readOffset(text: string, at: number, fields: ParsedTimeFields): number 
   const found = offset.exec(text);
   if (found === null) return undefined;
   const { sign, hours = "", minutes = "00", seconds = "00" } = found.groups ?? {};
-  fields.set("zone", sign === undefined ? "Z" : `${sign}${hours.padStart(2, "0")}:${minutes}:${seconds}`);
+  fields.set("offset", sign === undefined ? "Z" : `${sign}${hours.padStart(2, "0")}:${minutes}:${seconds}`);
   return at + found[0].length;
 }
 
 const wordOfZone = /[A-Za-z][\w/+-]*(?::\d\d)*/y;
+
+function zoneReader({ letter }: FieldPatternPart, next: TimePatternPart | undefined): TimeFieldParser {
+  if (letter !== "z" && letter !== "V") return readOffset;
+  const isOffsetNext = next?.kind === "field" && next.of === "zone";
+  return (text, at, fields) => {
+    if (!isOffsetNext && /^(?:GMT|UTC)[+-]\d\d?(?!\d)/i.test(text.slice(at))) return readOffset(text, at, fields);
+    const end = readZone(text, at, fields);
+    if (letter === "z") fields.set("zoneName", text.slice(at, end).toUpperCase());
+    return end;
+  };
+}
 
 /** `PST`, `Pacific Standard Time`, `America/Los_Angeles`, or an offset. */
 function readZone(text: string, at: number, fields: ParsedTimeFields): number | undefined {

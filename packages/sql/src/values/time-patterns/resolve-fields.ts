@@ -1,10 +1,31 @@
 /** Combines the parsed fields. Missing ones have their minimum, and the year is 1970. */
 
-import { LocalDate, type ZoneId } from "@js-joda/core";
+import { LocalDate } from "@js-joda/core";
 import { reportValueLoss } from "../value-losses.ts";
-import { parseTimeZone } from "./time-zones.ts";
+import { parseTimeZone, timeZoneDisplayName, utcOffsetOfLocalTime, utcOffsetSecondsAt } from "./time-zones.ts";
+import { dateFieldValue } from "./write-text.ts";
 
 type Fields = ReadonlyMap<string, number | string>;
+
+const [hourMs, dayMs] = [3_600_000, 86_400_000];
+
+/** Throws if the pattern repeats the letter and the values differ, as with MM for minutes. */
+export function setParsedField<Value>(fields: Map<string, Value>, letter: string, value: Value): void {
+  if (letter.length === 1 && (fields.get(letter) ?? value) !== value) throw contradictionError(letter);
+  fields.set(letter, value);
+}
+
+/** Throws if the field of one of the letters differs from the date, as the month does with DD for its day. */
+export function checkDateFields(fields: Fields, letters: string, date: LocalDate): void {
+  for (const letter of letters)
+    if (fields.has(letter) && fields.get(letter) !== dateFieldValue(letter, date)) throw contradictionError(letter);
+}
+
+function contradictionError(letter: string): Error {
+  return new Error(
+    `The value for the pattern letter ${letter} contradicts another field. A usual pattern is yyyy-MM-dd HH:mm:ss, or hh:mm a.`,
+  );
+}
 
 /** Returns the days since 1970-01-01. As in java.time, the 31st of a shorter month is its last day. */
 export function resolveEpochDay(fields: Fields): number {
@@ -15,6 +36,7 @@ export function resolveEpochDay(fields: Fields): number {
   if (day < Number(fields.get("d")))
     reportValueLoss(`The month has no day ${fields.get("d")}, so the date is ${first.withDayOfMonth(day)}.`);
   const date = dayOfYear === undefined ? first.withDayOfMonth(day) : LocalDate.ofYearDay(year, dayOfYear);
+  checkDateFields(fields, dayOfYear === undefined ? "yGL" : "yGLMd", date);
   const weekday = (date.dayOfWeek().value() % 7) + 1;
   if ((fields.get("E") ?? weekday) !== weekday)
     throw new Error(`The day of the week in the text does not match the date ${date}.`);
@@ -28,8 +50,27 @@ function yearOf(fields: Fields): number {
   return fields.get("G") === 0 ? 1 - yearOfEra : yearOfEra;
 }
 
+/** The unit of each field, and the number of units after which it repeats. */
+const clockFields = [
+  ["H", hourMs, 24],
+  ["k", hourMs, 24],
+  ["h", hourMs, 12],
+  ["K", hourMs, 12],
+  ["a", 12 * hourMs, 2],
+  ["m", 60_000, 60],
+  ["s", 1000, 60],
+] as const;
+
 /** Returns the milliseconds since midnight; 24:00 is a whole day. */
 export function resolveTimeOfDayMs(fields: Fields): number {
+  const ms = timeOfDayMs(fields);
+  for (const [letter, unitMs, cycle] of clockFields)
+    if (fields.has(letter) && Number(fields.get(letter)) % cycle !== Math.floor(ms / unitMs) % cycle)
+      throw contradictionError(letter);
+  return ms;
+}
+
+function timeOfDayMs(fields: Fields): number {
   const ms = numberOf(fields, "A", 0, 86_399_999);
   if (ms !== undefined) return ms;
   const nanosOfDay = numberOf(fields, "N", 0, 86_399_999_999_999);
@@ -37,7 +78,7 @@ export function resolveTimeOfDayMs(fields: Fields): number {
   const minutes = hourOf(fields) * 60 + (numberOf(fields, "m", 0, 59) ?? 0);
   const nanos = numberOf(fields, "S", 0, 999_999_999) ?? numberOf(fields, "n", 0, 999_999_999) ?? 0;
   const time = (minutes * 60 + (numberOf(fields, "s", 0, 59) ?? 0)) * 1000 + Math.floor(nanos / 1e6);
-  if (time > 86_400_000) throw new Error("The time of day must not be later than 24:00.");
+  if (time > dayMs) throw new Error("The time of day must not be later than 24:00.");
   return time;
 }
 
@@ -45,8 +86,8 @@ function hourOf(fields: Fields): number {
   const hour = numberOf(fields, "H", 0, 24) ?? numberOf(fields, "k", 1, 24);
   if (hour !== undefined) return fields.has("k") ? hour % 24 : hour;
   const hourOfHalf = numberOf(fields, "h", 1, 12) ?? numberOf(fields, "K", 0, 11);
-  if (hourOfHalf === undefined) return 0;
   const half = numberOf(fields, "a", 0, 1);
+  if (hourOfHalf === undefined) return 12 * (half ?? 0);
   if (half === undefined)
     throw new Error(
       "The pattern contains h or K, so it also needs the letter a for AM or PM. For hours from 0 to 23 use HH.",
@@ -54,9 +95,16 @@ function hourOf(fields: Fields): number {
   return (hourOfHalf % 12) + 12 * half;
 }
 
-export function resolveTimeZone(fields: Fields): ZoneId | undefined {
-  const name = fields.get("zone");
-  return name === undefined ? undefined : parseTimeZone(String(name));
+/** An offset in the text overrides its zone. In the hour that a clock change repeats, a name such as PST decides. */
+export function resolveOffsetSeconds(fields: Fields, localMs: number, defaultZone: string): number {
+  const zone = parseTimeZone(String(fields.get("offset") ?? fields.get("zone") ?? defaultZone));
+  const earlier = utcOffsetOfLocalTime(zone, localMs);
+  const name = fields.get("zoneName");
+  if (name === undefined) return earlier;
+  const later = utcOffsetSecondsAt(zone, localMs + dayMs);
+  if (later === earlier || utcOffsetSecondsAt(zone, localMs - later * 1000) !== later) return earlier;
+  const isNamed = [false, true].some((isFull) => timeZoneDisplayName(zone.id(), later, isFull).toUpperCase() === name);
+  return isNamed ? later : earlier;
 }
 
 function numberOf(fields: Fields, letter: string, min: number, max: number): number | undefined {

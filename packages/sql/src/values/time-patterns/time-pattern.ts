@@ -6,8 +6,8 @@ import { LocalDate } from "@js-joda/core";
 import { parseDateWithPattern } from "./read-date.ts";
 import { parseTimePattern } from "./read-pattern.ts";
 import { compileTimePatternParser, type TimeFieldParser } from "./read-text.ts";
-import { resolveEpochDay, resolveTimeOfDayMs, resolveTimeZone } from "./resolve-fields.ts";
-import { parseTimeZone, utcOffsetOfLocalTime, utcOffsetSecondsAt } from "./time-zones.ts";
+import { resolveEpochDay, resolveOffsetSeconds, resolveTimeOfDayMs } from "./resolve-fields.ts";
+import { parseTimeZone, utcOffsetSecondsAt } from "./time-zones.ts";
 import { formatDateTime } from "./write-text.ts";
 
 const dayMs = 86_400_000;
@@ -61,7 +61,7 @@ export class TimePattern {
   readTimestamp(text: string, zoneName = "UTC"): number {
     const fields = this.#read(text);
     const localMs = resolveEpochDay(fields) * dayMs + resolveTimeOfDayMs(fields);
-    return localMs - utcOffsetOfLocalTime(resolveTimeZone(fields) ?? parseTimeZone(zoneName), localMs) * 1000;
+    return localMs - resolveOffsetSeconds(fields, localMs, zoneName) * 1000;
   }
 
   #read(text: string): ReadonlyMap<string, number | string> {

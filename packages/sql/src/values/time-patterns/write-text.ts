@@ -37,14 +37,14 @@ function fieldText({ letter, count, of }: FieldPatternPart, { date, ms, zone }: 
 }
 
 function dateText(letter: string, count: number, date: LocalDate): string {
-  const value = dateNumber(letter, date);
+  const value = dateFieldValue(letter, date);
   const names = isTextPatternField(letter, count) ? calendarNamesByLetter.get(letter) : undefined;
   if (names !== undefined) return namesForPatternWidth(names, count)[value - names.first] ?? "";
   if ("uyY".includes(letter)) return yearText(value, count);
   return value < 0 ? `-${padded(-value, count)}` : padded(value, count);
 }
 
-function dateNumber(letter: string, date: LocalDate): number {
+export function dateFieldValue(letter: string, date: LocalDate): number {
   switch (letter) {
     case "G":
       return date.year() > 0 ? 1 : 0;
