@@ -1,5 +1,4 @@
 /** Joins: two rows with the same key become one, with the columns of the left side first. */
-import { bytes, type ValueType } from "@samsa/streams";
 import { delayJoinUntilTableCatchesUp } from "@samsa/streams/internals";
 import { rowValueType } from "../formats/row-bytes.ts";
 import type { JoinSide, JoinStep } from "../plan/steps.ts";
@@ -7,6 +6,7 @@ import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { KeyFormatAndColumns, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "./flow.ts";
 import { evaluateOrLog, type ProcessingLog, type TopologyContext } from "./graph-context.ts";
 import { createKeyConverter, createKeyWriter, isSameFormat } from "./key-writer.ts";
+import { serializedKeyType } from "./row-reader.ts";
 import { rekeyStream } from "./row-steps.ts";
 import { hasIrreproducibleKeyBytes } from "./source-keys.ts";
 
@@ -76,15 +76,25 @@ function keyedAs(
   log: ProcessingLog,
 ): RowStream {
   if (flow.kind === "table") throw new Error("the query plan repartitions a table for a join, which is not supported");
-  return isKey && isSameFormat(flow.key.format, key.format) ? flow : rekeyStream([on], key, flow, log);
+  if (isKey && isSameFormat(flow.key.format, key.format)) return flow;
+  if (flow.window === undefined) return rekeyStream([on], key, flow, log);
+  const translate = createKeyConverter(flow.key, key, (reason) => log({ doing: `partitioning by ${on.text}`, reason }));
+  // Records of a stream may have no key, although the type does not show it.
+  const stream = flow.stream.rekey((_row, old) => (old && translate?.(old)) as SerializedKey, {
+    key: serializedKeyType(flow.window),
+    value: rowValueType,
+  });
+  return { ...flow, key, stream };
 }
 
-function tableKeyedAs(key: KeyFormatAndColumns, flow: RowTable, { nameOf }: TopologyContext): RowTable {
-  const translate = createKeyConverter(flow.key, key);
+function tableKeyedAs(key: KeyFormatAndColumns, flow: RowTable, { nameOf, log }: TopologyContext): RowTable {
+  const translate = createKeyConverter(flow.key, key, (reason) =>
+    log({ doing: "converting a key for a join", reason }),
+  );
   if (translate === undefined) return flow;
   const stream = flow.table
     .toStream()
-    .rekey((_row, old) => translate(old) as SerializedKey, { key: bytes as ValueType<SerializedKey> });
+    .rekey((_row, old) => translate(old) as SerializedKey, { key: serializedKeyType(flow.window) });
   return { ...flow, key, table: stream.toTable({ store: nameOf("rekeyed-table"), value: rowValueType }) };
 }
 
