@@ -19,11 +19,18 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
   const { source, time } = step;
   const { builder, from, log, nameOf } = context;
   const changes = new SourceChangeDecoder(step, log);
+  const timeOf = (record: SourceRecord): number => {
+    const timeMs = changes.timeOf(record);
+    if (timeMs <= Number.MAX_SAFE_INTEGER) return timeMs;
+    const reason = `${time?.text} is too large for a time in milliseconds, so the row is skipped.`;
+    log({ doing: `reading the time of a record of ${source.topic}`, reason });
+    return -1;
+  };
   const records = builder.stream<SerializedKey, Uint8Array>(source.topic, {
     key: context.hasRawKeys ? serializedKeyType(source.window) : sourceKeyValueType(source, log),
     value: rawBytesValueType(source.valueFormat),
     from: source.kind === "TABLE" ? "earliest" : from(source.topic),
-    ...(time === undefined ? {} : { timestamp: (record: SourceRecord) => changes.timeOf(record) }),
+    ...(time === undefined ? {} : { timestamp: timeOf }),
   });
   const hasOwnKeys = hasIrreproducibleKeyBytes(source);
   const firstOffsets = source.kind === "STREAM" ? context.firstOffsets?.get(source.topic) : undefined;

@@ -185,6 +185,13 @@ test("a query skips and reports a row whose TIMESTAMP column is invalid", async 
   for (const at of [null, -1]) assert.match(reasonsAfter(service, { at }), /AT is NULL or before 1970/);
 });
 
+test("a query skips and reports a row whose TIMESTAMP column has nanoseconds", async (context) => {
+  const service = await open(context, "STREAM t (at BIGINT)", ", TIMESTAMP = 'at'", copy);
+  assert.match(reasonsAfter(service, '{"at":1615968000123456789}'), /^AT is too large for a time in milliseconds/);
+  assert.equal(reasonsAfter(service, { at: 1 }), "");
+  assert.equal(service.records("COPY").length, 1);
+});
+
 for (const format of ["KAFKA", "DELIMITED"])
   test(`a query that writes ${format} warns of a NULL row that becomes a tombstone, and of a lone surrogate in a string`, async (context) => {
     const query = `CREATE STREAM copy WITH (VALUE_FORMAT = '${format}') AS SELECT * FROM t;`;
