@@ -269,6 +269,8 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
     case "VARCHAR":
       return (json) => {
         if (typeof json === "string") return json;
+        if (typeof json === "function" || typeof json === "symbol")
+          throw new Error(`${path} is a ${typeof json}, which JSON cannot represent.`);
         if (options.isInserted === true) refuseOpaqueObjects(json, path);
         return textOf(json);
       };
@@ -350,8 +352,10 @@ function textOf(json: NonNullable<unknown>): string | null {
 }
 
 function refuseOpaqueObjects(value: unknown, path: string): void {
+  // This throws for an invalid Date, which JSON has as null.
+  if (isDate(value)) value.toISOString();
   if (typeof value !== "object" || value === null || "toJSON" in value || ArrayBuffer.isView(value)) return;
-  if (isOpaqueObject(value))
+  if (isOpaqueObject(value) || ("next" in value && typeof value.next === "function"))
     throw new Error(`${path} has an object of the class ${value.constructor.name}, which JSON cannot represent.`);
   for (const member of isMap(value) ? value.values() : Object.values(value)) refuseOpaqueObjects(member, path);
 }

@@ -74,6 +74,8 @@ test("an insert refuses objects whose content is not in their properties", async
   });
   for (const v of [new Set([1]), Promise.resolve("a"), { a: [new Map([["b", new Set([1])]])] }])
     await assert.rejects(inserter.insert({ v }), /V has an object of the class (Set|Promise),/);
+  for (const v of [() => "a", Symbol("a"), [1].values(), { a: new Date(Number.NaN) }])
+    await assert.rejects(inserter.insert({ v }), /JSON cannot represent|Invalid time/);
   for (const row of [new Map([["v", "a"]]), 5])
     await assert.rejects(inserter.insert(row as never), /must be an object/);
   await inserter.insert({ v: { a: new Map([["b", new Date(0)]]) } });
