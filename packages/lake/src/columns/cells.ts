@@ -1,11 +1,13 @@
 /** Which values fit into which columns, and their cells there. The package `values` converts them. */
 import {
   createDecoder,
+  createEncoder,
   getOwnField,
   isMap,
   isNestedType,
   isPlainObject,
   isRawJsonNumber,
+  printJson,
   type StructType,
   type Type,
   UnconvertibleValue,
@@ -52,12 +54,26 @@ export function createCellConverter(source: Type | undefined, column: ColumnType
   const converter = wholeConverter(source, column);
   if (source === undefined || !("digits" in source) || source.digits !== 3 || source.encoding !== undefined)
     return converter;
-  // Milliseconds are the unit of numbers. Text keeps all digits that the column has.
+  // Milliseconds are the unit of numbers, also in a column of numbers. Otherwise text keeps all digits that the column has.
+  if (column === "int" || column === "long") return converter;
   const ofText = wholeConverter({ ...source, digits: 6, encoding: "text" }, column);
-  return (value, record) => (typeof value === "string" ? ofText : converter)(value, record);
+  return (value) => (typeof value === "string" ? ofText : converter)(value);
 }
 
-function wholeConverter(source: Type | undefined, column: ColumnType): CellConverter {
+/** For the cells of a column that gets a wider type. They pass the same checks as the values of new records. */
+export function createCellWidener(
+  column: ColumnType,
+  wider: PrimitiveType,
+): (cell: Cell) => Cell | UnconvertibleCellValue {
+  const source = valueTypeOfColumn(column);
+  const [encode, cellOf] = [createEncoder(source), wholeConverter(source, wider)];
+  return (cell) => (cell === null ? null : cellOf(encode(cell)));
+}
+
+function wholeConverter(
+  source: Type | undefined,
+  column: ColumnType,
+): (value: unknown) => Cell | UnconvertibleCellValue {
   const target = valueTypeOfColumn(column, source);
   const decode = createDecoder(source ?? anyJson, target, { isStrict: true });
   const accepts = createValueShapeCheck(source, target);
@@ -79,12 +95,17 @@ function wholeConverter(source: Type | undefined, column: ColumnType): CellConve
   };
 }
 
-/** UTF-8 has no form for half of a surrogate pair, which JSON can escape. The key of a map must not be null. */
+/** UTF-8 has no form for half of a surrogate pair, which JSON can escape. The keys of a map must differ, and not be null. */
 function isStorable(cell: Cell): boolean {
   if (typeof cell === "string") return cell.isWellFormed();
   if (typeof cell !== "object" || cell === null) return true;
   if (Array.isArray(cell)) return cell.every(isStorable);
-  return !isMap(cell) || (!cell.has(null) && [...cell].every(isStorable));
+  if (!isMap(cell)) return true;
+  // A Map compares binary and nested keys by their identity.
+  const objectKeys = [...cell.keys()].filter((key) => typeof key === "object");
+  return (
+    !cell.has(null) && new Set(objectKeys.map(printJson)).size === objectKeys.length && [...cell].every(isStorable)
+  );
 }
 
 /** An unconvertible value takes only its own field, so that one value does not empty the whole row of an envelope. */

@@ -60,6 +60,54 @@ test("an Iceberg column stores a time string to the microsecond, and a more prec
   assert.deepEqual(await rowsOf("timestamptz(9)", nanos), [{ v }]);
 });
 
+/** Returns the row of a JSON value with a declared type, in the column that an earlier value has created. */
+async function rowInEarlierColumn(first: unknown, type: string, v: unknown): Promise<unknown> {
+  const table = new MemoryTable();
+  const headers = { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value: `struct<v ${type}>` }) };
+  await table.send(JSON.stringify({ v: first }));
+  await table.send({ headers, value: JSON.stringify({ v }) });
+  return (await table.rows())[1];
+}
+
+test("a time string that loses digits in a column of text or numbers is also kept in kafka_unfit", async () => {
+  const nanos = "1970-01-01T00:00:00.123456789Z";
+  const cut = "1970-01-01T00:00:00.123456Z";
+  assert.deepEqual(await rowInEarlierColumn("soon", "timestamptz", nanos), { v: cut, ...unfit(nanos) });
+  assert.deepEqual(await rowInEarlierColumn("soon", "timestamptz as text", nanos), { v: nanos });
+  assert.deepEqual(await rowInEarlierColumn(1, "timestamptz as text", nanos), { v: 123_456, ...unfit(nanos) });
+});
+
+test("a long column stores a time string in the unit of its declared type", async () => {
+  assert.deepEqual(await rowInEarlierColumn(1, "timestamptz(3)", "1970-01-01T00:00:02Z"), { v: 2000 });
+});
+
+test("after a floating-point field becomes an integer, a value that its column would round goes to kafka_unfit", async () => {
+  const longs = await rowsAfterChange(["double", 0.5], ["long", 2n ** 54n, 18_014_398_509_481_990n]);
+  assert.deepEqual(longs, [{ v: 2 ** 54 }, { kafka_unfit: '{"v":18014398509481990}' }]);
+  assert.deepEqual(await rowsAfterChange(["float", 0.5], ["int", 7, 123_456_790]), [{ v: 7 }, unfit(123_456_790)]);
+});
+
+test("a whole number of JSON that a double column would round goes to kafka_unfit", async () => {
+  const table = new MemoryTable();
+  await table.send('{"v":0.5}');
+  await table.send('{"v":18014398509481990}', '{"v":18014398509481992}', '{"v":1.801439850948199e16}');
+  const v = 2 ** 54 + 8;
+  assert.deepEqual((await table.rows()).slice(1), [{ kafka_unfit: '{"v":18014398509481990}' }, { v }, { v }]);
+});
+
+test("a map with the same binary or nested key twice goes to kafka_unfit", async () => {
+  for (const [type, key, other] of [
+    ["bytes", "AA==", "AQ=="],
+    ["struct<a int>", { a: 1 }, { a: 2 }],
+  ]) {
+    const table = new MemoryTable({ listedColumns: `v map<${type}, int>` });
+    const maps = [other, key].map((second) => [key, second].map((each, index) => [each, index]));
+    await table.send(...maps.map((v) => JSON.stringify({ v })));
+    const [distinct, repeated] = await table.rows();
+    assert.deepEqual([distinct?.kafka_unfit, repeated], [undefined, unfit(maps[1])]);
+  }
+});
+
 const millis = { type: "long", logicalType: "timestamp-millis" };
 
 for (const [type, first, misfit] of [

@@ -7,6 +7,7 @@ import {
   isMap,
   isNestedType,
   isPlainObject,
+  isRawJsonNumber,
   matchFieldIndexes,
   type Type,
   UnconvertibleValue,
@@ -35,6 +36,16 @@ export function createLossyConversionCheck(source: Type, target: Type): ValuePre
   };
 }
 
+/** Conversions accept a float that only prints like the integer, as 2^54 + 8 does for 2^54 + 6. */
+export function isRoundedInteger(value: unknown, kind: "float32" | "float64"): boolean {
+  const integer = isRawJsonNumber(value) && /^-?\d+$/.test(value.rawJSON) ? value.rawJSON : value;
+  if (typeof integer === "number")
+    return kind === "float32" && Number.isInteger(integer) && Math.fround(integer) !== integer;
+  if (typeof integer === "object") return false;
+  const float = kind === "float32" ? Math.fround(Number(integer)) : Number(integer);
+  return !Number.isFinite(float) || BigInt(float) !== BigInt(integer as bigint | string);
+}
+
 function valueTest(source: Type, target: Type): ValueTest | undefined {
   if (source === target) return undefined;
   const test = isNestedType(source) ? nestedTest(source, target) : scalarTest(source, target);
@@ -47,6 +58,8 @@ function scalarTest(source: Type, target: Type): ValueTest | undefined {
   if (source.kind === "bytes") return kind === "string" ? () => true : undefined;
   // Without a listed type, numbers have no time unit, and JSON text has no known fields.
   if (isIntegerKind(source.kind) && isTime) return () => true;
+  const isWhole = isIntegerKind(source.kind) || (source.kind === "decimal" && source.scale === 0);
+  if (isWhole && (kind === "float32" || kind === "float64")) return (integer) => isRoundedInteger(integer, kind);
   if (source.kind === "json" && !source.encoding && !source.content && (isTime || isNestedType(target)))
     return () => true;
   if (source.kind !== "string" || isNestedType(target) || kind === "string" || isTime) return undefined;
@@ -84,12 +97,12 @@ function nestedTest(source: Type, target: Type): ValueTest | undefined {
 }
 
 /**
- * A time in text can have more digits than its type. Returns undefined if the column has no times, or if the source has
+ * A time in text can have more digits than its type. Returns undefined if no times are converted, or if the source has
  * nanoseconds, because `samsa tables` names such columns.
  */
 export function createTimeTruncationCheck(source: Type, target: Type): ValuePredicate | undefined {
-  if (timeDigits(target).length === 0) return undefined;
   const declared = timeDigits(source, target);
+  if (declared.length + timeDigits(target).length === 0) return undefined;
   const digits = declared.length === 0 ? 6 : Math.min(...declared);
   if (digits === 9) return undefined;
   const pattern = new RegExp(String.raw`\d\d:\d\d[.,]\d{${digits}}0*[1-9]`);
@@ -109,7 +122,10 @@ function timeDigits(type: Type, within: Type = type): readonly number[] {
       ? [...timeDigits(type.keys, within.keys), ...timeDigits(type.values, within.values)]
       : [];
   if (type.kind === "json" && type.content) return timeDigits(type.content, within);
-  if (!isNestedType(type)) return "digits" in type ? [type.digits] : [];
+  if (!isNestedType(type)) {
+    const keepsText = type.encoding === "text" && within.kind === "string";
+    return "digits" in type && !keepsText ? [type.digits] : [];
+  }
   const others = new Map(structOrUnionFieldsOf(within)?.map((field) => [field.name, field.type]));
   return (structOrUnionFieldsOf(type) ?? []).flatMap(({ name, type: member }) => {
     const other = others.get(name);

@@ -9,9 +9,10 @@ import {
   type NestedType,
   type Type,
 } from "@samsa/values";
-import type { ValuePredicate } from "./changed-values.ts";
+import { isRoundedInteger, type ValuePredicate } from "./changed-values.ts";
 
 export const isNumericValue: ValuePredicate = (value) => typeof value === "number" || isRawJsonNumber(value);
+const isNumber: ValuePredicate = (value) => isNumericValue(value) || typeof value === "bigint";
 const isText: ValuePredicate = (value) => typeof value === "string";
 
 /** `declared` is undefined for a value with one of JSON's own types. Returns undefined if each form is accepted. */
@@ -29,8 +30,8 @@ export function createValueShapeCheck(declared: Type | undefined, target: Type):
   if (kind === "bytes") return ArrayBuffer.isView;
   if (kind === "string") return isText;
   if (kind === "boolean") return (value) => typeof value === "boolean";
-  if (!isIntegerKind(kind) && !kind.startsWith("float")) return undefined;
-  return (value) => isNumericValue(value) || typeof value === "bigint";
+  if (kind === "float32" || kind === "float64") return (value) => isNumber(value) && !isRoundedInteger(value, kind);
+  return isIntegerKind(kind) ? isNumber : undefined;
 }
 
 /** The decoder refuses a value that is no list, map or struct at all. */

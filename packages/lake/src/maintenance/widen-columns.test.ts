@@ -69,3 +69,25 @@ for (const [from, first, to, second, column, how, cells] of changes)
     );
     assert.equal(currentSchema(await table.metadata()).fields[0]?.id === 7, how === "in place");
   });
+
+test("a string column with nanoseconds is not widened to timestamptz, which would cut them", async () => {
+  const [nanos, seconds] = ["1970-01-01T00:00:01.123456789Z", "1970-01-01T00:00:02Z"];
+  const table = new MemoryTable();
+  await table.send(JSON.stringify({ c: nanos }));
+  await table.send(typed("timestamptz as text", JSON.stringify(seconds)));
+  assert.deepEqual(await table.rows(), [{ c: nanos }, { c: seconds }]);
+});
+
+test("a long column is not widened to double if a value would be rounded, although the double prints like it", async () => {
+  const table = new MemoryTable();
+  await table.send('{"c":18014398509481990}');
+  await table.send('{"c":0.5}');
+  assert.deepEqual(await table.rows(), [{ c: 18_014_398_509_481_990n }, { kafka_unfit: '{"c":0.5}' }]);
+});
+
+test("a date column is widened to timestamp, and its nulls remain", async () => {
+  const table = new MemoryTable();
+  await table.send(typed("date", "-1"), typed("date", "null"));
+  await table.send(typed("timestamp", "5"));
+  assert.deepEqual(await table.rows(), [{ c: -86_400e6 }, {}, { c: 5 }]);
+});

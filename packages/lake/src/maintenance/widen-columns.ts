@@ -5,7 +5,8 @@
  * A new column takes the name, and the rows are written again. Old snapshots keep the old column. Large tables stay as
  * they are: there the values that do not fit are in `kafka_unfit`.
  */
-import { createConverter, isRawJsonNumber, parseFloatExactly, UnconvertibleValue } from "@samsa/values";
+import { isRawJsonNumber, parseFloatExactly } from "@samsa/values";
+import { createCellWidener, UnconvertibleCellValue } from "../columns/cells.ts";
 import {
   type Cell,
   type Column,
@@ -13,7 +14,7 @@ import {
   isSupportedColumn,
   type PrimitiveType,
 } from "../columns/column.ts";
-import { findTypeForColumnRewrite, toIcebergPrimitiveType, valueTypeOfColumn } from "../columns/column-types.ts";
+import { findTypeForColumnRewrite, toIcebergPrimitiveType } from "../columns/column-types.ts";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
 import { manifestEntryStatus } from "../files/manifest.ts";
@@ -103,7 +104,7 @@ export async function widenColumns(
   const fields = currentSchema(metadata).fields.filter(isSupportedColumn);
   const conversions = fields.map(({ name, type }) => {
     const wider = types.get(name);
-    return wider && createConverter(valueTypeOfColumn(type), valueTypeOfColumn(wider));
+    return wider && createCellWidener(type, wider);
   });
   const file = new ParquetFileWriter(columns.filter(isSupportedColumn));
   const unfit = new Set<string>();
@@ -114,7 +115,7 @@ export async function widenColumns(
       const converted = fields.map(({ name }, index) => {
         const conversion = conversions[index];
         const values = conversion ? cells[index]?.map((cell) => conversion(cell)) : cells[index];
-        if (conversion && values?.some((value) => value instanceof UnconvertibleValue)) unfit.add(name);
+        if (conversion && values?.some((value) => value instanceof UnconvertibleCellValue)) unfit.add(name);
         return values as Cell[];
       });
       if (unfit.size === 0) file.add(converted);
