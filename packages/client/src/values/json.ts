@@ -25,6 +25,7 @@ export function json<T>(schema?: StandardSchema<T>): ValueType<T> {
       if (schema !== undefined) checked(schema, value);
       const written = JSON.stringify(value);
       if (written === undefined) throw new Error(`a ${typeof value} cannot be represented in JSON`);
+      if (written.includes("{}")) JSON.stringify(value, refuseLostContent);
       return written;
     },
     decode(bytes) {
@@ -32,6 +33,18 @@ export function json<T>(schema?: StandardSchema<T>): ValueType<T> {
       return schema === undefined ? (value as T) : checked(schema, value);
     },
   };
+}
+
+/** `JSON.stringify` writes a Map, a Set and similar objects as `{}`. */
+function refuseLostContent(name: string, value: unknown): unknown {
+  if (typeof value !== "object" || value === null || Array.isArray(value) || Object.keys(value).length > 0)
+    return value;
+  const { size, byteLength } = value as { readonly size?: unknown; readonly byteLength?: unknown };
+  const hasContent = Symbol.iterator in value || "then" in value || "arrayBuffer" in value || byteLength !== undefined;
+  if (!hasContent || (size ?? byteLength) === 0) return value;
+  throw new Error(
+    `${name || "the value"} is an object of the class ${value.constructor?.name}, which cannot be represented in JSON`,
+  );
 }
 
 function checked<T>(schema: StandardSchema<T>, value: unknown): T {

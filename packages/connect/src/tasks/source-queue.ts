@@ -3,6 +3,7 @@
  *
  * Invariant: the source is read only while the queue is below its limits, so it holds at most these and one batch.
  */
+import { json } from "@samsa/client";
 import type { Data, SourceBatch, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { estimateValueBytes } from "../connector/value-bytes.ts";
 import { copyData } from "../converters/copy-data.ts";
@@ -111,14 +112,15 @@ function isEmptyData(data: object): boolean {
   return Object.getPrototypeOf(data) === Object.prototype && Object.keys(data).every((name) => name === "schema");
 }
 
-function jsonOf(field: string, value: unknown, write: (value: unknown) => string | undefined = JSON.stringify): string {
-  const message = `The source has yielded a batch whose ${field} is not a JSON object. Write a bigint as a string.`;
-  let json: string | undefined;
+/** It refuses what `JSON.stringify` would write as an empty object. */
+const checkedJson = json();
+
+function jsonOf(field: string, value: unknown, write?: (value: unknown) => string): string {
+  const message = `The source has yielded a batch whose ${field} is not a JSON object. Write a bigint as a string, and a Map or Set as a list.`;
   try {
-    json = write(value);
+    const text = checkedJson.encode(value) as string;
+    return write?.(value) ?? text;
   } catch (error) {
     throw new TaskStopped(message, { cause: error });
   }
-  if (json === undefined) throw new TaskStopped(message);
-  return json;
 }

@@ -147,6 +147,7 @@ test("a source task fails with a hint if it yields a bare value or an offset tha
     bytes: [{ records: [{ value: Buffer.alloc(0) }], offset: {} }, /value is not wrapped/],
     key: [{ records: [{ ...record, key: "a" }], offset: {} }, /key is not wrapped/],
     bigint: [{ records: [record], offset: { id: 1n } }, /offset is not a JSON object.*bigint/],
+    map: [{ records: [record], offset: { files: new Map([["a", 1]]) } }, /offset is not a JSON object.*Map/],
     missing: [{ records: [record] }, /offset is not a JSON object/],
     partition: [{ records: [record], offset: {}, partition: { id: 1n } }, /partition is not a JSON object/],
   };
