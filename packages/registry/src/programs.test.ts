@@ -236,6 +236,10 @@ test("a Protobuf reader refuses a record of another message with the same short 
   await assert.rejects(read(text, "Order.Created"), /the record is a Payment\.Created, not a Order\.Created/);
   assert.deepEqual(await read(text.replace(";", "; package shop;"), "Payment.Created"), { cents: 7 });
   await assert.rejects(read(text.replace(";", "; package shop;"), "Order.Created"), /not a shop\.Order\.Created/);
+  const older = `syntax = "proto3"; message Payment { ${created("cents")} }`;
+  const olderBytes = (await typeOf(older, "Payment.Created")).encode({ cents: 7 }) as Buffer;
+  const newer = await typeOf(text, "Order.Created");
+  assert.throws(() => newer.decode(olderBytes), /the record is a Payment\.Created/);
   // The message has moved.
   assert.deepEqual(await read(`syntax = "proto3"; ${created("cents")}`, "Created"), { cents: 7 });
 });

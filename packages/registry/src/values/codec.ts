@@ -50,6 +50,15 @@ export function isObjectWithFields(value: unknown): value is Properties {
   return !isRawJsonNumber(value) && !/^\[object (\w*Array|Date|Map|Set|Promise|RegExp)]$/.test(tagOf(value));
 }
 
+/** Whether a record or message can be read from it. A File has the field `name`, but a URLSearchParams has no `id`. */
+export function hasFieldsOf(value: unknown, fields: readonly { readonly name: string }[]): value is Properties {
+  if (!isObjectWithFields(value)) return false;
+  if (value.constructor === Object || !isOpaqueObject(value)) return true;
+  const has = ({ name }: { readonly name: string }) => name in value;
+  // The `seconds` of a Temporal.Duration are only a part of it.
+  return tagOf(value).startsWith("[object Temporal.") ? fields.every(has) : fields.some(has);
+}
+
 /** The entries of a Map or an object. Undefined for other values. */
 export function mapOrObjectEntries(value: unknown): Iterable<readonly [unknown, unknown]> | undefined {
   if (isObjectWithFields(value) && !isOpaqueObject(value)) return Object.entries(value);

@@ -33,6 +33,9 @@ function read(source: SchemaSource, bytes: Buffer, reader?: SchemaSource): strin
 
 const hex = (text: string) => Buffer.from(text, "hex");
 
+/** Not in TypeScript's declarations yet. */
+declare const Temporal: Record<"Duration" | "Instant" | "PlainDate", { from(text: string): object }>;
+
 test("an Avro long keeps its sign and digits around each power of two", () => {
   const source = avro({ type: "array", items: ["null", "long"] });
   const powers = Array.from({ length: 63 }, (_, bits) => 1n << BigInt(bits));
@@ -165,8 +168,48 @@ test("the schema codecs reject a value that they cannot encode exactly, and name
     [json({}), { a: new Date(Number.NaN) }, /a is Invalid Date/],
     [proto("map<string, string> a = 1;"), { a: new URLSearchParams("b=c") }, /class URLSearchParams/],
     [avro({ type: "map", values: "string" }), { a: new Headers({ b: "c" }) }, /class Headers/],
+    [json({}), { a: new Set([1]).values() }, /a is an object of the class Iterator/],
+    [json({}), { a: new Error("b") }, /a is an object of the class Error/],
+    [json({}), { a: { toJSON: () => new Set([1]) } }, /a is an object of the class Set/],
+    [json({}), { a: Object(Number.NaN) }, /a is NaN/],
+    [json({}), { a: new Map([[{ b: 1 }, 1]]) }, /a is a Map whose keys/],
+    [json({}), { a: new Map<unknown, number>().set(1, 1).set("1", 2) }, /a is a Map whose keys/],
+    [avro({ type: "map", values: "int" }), { a: new Map([["b", 1]]).entries() }, /class Iterator/],
+    [avro(["null", "int"], { default: null }), new URLSearchParams("a=1"), /class URLSearchParams/],
+    [proto("string a = 1;"), new URLSearchParams("a=b"), /class URLSearchParams/],
+    [proto("google.protobuf.Timestamp a = 1;"), { a: Temporal.Instant.from("2020-01-02T00:00Z") }, /class Instant/],
+    [proto("google.protobuf.Duration a = 1;"), { a: Temporal.Duration.from("PT1H2S") }, /class Duration/],
   ];
   for (const [source, value, message] of refused) assert.throws(() => write(source, value), message);
+});
+
+test("the schema codecs accept an instance with its own tag, and a built-in object that has the fields", () => {
+  const changes = Object.assign(Object.create({ [Symbol.toStringTag]: "ChangeSet" }), { x: 1 });
+  for (const source of [avro({ type: "map", values: "int" }), proto("map<string, int32> a = 1;"), json({})])
+    assert.equal(read(source, write(source, { a: changes })), '{"a":{"x":1}}');
+  const file = proto("string name = 1; optional string note = 2;");
+  assert.equal(read(file, write(file, new File([], "a"))), '{"name":"a"}');
+  const date = proto("int32 year = 1; int32 day = 2;");
+  assert.equal(read(date, write(date, Temporal.PlainDate.from("2020-01-02"))), '{"year":2020,"day":2}');
+});
+
+test("the Protobuf encoder writes both the getters of an instance and its properties with the names of the schema", () => {
+  const source = proto("int32 id = 1; int32 unit_price = 2; int32 tax_rate = 3;");
+  class Order {
+    get id(): number {
+      return 7;
+    }
+  }
+  const json = (properties: object) => read(source, write(source, Object.assign(new Order(), properties)));
+  assert.equal(json({ unit_price: 5 }), '{"id":7,"unitPrice":5,"taxRate":0}');
+  assert.equal(json({ unit_price: 5, tax_rate: 2, _id: 7 }), '{"id":7,"unitPrice":5,"taxRate":2}');
+  assert.throws(() => json({ _id: 7, other: 1 }), /the schema has no field/);
+});
+
+test("a 64-bit key of a Protobuf map keeps its value if its bytes are ASCII digits", () => {
+  const source = proto("map<int64, int32> a = 1; map<fixed64, int32> b = 2;");
+  const map = { 11111111: 1, [String(0x3131313131313131n)]: 2, [String(0x313131313131312dn)]: 3 };
+  assert.deepEqual(JSON.parse(read(source, write(source, { a: map, b: map }))), { a: map, b: map });
 });
 
 test("the Avro and Protobuf encoders accept their standard JSON encodings and the output of samsa consume", () => {

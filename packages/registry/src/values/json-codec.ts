@@ -82,11 +82,19 @@ function jsonNumber(number: number, name: string): unknown {
 /** `converted` is the result of `toJSON`, if the original has it. */
 function jsonForm(original: unknown, converted: unknown, name: string): unknown {
   if (typeof converted === "bigint") return toRawJsonNumber(String(converted));
-  if (original?.constructor === Object || Array.isArray(original)) return converted;
+  if (converted === original && (original?.constructor === Object || Array.isArray(original))) return converted;
   if (isBytes(original)) return toBufferView(original).toString("base64");
+  if (converted instanceof Number) return jsonNumber(converted.valueOf(), name);
+  if (converted instanceof String || converted instanceof Boolean) return converted.valueOf();
   if (isOpaqueObject(converted)) refuse(name, describeValue(converted));
   if (converted === null && original?.constructor?.name === "Date") refuse(name, String(original));
-  return isMap(converted) ? Object.fromEntries(converted as Map<string, unknown>) : converted;
+  return isMap(converted) ? objectOfMap(converted, name) : converted;
+}
+
+function objectOfMap(map: ReadonlyMap<unknown, unknown>, name: string): unknown {
+  const object = Object.fromEntries(map as ReadonlyMap<string, unknown>);
+  const isExact = Object.keys(object).length === map.size && [...map.keys()].every((key) => typeof key !== "object");
+  return isExact ? object : refuse(name, "a Map whose keys are not distinct strings or numbers");
 }
 
 function checkOf(source: SchemaSource): (value: unknown, text: string) => void {

@@ -21,11 +21,13 @@ export function isPlainObject(value: unknown): value is PlainObject {
 
 export const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> => tagOf(value) === "[object Map]";
 
-const opaqueTags =
-  /^\[object (\w*Set|WeakMap|\w*ArrayBuffer|Blob|File|FormData|Headers|Promise|RegExp|URLSearchParams)]$/;
-
-/** Whether it is a built-in object without a JSON form, which would be written as an empty object. */
-export const isOpaqueObject = (value: unknown): boolean => opaqueTags.test(tagOf(value));
+/** Whether its content is not in its properties, as in a Set, an iterator or a URL. False for lists, bytes and Maps. */
+export function isOpaqueObject(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  const tag = tagOf(value);
+  if (tag === "[object Object]" ? !(Symbol.iterator in value) : /^\[object (\w*Array|Map)]$/.test(tag)) return false;
+  return /^\[object (Set|Promise|Blob|File)]$/.test(tag) || Object.keys(value).length === 0;
+}
 
 const tagOf = (value: unknown): string => Object.prototype.toString.call(value);
 

@@ -59,6 +59,10 @@ test("printJson prints NaN, -0, bigints, Maps and bytes, which JSON.stringify lo
   );
 });
 
+test("printJson prints a Set and other collections as lists, and an ArrayBuffer as base64", () => {
+  assert.equal(printJson([new Set([1n]), new URLSearchParams("a=b"), new ArrayBuffer(1)]), '[[1],[["a","b"]],"AA=="]');
+});
+
 test("parseLosslessJson returns a RawJsonNumber only where a double would be printed as another number", () => {
   const kept = ["1234567890.123456789012", "12345678.123456789", "1e400", "1e-400"];
   for (const text of kept) assert.equal(JSON.stringify(parseLosslessJson(`[${text}]`)), `[${text}]`);

@@ -1,11 +1,12 @@
 /** Prints JSON without the losses of `JSON.stringify`. */
 import { toBufferView } from "../scalars/bytes.ts";
 import { formatFloat } from "../scalars/floats.ts";
-import { isMap, isRawJsonNumber } from "./exact-number.ts";
+import { isMap, isOpaqueObject, isRawJsonNumber } from "./exact-number.ts";
 
 /**
- * Bigints and exact numbers keep their digits, and -0 its sign. NaN and infinities become strings, bytes base64, and a
- * Map an object. `toJSON` is used, so a Date becomes ISO text. `undefined` is null, and left out of objects.
+ * Bigints and exact numbers keep their digits, and -0 its sign. NaN and infinities become strings, bytes base64, a
+ * Map an object, and a Set a list. `toJSON` is used, so a Date becomes ISO text. `undefined` is null, and left out of
+ * objects.
  */
 export function printJson(value: unknown): string {
   return isNative(value) ? JSON.stringify(value) : printValue(value);
@@ -50,6 +51,11 @@ function printObject(value: object): string {
   if (ArrayBuffer.isView(value)) return `"${toBufferView(value).toString("base64")}"`;
   if (isRawJsonNumber(value)) return value.rawJSON;
   if ("toJSON" in value && typeof value.toJSON === "function") return printJson(value.toJSON());
+  if (isOpaqueObject(value)) {
+    if ("byteLength" in value) return printObject(Buffer.from(value as ArrayBuffer));
+    // An iterator can be read only once.
+    if (Symbol.iterator in value && !("next" in value)) return printObject([...(value as Iterable<unknown>)]);
+  }
   let members = "";
   for (const [key, member] of isMap(value) ? value : Object.entries(value)) {
     if (member === undefined) continue;

@@ -20,6 +20,7 @@ import {
   createPropertyReader,
   describeValue,
   fitsFloat32,
+  hasFieldsOf,
   isBytes,
   isObjectWithFields,
   mapOrObjectEntries,
@@ -139,7 +140,7 @@ function preparerOf(type: AvroType, records: Records): Prepare {
 function ofRecord(type: AvroRecordType, records: Records): Prepare {
   const isRenamed = type.fields.some(({ name }) => toAvscName(name) !== name);
   const prepare: Prepare = (value) => {
-    if (!isObjectWithFields(value)) refuse(type, value);
+    if (!hasFieldsOf(value, fields)) refuse(type, value);
     let copy: Record<string, unknown> | undefined = isRenamed ? {} : undefined;
     for (const field of fields) {
       const given = isRenamed ? field.read(value) : value[field.name];

@@ -82,12 +82,16 @@ export function protobufDecoders(
   };
 }
 
-/** A message can move between versions, but not if the writer's file has the reader's message too. */
+/** A message can move between versions, but not if one of the files has both messages. */
 function isSameMessage(read: protobuf.Type, written: protobuf.Type): boolean {
-  if (read.name !== written.name) return false;
-  const name = packageOf(written).fullName + read.fullName.slice(packageOf(read).fullName.length);
+  return read.name === written.name && !isInFileOf(written, read) && !isInFileOf(read, written);
+}
+
+/** Whether the file of `own` has a second message with the path of `other`. Packages may differ. */
+function isInFileOf(own: protobuf.Type, other: protobuf.Type): boolean {
+  const name = packageOf(own).fullName + other.fullName.slice(packageOf(other).fullName.length);
   // The lookup also finds nested messages with that name.
-  return written.fullName === name || written.root.lookup(name, [protobuf.Type])?.fullName !== name;
+  return own.fullName !== name && own.root.lookup(name, [protobuf.Type])?.fullName === name;
 }
 
 const packageOf = ({ parent, root }: protobuf.Type): protobuf.NamespaceBase =>

@@ -9,8 +9,8 @@ import {
   createPropertyReader,
   describeValue,
   fitsFloat32,
+  hasFieldsOf,
   isBytes,
-  isObjectWithFields,
   mapOrObjectEntries,
 } from "../codec.ts";
 import { isIntegerText } from "../json-forms.ts";
@@ -57,16 +57,13 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
 
 /** Throws if the value does not match the type. The message contains the position. */
 export function toProtobufMessage(type: protobuf.Type, value: unknown, path: string): Values {
-  if (!isObjectWithFields(value)) throw wrong(path, value, type.name);
+  if (!hasFieldsOf(value, type.fieldsArray)) throw wrong(path, value, type.name);
   const message: { [name: string]: unknown } = {};
   let known = 0;
   for (const { field, name, read, toMessage } of shapesOf(type)) {
     const each = read(value);
-    if (each === undefined || each === null) {
-      if (Object.hasOwn(value, name)) known++;
-      continue;
-    }
-    known++;
+    if (Object.hasOwn(value, name)) known++;
+    if (each === undefined || each === null) continue;
     const at = `${path}${name}`;
     if (field.repeated) message[name] = listOf(field, each, at).map((item, index) => toMessage(item, `${at}.${index}`));
     else if (field.map) message[name] = mapOf(field, each, at, toMessage);
@@ -116,16 +113,25 @@ export function findProtobufField(type: protobuf.Type, name: string): protobuf.F
   return own === undefined ? type.fieldsArray.find(({ jsonName }) => jsonName === name) : type.fields[own];
 }
 
-/** In JSON, fields may also have the names of the schema: `unit_price` in place of `unitPrice`. */
+/**
+ * Fields may also have the names of the schema: `unit_price` in place of `unitPrice`. For each getter of a field, an
+ * instance may have one unknown property, which holds its value.
+ */
 function withCanonicalNames(type: protobuf.Type, given: Values, path: string): Values {
   const values = new Map<string, unknown>();
+  const names = Object.keys(given);
+  const getters = shapesOf(type)
+    .filter(({ name, read }) => !names.includes(name) && (read(given) ?? null) !== null)
+    .map(({ name }) => [name, given[name]] as const);
+  let unknownLeft = getters.length;
   for (const [name, each] of Object.entries(given)) {
     const own = findProtobufField(type, name)?.name;
+    if (own === undefined && unknownLeft-- > 0) continue;
     if (own === undefined) throw new Error(`the schema has no field ${path}${name}`);
     if (values.has(own)) throw new Error(`${path}${own} is given twice`);
     values.set(own, each);
   }
-  return Object.fromEntries(values);
+  return Object.fromEntries([...values, ...getters]);
 }
 
 export function fromProtobufMessage(
@@ -160,12 +166,11 @@ export function fromProtobufMessage(
   return value;
 }
 
-/** In the library, 64-bit map keys are strings of eight characters. */
+/** In the library, 64-bit map keys are strings of eight bytes. Its `longFromKey` takes some of them for digits. */
 function keyOf(field: protobuf.Field, key: string): string {
   const { keyType } = field as unknown as protobuf.MapField;
-  if (!keyType.endsWith("64")) return key;
-  const { longFromKey } = protobuf.util as unknown as { longFromKey(key: string, unsigned: boolean): object | string };
-  return longFromKey(key, /^(u|fixed)/.test(keyType)).toString();
+  if (!keyType.endsWith("64") || key.length !== 8) return key;
+  return String(numberOf(protobuf.util.longFromHash(key, /^(u|fixed)/.test(keyType))));
 }
 
 function listOf(field: protobuf.Field, value: unknown, path: string): readonly unknown[] {
