@@ -74,7 +74,7 @@ seeded(
       ["MERGE INTO t", "unknown"],
     ] as const);
     const prefix = pick(["", "/* CREATE USER */ ", "-- x\n", "/*!40000 ", "SET STATEMENT a=1 FOR "]);
-    const statement = parseBinlogStatement(prefix + sql, "shop");
+    const statement = parseBinlogStatement(prefix + sql, "shop", "mariadb");
     assert.equal(statement.type, type, prefix + sql);
     const code = pick([0, 1, 6, 20, 26, 33, 39, 40, 172, 255]);
     const packet = Buffer.alloc(bodyAt).fill(code, codeAt, codeAt + 1);
@@ -88,7 +88,8 @@ seeded(
   async (pick) => {
     const log: BinlogEvent[] = [];
     const add = (event: object): number => log.push({ ...event, end: log.length + 5, timestampMs: 0 } as BinlogEvent);
-    const run = (sql: string): number => add({ type: "statement", statement: parseBinlogStatement(sql, "") });
+    const run = (sql: string): number =>
+      add({ type: "statement", statement: parseBinlogStatement(sql, "", "mariadb") });
     const committed: number[] = [];
     const prepared: { readonly xid: string; readonly rows: readonly number[] }[] = [];
     for (let number = 1; number < 20; number++) {

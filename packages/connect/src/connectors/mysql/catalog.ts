@@ -152,7 +152,7 @@ export async function readCascadeTargetTables(
   const cascading: TableName[] = [];
   for (const row of found) {
     const table = { database: String(row.TABLE_SCHEMA), table: String(row.TABLE_NAME) };
-    const creation = parseBinlogStatement(isRead(table) ? await server.definition(table) : "", "");
+    const creation = parseBinlogStatement(isRead(table) ? await server.definition(table) : "", "", server.flavor);
     if (creation.type === "create" && creation.hasCascade) cascading.push(table);
   }
   return cascading;

@@ -111,9 +111,12 @@ export class BinlogEventDecoder {
         return { type: body[0] === 0 ? "prepare" : "commit" };
       case query:
       case compressedQuery:
-        return { type: "statement", statement: queryStatement(event as QueryEvent, packet.readUInt16LE(flagsAt)) };
+        return {
+          type: "statement",
+          statement: queryStatement(event as QueryEvent, packet.readUInt16LE(flagsAt), this.#flavor),
+        };
       case executeLoad:
-        return { type: "statement", statement: loadStatement(body) };
+        return { type: "statement", statement: loadStatement(body, this.#flavor) };
       case tableMap:
         this.#learn(event as TableMapEvent, body);
         return { type: "harmless" };
@@ -155,16 +158,16 @@ function beginOf({ gtid, standalone, xidFormatId, xidGtrid, xidBqual }: MariadbG
   return { type: "begin", gtid, isStandalone: standalone, xid: id };
 }
 
-function queryStatement(event: QueryEvent, flags: number): BinlogStatement {
-  const statement = parseBinlogStatement(event.query, event.schema);
+function queryStatement(event: QueryEvent, flags: number, flavor: MysqlServerFlavor): BinlogStatement {
+  const statement = parseBinlogStatement(event.query, event.schema, flavor);
   return statement.type === "truncate" ? { ...statement, mayBeTemporary: (flags & threadSpecificFlag) > 0 } : statement;
 }
 
 const loadHeaderBytes = 26;
 
 /** LOAD DATA has the form of a query event with a longer header. */
-function loadStatement(body: Buffer): BinlogStatement {
+function loadStatement(body: Buffer, flavor: MysqlServerFlavor): BinlogStatement {
   const database = loadHeaderBytes + body.readUInt16LE(11);
   const end = database + body.readUInt8(8);
-  return parseBinlogStatement(body.toString("utf8", end + 1), body.toString("utf8", database, end));
+  return parseBinlogStatement(body.toString("utf8", end + 1), body.toString("utf8", database, end), flavor);
 }

@@ -5,7 +5,7 @@ import { parseBinlogStatement } from "./statements.ts";
 
 /** The tables whose rows the statement may change. */
 function changedTables(sql: string): string[] {
-  const statement = parseBinlogStatement(sql, "shop");
+  const statement = parseBinlogStatement(sql, "shop", "mariadb");
   if (statement.type === "harmless" || (statement.type === "alter" && statement.keepsRows)) return [];
   return "tables" in statement ? statement.tables.map(({ table }) => table) : [statement.type];
 }
@@ -54,4 +54,20 @@ test("statements that can change rows without row events name their tables", () 
     ["CREATE OR REPLACE SPATIAL REFERENCE SYSTEM 4120 NAME 'a'"],
   ] as const)
     assert.deepEqual(changedTables(sql), tables, sql);
+});
+
+test("comments, spaces and names end where the server ends them", () => {
+  for (const [sql, flavor, database, table] of [
+    ["--\n-- Clean up\n--\nTRUNCATE t", "mysql", "shop", "t"],
+    ["TRUNCATE --\u0001 u\nt", "mysql", "shop", "t"],
+    ["TRUNCATE /*M! u */ t", "mysql", "shop", "t"],
+    ["TRUNCATE /*M! u */", "mariadb", "shop", "u"],
+    ["TRUNCATE .t", "mariadb", "shop", "t"],
+    ["TRUNCATE table.t", "mysql", "table", "t"],
+    ["TRUNCATE \u3000t", "mysql", "shop", "\u3000t"],
+  ] as const)
+    assert.deepEqual(parseBinlogStatement(sql, "shop", flavor), { type: "truncate", table: { database, table } }, sql);
+  assert.deepEqual(changedTables("ALTER TABLE t ADD a int --\n NOT NULL"), ["t"]);
+  assert.deepEqual(changedTables("ALTER TABLE t RENAME = u"), ["t", "u"]);
+  assert.deepEqual(changedTables("UPDATE order.t SET a = 1"), ["t"]);
 });

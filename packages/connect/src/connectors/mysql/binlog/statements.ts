@@ -1,4 +1,5 @@
 /** What the statements in the binlog mean for the rows of tables. A statement that is not listed here is unknown. */
+import type { MysqlServerFlavor } from "../settings.ts";
 import { hasOnlyHarmlessActions } from "./harmless-alterations.ts";
 
 export interface TableName {
@@ -61,8 +62,8 @@ const harmless: BinlogStatement = { type: "harmless" };
 const unknown: BinlogStatement = { type: "unknown" };
 
 /** `database`: the session's default. */
-export function parseBinlogStatement(sql: string, database: string): BinlogStatement {
-  return statementOf(new Tokens(sql, database));
+export function parseBinlogStatement(sql: string, database: string, flavor: MysqlServerFlavor): BinlogStatement {
+  return statementOf(new Tokens(tokensOf(sql, flavor), database));
 }
 
 /** The binlog has a statement in the character set of its client, and it is decoded as UTF-8. */
@@ -181,7 +182,7 @@ function alteration(tokens: Tokens): BinlogStatement {
     // A partition can be exchanged with a table, or converted from or to one.
     else if (word === "TABLE") tables.push(tokens.table());
     else if (word === "RENAME" && !["COLUMN", "INDEX", "KEY"].some((part) => tokens.skip(part))) {
-      if (!tokens.skip("TO")) tokens.skip("AS");
+      if (!tokens.skip("TO") && !tokens.skip("AS")) tokens.skip("=");
       isRenamed = true;
       tables.push(tokens.table());
     }
@@ -211,21 +212,26 @@ function writing(verb: string, tokens: Tokens): BinlogStatement {
 }
 
 interface Token {
-  /** In upper case; empty if the token is quoted. */
+  /** In upper case; empty if the token is quoted or qualifies a name. */
   readonly word: string;
   readonly text: string;
   readonly isName: boolean;
 }
 
-/** The server executes the content of comments that begin with an exclamation mark, so only their ends are skipped. */
-const ignored = String.raw`\s+|/\*M?!\d*|\*/|/\*.*?\*/|(?:#|--\s)[^\n]*`;
+/** Two hyphens begin a comment before a space or a control character, which can be the end of their line. */
+const ignored = String.raw`[ \t-\r]+|\*/|/\*.*?\*/|(?:#|--(?=[\0- \x7f]|$))[^\n]*`;
 const quoted = String.raw`\x60(?:[^\x60]|\x60\x60)*\x60|"(?:[^"\\]|\\.|"")*"|'(?:[^'\\]|\\.|'')*'`;
-const tokenPattern = new RegExp(String.raw`${ignored}|(${quoted})|([\w$\u0080-\uffff]+)|(.)`, "gs");
+/** The server executes the content of comments that begin with `mark`, so only their ends are skipped. */
+const tokenPattern = (mark: string): RegExp =>
+  new RegExp(String.raw`/\*${mark}\d*|${ignored}|(${quoted})|([\w$\u0080-\uffff]+)|(.)`, "gs");
+const tokenPatterns = { mysql: tokenPattern("!"), mariadb: tokenPattern("M?!") };
 
-function* tokensOf(sql: string): Generator<Token, void, undefined> {
-  for (const [, inQuotes, bare, sign] of sql.matchAll(tokenPattern)) {
-    if (bare !== undefined) yield { word: bare.toUpperCase(), text: bare, isName: true };
-    else if (sign !== undefined) yield { word: sign, text: sign, isName: false };
+function* tokensOf(sql: string, flavor: MysqlServerFlavor): Generator<Token, void, undefined> {
+  for (const { 1: inQuotes, 2: bare, 3: sign, index } of sql.matchAll(tokenPatterns[flavor])) {
+    if (bare !== undefined) {
+      const isQualifier = sql[index + bare.length] === ".";
+      yield { word: isQualifier ? "" : bare.toUpperCase(), text: bare, isName: true };
+    } else if (sign !== undefined) yield { word: sign, text: sign, isName: false };
     else if (inQuotes !== undefined) {
       const quote = inQuotes.charAt(0);
       yield { word: "", text: inQuotes.slice(1, -1).replaceAll(quote + quote, quote), isName: quote !== "'" };
@@ -239,8 +245,8 @@ class Tokens {
   readonly #database: string;
   readonly #ahead: Token[] = [];
 
-  constructor(sql: string, database: string) {
-    this.#source = tokensOf(sql);
+  constructor(source: Iterator<Token, void, undefined>, database: string) {
+    this.#source = source;
     this.#database = database;
   }
 
@@ -284,6 +290,8 @@ class Tokens {
   }
 
   table(): TableName {
+    // MariaDB accepts .TABLE for a table of the default database.
+    this.skip(".");
     const first = this.text();
     if (this.#peek(0)?.word !== "." || this.#peek(1)?.isName !== true)
       return { database: this.#database, table: first };
