@@ -25,11 +25,15 @@ export function parseMessageKeyColumns(text: string): (table: string) => readonl
 }
 
 /** Names that differ only in characters that Kafka forbids, such as Chinese ones of equal length, give the same topic. */
-export function sharedTopicWarnings(prefix: string, tables: Iterable<string>): string[] {
+export function sharedTopicWarnings(
+  prefix: string,
+  tables: Iterable<string>,
+  noun: "tables" | "collections" = "tables",
+): string[] {
   return [...Map.groupBy(tables, (table) => sanitizeTopicName(`${prefix}.${table}`))]
     .filter(([, names]) => names.length > 1)
     .map(([topic, names]) => {
       const others = names.length > namedTablesMax ? ["others"] : [];
-      return `The tables ${[...names.slice(0, namedTablesMax), ...others].join(" and ")} share the topic ${topic}, so the keys and truncate records of one can remove rows of another. Read them with separate connectors.`;
+      return `The ${noun} ${[...names.slice(0, namedTablesMax), ...others].join(" and ")} share the topic ${topic}, so the keys and truncate records of one can remove rows of another. Read them with separate connectors.`;
     });
 }

@@ -17,6 +17,7 @@ import {
 import { topicHasRecords } from "../../../connector/topic-records.ts";
 import { isTopicCompacted, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
+import { sharedTopicWarnings } from "../../debezium/table-names.ts";
 import { SourceProblemReporter } from "../../source-status.ts";
 import { createWarnOnce } from "../../warn-once.ts";
 import type { MongoConnection, MongoDriver } from "../connection.ts";
@@ -84,6 +85,7 @@ export class CollectionReader {
   readonly #restores: BackupRestoreDetector;
   readonly #isCaptured: (namespace: MongoNamespace) => boolean;
   readonly #skipped: ReadonlySet<string>;
+  readonly #prefix: string;
   readonly #takesSnapshots: boolean;
   readonly #stored: SnapshottedTables<KnownCollection>;
   readonly #known = new Map<string, KnownCollection>();
@@ -104,6 +106,7 @@ export class CollectionReader {
     this.#driver = connection.driver;
     this.#server = new MongoReplicaSet(connection, config);
     this.#records = new MongoRecordBuilder(connection.driver, { config, prefix, version, nowMs: () => clock.nowMs() });
+    this.#prefix = prefix;
     this.#partition = { server_id: prefix };
     const isFirst = context.offsetOf(this.#partition) === undefined;
     this.#status = new SourceProblemReporter(context, {
@@ -320,7 +323,9 @@ export class CollectionReader {
   }
 
   *#flush(): Generator<SourceBatch> {
-    if (!this.#isKnownStored) this.#reportSharedTopics();
+    if (!this.#isKnownStored)
+      for (const text of sharedTopicWarnings(this.#prefix, this.#known.keys(), "collections"))
+        this.#status.addDifference(text);
     yield* this.#status.store();
     if (!this.#isKnownStored) yield* this.#stored.store(new Map(this.#known));
     this.#isKnownStored = true;
@@ -329,14 +334,6 @@ export class CollectionReader {
     this.#yieldedMs = this.#context.clock.monotonicMs();
     const offset = { ...oplogPositionToSourceOffset(this.#driver, this.#position), ...this.#restores.offset };
     yield { records, partition: this.#partition, offset };
-  }
-
-  #reportSharedTopics(): void {
-    for (const [topic, names] of Map.groupBy(this.#known.keys(), (name) => this.#records.topicOf(namespaceOf(name))))
-      if (names.length > 1)
-        this.#status.addDifference(
-          `The collections ${names.join(" and ")} share the topic ${topic}, so documents with equal ids replace each other. Read them with separate connectors.`,
-        );
   }
 
   #capturedNamespace(event: ChangeStreamEvent, field: "ns" | "to"): MongoNamespace | undefined {
