@@ -611,6 +611,39 @@ const cases: Cases = {
 };
 
 const mariadbCases: Cases = {
+  async "the status names a rollback to a savepoint whose name a trigger has also used"(services) {
+    const tables = `${keyed("t", 1)} CREATE TABLE m (id int) ENGINE MyISAM;
+      CREATE TRIGGER marks AFTER INSERT ON t FOR EACH ROW SAVEPOINT a`;
+    const shop = await Shop.create(services, "nested", tables);
+    await shop.add({ "table.include.list": "nested.t" });
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.sql.query(
+      "BEGIN; DELETE FROM t; SAVEPOINT a; INSERT INTO t VALUES (2); INSERT INTO m VALUES (1); ROLLBACK TO a; COMMIT",
+    );
+    await shop.untilStatus(/^RUNNING A transaction has set the savepoint a twice/);
+  },
+
+  async "a snapshot during XA transactions has each committed row, also without the privilege for a lock"(services) {
+    for (const name of ["locked", "unlocked"]) {
+      const shop = await Shop.create(services, name, "CREATE TABLE t (id int PRIMARY KEY)");
+      const settings = name === "locked" ? {} : await leastPrivileged(services, shop);
+      let [count, isWriting] = [0, true];
+      const writing = (async () => {
+        while (isWriting)
+          await shop.sql.query(
+            `XA START 'x'; INSERT INTO t VALUES (${++count}); XA END 'x'; XA PREPARE 'x'; XA COMMIT 'x'; DO SLEEP(0.002)`,
+          );
+      })();
+      await shop.add(settings);
+      const envelopes = await shop.envelopes("t");
+      await eventuallyEquals(() => envelopes.some(({ op }) => op === "c"), true);
+      isWriting = false;
+      await writing;
+      await eventuallyEquals(() => new Set(envelopes.map(({ after }) => after?.id)).size, count);
+      if (name === "locked") assert.equal(envelopes.length, count);
+    }
+  },
+
   async "the status says if the user may not see the binlog's filters"(services) {
     const shop = await Shop.create(services, "unfiltered", keyed("t", 1));
     const [variables] = await shop.sql.query<RowDataPacket[]>("SHOW VARIABLES LIKE 'binlog_do_db'");

@@ -102,7 +102,7 @@ export const mysqlSettingDefinitions = {
     type: "string",
     default: "minimal",
     group: "Replication",
-    doc: "With none, MySQL's writers do not wait while a snapshot begins, and some changes can repeat its rows. All other values mean minimal. MariaDB needs no lock.",
+    doc: "With none, MySQL's writers do not wait while a snapshot begins, and some changes can repeat its rows. All other values mean minimal. MariaDB only needs a lock while XA transactions are in progress.",
   },
   "snapshot.on.alter": {
     type: "boolean",

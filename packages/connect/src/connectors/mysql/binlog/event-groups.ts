@@ -126,9 +126,9 @@ export class BinlogEventGroupReader {
       if (bytes > this.#heldBytesMax) events = undefined;
       events?.push(groupEvent);
       const statement = event.type === "statement" ? event.statement : undefined;
-      if (statement?.type === "savepoint") savepoints.set(folded(statement.name), number);
+      if (statement?.type === "savepoint") savepoints.set(foldSavepointName(statement.name), number);
       if (statement?.type === "rollbackTo") {
-        const first = savepoints.get(folded(statement.name));
+        const first = savepoints.get(foldSavepointName(statement.name));
         if (first === undefined)
           throw new ConfigurationRefused(
             `The transaction ${begin.gtid} rolls back to the unknown savepoint ${statement.name}. ${resetOffsetsHint}`,
@@ -162,7 +162,8 @@ export class BinlogEventGroupReader {
 }
 
 /** The server compares the names of savepoints without case and accents. */
-const folded = (name: string): string => name.normalize("NFD").replaceAll(/\p{M}/gu, "").toLowerCase();
+export const foldSavepointName = (name: string): string =>
+  name.normalize("NFD").replaceAll(/\p{M}/gu, "").toLowerCase();
 
 const isHarmless = (event: BinlogEvent): boolean =>
   (event.type === "statement" ? event.statement : event).type === "harmless";

@@ -10,7 +10,7 @@ import type {
   CommittedTransactionReader,
   TransactionEvent,
 } from "../binlog/committed-transactions.ts";
-import { unknownBinlogEventError } from "../binlog/event-groups.ts";
+import { foldSavepointName, unknownBinlogEventError } from "../binlog/event-groups.ts";
 import {
   type BinlogStatement,
   hasUndecodedName,
@@ -61,6 +61,8 @@ export class BinlogChangeReader {
   readonly #created = new Set<string>();
   /** The tables that statements have created, altered, renamed or dropped, until `checkRedefinedTables`. */
   readonly #redefined = new Map<string, TableName>();
+  /** The savepoints of the current transaction. True if a name was set more than once. */
+  readonly #savepoints = new Map<string, boolean>();
   #postponed: { readonly requests: readonly SnapshotRequest[]; readonly dueMs: number } | undefined;
   /** An offset within a transaction that it does not name, until the first transaction is read. */
   #unverifiedStart: BinlogPosition | undefined;
@@ -178,6 +180,7 @@ export class BinlogChangeReader {
     const { events: firstEvent = 0 } = reading.position;
     let toSkip = reading.position.rows;
     let rows = 0;
+    this.#savepoints.clear();
     for await (const each of events) {
       const { event } = each;
       // A rollback does not undo a statement on a table without transactions.
@@ -253,9 +256,10 @@ export class BinlogChangeReader {
       case "harmless":
       case "commit":
       case "rollback":
+        return;
       case "savepoint":
       case "rollbackTo":
-        return;
+        return this.#noteSavepoint(statement.type, foldSavepointName(statement.name));
       case "create":
         for (const table of this.#readAmong([statement.table])) {
           if (statement.isReplacement && this.#hasRows(fullTableName(table))) await this.#truncate(table, at);
@@ -295,6 +299,15 @@ export class BinlogChangeReader {
         // Such as the call of a function, which names no table.
         return this.#reportPossibleLoss("A statement", at);
     }
+  }
+
+  /** Triggers and functions have their own savepoints, but the binlog has them like those of the transaction. */
+  #noteSavepoint(type: "savepoint" | "rollbackTo", name: string): void {
+    if (type === "savepoint") this.#savepoints.set(name, this.#savepoints.has(name));
+    else if (this.#savepoints.get(name))
+      this.#reading.status.addDifference(
+        `A transaction has set the savepoint ${name} twice and rolled back to it. If a trigger or function has set it, topics can have changes that were rolled back: rename that savepoint, and read the tables again with samsa connect snapshot.`,
+      );
   }
 
   #stored(tables: readonly TableName[]): TableName[] {

@@ -1,8 +1,8 @@
 /**
  * Begins the transaction of a snapshot, and finds its position in the binlog.
  *
- * MariaDB knows that position. In MySQL, writes have to wait for a moment. Without a lock, the position is read first:
- * then the binlog repeats some changes that the snapshot has, and none is lost.
+ * MariaDB knows that position, except during an XA COMMIT. Then, and in MySQL, writes have to wait for a moment. Without
+ * a lock, the position is read first: then the binlog repeats some changes that the snapshot has, and none is lost.
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import type { TableName } from "../binlog/statements.ts";
@@ -46,10 +46,10 @@ export async function beginSnapshot(
   tables: TableLister | undefined,
   isFilePosition = false,
 ): Promise<SnapshotBinlogPosition> {
-  if (database.flavor === "mariadb") return beginOnMariadb(database);
+  if (database.flavor === "mariadb")
+    return tables === undefined ? beginOnMariadb(database) : beginBetweenXaCommits(context, database);
   if (tables === undefined) return { ...(await database.binlogEnd()), isExact: true };
-  const mayLock = context.config["snapshot.locking.mode"].toLowerCase() !== "none";
-  const locked = mayLock ? await beginWithLock(database, tables) : undefined;
+  const locked = mayLock(context) ? await beginWithLock(database, tables) : undefined;
   if (typeof locked === "object") return locked;
   const at = await database.binlogEnd();
   if (at.gtids === "" || isFilePosition) {
@@ -80,6 +80,8 @@ export async function beginUpToDateSnapshot(
   );
 }
 
+const mayLock = ({ config }: MysqlSourceContext): boolean => config["snapshot.locking.mode"].toLowerCase() !== "none";
+
 async function beginTransaction(database: MysqlDatabase): Promise<void> {
   await database.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
   await database.query("START TRANSACTION WITH CONSISTENT SNAPSHOT");
@@ -95,6 +97,36 @@ async function beginOnMariadb(database: MysqlDatabase): Promise<SnapshotBinlogPo
   return { file, pos, gtids: String(gtid?.gtids ?? ""), isExact: true };
 }
 
+/** MariaDB moves the position behind an XA COMMIT before snapshots have its rows. */
+async function beginBetweenXaCommits(
+  context: MysqlSourceContext,
+  database: MysqlDatabase,
+): Promise<SnapshotBinlogPosition> {
+  // A commit is counted at its start, and its transaction is listed as prepared until its end.
+  const countCommits = async () => (await database.query("SHOW GLOBAL STATUS LIKE 'Com_xa_commit'"))[0]?.Value;
+  const commits = await countCommits();
+  const prepared = await database.query("XA RECOVER");
+  const first = await beginOnMariadb(database);
+  if (prepared.length === 0 && commits === (await countCommits())) return first;
+  if (mayLock(context)) {
+    // Locks of tables would not stop the commit of a transaction whose session has ended.
+    await using locker = await openLocker(database);
+    if ((await lock(locker, globalLock)) === "locked") {
+      const at = await beginOnMariadb(database);
+      await locker.query("UNLOCK TABLES");
+      return at;
+    }
+  }
+  context.logger.warn(`Without a lock, a snapshot misses an XA COMMIT that takes more than ${commitWaitMs} ms.`);
+  await context.sleep(commitWaitMs);
+  return { ...first, isExact: isSameBinlogPosition(first, await beginOnMariadb(database)) };
+}
+
+/** Its end releases the lock. START TRANSACTION would release the locks of its own session too early. */
+function openLocker({ address, flavor }: MysqlDatabase): Promise<MysqlDatabase> {
+  return MysqlDatabase.open(address, flavor);
+}
+
 /**
  * Hosted servers refuse the global lock, and it waits for long queries. The locks of several tables can deadlock with
  * writers, so they come second.
@@ -103,9 +135,7 @@ async function beginWithLock(
   database: MysqlDatabase,
   tables: TableLister,
 ): Promise<SnapshotBinlogPosition | "busy" | "denied"> {
-  // Its end releases the lock. START TRANSACTION would release the locks of its own session too early.
-  await using locker = await MysqlDatabase.open(database.address, database.flavor);
-  await locker.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
+  await using locker = await openLocker(database);
   const listed = await tables();
   const ofTables =
     listed.length === 0 ? [] : [`LOCK TABLES ${listed.map((table) => `${quoteQualifiedName(table)} READ`).join(", ")}`];
@@ -127,6 +157,7 @@ async function beginWithLock(
 }
 
 async function lock(locker: MysqlDatabase, statement: string): Promise<"locked" | "busy" | "denied"> {
+  await locker.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
   try {
     await locker.query(statement);
     return "locked";
