@@ -33,7 +33,8 @@ class MemoryStore implements ObjectStore {
   get = async (key: string) => this.objects.get(key) ?? Buffer.alloc(0);
   delete = async () => {};
   async *list(prefix: string) {
-    for (const key of this.#markers) if (key.startsWith(prefix)) yield { key, sizeInBytes: 0 };
+    for (const key of [...this.#markers, ...this.objects.keys()])
+      if (key.startsWith(prefix)) yield { key, sizeInBytes: 0 };
   }
 
   get lines(): string[] {
@@ -242,6 +243,33 @@ test("an S3 object that a former task still writes has the same records as the o
   await waitUntil(worker.kafka, () => store.lines.length === 4);
   await lateWrite?.();
   assert.equal(store.lines.length, 4);
+});
+
+test("a repeated S3 object whose first record was deleted from the topic neither doubles nor removes records", async () => {
+  const store = new MemoryStore();
+  await using worker = await opened(store);
+  for (const [topic, failure, expected] of [
+    ["stored", "after", ["0", "1", "2", "3"]],
+    ["unstored", "before", ["1", "2", "3"]],
+  ] as const) {
+    store.objects.clear();
+    let hasFailed = false;
+    store.disturb = (when) => {
+      hasFailed ||= when === failure;
+      if (when === failure) throw new ObjectStoreError("unavailable", "the request has timed out");
+    };
+    await write(worker, topic, [0, 1, 2]);
+    await worker.worker.configure(topic, { ...config, topics: topic, "rotate.schedule.interval.ms": "0" });
+    await waitUntil(worker.kafka, () => hasFailed);
+    await worker.worker.setTarget(topic, "PAUSED");
+    await worker.reaches(topic, "PAUSED", 0);
+    store.disturb = () => {};
+    await worker.kafka.admin().records.delete([{ topic, partition: 0, offset: 1 }]);
+    await write(worker, topic, [3]);
+    await worker.worker.setTarget(topic, "STARTED");
+    await waitUntil(worker.kafka, () => /3/.test(store.lines.join()));
+    assert.deepEqual(store.lines.join().match(/\d/g), expected);
+  }
 });
 
 test("an S3 write that ends after its partition has moved does not set the next owner's offset back", async () => {

@@ -42,6 +42,8 @@ interface OpenObject extends ObjectSourcePartition {
   nextOffset: number;
   /** The `nextOffset` of an earlier write of this object. */
   endOffset: number | undefined;
+  /** Compaction or retention has removed the first record of the earlier write. */
+  readonly lacksFirstRecord: boolean;
 }
 
 const lacksRecords = ({ nextOffset, endOffset = 0 }: OpenObject): boolean => nextOffset < endOffset;
@@ -66,7 +68,7 @@ class S3Objects {
   /** The last record of each partition that is in an object, whether that is stored or not. */
   readonly #added = new Map<string, Pick<SinkRecord, "topicId" | "offset">>();
   /** The object of each partition that its former owner has begun to write. */
-  readonly #begun = new Map<string, Pick<OpenObject, "firstOffset" | "endOffset">>();
+  readonly #begun = new Map<string, { readonly firstOffset: number; readonly endOffset: number }>();
   #waitingBytes = 0;
   #last: Promise<void> = Promise.resolve();
   /** The last attempt without further records has failed, which the status shows. */
@@ -174,10 +176,13 @@ class S3Objects {
     // An object that began with a record of an outdated batch would skip those since the last commit.
     this.#context.requireCurrentBatch();
     const begun = this.#begun.get(name);
+    this.#begun.delete(name);
+    const { firstOffset = offset, endOffset } =
+      begun !== undefined && offset >= begun.firstOffset && offset < begun.endOffset ? begun : {};
     object ??= {
-      ...{ folder, topic, topicId, partition, firstOffset: offset, firstTimestampMs: timestampMs },
+      ...{ folder, topic, topicId, partition, firstOffset, firstTimestampMs: timestampMs },
       ...{ sinceMs: clock.monotonicMs(), rows: [], sizeInBytes: 0, nextOffset: offset },
-      endOffset: begun?.firstOffset === offset ? begun.endOffset : undefined,
+      ...{ endOffset, lacksFirstRecord: offset > firstOffset },
     };
     this.#objects.set(name, object);
     this.#added.set(name, { topicId, offset });
@@ -222,6 +227,8 @@ class S3Objects {
 
   async #put(object: OpenObject): Promise<void> {
     const key = (await this.#names.keyOf(object)) + this.#format.suffix;
+    // If the earlier write has arrived, it has records that the topic no longer has.
+    if (object.lacksFirstRecord) for await (const stored of this.#store.list(key)) if (stored.key === key) return;
     await this.#store.put(key, objectContentFromBytes(this.#format.contentOf(object.rows)));
   }
 }
