@@ -146,6 +146,18 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await Promise.all(checks);
   },
 
+  async "a row that a trigger drops is not reported as an equal key"() {
+    await sql.unsafe(`CREATE TABLE filtered (id numeric PRIMARY KEY);
+      CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+      CREATE TRIGGER skip BEFORE INSERT ON filtered FOR EACH ROW WHEN (NEW.id = 1) EXECUTE FUNCTION skip()`);
+    await copy(
+      "filtered",
+      [1, 2].map((id) => [{ id }, { id }]),
+    );
+    await tableEquals("filtered", ["(2)"]);
+    assert.equal(await statusOf(worker, "filtered"), "RUNNING");
+  },
+
   async "a deletion without a key removes the row with the same text, although its collation ignores the case"() {
     await sql.unsafe(`CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
       CREATE TABLE letters (a text COLLATE caseless); INSERT INTO letters VALUES ('a'), ('A')`);

@@ -31,11 +31,11 @@ const list = (names: readonly string[], write: (quoted: string) => string = Stri
     .map((quoted) => write(quoted))
     .join(separator);
 
-/** IS NOT DISTINCT FROM cannot use an index, so it is only for columns in which a row has null. */
-function equal(key: readonly string[], rows: readonly Row[]): string {
+/** Returns the condition for the row's key. IS NOT DISTINCT FROM can use an index only with a literal NULL. */
+function equal(key: readonly string[], row: Row): string {
   const conditions = key.map((name) => {
-    const hasNull = rows.some((row) => (row.get(name)?.value ?? null) === null);
-    return `t.${quoteIdentifier(name)} ${hasNull ? "IS NOT DISTINCT FROM" : "="} k.${quoteIdentifier(name)}`;
+    const isNull = (row.get(name)?.value ?? null) === null;
+    return `t.${quoteIdentifier(name)} ${isNull ? "IS NOT DISTINCT FROM NULL" : `= k.${quoteIdentifier(name)}`}`;
   });
   return conditions.join(" AND ");
 }
@@ -77,27 +77,33 @@ export class RowWriteStatements {
   async updateOrInsert(key: readonly string[], names: readonly string[], rows: readonly Row[]): Promise<number> {
     const updates = list(this.#updated(key, names), (name) => `${name} = k.${name}`);
     const all = [...new Set([...names, ...key])];
-    const isEqual = equal(key, rows);
-    if (updates !== "") {
-      await this.#run(all, rows, (given) => `UPDATE ${this.#table} t SET ${updates} FROM ${given} WHERE ${isEqual}`);
+    let inserted = 0;
+    for (const [isEqual, group] of Map.groupBy(rows, (row) => equal(key, row))) {
+      if (updates !== "")
+        await this.#run(all, group, (given) => `UPDATE ${this.#table} t SET ${updates} FROM ${given} WHERE ${isEqual}`);
+      const isNew = `NOT EXISTS (SELECT FROM ${this.#table} t WHERE ${isEqual})`;
+      inserted += await this.#run(all, group, (given) => `${this.#insertion(names, given)} WHERE ${isNew}`);
     }
-    const isNew = `NOT EXISTS (SELECT FROM ${this.#table} t WHERE ${isEqual})`;
-    return this.#run(all, rows, (given) => `${this.#insertion(names, given)} WHERE ${isNew}`);
+    return inserted;
   }
 
   async delete(key: readonly string[], rows: readonly Row[]): Promise<void> {
-    const deletion = (given: string): string => `DELETE FROM ${this.#table} t USING ${given} WHERE ${equal(key, rows)}`;
-    if (this.#isExactKey(key)) return void (await this.#run(key, rows, deletion));
-    await this.#run(key, rows, (given) => `${deletion(given)} AND ${sameText(key)}`);
-    if ((await this.#run(key, rows, deletion)) > 0) this.#report(equalKeysWarning(this.#table));
+    const isExact = this.#isExactKey(key);
+    for (const [isEqual, group] of Map.groupBy(rows, (row) => equal(key, row))) {
+      const deletion = (given: string): string => `DELETE FROM ${this.#table} t USING ${given} WHERE ${isEqual}`;
+      if (!isExact) await this.#run(key, group, (given) => `${deletion(given)} AND ${sameText(key)}`);
+      if ((await this.#run(key, group, deletion)) > 0 && !isExact) this.#report(equalKeysWarning(this.#table));
+    }
   }
 
   /** Reports if one of the written rows has updated that of an equal key with another text. */
   async verifyStoredKeys(key: readonly string[], rows: readonly Row[]): Promise<void> {
     if (this.#isExactKey(key) || key.some((name) => this.#column(name).isGenerated)) return;
-    const isStored = `EXISTS (SELECT FROM ${this.#table} t WHERE ${equal(key, rows)} AND ${sameText(key)})`;
-    if ((await this.#run(key, rows, (given) => `SELECT FROM ${given} WHERE NOT ${isStored}`)) > 0)
-      this.#report(equalKeysWarning(this.#table));
+    for (const [isEqual, group] of Map.groupBy(rows, (row) => equal(key, row))) {
+      const differs = `${isEqual} AND NOT ${sameText(key)}`;
+      if ((await this.#run(key, group, (given) => `SELECT FROM ${this.#table} t, ${given} WHERE ${differs}`)) > 0)
+        this.#report(equalKeysWarning(this.#table));
+    }
   }
 
   /** Whether PostgreSQL finds some of the keys equal, such as 1 and "1", or UUIDs in upper and lower case. */
@@ -111,7 +117,7 @@ export class RowWriteStatements {
   async deleteOne(names: readonly string[], row: Row): Promise<void> {
     const isSame = names.map((name) => {
       if ((row.get(name)?.value ?? null) === null) return `t.${quoteIdentifier(name)}::text IS NULL`;
-      return this.#isExactKey([name]) ? equal([name], [row]) : sameText([name]);
+      return this.#isExactKey([name]) ? equal([name], row) : sameText([name]);
     });
     // Rows of different partitions can have the same ctid.
     await this.#run(
