@@ -106,6 +106,39 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     assert.deepEqual(await fieldTypes("kept"), { a: "text", b: "text", price: "text", weight: "double" });
   },
 
+  async "a row sink replaces rows that it cannot read, and reports that their keys may collide"() {
+    await search("PUT", "unread", { mappings: { _source: { enabled: false } } });
+    const keys = [null, "x:y"].map((b) => ({ a: "a", b }));
+    const update = (changes: number): Promise<void> =>
+      send(
+        "db.unread",
+        keys.map((key) => ({ key, after: { ...key, id: 1, changes } })),
+      );
+    const count = async (q: string) => (await search<Fields>("GET", `unread/_count?q=${q}`)).count;
+    await update(0);
+    await add("unread-search", "opensearch", "db.unread");
+    await add("unread-redis", "redis", "db.unread", { "value.type": "hash" });
+    await eventuallyEquals(() => count("changes:0"), 2);
+    await eventuallyEquals(async () => (await copies.keysInRedis("unread")).length, 2);
+    await worker.call("DELETE", "/connectors/unread-redis");
+    await update(1);
+    await add("unread-json", "redis", "db.unread");
+    for (const name of ["unread-json", "unread-search"])
+      await statusMatches(worker, name, /^RUNNING .* cannot be read/);
+    await eventuallyEquals(() => count("changes:1"), 2);
+    await eventuallyEquals(() => copies.rowsInRedis("unread"), ["1 1", "1 1"]);
+  },
+
+  async "the OpenSearch sink reports an unchanged large value that the index excludes from _source"() {
+    await search("PUT", "excluded", { mappings: { _source: { excludes: ["body"] } } });
+    const change = (body: string): Change => ({ key: { id: 1 }, after: { id: 1, body } });
+    await send("db.excluded", [change("long")]);
+    await add("excluded", "opensearch", "db.excluded");
+    await eventuallyEquals(() => documents("excluded"), { 1: { id: 1 } });
+    await send("db.excluded", [change("__debezium_unavailable_value")]);
+    await statusMatches(worker, "excluded", /^RUNNING .* lack large values/);
+  },
+
   async "a row sink's status names topics that share a table, and the last write of a row wins"() {
     await send("a.users", [row(3), { op: "d", key: { id: 3 } }, row(1)]);
     const kinds = ["redis", "opensearch"] as const;

@@ -3,7 +3,7 @@ import type { HttpResponse } from "@samsa/env";
 import { parseExactJson } from "@samsa/values";
 import { type ConnectorContext, RecordRefused, type SettingDefinitions } from "../../connector/index.ts";
 import { type HttpEndpoint, httpRequestTimeoutMs, parseHttpEndpoint } from "../http/http-endpoint.ts";
-import type { DocumentFields } from "../row-names/row-writes.ts";
+import { type DocumentFields, unreadableDocument } from "../row-names/row-writes.ts";
 import {
   type BulkAction,
   type BulkResult,
@@ -112,7 +112,7 @@ export class OpenSearchApi {
 
   /** Undefined for documents that do not exist. */
   async documents(names: readonly DocumentName[]): Promise<(DocumentFields | undefined)[]> {
-    return (await this.#get(names, true)).map((found) => found?._source);
+    return (await this.#get(names, true)).map((found) => found && (found._source ?? unreadableDocument));
   }
 
   /** Undefined for documents that do not exist. */
@@ -126,10 +126,10 @@ export class OpenSearchApi {
     const { text } = await this.#request("POST", withSource ? "_mget" : "_mget?_source=false", body);
     const { docs } = parseExactJson(text) as { readonly docs?: readonly FoundDocument[] };
     return names.map(({ index, id }, at) => {
-      const { found, _source, error } = docs?.[at] ?? {};
-      if (found === true && (_source !== undefined || !withSource)) return docs?.[at];
+      const { found, error } = docs?.[at] ?? {};
+      if (found === true) return docs?.[at];
       if (found === false || error?.type === "index_not_found_exception") return undefined;
-      const reason = error === undefined ? "the response has no _source" : `${error.type}: ${error.reason}`;
+      const reason = error === undefined ? "the response omits it" : `${error.type}: ${error.reason}`;
       throw new Error(`The document ${id} of the index ${index} cannot be read: ${reason}`);
     });
   }

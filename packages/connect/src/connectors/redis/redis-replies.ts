@@ -13,7 +13,6 @@ const successes = {
   hdel: isCount,
   hset: isCount,
   hsetnx: isCount,
-  get: (reply: unknown) => reply === null || typeof reply === "string",
   hget: (reply: unknown) => typeof reply === "string",
   hgetall: (reply: unknown) => typeof reply === "object" && reply !== null && !Array.isArray(reply),
 } as const;

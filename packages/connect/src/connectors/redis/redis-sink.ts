@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `redis`: one key for each row, which holds it as JSON or as a hash. */
-import { parseExactJson, placeholderPredicate, printJson, printUnquotedJson } from "@samsa/values";
+import { placeholderPredicate, printJson, printUnquotedJson } from "@samsa/values";
 import type { Redis } from "ioredis";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
@@ -16,7 +16,6 @@ import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionText } from
 import {
   type ChangeWithRowName,
   changesWithRowNames,
-  type DocumentFields,
   planRowWrites,
   type RowDocumentWrite,
 } from "../row-names/row-writes.ts";
@@ -25,7 +24,7 @@ import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { createWarnOnce } from "../warn-once.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
 import { type RedisCommand, unwrapRedisReplies } from "./redis-replies.ts";
-import { filterRedisKeysWithRows } from "./stored-rows.ts";
+import { filterRedisKeysWithRows, readRedisRow } from "./stored-rows.ts";
 
 const definitions = {
   url: {
@@ -144,7 +143,7 @@ class RedisWriter {
       isPlaceholder: this.#isPlaceholder,
       report: (problem) => this.#report(problem),
       keepsFields: this.#isHash && !this.#replacesHashes,
-      read: (names) => this.#read(names),
+      read: (names) => Promise.all(names.map((name) => readRedisRow(this.#redis, name, this.#isHash))),
     });
     const commands = writes.flatMap((write) => commandsOf(write, this.#isHash, this.#replacesHashes));
     // A replaced hash is deleted first, which neither a reader nor a retry may see.
@@ -155,16 +154,6 @@ class RedisWriter {
     const replies = await this.#redis.multi(commands.map((command) => [...command])).exec();
     if (replies !== null) unwrapRedisReplies(commands, replies);
     return replies !== null;
-  }
-
-  async #read(names: readonly string[]): Promise<(DocumentFields | undefined)[]> {
-    const replies = await this.#run(names.map((name) => [this.#isHash ? "hgetall" : "get", name]));
-    return replies.map((reply) => {
-      if (typeof reply === "string") return parseExactJson(reply) as DocumentFields;
-      return reply === null || Object.keys(reply as DocumentFields).length === 0
-        ? undefined
-        : (reply as DocumentFields);
-    });
   }
 
   async #truncate(change: RowChange): Promise<void> {

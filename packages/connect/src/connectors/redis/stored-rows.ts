@@ -1,7 +1,20 @@
-/** Tells the rows of a table from other programs' keys with the same prefix, such as `users:count` or `users:7:profile`. */
+/** Reads the rows of a table, and tells them from other programs' keys with the same prefix, such as `users:count` or `users:7:profile`. */
 import { isPlainObject, parseExactJson, printUnquotedJson } from "@samsa/values";
 import type { Redis } from "ioredis";
+import { type DocumentFields, unreadableDocument } from "../row-names/row-writes.ts";
 import { redisKeyPrefixOf } from "./key-owners.ts";
+
+/** Returns undefined if there is no such key. */
+export async function readRedisRow(redis: Redis, name: string, isHash: boolean): Promise<DocumentFields | undefined> {
+  const reply = await (isHash ? redis.hgetall(name) : redis.get(name)).catch((error: Error) => {
+    if (!/^(?:WRONGTYPE|NOPERM)/.test(error.message)) throw error;
+    return unreadableDocument;
+  });
+  if (reply === unreadableDocument) return reply;
+  if (typeof reply !== "string") return reply === null || Object.keys(reply).length === 0 ? undefined : reply;
+  const row = parseIfJson(reply);
+  return isPlainObject(row) ? row : unreadableDocument;
+}
 
 /** Returns those of the names that have a row. `keys` are `key.format` with everything but the key replaced. */
 export async function filterRedisKeysWithRows(redis: Redis, names: readonly string[], keys: string): Promise<string[]> {
@@ -14,8 +27,12 @@ export async function filterRedisKeysWithRows(redis: Redis, names: readonly stri
 async function storedAt(redis: Redis, name: string): Promise<unknown> {
   const text = await redis.get(name).catch(ignoreWrongType);
   if (text === undefined) return redis.hgetall(name).catch(ignoreWrongType);
+  return text === null ? null : parseIfJson(text);
+}
+
+function parseIfJson(text: string): unknown {
   try {
-    return text === null ? null : parseExactJson(text);
+    return parseExactJson(text);
   } catch {
     return undefined;
   }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SinkRecord } from "../../connector/index.ts";
 import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
-import { changesWithRowNames, type DocumentFields, planRowWrites } from "./row-writes.ts";
+import { changesWithRowNames, type DocumentFields, planRowWrites, unreadableDocument } from "./row-writes.ts";
 
 async function reported(stored: DocumentFields | undefined, ...texts: readonly (string | null)[]): Promise<string> {
   const changes = texts.flatMap((text) => {
@@ -28,4 +28,32 @@ test("a key with null and one with the text null are reported if one replaces th
   assert.match(await reported({ id: "1" }, "null"), /null and the text null/);
   assert.equal(await reported({ id: "1" }, null, null), "");
   assert.equal(await reported(undefined, "null", "null"), "");
+});
+
+test("a key with a colon is reported if the stored row lacks one of its columns", async () => {
+  const data = { value: { a: "x:y", b: "z" } };
+  const change = sinkRecordToRowChange({ key: data, value: data, headers: [] } as unknown as SinkRecord, true)!;
+  const planning = planRowWrites(changesWithRowNames(change, change.key!, String), {
+    ...{ isPlaceholder: () => false, keepsFields: false },
+    report: (problem) => assert.fail(problem),
+    read: async () => [{ title: "other" }],
+  });
+  await assert.rejects(planning, /can replace each other/);
+});
+
+test("an unchanged large value is reported if the stored row lacks it, and fails if that row is unreadable", async () => {
+  const record = { topic: "words", key: { value: { id: 1 } }, value: { value: { id: 1, text: "same" } }, headers: [] };
+  const change = sinkRecordToRowChange(record as unknown as SinkRecord, true)!;
+  const changes = changesWithRowNames(change, change.key!, String);
+  for (const keepsFields of [false, true]) {
+    const plan = (stored: DocumentFields) =>
+      planRowWrites([...changes, ...changes], {
+        ...{ isPlaceholder: (value) => value === "same", keepsFields },
+        report: (problem) => assert.fail(problem),
+        read: async () => [stored],
+      });
+    await plan({ id: 1, text: "long" });
+    await assert.rejects(plan({ id: 1 }), /lack large values/);
+    await assert.rejects(plan(unreadableDocument), /needs their unchanged large values/);
+  }
 });

@@ -6,7 +6,7 @@
  *
  * Invariant: a row is stored under one name, and keeps it until it is deleted.
  */
-import { printJson } from "@samsa/values";
+import { getOwnField, printJson } from "@samsa/values";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
 import { type Row, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
@@ -28,6 +28,9 @@ export interface RowDocumentWrite extends ChangeWithRowName {
   /** The name was free, and another key has the same text. */
   readonly isContested?: boolean;
 }
+
+/** Stands for a stored value without readable fields, such as a document without `_source`. */
+export const unreadableDocument: DocumentFields = {};
 
 export interface RowDocumentStore {
   /** Whether a value stands for a large one that did not change. */
@@ -94,7 +97,13 @@ export async function planRowWrites(
     const isEscaped =
       escapedName !== undefined && (owners.has(escapedName) || hasRowKeyCollision(owners.get(named.name), change));
     const name = isEscaped ? escapedName : named.name;
-    if (hasNullCollision(current.get(name), change))
+    const earlier = current.get(name);
+    if (earlier === unreadableDocument || (escapedName !== undefined && lacksKeyColumn(earlier, change))) {
+      const problem = `Stored rows of ${change.topic} cannot be read, because their index omits fields from _source, or their Redis keys have another type or no read permission.`;
+      if (earlier === unreadableDocument && row?.unchanged.length)
+        throw new Error(`${problem} A record needs their unchanged large values.`);
+      store.report(`${problem} So rows whose keys have the same text can replace each other.`);
+    } else if (hasNullCollision(earlier, change))
       store.report(
         `Keys of ${change.topic} with null and the text null have the same name, so their rows replace each other. Use key columns that cannot be null.`,
       );
@@ -102,16 +111,17 @@ export async function planRowWrites(
       current.delete(name);
       return { change, name, escapedName, document: undefined };
     }
-    if (row.unchanged.length > 0 && !current.has(name)) store.report(missingToastValuesWarning(change.topic));
+    if (row.unchanged.some((column) => getOwnField(earlier ?? {}, column) === undefined))
+      store.report(missingToastValuesWarning(change.topic));
     for (const column of row.ambiguous) store.report(ambiguousDecimalsWarning(column, change.topic));
     const unchanged = store.keepsFields ? [] : row.unchanged;
-    const before = unchanged.map((column) => [column, current.get(name)?.[column] ?? null]);
+    const before = unchanged.map((column) => [column, earlier?.[column] ?? null]);
     // Only its key columns show which row a document belongs to.
     const key = escapedName === undefined ? {} : rowToDocument(change.key ?? new Map()).fields;
     const missing = Object.entries(key).filter(([column]) => !Object.hasOwn(row.fields, column));
     const document: DocumentFields = { ...row.fields, ...Object.fromEntries([...before, ...missing]) };
     const isContested = escapedName !== undefined && !stored.has(name);
-    current.set(name, document);
+    current.set(name, store.keepsFields ? { ...earlier, ...document } : document);
     owners.set(name, document);
     return { change, name, escapedName, document, isContested };
   });
@@ -124,6 +134,15 @@ export function hasRowKeyCollision(document: DocumentFields | undefined, { key }
   const own = columns.map(([, value]) => comparable(value));
   const stored = columns.map(([column, value]) => comparable(document[column] ?? value));
   return own.join(":") === stored.join(":") && own.some((text, at) => text !== stored[at]);
+}
+
+/** Whether the document lacks a key column that the row has. A hash has no field for null. */
+function lacksKeyColumn(document: DocumentFields | undefined, change: RowChange): boolean {
+  const columns = [...(change.key?.keys() ?? [])].filter((column) => !nullColumnsOf(change).includes(column));
+  return (
+    document !== undefined &&
+    columns.some((column) => change.row?.get(column)?.value && !Object.hasOwn(document, column))
+  );
 }
 
 /** The columns of the key that are written as `null` in a name. */
