@@ -405,8 +405,8 @@ function badRecord({ topic, partition, key, value, timestampMs, onRefused }: Giv
     try {
       return Buffer.from(printJson(data.value));
     } catch {
-      // `String` would overflow the stack in a deeply nested list, too.
-      return Buffer.from(Array.isArray(data.value) ? "[object Array]" : String(data.value));
+      // `String` would throw for a deeply nested list, and for an object with a field `toString`.
+      return Buffer.from(Object.prototype.toString.call(data.value));
     }
   };
   return {

@@ -206,12 +206,13 @@ test("the webhook source responds after the record is committed, and explains in
     await post("{}"),
     await post(`{"id":"c","text":"${"x".repeat(2000)}"}`),
     await post("[".repeat(20_000) + "]".repeat(20_000)),
+    await post(`{"id":"e","toString":${"[".repeat(20_000)}${"]".repeat(20_000)}}`),
     await post("x".repeat(60_000)),
     await post('{"id":"d"}'),
   ];
   assert.deepEqual(
     statuses.map(([status]) => status),
-    [200, 401, 404, 400, 400, 400, 400, 413, 200],
+    [200, 401, 404, 400, 400, 400, 400, 400, 413, 200],
   );
   assert.match(statuses[3]?.[1] ?? "", /not JSON/);
   const records = await opened.read("events", 3);
