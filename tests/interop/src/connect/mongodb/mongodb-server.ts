@@ -49,9 +49,10 @@ export class MongodbServer {
     await this.#daemon?.end("SIGKILL");
   }
 
-  async start({ isStandalone = false } = {}): Promise<void> {
+  async start({ isStandalone = false, isShard = false } = {}): Promise<void> {
     const network = ["--bind_ip", "127.0.0.1", "--port", String(this.#port), "--nounixsocket"];
     const replication = isStandalone ? [] : ["--replSet", "rs0", "--keyFile", join(this.#directory, "key")];
+    if (isShard) replication.push("--shardsvr");
     const storage = ["--dbpath", this.#directory, "--wiredTigerCacheSizeGB", "0.5"];
     this.#daemon = startDaemon(join(paths.mongodb, "bin", "mongod"), [...network, ...replication, ...storage]);
     await this.#daemon.printed(/Waiting for connections/, 120_000);

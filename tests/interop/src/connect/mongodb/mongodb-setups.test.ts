@@ -442,3 +442,15 @@ test("the MongoDB source fails on a lost resume token or a recreated server, and
     .replace(/\?.*/, "");
   await assert.rejects(add("lost", "mongodb", { url }), /not a replica set.*rs.initiate/);
 });
+
+test("the MongoDB source fails when its replica set becomes a shard, whose documents can move away", async (context) => {
+  const shard = await MongodbServer.start();
+  context.after(() => shard.close());
+  await shard.client.db("shard").collection("notes").insertOne({});
+  await add("shard", "mongodb", { url: shard.url("shard") });
+  await eventsOf("shard.shard.notes", 1);
+  await shard.kill();
+  await shard.start({ isShard: true });
+  await statusMatches(worker, "shard", /^FAILED Sharded clusters and their shards are not supported/);
+  await remove("shard");
+});

@@ -18,9 +18,11 @@ export const enablePreAndPostImagesCommand = ({ db, coll }: MongoNamespace): str
 
 /** Returns why the server has no usable change stream. */
 export async function mongoTopologyError({ client }: MongoConnection): Promise<string | undefined> {
-  const { setName, msg } = await client.db("admin").command({ hello: 1 });
-  if (msg === "isdbgrid") return "Sharded clusters are not supported as a source.";
-  return setName === undefined
+  const hello = await client.db("admin").command({ hello: 1 });
+  // Only the nodes of a sharded cluster have this field. A shard's stream deletes the documents that move to another.
+  if (hello.msg === "isdbgrid" || "isImplicitDefaultMajorityWC" in hello)
+    return "Sharded clusters and their shards are not supported as a source.";
+  return hello.setName === undefined
     ? "The server is not a replica set, so it has no change stream. Start it with --replSet rs0, and run rs.initiate()"
     : undefined;
 }
