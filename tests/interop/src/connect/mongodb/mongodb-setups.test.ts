@@ -252,6 +252,25 @@ test("a MongoDB change event above 16 MiB arrives whole, and a record above its 
   await remove("large", "large-copy");
 });
 
+test("the MongoDB source resumes after a change event above 16 MiB, whether its document is still large or deleted", async () => {
+  const files = collection("split", "files");
+  await files.insertOne({ _id: 1.5, kept: "a".repeat(500) });
+  await copy("split", ["files"]);
+  await copyEquals("split", "split-copy", "files");
+  const changes = [() => files.insertOne({ _id: 2 }), () => files.deleteOne({ _id: 1.5 })];
+  for (const [at, change] of changes.entries()) {
+    await files.updateOne({ _id: 1.5 }, { $set: { text: String(at).repeat(9_000_000) } });
+    await eventsOf("split.split.files", 2 + 2 * at);
+    await stop("split");
+    await change();
+    await resume("split");
+    await copyEquals("split", "split-copy", "files");
+  }
+  const operations = (await eventsOf("split.split.files", 5)).map((event) => event?.op);
+  assert.deepEqual(operations, ["r", "u", "c", "u", "d"]);
+  await remove("split", "split-copy");
+});
+
 test("the MongoDB sink mirrors dropped and renamed collections if the source emits truncate records", async () => {
   const database = mongo.client.db("ddl");
   const allEqual = async () => {

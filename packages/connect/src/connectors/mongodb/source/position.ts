@@ -22,6 +22,10 @@ export function resumeTokenToOplogPosition(token: Document): OplogPosition {
   return { time: { t: bytes.readUInt32BE(1), i: bytes.readUInt32BE(5) }, token };
 }
 
+/** Returns the data of a token without the number of a fragment, which precedes its end mark. It sorts like the events. */
+export const wholeEventTokenData = (token: Document): string =>
+  String(token._data).replace(/(?<=00)2B(?!00)..(?=04$)/, "");
+
 export function oplogPositionToSourceOffset({ BSON }: MongoDriver, { time, token }: OplogPosition): SourceOffset {
   const stored = token && { resume_token: Buffer.from(BSON.serialize(token)).toString("base64") };
   return { sec: time.t, ord: time.i, ...stored };

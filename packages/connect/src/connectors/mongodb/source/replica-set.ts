@@ -6,7 +6,13 @@
 import type { Document } from "mongodb";
 import { type MongoConnection, mongoErrorCodeOf } from "../connection.ts";
 import { type BsonValue, readBsonFields } from "../documents/bson-to-json.ts";
-import { compareOplogTimes, type OplogPosition, type OplogTime, resumeTokenToOplogPosition } from "./position.ts";
+import {
+  compareOplogTimes,
+  type OplogPosition,
+  type OplogTime,
+  resumeTokenToOplogPosition,
+  wholeEventTokenData,
+} from "./position.ts";
 import {
   capturedCollectionFilter,
   capturedDatabaseFilter,
@@ -101,8 +107,14 @@ export class MongoReplicaSet {
   /** Yields at least every second. It ends when the watched database is dropped. */
   async *changes({ time, token }: OplogPosition): AsyncGenerator<ChangeStreamBatch> {
     const database = changeStreamDatabaseName(this.#config);
+    const { BSON, Timestamp } = this.#connection.driver;
+    // The server cannot resume after a fragment if the event's document has become smaller, so it repeats that time.
+    const lastSplit = token && wholeEventTokenData(token) !== token._data ? wholeEventTokenData(token) : undefined;
+    const isRepeated = (event: ChangeStreamEvent): boolean =>
+      lastSplit !== undefined &&
+      wholeEventTokenData(BSON.deserialize(event.get("_id")?.bytes ?? Buffer.of())) <= lastSplit;
     const stream = {
-      ...(token ? { startAfter: token } : { startAtOperationTime: new this.#connection.driver.Timestamp(time) }),
+      ...(token && !lastSplit ? { startAfter: token } : { startAtOperationTime: new Timestamp(time) }),
       ...(database === undefined ? { allChangesForCluster: true } : {}),
       fullDocument: usesPostImages(this.#config) ? "whenAvailable" : "updateLookup",
       fullDocumentBeforeChange: usesPreImages(this.#config) ? "whenAvailable" : "off",
@@ -118,9 +130,9 @@ export class MongoReplicaSet {
       for (const fragment of documents) {
         for (const [name, value] of readBsonFields(fragment)) event.set(name, value);
         const split = event.get("splitEvent");
-        const { fragment: number, of } = split ? this.#connection.driver.BSON.deserialize(split.bytes) : {};
+        const { fragment: number, of } = split ? BSON.deserialize(split.bytes) : {};
         if (number !== of) continue;
-        events.push(event);
+        if (!isRepeated(event)) events.push(event);
         event = new Map();
       }
       yield {
