@@ -10,8 +10,8 @@ import {
   usesPostImages,
 } from "./settings.ts";
 
-const unknownStageCode = 40324;
-const unknownFieldCode = 40415;
+/** That of MongoDB 7.0. Earlier change streams omit the writes of `applyOps`, which tools use to replay an oplog. */
+const wireVersionMin = 21;
 
 export const enablePreAndPostImagesCommand = ({ db, coll }: MongoNamespace): string =>
   `db.getSiblingDB(${JSON.stringify(db)}).runCommand({ collMod: ${JSON.stringify(coll)}, changeStreamPreAndPostImages: { enabled: true } })`;
@@ -22,6 +22,7 @@ export async function mongoTopologyError({ client }: MongoConnection): Promise<s
   // Only the nodes of a sharded cluster have this field. A shard's stream deletes the documents that move to another.
   if (hello.msg === "isdbgrid" || "isImplicitDefaultMajorityWC" in hello)
     return "Sharded clusters and their shards are not supported as a source.";
+  if (hello.maxWireVersion < wireVersionMin) return "The server must be MongoDB 7.0 or later.";
   return hello.setName === undefined
     ? "The server is not a replica set, so it has no change stream. Start it with --replSet rs0, and run rs.initiate()"
     : undefined;
@@ -46,8 +47,6 @@ export async function checkMongoSource(
       message: `${formatMongoNamespace(each)} does not store post-images of updates. To enable them: ${enablePreAndPostImagesCommand(each)}`,
     }));
   } catch (error) {
-    if ([unknownStageCode, unknownFieldCode].includes(mongoErrorCodeOf(error)))
-      return [{ setting, message: "The server must be MongoDB 6.0.9 or later." }];
     if (mongoErrorCodeOf(error) !== mongoUnauthorizedCode) throw error;
     const grant = await grantRoleCommand(connection, database ? "read" : "readAnyDatabase", database ?? "admin");
     return [{ setting, message: `The user may not read ${database ?? "all databases"}. ${grant}` }];
