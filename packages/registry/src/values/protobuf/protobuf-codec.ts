@@ -25,7 +25,7 @@ export interface ProtobufEncoder extends SchemaValueEncoder {
 export function protobufEncoder(
   source: SchemaSource,
   messageName: string | undefined,
-  registered = source,
+  registered: SchemaSource = source,
 ): ProtobufEncoder {
   const schema = parseProtobuf(source);
   const type = messageTypeByName(schema, messageName);
