@@ -91,12 +91,13 @@ function loginOf(config: SourceClusterSettings): Exclude<KafkaOptions["sasl"], u
   const mechanism = mechanisms.find((each) => each === name) ?? "PLAIN";
   const options = new Map<string, string>();
   const pairs = config["source.cluster.sasl.jaas.config"].matchAll(
-    /([\w.]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s;"]+))/gs,
+    /([\w.]+)\s*=\s*(?:(["'])((?:(?!\2)[^\\]|\\.)*)\2|([^\s;"]+))/gs,
   );
-  for (const [, key = "", quoted, bare = ""] of pairs) options.set(key, quoted?.replaceAll(/\\(.)/gs, "$1") ?? bare);
+  for (const [, key = "", , quoted, bare = ""] of pairs) options.set(key, quoted?.replaceAll(/\\(.)/gs, "$1") ?? bare);
   const username = options.get("username");
   const password = options.get("password");
   if (username === undefined || password === undefined)
     throw new Error(`${prefix}sasl.jaas.config must contain username="…" and password="…".`);
-  return { mechanism, username, password };
+  const isToken = options.get("tokenauth")?.toLowerCase() === "true" && mechanism !== "PLAIN";
+  return { mechanism, username, password, ...(isToken && { tokenAuth: true }) };
 }
