@@ -1,11 +1,20 @@
 /** Separates the worker's data from the objects that custom connectors and transforms can change. */
 import { isMap, isPlainObject } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
-import { isClassInstance, isDate } from "./plain-forms.ts";
+import { isArrayBuffer, isClassInstance, isDate } from "./plain-forms.ts";
 
 /** The schema, and objects whose copy would be written in another form, are shared. Throws for a circular value. */
 export function copyData<Copied extends Data>(data: Copied): Copied {
-  return { ...data, value: copy(data.value) };
+  return { ...copyMembers(data), value: copy(data.value) };
+}
+
+/** A shallow copy that also has the getters and methods of an instance's classes. */
+export function copyMembers<Copied extends object>(object: Copied): Copied {
+  const members = { ...object };
+  for (let owner: object = object; isClassInstance(owner); owner = Object.getPrototypeOf(owner))
+    for (const name of Object.getOwnPropertyNames(Object.getPrototypeOf(owner)))
+      if (name !== "constructor") Reflect.set(members, name, Reflect.get(object, name));
+  return members;
 }
 
 function copy(value: unknown): unknown {
@@ -22,7 +31,7 @@ function copyContent(value: object): object {
   if (value instanceof Set) return new Set(Array.from(value, copy));
   // A clone of a view would have its whole buffer.
   if (ArrayBuffer.isView(value) && "slice" in value) return (value as Uint8Array).slice();
-  if (isDate(value) || ArrayBuffer.isView(value)) return structuredClone(value);
+  if (isDate(value) || ArrayBuffer.isView(value) || isArrayBuffer(value)) return structuredClone(value);
   if (!isPlainObject(value) || isClassInstance(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
 }

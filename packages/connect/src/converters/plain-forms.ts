@@ -15,6 +15,8 @@ const tagOf = (value: unknown): string => Object.prototype.toString.call(value).
 export const isDate = (value: unknown): value is { toJSON(): string } =>
   typeof value === "object" && Object.prototype.toString.call(value) === "[object Date]";
 
+export const isArrayBuffer = (value: unknown): boolean => tagOf(value) === "ArrayBuffer";
+
 /** Such an object can have getters and `toJSON`, which a copy of its properties lacks. */
 export const isClassInstance = (value: unknown): value is PlainObject =>
   isPlainObject(value) && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null;

@@ -6,7 +6,7 @@
 import { json } from "@samsa/client";
 import type { Data, SourceBatch, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { estimateValueBytes } from "../connector/value-bytes.ts";
-import { copyData } from "../converters/copy-data.ts";
+import { copyData, copyMembers } from "../converters/copy-data.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import { TaskStopped } from "./task-context.ts";
 
@@ -88,12 +88,13 @@ export function restoreYieldedPosition(batch: QueuedBatch): QueuedBatch {
 }
 
 function copyRecord(record: SourceRecord): SourceRecord {
-  const { key, value, headers } = record;
+  const members = copyMembers(record);
+  const { key, value, headers } = members;
   try {
-    return { ...record, key: key && copyData(key), value: copyData(value), headers: headers?.map(copyData) };
+    return { ...members, key: key && copyData(key), value: copyData(value), headers: headers?.map(copyData) };
   } catch {
     // The converter refuses it as a bad record.
-    return { ...record };
+    return members;
   }
 }
 

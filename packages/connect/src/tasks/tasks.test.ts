@@ -113,6 +113,40 @@ test("a custom source can reuse its list of records, its values, its partition a
   await worker.delete("reusing");
 });
 
+test("a custom source's record keeps the members that its class defines, and its ArrayBuffer can be reused", async () => {
+  const stored: number[] = [];
+  const bytes = new Uint8Array(1);
+  class Reading implements SourceRecord {
+    readonly value = { value: bytes.buffer };
+    get topic(): string {
+      return "readings";
+    }
+    onStored(offset: number): void {
+      stored.push(offset);
+    }
+  }
+  const classes = source({
+    config: { topic: "string" },
+    async *read() {
+      for (const count of [1, 2]) {
+        bytes[0] = count;
+        yield { records: [new Reading()], offset: { count } };
+      }
+      bytes[0] = 0;
+    },
+  });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { classes } });
+  const { worker, kafka } = opened;
+  await worker.configure("classes", { "connector.class": "classes", topic: "other" });
+  await waitUntil(kafka, () => worker.counts("classes")[0]?.records === 2);
+  assert.equal(stored.length, 2);
+  assert.deepEqual(
+    (await opened.read("readings", 2)).map(({ value }) => value),
+    ['"AQ=="', '"Ag=="'],
+  );
+  await worker.delete("classes");
+});
+
 test("a custom source's value keeps the toJSON of its class, and a circular value is a bad record", async () => {
   class Tags extends Set<string> {
     toJSON = () => [...this].join();
