@@ -118,6 +118,24 @@ describe("the mirror connector", { concurrency: true }, () => {
     await groupReaches("counting", 3);
   });
 
+  test("the mirror copies the group and the internal topics of a SQL query only if its lists name them", async () => {
+    const query = "_samsa-sql-default_query_CTAS_TOTALS_1";
+    const changelog = `${query}-aggregate-changelog`;
+    await write(changelog, "state");
+    await write("sales", "0", "1");
+    for (const group of [query, "sales"]) await commit(group, "sales", 1);
+    await clusters.mirror("queries", { topics: "sales,.*-aggregate-changelog" });
+    await groupReaches("sales", 1);
+    await commit("sales", "sales", 2);
+    await groupReaches("sales", 2);
+    const { topics, groups } = clusters.target.kafka.admin();
+    assert.deepEqual(await groups.offsets(query), []);
+    assert.ok(!(await topics.list()).some(({ name }) => name === changelog));
+    await clusters.mirror("queries", { topics: "sales,_samsa-sql-.*", groups: "sales,_samsa-sql-.*" });
+    assert.deepEqual(await copied(changelog, 1), ["state"]);
+    await groupReaches(query, 1);
+  });
+
   test("the mirror does not copy into the storage topics of its worker, whatever their names are", async () => {
     await using node = await startNode();
     await using target = await openTestWorker(node.bootstrapServers, { topicPrefix: "shop-" });

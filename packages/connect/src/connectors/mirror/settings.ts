@@ -231,3 +231,20 @@ export function createNameFilter(include: readonly string[], exclude: readonly s
     included?.some((pattern) => pattern.matches(name)) === true &&
     excluded?.some((pattern) => pattern.matches(name)) !== true;
 }
+
+const sqlPrefix = "_samsa-sql-";
+
+/**
+ * Selects topics or groups. Under the same names, those of SQL queries need a pattern of their own: a new query with the
+ * same id would restore the copied state, and continue at copied offsets that can be older.
+ */
+export function createSelectionFilter(
+  { keepsNames }: ReplicationPolicy,
+  include: readonly string[],
+  exclude: readonly string[],
+): (name: string) => boolean {
+  const isSelected = createNameFilter(include, exclude);
+  const sqlPatterns = include.filter((pattern) => pattern.startsWith(sqlPrefix));
+  const isNamed = createNameFilter(sqlPatterns, exclude);
+  return (name) => (keepsNames && name.startsWith(sqlPrefix) ? isNamed(name) : isSelected(name));
+}

@@ -19,8 +19,8 @@ import { heartbeatsTopic, type ReplicationPolicy } from "./replication-policy.ts
 import { SchemaIdConflictFinder, schemasTopic } from "./schema-ids.ts";
 import {
   type ClusterMigrationOptions,
-  createNameFilter,
   createReplicationPolicy,
+  createSelectionFilter,
   type replicationFlowSettings,
   type topicMirrorSettings,
 } from "./settings.ts";
@@ -78,7 +78,7 @@ export class TopicMirror {
       logger,
       sleep,
     });
-    this.#isSelected = createNameFilter(config.topics, config["topics.exclude"]);
+    this.#isSelected = createSelectionFilter(this.#policy, config.topics, config["topics.exclude"]);
     this.#lag = new MirrorLag(source);
     const failed = this.#fail;
     this.#partitions = new MirroredPartitions({

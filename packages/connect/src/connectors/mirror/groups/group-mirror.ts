@@ -13,8 +13,8 @@ import { decodeCheckpoint, decodeOffsetSync, encodeCheckpoint, type MirrorCheckp
 import type { ReplicationPolicy } from "../replication-policy.ts";
 import {
   type ClusterMigrationOptions,
-  createNameFilter,
   createReplicationPolicy,
+  createSelectionFilter,
   type groupMirrorSettings,
   type replicationFlowSettings,
 } from "../settings.ts";
@@ -47,8 +47,8 @@ export class GroupMirror {
     this.#context = context;
     this.#source = source;
     this.#policy = createReplicationPolicy(config, move);
-    this.#isGroupSelected = createNameFilter(config.groups, config["groups.exclude"]);
-    this.#isTopicSelected = createNameFilter(config.topics, config["topics.exclude"]);
+    this.#isGroupSelected = createSelectionFilter(this.#policy, config.groups, config["groups.exclude"]);
+    this.#isTopicSelected = createSelectionFilter(this.#policy, config.topics, config["topics.exclude"]);
   }
 
   async *run(): AsyncGenerator<SourceBatch, void, undefined> {
