@@ -95,6 +95,20 @@ test("a whole number of JSON that a double column would round goes to kafka_unfi
   assert.deepEqual((await table.rows()).slice(1), [{ kafka_unfit: '{"v":18014398509481990}' }, { v }, { v }]);
 });
 
+test("a whole decimal, text or map key that a double column would round goes to kafka_unfit", async () => {
+  const [rounded, exact] = ["18014398509481990", "18014398509481992"];
+  for (const type of ["numeric", "decimal(30,2)", "decimal(30,-1)", "string", "json"]) {
+    assert.deepEqual(Object.keys((await rowInEarlierColumn(0.5, type, rounded)) as object), ["kafka_unfit"], type);
+    assert.deepEqual(await rowInEarlierColumn(0.5, type, "120"), { v: 120 }, type);
+  }
+  assert.deepEqual(await rowInEarlierColumn(0.5, "decimal(30,2)", "0.10"), { v: 0.1 });
+  const table = new MemoryTable();
+  const headers = { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value: "struct<v map<double, int>>" }) };
+  await table.send({ headers, value: '{"v":[[0.5,1]]}' });
+  await table.send(`{"v":[[${exact},1]]}`, `{"v":[[${rounded},1]]}`, `{"v":{"${rounded}":1}}`);
+  assert.deepEqual((await table.rows()).flatMap(Object.keys), ["v", "v", "kafka_unfit", "kafka_unfit"]);
+});
+
 test("a map with the same binary or nested key twice goes to kafka_unfit", async () => {
   for (const [type, key, other] of [
     ["bytes", "AA==", "AQ=="],

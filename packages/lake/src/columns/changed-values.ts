@@ -38,12 +38,11 @@ export function createLossyConversionCheck(source: Type, target: Type): ValuePre
 
 /** Conversions accept a float that only prints like the integer, as 2^54 + 8 does for 2^54 + 6. */
 export function isRoundedInteger(value: unknown, kind: "float32" | "float64"): boolean {
-  const integer = isRawJsonNumber(value) && /^-?\d+$/.test(value.rawJSON) ? value.rawJSON : value;
-  if (typeof integer === "number")
-    return kind === "float32" && Number.isInteger(integer) && Math.fround(integer) !== integer;
-  if (typeof integer === "object") return false;
-  const float = kind === "float32" ? Math.fround(Number(integer)) : Number(integer);
-  return !Number.isFinite(float) || BigInt(float) !== BigInt(integer as bigint | string);
+  if (typeof value === "number") return kind === "float32" && Number.isInteger(value) && Math.fround(value) !== value;
+  const digits = isRawJsonNumber(value) ? value.rawJSON : typeof value === "object" ? "" : String(value);
+  if (!/^-?\d+$/.test(digits)) return false;
+  const float = kind === "float32" ? Math.fround(Number(digits)) : Number(digits);
+  return !Number.isFinite(float) || BigInt(float) !== BigInt(digits);
 }
 
 function valueTest(source: Type, target: Type): ValueTest | undefined {
@@ -58,8 +57,12 @@ function scalarTest(source: Type, target: Type): ValueTest | undefined {
   if (source.kind === "bytes") return kind === "string" ? () => true : undefined;
   // Without a listed type, numbers have no time unit, and JSON text has no known fields.
   if (isIntegerKind(source.kind) && isTime) return () => true;
-  const isWhole = isIntegerKind(source.kind) || (source.kind === "decimal" && source.scale === 0);
-  if (isWhole && (kind === "float32" || kind === "float64")) return (integer) => isRoundedInteger(integer, kind);
+  const isFloat = kind === "float32" || kind === "float64";
+  if (isFloat && isIntegerKind(source.kind)) return (integer) => isRoundedInteger(integer, kind);
+  if (isFloat && ["decimal", "numeric", "json"].includes(source.kind)) {
+    const print = createValuePrinter(source);
+    return (number) => isRoundedInteger(print(number).replace(/\.0+$/, ""), kind);
+  }
   if (source.kind === "json" && !source.encoding && !source.content && (isTime || isNestedType(target)))
     return () => true;
   if (source.kind !== "string" || isNestedType(target) || kind === "string" || isTime) return undefined;
@@ -68,7 +71,7 @@ function scalarTest(source: Type, target: Type): ValueTest | undefined {
   const [conversion, print] = [createConverter(source, target), createValuePrinter(target)];
   return (text) => {
     const cell = conversion(text);
-    return cell instanceof UnconvertibleValue || print(cell) !== text;
+    return cell instanceof UnconvertibleValue || print(cell) !== text || (isFloat && isRoundedInteger(text, kind));
   };
 }
 

@@ -43,7 +43,13 @@ function nestedFormTest(source: Type | undefined, target: NestedType): ValuePred
   }
   if (target.kind === "map") {
     const test = memberTest(source?.kind === "map" ? source.values : undefined, target.values);
-    return test && ((map) => valuesOfMap(map).every(test));
+    const { kind } = target.keys;
+    const mayRoundKeys = source === undefined && (kind === "float32" || kind === "float64");
+    if (test === undefined && !mayRoundKeys) return undefined;
+    return (map) =>
+      entriesOfMap(map).every(
+        ([key, value]) => !(mayRoundKeys && isRoundedInteger(key, kind)) && test?.(value) !== false,
+      );
   }
   if (target.kind !== "struct") return undefined;
   const sources = source?.kind === "struct" ? new Map(source.fields.map((field) => [field.name, field])) : undefined;
@@ -63,8 +69,8 @@ function memberTest(source: Type | undefined, target: Type): ValuePredicate | un
 }
 
 /** A map can also be a list of entries, as objects or as pairs. */
-function valuesOfMap(map: unknown): readonly unknown[] {
-  if (isPlainObject(map)) return Object.values(map);
-  if (isMap(map)) return [...map.values()];
-  return Array.isArray(map) ? map.map((entry) => (Array.isArray(entry) ? entry[1] : entry?.value)) : [];
+function entriesOfMap(map: unknown): readonly (readonly unknown[])[] {
+  if (isPlainObject(map)) return Object.entries(map);
+  if (isMap(map)) return [...map];
+  return Array.isArray(map) ? map.map((entry) => (Array.isArray(entry) ? entry : [entry?.key, entry?.value])) : [];
 }
