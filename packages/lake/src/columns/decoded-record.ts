@@ -52,7 +52,7 @@ export interface DecodedValue {
   readonly expected?: ReadonlyMap<string, PrimitiveType> | undefined;
   /** Recognizes Debezium's placeholder, if the record can have one. */
   readonly isPlaceholder?: ((plain: unknown) => boolean) | undefined;
-  /** Whether it was decoded with a schema from a registry. */
+  /** Whether its value or the fields of its key were decoded with a schema from a registry. */
   readonly hasSchema?: boolean;
   /** Whether it deletes the row of its key. */
   readonly isTombstone?: boolean;

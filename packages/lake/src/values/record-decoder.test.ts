@@ -5,6 +5,8 @@ import { defaultUnavailablePlaceholder as unchanged } from "@samsa/values";
 import { unfitRowsProperty } from "../table/table-metadata.ts";
 import { MemoryTable, memoryTableTopic, type SentRecord } from "../testing/memory-table.ts";
 import { tableWarningsOf } from "../topics/commit-warnings.ts";
+import { valueReaderForTable } from "./registry-use.ts";
+import { jsonOnlyValueReader } from "./value-reader.ts";
 
 const typesHeader = (types: object) => ({ "samsa.types": JSON.stringify({ topic: memoryTableTopic, ...types }) });
 const value = "struct<id int64,price decimal(10,2) as text,placed timestamptz(6) as text,notes list<string>>";
@@ -118,6 +120,14 @@ test("keys of SQL query results become table columns, in each key format and wit
     await table.send({ ...sent, value: '{"N":1}' }, { ...sent, value: null });
     assert.deepEqual(await table.rows(), [{ ...cells, N: 1 }, cells], JSON.stringify(types));
   }
+});
+
+test("a table whose keys alone have a schema waits for a missing registry", async () => {
+  const table = new MemoryTable();
+  const key = table.encoder("AVRO", '"long"')(5);
+  await table.send({ key, headers: typesHeader({ key: "struct<K int64>", value: "struct<N int32>" }), value: "{}" });
+  const reader = valueReaderForTable("orders", await table.metadata(), jsonOnlyValueReader);
+  assert.throws(() => reader.load({ key: 1, rest: key, data: undefined }), /waits for its schema registry/);
 });
 
 test("a truncate record deletes a table's earlier rows, also those without a key and those of other partitions", async () => {

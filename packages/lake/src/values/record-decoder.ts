@@ -58,6 +58,12 @@ interface ReadValue extends DecodedValue {
   readonly isDecoded?: boolean;
 }
 
+interface ReadKey {
+  readonly fields: FieldValues;
+  readonly type: StructType;
+  readonly hasSchema: boolean;
+}
+
 /** Connect's transform `unwrap` turns a truncate record into one with this header, and without a key and a value. */
 const truncateHeader = "__samsa.truncate";
 /** Connect adds this header to a truncate record if its topic also has the rows of other tables. */
@@ -176,18 +182,30 @@ export class RecordDecoder {
     const isPlaceholder = canHavePlaceholder
       ? this.#placeholderTests.get([header?.placeholder], () => placeholderPredicate(header?.placeholder))
       : undefined;
-    return { fields, types, text, hasSchema, isTombstone, isPlaceholder, keyForm };
+    return {
+      fields,
+      types,
+      text,
+      hasSchema: hasSchema || key?.hasSchema === true,
+      isTombstone,
+      isPlaceholder,
+      keyForm,
+    };
   }
 
   /** A key that does not match its types is only in `kafka_key`. */
-  #keyOf(record: RawRecord, header: RecordTypes | undefined): { fields: FieldValues; type: StructType } | undefined {
+  #keyOf(record: RawRecord, header: RecordTypes | undefined): ReadKey | undefined {
     if (header === undefined || record.key === null || keyWithoutWindow(record.key, header) === null) return undefined;
     try {
       const reference = keyReferenceOf(record, header);
       const value = reference && this.#options.values.decode(reference);
       const type = this.#keyTypes.get([header, value?.type], () => keyStructTypeOf(header, value?.type));
       const fields = decodeKeyFields(record.key, header, value);
-      return { fields: value?.hasReplacedText === true ? withUnfitText(fields) : fields, type };
+      return {
+        fields: value?.hasReplacedText === true ? withUnfitText(fields) : fields,
+        type,
+        hasSchema: value !== undefined,
+      };
     } catch {
       return undefined;
     }
