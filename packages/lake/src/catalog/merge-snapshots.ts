@@ -45,7 +45,7 @@ async function hasOwnManifest(
   const pathOf = (text: string): string => text.replace(/^[a-z0-9]+:\/*/i, "");
   if (!pathOf(url).startsWith(`${pathOf(before.location)}/`) || url.split("/").includes("..")) return false;
   try {
-    return (await readManifestList(await warehouse.read(url))).some(
+    return (await readManifestList(warehouse, url)).some(
       (manifest) =>
         printJson(manifest.added_snapshot_id) === printJson(added["snapshot-id"]) &&
         manifest.sequence_number > before["last-sequence-number"],

@@ -1,5 +1,5 @@
 /** Avro's container files, in which Iceberg keeps its lists of files. */
-import { BoundedMap } from "@samsa/env";
+import { BoundedMap, messageOf } from "@samsa/env";
 import avro from "avsc";
 
 /** A schema with Iceberg's field ids, which avsc does not declare. */
@@ -64,10 +64,24 @@ export async function writeAvroFile(
   return Buffer.concat(await parts);
 }
 
-/** Rejects if the file is corrupt. */
-export async function readAvroFile<Item>(bytes: Buffer): Promise<Item[]> {
+export interface FileReader {
+  read(url: string): Promise<Buffer>;
+}
+
+/** Rejects like `files.read`, or if the file is corrupt. */
+export async function readAvroFile<Item>(files: FileReader, url: string): Promise<Item[]> {
+  const bytes = await files.read(url);
   const decoder = new avro.streams.BlockDecoder({ parseHook: typeOf } as never);
-  const items = decoder.toArray() as Promise<Item[]>;
-  decoder.end(bytes);
-  return items;
+  // avsc ignores an incomplete header or block. Each complete one ends with the sync marker.
+  let isComplete = false;
+  decoder.on("metadata", (_type, _codec, { sync }: { readonly sync: Buffer }) => {
+    isComplete = sync.equals(bytes.subarray(-sync.length));
+  });
+  try {
+    const items = await decoder.end(bytes).toArray();
+    if (!isComplete) throw new Error("it is truncated");
+    return items;
+  } catch (cause) {
+    throw new Error(`${url} cannot be read: ${messageOf(cause)}`, { cause });
+  }
 }

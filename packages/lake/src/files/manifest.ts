@@ -1,5 +1,5 @@
 /** Iceberg's manifests, which list data files, and the lists of manifests, one for each snapshot. */
-import { type AvroSchema, readAvroFile, writeAvroFile } from "./avro-file.ts";
+import { type AvroSchema, type FileReader, readAvroFile, writeAvroFile } from "./avro-file.ts";
 import type { ColumnMetrics } from "./column-metrics.ts";
 
 export type AvroLong = number | bigint;
@@ -159,15 +159,15 @@ export function writeManifestList(
   });
 }
 
-export function readManifest(bytes: Buffer): Promise<ManifestEntry[]> {
-  return readAvroFile(bytes);
+export function readManifest(files: FileReader, url: string): Promise<ManifestEntry[]> {
+  return readAvroFile(files, url);
 }
 
 /** Older releases of Iceberg's Java library have other names for the counts of files. */
 type OlderCounts = Readonly<Record<`${"added" | "existing" | "deleted"}_data_files_count`, number>>;
 
-export async function readManifestList(bytes: Buffer): Promise<ManifestFile[]> {
-  return (await readAvroFile<ManifestFile & OlderCounts>(bytes)).map((each) =>
+export async function readManifestList(files: FileReader, url: string): Promise<ManifestFile[]> {
+  return (await readAvroFile<ManifestFile & OlderCounts>(files, url)).map((each) =>
     each.added_files_count !== undefined
       ? each
       : {

@@ -97,7 +97,8 @@ test("an Iceberg manifest round-trips its entries, with 63-bit snapshot ids", as
       ...{ record_count: 2, file_size_in_bytes: 100, ...written(columns, cells).metrics },
     },
   };
-  const [read] = await readManifest(await writeManifest([entry], { schema: "{}", schemaId: 0, content: 0 }));
+  const manifest = writeManifest([entry], { schema: "{}", schemaId: 0, content: 0 });
+  const [read] = await readManifest({ read: () => manifest }, "manifest");
   assert.equal(read?.snapshot_id, entry.snapshot_id);
   assert.equal(read?.file_sequence_number, null);
   assert.deepEqual({ ...read?.data_file.null_value_counts?.[0] }, { key: 1, value: 1 });

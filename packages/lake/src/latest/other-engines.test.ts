@@ -292,7 +292,7 @@ for (const [change, first, second] of [
     await table.send(first);
     const { warehouse } = table.store;
     const { "manifest-list": list } = currentSnapshot(await table.metadata()) ?? assert.fail();
-    const manifests = (await readManifestList(await warehouse.read(list))).map((each) => ({
+    const manifests = (await readManifestList(warehouse, list)).map((each) => ({
       ...each,
       partition_spec_id: 1,
     }));
@@ -314,7 +314,8 @@ test("a manifest list with the field names of older Iceberg releases is read wit
   const counts = { added_data_files_count: 1, existing_data_files_count: 2, deleted_data_files_count: 3 };
   const fields = Object.keys(counts).map((name) => ({ name, type: "int" }));
   const [read] = await readManifestList(
-    await writeAvroFile({ type: "record", name: "manifest_file", fields }, [counts], {}),
+    { read: () => writeAvroFile({ type: "record", name: "manifest_file", fields }, [counts], {}) },
+    "list",
   );
   assert.deepEqual([read?.added_files_count, read?.existing_files_count, read?.deleted_files_count], [1, 2, 3]);
 });

@@ -27,12 +27,11 @@ export async function removeOrphanFiles(
   const [needed, read] = [new Set<string>(), new Set<string>()];
   for (const { "manifest-list": list } of snapshots) {
     needed.add(nameOf(list));
-    for (const { manifest_path } of await readManifestList(await warehouse.read(list))) {
+    for (const { manifest_path } of await readManifestList(warehouse, list)) {
       if (read.has(manifest_path)) continue;
       read.add(manifest_path);
       needed.add(nameOf(manifest_path));
-      for (const { data_file } of await readManifest(await warehouse.read(manifest_path)))
-        needed.add(nameOf(data_file.file_path));
+      for (const { data_file } of await readManifest(warehouse, manifest_path)) needed.add(nameOf(data_file.file_path));
     }
   }
   // For the files of an earlier table in this location whose names have no UUID.

@@ -47,14 +47,14 @@ async function manifestsOf(
 ): Promise<readonly ListedManifest[]> {
   const byPath = new Map(known.map((each) => [each.manifest.manifest_path, each]));
   const listed: ListedManifest[] = [];
-  for (const manifest of await readManifestList(await warehouse.read(snapshot["manifest-list"])))
+  for (const manifest of await readManifestList(warehouse, snapshot["manifest-list"]))
     listed.push(byPath.get(manifest.manifest_path) ?? { manifest, entries: await liveEntries(warehouse, manifest) });
   return listed;
 }
 
 /** Entries that inherit the ids and numbers of their manifest get them here, because they may move to another one. */
 async function liveEntries(warehouse: Warehouse, manifest: ManifestFile): Promise<readonly ManifestEntry[]> {
-  const entries = await readManifest(await warehouse.read(manifest.manifest_path));
+  const entries = await readManifest(warehouse, manifest.manifest_path);
   return entries
     .filter(({ status }) => status !== manifestEntryStatus.deleted)
     .map((entry) => ({

@@ -45,7 +45,7 @@ export async function prepareSnapshotCommit(
   const parent = currentSnapshot(metadata);
   const parentId = parent?.["snapshot-id"];
   const sequenceNumber = metadata["last-sequence-number"] + 1;
-  const earlier = parent === undefined ? [] : await readManifestList(await warehouse.read(parent["manifest-list"]));
+  const earlier = parent === undefined ? [] : await readManifestList(warehouse, parent["manifest-list"]);
   const folder = `${metadata.location}/metadata`;
   const added: ManifestFile[] = [];
   for (const [content, files] of [entries, deletes].entries()) {

@@ -21,8 +21,8 @@ export async function readSnapshotRows(
   if (snapshot === undefined) return [];
   const rows = new Map<string, Row>();
   const deleted: string[] = [];
-  for (const { manifest_path, content } of await readManifestList(await warehouse.read(snapshot["manifest-list"]))) {
-    for (const { status, data_file } of await readManifest(await warehouse.read(manifest_path))) {
+  for (const { manifest_path, content } of await readManifestList(warehouse, snapshot["manifest-list"])) {
+    for (const { status, data_file } of await readManifest(warehouse, manifest_path)) {
       if (status === manifestEntryStatus.deleted) continue;
       const found = await readFile(warehouse, data_file.file_path);
       if (content === manifestContentTypes.data)

@@ -208,7 +208,7 @@ test("Samsa's Iceberg commits preserve the metadata fields that other engines wr
 
   const parent = await snapshotOf(table);
   const partitions = [{ contains_null: true }];
-  const listed = (await readManifestList(await warehouse.read(parent["manifest-list"]))).map((each) => ({
+  const listed = (await readManifestList(warehouse, parent["manifest-list"])).map((each) => ({
     ...each,
     partitions,
   }));
@@ -223,7 +223,7 @@ test("Samsa's Iceberg commits preserve the metadata fields that other engines wr
   ]);
   await table.send('{"n":5}');
   const { "manifest-list": list, summary } = await snapshotOf(table);
-  assert.partialDeepStrictEqual(structuredClone((await readManifestList(await warehouse.read(list))).at(-1)), {
+  assert.partialDeepStrictEqual(structuredClone((await readManifestList(warehouse, list)).at(-1)), {
     partitions,
   });
   assert.equal(summary["total-equality-deletes"], "3");
