@@ -113,3 +113,12 @@ test("an offset in the text overrides its zone, and a zone name resolves an ambi
   ])
     check({ [`PARSE_TIMESTAMP('2021-11-07 01:30 ${zone}', 'yyyy-MM-dd HH:mm ${pattern}')`]: `2021-11-${time}:00.000` });
 });
+
+test("time zones have summer time in all future years", () => {
+  for (const year of [2498, 2499, 2500, 2600, 9999])
+    check({
+      [`PARSE_TIMESTAMP('${year}-07-01 12', 'yyyy-MM-dd HH', 'Europe/Paris')`]: `${year}-07-01T10:00:00.000`,
+      [`FORMAT_TIMESTAMP('${year}-07-01T10:00:00', 'HH z', 'Europe/Paris') = '12 CEST'`]: "true",
+      [`FORMAT_TIMESTAMP('${year}-12-31T10:00:00', 'HH', 'Australia/Sydney') = '21'`]: "true",
+    });
+});

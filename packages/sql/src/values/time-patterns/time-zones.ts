@@ -76,9 +76,19 @@ export function parseTimeZone(name: string): ZoneId {
   }
 }
 
+/** The start of 2499, the last year with clock changes in the zone data; and 400 years, after which the calendar repeats. */
+const [zoneDataEndMs, calendarCycleMs] = [16_693_689_600_000, 146_097 * 86_400_000];
+
+function withinZoneData(ms: number): number {
+  return ms < zoneDataEndMs ? ms : zoneDataEndMs - calendarCycleMs + ((ms - zoneDataEndMs) % calendarCycleMs);
+}
+
 /** The offset from UTC at that time, in seconds. */
 export function utcOffsetSecondsAt(zone: ZoneId, ms: number): number {
-  return zone.rules().offset(Instant.ofEpochMilli(ms)).totalSeconds();
+  return zone
+    .rules()
+    .offset(Instant.ofEpochMilli(withinZoneData(ms)))
+    .totalSeconds();
 }
 
 /**
@@ -87,7 +97,7 @@ export function utcOffsetSecondsAt(zone: ZoneId, ms: number): number {
  */
 export function utcOffsetOfLocalTime(zone: ZoneId, localMs: number): number {
   if (zone instanceof ZoneOffset) return zone.totalSeconds();
-  const local = LocalDateTime.ofEpochSecond(Math.floor(localMs / 1000), 0, ZoneOffset.UTC);
+  const local = LocalDateTime.ofEpochSecond(Math.floor(withinZoneData(localMs) / 1000), 0, ZoneOffset.UTC);
   return zone.rules().offset(local).totalSeconds();
 }
 
