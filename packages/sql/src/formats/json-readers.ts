@@ -19,6 +19,7 @@ import { droppedFieldWarning, lossyTextWarnings } from "../values/insert-losses.
 import { formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isDate, isTimeOfDay } from "../values/time-text.ts";
+import { withInheritedGetters } from "./inherited-getters.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatReadOptions } from "./row-format.ts";
@@ -302,7 +303,8 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
       const readFields = jsonFieldsReader(type.fields, path, options);
       return (json) => {
         const values: SqlValue[] = [];
-        readFields(json, values, 0);
+        const isInsertedObject = options.isInserted === true && isPlainObject(json);
+        readFields(isInsertedObject ? withInheritedGetters(json, type.fields) : json, values, 0);
         return values;
       };
     }

@@ -1,6 +1,7 @@
 /** Inserts many rows into one stream or table, as objects with its column names. */
 import { isMap, isOpaqueObject } from "@samsa/values";
 import { findSource } from "../catalogue/catalogue.ts";
+import { withInheritedGetters } from "../formats/inherited-getters.ts";
 import { runWithExactNumbers } from "../formats/json-digits.ts";
 import { jsonValueReader } from "../formats/json-readers.ts";
 import type { ProcessingLog } from "../graph/graph-context.ts";
@@ -58,7 +59,7 @@ function rowReader(
     if (typeof row !== "object" || isMap(row) || isOpaqueObject(row))
       throw new Error(`A row of ${name} must be an object with its columns as properties.`);
     const values = new Map<string, SqlValue>();
-    for (const [written, value] of Object.entries(row)) {
+    for (const [written, value] of Object.entries(withInheritedGetters(row, own))) {
       const column = readers.has(written) ? written : written.toUpperCase();
       const read = readers.get(column);
       if (read === undefined) {

@@ -81,6 +81,31 @@ test("an insert refuses objects whose content is not in their properties", async
   await inserter.insert({ v: { a: new Map([["b", new Date(0)]]) } });
 });
 
+test("an insert reads the inherited getters that are named like columns and fields", async (context) => {
+  const service = open(context);
+  await executeStatements(
+    service,
+    "CREATE STREAM s (v INT, t STRUCT<v INT>) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON');",
+  );
+  const written: string[] = [];
+  const inserter = createRowInserter("s", {
+    state: { catalogue: service.catalogue } as CatalogueAndQueries,
+    producer: { send: async (_topic, { value }) => void written.push(String(value)) },
+    log: ({ reason }) => assert.fail(reason),
+  });
+  class Base {
+    get v(): number {
+      return 1;
+    }
+    get other(): never {
+      throw new Error("This is not a column.");
+    }
+  }
+  class Derived extends Base {}
+  for (const own of [{ t: new Derived() }, { V: 2 }]) await inserter.insert(Object.assign(new Derived(), own) as never);
+  assert.deepEqual(written, ['{"V":1,"T":{"V":1}}', '{"V":2,"T":null}']);
+});
+
 const keySchemas = {
   AVRO: ["ROWKEY STRUCT<id INT> PRIMARY KEY", "AVRO", avroRecordSchema({ id: "int", region: "string" })],
   PROTOBUF: ["id INT PRIMARY KEY", "PROTOBUF", 'syntax = "proto3"; message K { int32 id = 1; string region = 2; }'],
