@@ -52,6 +52,7 @@ export interface StatementOutcome {
   /** Human-readable. */
   readonly message: string;
   readonly queryId?: string;
+  readonly warnings?: readonly string[];
   /** The topic of a new stream or table, with its WITH properties. */
   readonly topic?: SourceTopic;
   readonly deletedTopic?: string;

@@ -11,7 +11,7 @@ import { type Catalogue, queriesUsingSource, withMapEntry } from "./catalogue.ts
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
 import { createPersistentQuery, sourcesReadByStep } from "./new-query.ts";
-import { checkReplacedQuery, checkReplacedSource } from "./replace.ts";
+import { checkReplacedQuery, checkReplacedSource, replacedQueryWarnings } from "./replace.ts";
 import { outputTopicPrefixOf } from "./settings.ts";
 
 export function createSource(
@@ -123,8 +123,10 @@ function createAs(
     plan: planned,
     into: source.name,
     properties: settings,
-    starts,
+    starts: writer === undefined ? starts : writer.starts,
+    offsetReset: writer?.offsetReset,
     version,
+    ...(writer && { earlierSources: [...(writer.earlierSources ?? []), sourcesReadByStep(writer.plan.step)] }),
     ...(time === undefined ? {} : { time }),
   });
   const [first] = sourcesReadByStep(planned.step);
@@ -136,6 +138,7 @@ function createAs(
     },
     message: `Created query with ID ${id}`,
     queryId: id,
+    ...(writer && { warnings: replacedQueryWarnings(writer.plan.step, planned.step) }),
     topic: {
       name: source.topic,
       properties,

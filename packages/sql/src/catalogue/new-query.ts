@@ -3,16 +3,20 @@
 import type { PlanStep } from "../plan/steps.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { PersistentQuery, StartOffsets } from "./persistent-query.ts";
+import { autoOffsetResetSetting } from "./settings.ts";
 
 export function createPersistentQuery({
   starts,
+  offsetReset,
   ...query
-}: Omit<PersistentQuery, "reads" | "isPaused" | "starts"> & {
+}: Omit<PersistentQuery, "reads" | "isPaused" | "starts" | "offsetReset"> & {
   readonly starts?: StartOffsets | undefined;
+  readonly offsetReset?: PersistentQuery["offsetReset"] | undefined;
 }): PersistentQuery {
   return {
     ...query,
     ...(starts === undefined ? {} : { starts }),
+    offsetReset: offsetReset ?? autoOffsetResetSetting(query.properties),
     reads: sourcesReadByStep(query.plan.step).map(({ name }) => name),
     isPaused: false,
   };

@@ -2,6 +2,7 @@
 
 import type { PlannedQuery } from "../plan/plan-select.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
+import type { DataSource } from "../sources/source.ts";
 import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
 import type { StatementAuthor } from "../users/user.ts";
 
@@ -17,6 +18,8 @@ export interface PersistentQuery {
   readonly into: string;
   /** The streams and tables that the query reads. */
   readonly reads: readonly string[];
+  /** What each replaced version of the query has read, the oldest first. Its stores may have rows of each. */
+  readonly earlierSources?: readonly (readonly DataSource[])[];
   /** The timestamp of a result row; by default it is that of the input row. */
   readonly time?: PlannedExpression;
   /** The properties of the session that created the query. */
@@ -26,6 +29,8 @@ export interface PersistentQuery {
    * starts much later. Undefined if it reads from the beginning.
    */
   readonly starts?: StartOffsets;
+  /** Where the query starts without `starts`. Both stay as they are after CREATE OR REPLACE. */
+  readonly offsetReset: "earliest" | "latest";
   readonly isPaused: boolean;
   /** Set if this server cannot execute a statement that the query depends on. The query does not run here then. */
   readonly outdatedBecause?: string;

@@ -5,6 +5,7 @@ import type { PlanStep } from "../plan/steps.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import { isSameType } from "../values/sql-type.ts";
+import { sourcesReadByStep } from "./new-query.ts";
 
 export function checkReplacedSource(old: DataSource, next: DataSource, node: SyntaxNode): void {
   if (old.kind !== next.kind)
@@ -42,6 +43,38 @@ export function checkReplacedQuery(old: PlanStep, next: PlanStep, node: SyntaxNo
     node,
     "CREATE OR REPLACE can only add columns and change WHERE. For another source, key, join or group create a new stream or table.",
   );
+}
+
+/** The new query does not process the stored rows of the old one again. */
+export function replacedQueryWarnings(old: PlanStep, next: PlanStep): string[] {
+  const before = sourcesReadByStep(old);
+  const added = sourcesReadByStep(next).flatMap(({ name, kind, columns }, index) =>
+    kind === "STREAM" && before.length === 1
+      ? []
+      : columns
+          .filter((column) => !before[index]?.columns.some((each) => each.name === column.name))
+          .map((column) => `${name}.${column.name}`),
+  );
+  const warnings =
+    added.length === 0 ? [] : [`Rows that the query has already stored have NULL in ${added.join(", ")}.`];
+  if (tableConditionsOf(old) !== tableConditionsOf(next))
+    warnings.push(
+      "A condition has changed, but existing rows are not filtered again. So the result can keep outdated rows, and aggregates over a table can be wrong.",
+    );
+  return warnings.map(
+    (warning) => `${warning} To process all rows again, DROP the result with DELETE TOPIC and create it anew.`,
+  );
+}
+
+/** The text of the conditions on a table's rows. A change of a row is only passed on if its old or new value meets them. */
+function tableConditionsOf(step: PlanStep): string {
+  if (!("from" in step)) return "";
+  return tableConditionsOf(step.from) + (step.type === "filter" && isTable(step) ? `${step.condition.text};` : "");
+}
+
+function isTable(step: PlanStep): boolean {
+  if (step.type === "read") return step.source.kind === "TABLE";
+  return step.type === "join" ? step.left.isTable : step.type === "aggregate" || isTable(step.from);
 }
 
 /** A text for each step that must not change. */

@@ -5,6 +5,7 @@ import type { Builder } from "@samsa/streams";
 import { nullOperandError } from "../expressions/compiled.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
+import type { DataSource } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { takeValueLosses } from "../values/value-losses.ts";
 
@@ -18,6 +19,8 @@ export interface TopologyContext {
   readonly from: (topic: string) => "earliest" | "latest" | readonly number[];
   /** The first offset of a stream in each partition, if its topic is read from the beginning for a table. */
   readonly firstOffsets?: ReadonlyMap<string, readonly number[]>;
+  /** See `PersistentQuery`. */
+  readonly earlierSources?: readonly (readonly DataSource[])[] | undefined;
   readonly log: ProcessingLog;
   /**
    * Returns a name for a store or a topic. It is stable across restarts, and across changes of the query that keep its

@@ -1,6 +1,5 @@
 /** Joins: two rows with the same key become one, with the columns of the left side first. */
 import { delayJoinUntilTableCatchesUp } from "@samsa/streams/internals";
-import { rowValueType } from "../formats/row-bytes.ts";
 import type { JoinSide, JoinStep } from "../plan/steps.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { KeyFormatAndColumns, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "./flow.ts";
@@ -9,6 +8,7 @@ import { createKeyConverter, createKeyWriter, isSameFormat } from "./key-writer.
 import { serializedKeyType } from "./row-reader.ts";
 import { rekeyStream } from "./row-steps.ts";
 import { hasIrreproducibleKeyBytes } from "./source-keys.ts";
+import { storedRowType } from "./stored-row-type.ts";
 
 type Joiner = (left: Row | null, right: Row | null) => Row;
 
@@ -32,7 +32,7 @@ export function joinRows(
   if (right.kind === "table") {
     const table = tableKeyedAs(key, right, context).table;
     if (repartitioned !== undefined) delayJoinUntilTableCatchesUp(context.builder, table, repartitioned.topic);
-    const options = { value: rowValueType };
+    const options = { value: storedRowType(step, context) };
     const stream =
       step.kind === "left"
         ? leftStream.stream.leftJoin(table, joiner, options)
@@ -82,7 +82,6 @@ function keyedAs(
   // Records of a stream may have no key, although the type does not show it.
   const stream = flow.stream.rekey((_row, old) => (old && translate?.(old)) as SerializedKey, {
     key: serializedKeyType(flow.window),
-    value: rowValueType,
   });
   return { ...flow, key, stream };
 }
@@ -95,19 +94,20 @@ function tableKeyedAs(key: KeyFormatAndColumns, flow: RowTable, { nameOf, log }:
   const stream = flow.table
     .toStream()
     .rekey((_row, old) => translate(old) as SerializedKey, { key: serializedKeyType(flow.window) });
-  return { ...flow, key, table: stream.toTable({ store: nameOf("rekeyed-table"), value: rowValueType }) };
+  return { ...flow, key, table: stream.toTable({ store: nameOf("rekeyed-table") }) };
 }
 
 function joinStreams(
-  { kind, within }: JoinStep,
+  step: JoinStep,
   { stream: left }: RowStream,
   { stream: right }: RowStream,
   joiner: Joiner,
-  { nameOf }: TopologyContext,
+  context: TopologyContext,
 ): RowStream["stream"] {
+  const { kind, within } = step;
   if (within === undefined) throw new Error("the query plan joins two streams without WITHIN");
   const { beforeMs, afterMs, ...grace } = within;
-  const options = { value: rowValueType, store: nameOf("join"), ...grace };
+  const options = { value: storedRowType(step, context), store: context.nameOf("join"), ...grace };
   const withinMs = { beforeMs, afterMs };
   switch (kind) {
     case "inner":
@@ -130,7 +130,7 @@ function joinTables(
   context: TopologyContext,
 ): RowTable {
   const { kind, isForeign } = step;
-  const options = { value: rowValueType, store: context.nameOf("joined-table") };
+  const options = { value: storedRowType(step, context), store: context.nameOf("joined-table") };
   const rowsOf = (table: RowTable["table"]): RowTable["rows"] => ({ view: table.view, rowOf: (_key, row) => row });
   if (isForeign) {
     const on = foreignKey(step.left, right.key, context.log);

@@ -2,7 +2,7 @@
 import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
 import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { autoOffsetResetSetting, isTypesHeaderEnabled } from "../catalogue/settings.ts";
+import { isTypesHeaderEnabled } from "../catalogue/settings.ts";
 import { formatHasSchema } from "../formats/create-format.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
@@ -45,9 +45,9 @@ export function buildQueryTopology(query: PersistentQuery, target: DataSource, l
     builder,
     keyFormat: innerKeyFormat(target, isOfFirstRelease),
     hasRawKeys: isOfFirstRelease,
-    from: (topic) =>
-      firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? autoOffsetResetSetting(properties)),
+    from: (topic) => (firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? query.offsetReset)),
     firstOffsets,
+    earlierSources: query.earlierSources,
     log,
     nameOf: processorNameGenerator(),
   };

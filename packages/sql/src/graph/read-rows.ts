@@ -1,5 +1,5 @@
 /** Decodes the records of a topic into a stream or table of rows. */
-import { keyValueStore, type Stream } from "@samsa/streams";
+import { keyValueStore, type Stream, type ValueType } from "@samsa/streams";
 import { typesHeaderName } from "@samsa/values";
 import { rowValueType } from "../formats/row-bytes.ts";
 import type { ReadStep } from "../plan/steps.ts";
@@ -11,6 +11,7 @@ import type { TopologyContext } from "./graph-context.ts";
 import { createRowReader, type RecordHeader, rawBytesValueType, serializedKeyType } from "./row-reader.ts";
 import { isRowDeletedByTruncate, SourceChangeDecoder, type SourceRecord } from "./source-changes.ts";
 import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns, sourceKeyValueType } from "./source-keys.ts";
+import { storedRowType } from "./stored-row-type.ts";
 
 type Records = Stream<SerializedKey, Uint8Array>;
 type ChangeOf = SourceChangeDecoder["changeOf"];
@@ -38,7 +39,10 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
     (origin?.offset ?? 0) < (firstOffsets?.[origin?.partition ?? 0] ?? 0)
       ? undefined
       : changes.changeOf(record, origin, previous);
-  const stream = hasOwnKeys ? rekeyedRows(records, source, changeOf, context) : rowsOf(records, changeOf);
+  const rowType = storedRowType(step, context);
+  const stream = hasOwnKeys
+    ? rekeyedRows(records, source, changeOf, rowType, context)
+    : rowsOf(records, changeOf, rowType);
   const { window } = source;
   const key = sourceKeyFormatAndColumns(source);
   if (source.kind === "STREAM") {
@@ -49,7 +53,7 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
   return { kind: "table", table, key, window, rows: { view: table.view, rowOf: (_key, row) => row, hasOwnKeys } };
 }
 
-function rowsOf(records: Records, changeOf: ChangeOf): Stream<SerializedKey, Row> {
+function rowsOf(records: Records, changeOf: ChangeOf, rowType: ValueType<Row>): Stream<SerializedKey, Row> {
   return records.processValues<Row>(
     () => ({
       process(record, { forward, origin }) {
@@ -58,7 +62,7 @@ function rowsOf(records: Records, changeOf: ChangeOf): Stream<SerializedKey, Row
           forward({ value: change.row ?? tombstoneRow, headers: passedOn(record.headers) });
       },
     }),
-    { value: rowValueType },
+    { value: rowType },
   );
 }
 
@@ -73,6 +77,7 @@ function rekeyedRows(
   records: Records,
   source: DataSource,
   changeOf: ChangeOf,
+  rowType: ValueType<Row>,
   { builder, nameOf, log }: TopologyContext,
 ): Stream<SerializedKey, Row> {
   const types = { key: serializedKeyType(source.window), value: rowValueType };
@@ -104,7 +109,7 @@ function rekeyedRows(
         log({ doing: `reading a record of ${source.topic}`, reason });
       },
     }),
-    { ...types, stores: handle === undefined ? [] : [handle] },
+    { ...types, value: rowType, stores: handle === undefined ? [] : [handle] },
   );
 }
 

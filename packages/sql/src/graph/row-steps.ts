@@ -110,6 +110,6 @@ export function rekeyStream(
   // The key is null for records without one, although the type does not show it.
   const newKey = (row: Row, old: SerializedKey): SerializedKey =>
     write(by.map((part) => partOf(part, row, old))) as SerializedKey;
-  const stream = flow.stream.rekey(newKey, { key: bytes as ValueType<SerializedKey>, value: rowValueType });
+  const stream = flow.stream.rekey(newKey, { key: bytes as ValueType<SerializedKey> });
   return { ...flow, stream, key, window: undefined };
 }

@@ -86,7 +86,7 @@ export async function executeStatement(statement: Statement, context: StatementC
   }
 }
 
-/** `losses` are the inserted values that the formats do not keep. */
+/** `losses` are the inserted values that the formats do not keep, or what a replaced query does not update. */
 type Body = KsqlEntityBody & { readonly losses?: readonly string[] };
 
 async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
@@ -98,7 +98,8 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
   }
   if (isCatalogueStatement(statement)) {
     const done = await state.change(statement, session.properties);
-    return done.number === -1 ? { "@type": "warning_entity", message: done.message } : statusOf(statement, done);
+    if (done.number === -1) return { "@type": "warning_entity", message: done.message };
+    return { ...statusOf(statement, done), losses: done.warnings ?? [] };
   }
   if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
   switch (statement.type) {
