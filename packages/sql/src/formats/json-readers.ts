@@ -357,7 +357,7 @@ function refuseOpaqueObjects(value: unknown, path: string): void {
   // This throws for an invalid Date, which JSON has as null.
   if (isDate(value)) value.toISOString();
   if (typeof value !== "object" || value === null || "toJSON" in value || ArrayBuffer.isView(value)) return;
-  if (isOpaqueObject(value) || ("next" in value && typeof value.next === "function"))
+  if (isOpaqueObject(value))
     throw new Error(`${path} has an object of the class ${value.constructor.name}, which JSON cannot represent.`);
   for (const member of isMap(value) ? value.values() : Object.values(value)) refuseOpaqueObjects(member, path);
 }

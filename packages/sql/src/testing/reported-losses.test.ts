@@ -79,6 +79,7 @@ test("an insert refuses objects whose content is not in their properties", async
   for (const row of [new Map([["v", "a"]]), 5])
     await assert.rejects(inserter.insert(row as never), /must be an object/);
   await inserter.insert({ v: { a: new Map([["b", new Date(0)]]) } });
+  await inserter.insert({ v: Object.assign(Object.create({ next() {} }), { page: 1 }) });
 });
 
 test("an insert reads the inherited getters that are named like columns and fields", async (context) => {
