@@ -298,7 +298,7 @@ export class FileReader {
         if (chunks > chunksMax) throw new Error(`${path} has a record that exceeds the limit of ${chunksMax / 4} MB.`);
         continue;
       }
-      if (isLast && (!mayEnd || read.text === "" || read.after(read.text.length).position > size)) return;
+      if (isLast && (!mayEnd || !this.#isDecodedToEnd(read, size, isEnded))) return;
       if (isLast) ends.push(read.text.length);
       const records = this.#recordsIn(read, ends, layout, path);
       if (isLast && !isEnded && lastLine === "auto" && this.#waitsFor(read.text, records, layout)) return;
@@ -314,11 +314,23 @@ export class FileReader {
     }
   }
 
+  /** Reports last bytes that are a part of a character, or a character of another encoding. */
+  #isDecodedToEnd(read: TextChunk, size: number, isEnded: boolean): boolean {
+    const end = read.after(read.text.length).position;
+    if (end >= size) return end === size;
+    const problem = `${this.filename} ends within a character of ${read.label}, so its last line is not read. If the file is complete, set its encoding.`;
+    if (isEnded) this.#context.addDifference(problem);
+    else this.#waiting = problem;
+    return false;
+  }
+
   #waitsFor(text: string, records: readonly SourceRecord[], layout: CsvLayout | undefined): boolean {
     const line = { text, records, layout, format: this.#format, filename: this.filename, hasGrown: this.hasGrown };
     if (text.endsWith("\r") && layout === undefined) return false;
     const unchangedMs = this.#context.clock.monotonicMs() - this.#unchangedSinceMs;
-    if (isLineLikelyComplete(line) || (!this.hasGrown && unchangedMs >= staticLogMsMin)) return false;
+    // Some programs give a file its size first, and then replace the zeros.
+    const isPadded = text.endsWith("\0\0");
+    if (!isPadded && (isLineLikelyComplete(line) || (!this.hasGrown && unchangedMs >= staticLogMsMin))) return false;
     this.#waiting = `The last line of ${this.filename} has no line break yet, and the source waits for it. With last.line=read it is read as it is.`;
     return true;
   }

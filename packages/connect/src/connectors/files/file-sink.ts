@@ -161,7 +161,10 @@ function headOf(file: File, size: number): Buffer {
 function layoutIn(file: File, delimiter: string | undefined): Header | undefined {
   const bytes = headOf(file, fileChunkBytes);
   const head = decodeText(bytes, detectTextEncoding(bytes));
-  if (!head.text.isWellFormed()) throw new ConfigurationRefused(invalidEncodingErrorText(file.path, 0, head));
+  if (!head.text.isWellFormed())
+    throw new ConfigurationRefused(
+      invalidEncodingErrorText(file.path, 0, head, "Correct that, or choose another file."),
+    );
   if (head.label !== "utf-8")
     throw new ConfigurationRefused(`${file.path} is in ${head.label}, but the sink writes UTF-8. Choose another file.`);
   const layout = detectCsvLayout(head.text, { isWhole: true, delimiter, hasHeader: true });

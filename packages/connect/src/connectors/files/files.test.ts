@@ -130,6 +130,11 @@ test("a file in a legacy encoding is rejected with the line number, unless the e
   assert.deepEqual((await read({ file: "old.csv", encoding: "Windows-1252" })).values, [{ id: "1", city: "Köln" }]);
 });
 
+test("the file source refuses a file in UTF-32, whose byte-order mark begins like that of UTF-16", async () => {
+  save("utf-32.txt", utf16("\0a\0\n\0"));
+  await assert.rejects(read({ file: "utf-32.txt" }), /not in utf-8/);
+});
+
 test("a restarted file source reads appended lines, and reads a rewritten file from the start", async () => {
   save("log.txt", "one\ntwo\n");
   const first = await read({ file: "log.txt" });
@@ -315,13 +320,15 @@ test("cells keep their surrounding spaces from the CSV file sink to the file sou
   assert.deepEqual((await read({ file: "spaces.csv" })).values, [row]);
 });
 
-test("the CSV file sink refuses a chosen column that the file lacks, and a file in UTF-16", async () => {
+test("the CSV file sink refuses a chosen column that the file lacks, and a file that is not in UTF-8", async () => {
   save("narrow.csv", "id,name\n");
   const narrow = await openSink({ file: "narrow.csv", columns: "id,price" });
   await assert.rejects(async () => narrow.write([recordOf({ id: 1, price: 2 })]), /has the field price/);
   save("wide.csv", utf16("id,name\n"));
   const wide = await openSink({ file: "wide.csv" });
   await assert.rejects(async () => wide.write([recordOf({ id: 1 })]), /utf-16le/);
+  save("wide.csv", Buffer.from("id,name\n1,Köln\n", "latin1"));
+  await assert.rejects(async () => wide.write([recordOf({ id: 1 })]), /see line 2 .*choose another file/);
 });
 
 test("a restarted file source keeps using a CSV file's header, even if appended rows look like another layout", async () => {

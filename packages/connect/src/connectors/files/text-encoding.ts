@@ -28,8 +28,9 @@ export function findTextEncoding(label: string): TextEncoding | undefined {
 export function detectTextEncoding(start: Buffer): TextEncoding {
   const isAscii = (at: number) => start[at] !== 0 && (start[at] ?? 0) < 0x80;
   const [first, second, third, fourth] = start;
+  // The mark of UTF-32 begins like that of UTF-16. Its files are refused as invalid UTF-8.
   const label =
-    first === 0xff && second === 0xfe
+    first === 0xff && second === 0xfe && (third !== 0 || fourth !== 0)
       ? "utf-16le"
       : first === 0xfe && second === 0xff
         ? "utf-16be"
@@ -76,8 +77,13 @@ function utf8Bytes(text: string): number {
 }
 
 /** Returns the message for a text with invalid bytes. `position`: where the text begins in the file. */
-export function invalidEncodingErrorText(path: string, position: number, { text, label }: DecodedText): string {
+export function invalidEncodingErrorText(
+  path: string,
+  position: number,
+  { text, label }: DecodedText,
+  advice = "Set encoding, for example encoding=windows-1252 for files of older Windows programs.",
+): string {
   const lines = text.slice(0, text.search(/\p{Surrogate}/u)).split(/\r\n|\r|\n/);
   const shown = JSON.stringify((lines.at(-1) ?? "").slice(-40));
-  return `${path} is not in ${label}: see line ${lines.length} after byte ${position}, ${shown}. Set encoding, for example encoding=windows-1252 for files of older Windows programs.`;
+  return `${path} is not in ${label}: see line ${lines.length} after byte ${position}, ${shown}. ${advice}`;
 }

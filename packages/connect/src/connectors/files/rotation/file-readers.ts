@@ -148,13 +148,16 @@ export class RotatingFileReaders {
 
   /** Returns the readings whose files have changed their names or their contents. */
   async #displaced(files: Files): Promise<FileReader[]> {
-    const ids = new Set([...files.values()].map(({ id }) => id));
+    const byId = new Map(Array.from(files.values(), (file) => [file.id, file]));
     const displaced: FileReader[] = [];
     for (const reading of this.#readings.values()) {
       if (reading.isUnused) continue;
       const file = files.get(reading.filename);
-      // A file that is renamed while its folder is listed is missing for one poll.
-      const isElsewhere = !reading.isMissing || (reading.isOpen && ids.has(reading.id));
+      // A missing file can return under another name. Without a creation time, only an open file keeps its id.
+      const returned = byId.get(reading.id);
+      const isUnclaimed =
+        returned?.createdMs !== undefined && this.#readings.get(returned.filename)?.isMissing !== false;
+      const isElsewhere = !reading.isMissing || isUnclaimed || (reading.isOpen && returned !== undefined);
       // While the original name had no file, there may have been further rotations.
       const isOriginBack = files.has(reading.origin) && this.#readings.get(reading.origin)?.isUnused === true;
       if (file === undefined ? isElsewhere : isOriginBack || !(await reading.staysIn(file))) displaced.push(reading);
@@ -332,9 +335,19 @@ export class RotatingFileReaders {
       foreign ??= new Map((await this.#filesOfOtherTasks()).map((other) => [other.id, other.filename]));
       const link = id === undefined ? undefined : foreign.get(id);
       if (link !== undefined) this.#status.addDifference(linkedFileWarning(filename, link));
-      this.#add(filename, undefined).moveTo(file, fileStartPosition);
+      if (!(await this.#resumeNameless(file))) this.#add(filename, undefined).moveTo(file, fileStartPosition);
       ids.add(id);
     }
+  }
+
+  /** Returns whether the file is one that had left the folder and is still open. Its reading then gets its name. */
+  async #resumeNameless(file: ListedFile): Promise<boolean> {
+    const reading = [...this.#nameless].find(({ id }) => id !== undefined && id === file.id);
+    if (reading === undefined || !(await reading.staysIn(file))) return false;
+    this.#nameless.delete(reading);
+    this.#readings.set(file.filename, reading);
+    reading.isOffsetDue = true;
+    return true;
   }
 
   /** logrotate truncates or deletes the original next, and its reading then continues in the copy. */

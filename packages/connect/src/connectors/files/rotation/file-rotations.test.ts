@@ -616,3 +616,50 @@ test("the file source reports duplicate lines if a file and a link to it belong 
   assert.deepEqual(folder.values, ["one", "one"]);
   assert.match(folder.problem, /are the same file/);
 });
+
+test("the file source waits for a last line that ends within a character, and reports it if the file is deleted", async () => {
+  await using folder = new Folder("*.txt");
+  const line = Buffer.from("café");
+  for (const name of ["a.txt", "b.txt"]) folder.write(name, line.subarray(0, -1));
+  await folder.pause();
+  assert.deepEqual(folder.values, []);
+  assert.match(folder.problem, /a\.txt ends within a character/);
+  folder.write("a.txt", Buffer.from([...line.subarray(-1), 0x0a]));
+  fs.rmSync(folder.pathOf("b.txt"));
+  await folder.pause();
+  await folder.poll({ afterMs: 300_000 });
+  assert.deepEqual(folder.values, ["café"]);
+  assert.match(folder.problem, /b\.txt ends within a character/);
+});
+
+test("the file source reads each line once from a file that gets its size first and its content later", async () => {
+  await using folder = new Folder("*.txt");
+  folder.write("a.txt", "one\ntw".padEnd(14, "\0"));
+  await folder.pause();
+  await folder.poll({ afterMs: 300_000 });
+  assert.match(folder.problem, /has no line break yet/);
+  folder.write("a.txt", "one\ntwo\nthree\n", "w");
+  await folder.pause();
+  assert.deepEqual(folder.values, ["one", "two", "three"]);
+  assert.equal(folder.problem, "");
+});
+
+for (const [what, hasSuccessor] of [
+  ["is closed", false],
+  ["has a successor", true],
+] as const)
+  test(`the file source does not reread a file that leaves its pattern, ${what}, and returns under another name`, async () => {
+    await using folder = new Folder("*.txt");
+    folder.write("a.txt", "one\n");
+    await folder.poll();
+    folder.rename("a.txt", "elsewhere");
+    if (hasSuccessor) folder.write("a.txt", "");
+    await (hasSuccessor ? folder.poll() : folder.pause());
+    folder.rename("elsewhere", "b.txt");
+    folder.write("b.txt", "two\n");
+    await folder.pause();
+    await folder.stop();
+    await folder.poll();
+    assert.deepEqual(folder.values, ["one", "two"]);
+    assert.equal(folder.problem, "");
+  });
