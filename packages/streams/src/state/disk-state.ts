@@ -40,6 +40,7 @@ export const cleanShutdownMarkerFile = "closed";
  */
 const copiedPart = 4;
 const positionsKey = Buffer.from("positions");
+const changelogIdsKey = Buffer.from("changelog ids");
 
 export class DiskTaskState implements TaskState {
   readonly #options: DiskTaskStateOptions;
@@ -47,7 +48,9 @@ export class DiskTaskState implements TaskState {
   readonly #stores = new Map<string, DiskStoreRows>();
   /** The stores that are kept in memory. */
   readonly #memory = new InMemoryTaskState();
-  #positions: Map<string, number>;
+  readonly #positions: Map<string, number>;
+  /** State of format version 1 has none. */
+  readonly #changelogIds: Map<string, string>;
   #nextMergeMs: number;
   #changedBytesMax = Number.POSITIVE_INFINITY;
   #merge: Promise<void> | undefined;
@@ -58,8 +61,8 @@ export class DiskTaskState implements TaskState {
     const { environment, clock, mergeIntervalMs } = options;
     this.#options = options;
     this.#about = environment.openDB<Buffer, Buffer>({ name: "about", encoding: "binary", keyEncoding: "binary" });
-    const positions = this.#about.getBinary(positionsKey);
-    this.#positions = new Map(positions === undefined ? [] : (JSON.parse(positions.toString()) as [string, number][]));
+    this.#positions = decodeByStore(this.#about.getBinary(positionsKey));
+    this.#changelogIds = decodeByStore(this.#about.getBinary(changelogIdsKey));
     this.#nextMergeMs = clock.monotonicMs() + mergeIntervalMs;
   }
 
@@ -110,6 +113,14 @@ export class DiskTaskState implements TaskState {
     this.#positions.delete(store);
   }
 
+  bindToChangelog(store: string, topicId: string): boolean {
+    if (!this.#stores.has(store)) return false;
+    const isReplaced = this.#positions.has(store) && (this.#changelogIds.get(store) ?? topicId) !== topicId;
+    if (isReplaced) this.clear(store);
+    this.#changelogIds.set(store, topicId);
+    return isReplaced;
+  }
+
   /** Drops the rows of all other stores from the disk at once. Must be called before a store is opened. */
   async clearExcept(kept: readonly string[]): Promise<void> {
     const { environment } = this.#options;
@@ -118,7 +129,7 @@ export class DiskTaskState implements TaskState {
     for (const store of cleared) this.#positions.delete(store);
     await environment.childTransaction(() => {
       for (const table of tables) table.clear();
-      this.#about.putSync(positionsKey, Buffer.from(JSON.stringify([...this.#positions])));
+      this.#about.putSync(positionsKey, encodeByStore(this.#positions));
     });
   }
 
@@ -165,10 +176,10 @@ export class DiskTaskState implements TaskState {
     const { clock, directory, logger, mergeIntervalMs, pace } = this.#options;
     this.#nextMergeMs = clock.monotonicMs() + mergeIntervalMs;
     const sealed = Array.from(this.#stores.values(), (rows) => ({ rows, changes: rows.seal() }));
-    const positions = Buffer.from(JSON.stringify([...this.#positions]));
+    const [positions, changelogIds] = [encodeByStore(this.#positions), encodeByStore(this.#changelogIds)];
     const merge = async (): Promise<void> => {
       try {
-        await pace.run(() => this.#write(sealed, positions));
+        await pace.run(() => this.#write(sealed, positions, changelogIds));
         for (const { rows, changes } of sealed) rows.arrived(changes);
         logger.debug(`Changes of ${directory} are on disk`);
         // Closing does not wait for expired rows to be removed. That happens after the next start.
@@ -186,6 +197,7 @@ export class DiskTaskState implements TaskState {
   async #write(
     sealed: readonly { readonly rows: DiskStoreRows; readonly changes: RowsBeingFlushed }[],
     positions: Buffer,
+    changelogIds: Buffer,
   ): Promise<void> {
     const turn = this.#options.pace.startTurns();
     await this.#options.environment.childTransaction(async () => {
@@ -201,6 +213,7 @@ export class DiskTaskState implements TaskState {
         }
       }
       this.#about.putSync(positionsKey, positions);
+      this.#about.putSync(changelogIdsKey, changelogIds);
     });
   }
 
@@ -226,6 +239,12 @@ export class DiskTaskState implements TaskState {
     const { directory } = this.#options;
     throw new KafkaError("KAFKA_STORAGE_ERROR", `state cannot be written to ${directory}`, { cause: this.#failure });
   }
+}
+
+const encodeByStore = (values: ReadonlyMap<string, unknown>): Buffer => Buffer.from(JSON.stringify([...values]));
+
+function decodeByStore<Value>(bytes: Buffer | undefined): Map<string, Value> {
+  return new Map(bytes === undefined ? [] : (JSON.parse(bytes.toString()) as [string, Value][]));
 }
 
 /**

@@ -30,6 +30,11 @@ export interface TaskState {
   abort(): void;
   /** Drops all rows of a store. It must then be restored from the start of its changelog. */
   clear(store: string): void;
+  /**
+   * Notes the topic id of an open store's changelog, for state that outlives the process. If the rows are from a topic
+   * with another id, it clears the store and returns true.
+   */
+  bindToChangelog?(store: string, topicId: string): boolean;
   /** Writes the committed rows to disk, and drops the others. */
   close(): Promise<void>;
 }

@@ -1,7 +1,8 @@
 /** Opens the tasks that the group assigns to an instance. */
 import type { Kafka } from "@samsa/client";
-import type { PartitionReader } from "@samsa/client/internals";
+import { Deadline, type PartitionReader } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
+import { zeroUuid } from "@samsa/protocol";
 import { changelogTopicName, resolveTopicName } from "../../graph/internal-topics.ts";
 import { splitIntoSubTopologies } from "../../graph/sub-topologies.ts";
 import type { Topology, TopologyStep } from "../../graph/topology.ts";
@@ -15,7 +16,7 @@ import type { StreamsProducer } from "../output/output.ts";
 import { TaskRecordCollector, type TaskRecordCollectorOptions } from "../output/task-output.ts";
 import type { StartOffsets } from "../start-offsets.ts";
 import { ActiveTask } from "./active-task.ts";
-import type { PartitionTailers } from "./partition-tailers.ts";
+import { type PartitionTailers, taskOpenTimeoutMs } from "./partition-tailers.ts";
 import type { RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
 import { StoreRestorer, type StoreToRestore } from "./store-restorer.ts";
 
@@ -50,7 +51,7 @@ export class TaskOpener {
 
   /** Resolves when the task can continue where its last owner stopped. `kept` has its stores if they are still open. */
   async openActive(assigned: AssignedTask, signal: AbortSignal, kept?: TaskState): Promise<ActiveTask> {
-    const { kafka, logger, storage, reader, followers, startOffsets, wake } = this.#options;
+    const { kafka, logger, storage, reader, startOffsets, wake } = this.#options;
     const { partition } = assigned;
     const name = formatTaskId(assigned);
     const steps = this.#stepsOf(assigned);
@@ -62,7 +63,7 @@ export class TaskOpener {
       // Read the offsets first: that waits for a transaction of the last owner, and only then are the ends of the
       // changelogs final.
       const from = await startOffsets.of(task.topics, partition, signal);
-      const copy = await StoreRestorer.begin(followers, state, stores, partition, signal);
+      const copy = await this.#beginRestore(state, stores, partition, signal);
       await copy.finish(kafka, partition, signal);
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
       const barrier = this.#barrierOf(task.topics, partition);
@@ -74,12 +75,12 @@ export class TaskOpener {
   }
 
   async openStandby(assigned: AssignedTask, signal: AbortSignal): Promise<StandbyTask> {
-    const { storage, followers, logger } = this.#options;
+    const { storage, logger } = this.#options;
     const steps = this.#stepsOf(assigned);
     const stores = this.#storesOf(steps);
     const state = await openState(storage, formatTaskId(assigned), steps);
     try {
-      const copy = await StoreRestorer.begin(followers, state, stores, assigned.partition, signal);
+      const copy = await this.#beginRestore(state, stores, assigned.partition, signal);
       logger.info(`Task ${formatTaskId(assigned)} is a standby`);
       return {
         name: formatTaskId(assigned),
@@ -104,6 +105,26 @@ export class TaskOpener {
   hasStore(assigned: AssignedTask, store: string): boolean {
     if (!this.#options.topology.stores.has(store)) return false;
     return this.#stepsOf(assigned).some((step) => step.kind === "processor" && step.stores.includes(store));
+  }
+
+  /** A position is only valid in its own topic, not in a recreated one or in another cluster's copy. */
+  async #beginRestore(
+    state: TaskState,
+    stores: readonly StoreToRestore[],
+    partition: number,
+    signal: AbortSignal,
+  ): Promise<StoreRestorer> {
+    const { kafka, followers, logger } = this.#options;
+    const deadline = new Deadline(kafka.cluster.world.clock, taskOpenTimeoutMs, signal);
+    for (const { name, definition, changelog } of stores) {
+      const { id } = await kafka.cluster.topic(changelog, deadline);
+      state.openRows(name, definition);
+      if (id !== zeroUuid && state.bindToChangelog?.(name, id))
+        logger.warn(`The state of the store ${name} belongs to an earlier topic: restoring it from ${changelog}`, {
+          partition,
+        });
+    }
+    return StoreRestorer.begin(followers, state, stores, partition, signal);
   }
 
   #barrierOf(topics: readonly string[], partition: number): RepartitionedTableBarrierOptions | undefined {
