@@ -19,6 +19,8 @@ test("the float and double converters refuse a number that they would round, unl
       .toBytes("", data);
   for (const value of [1e300, 16_777_217]) assert.throws(() => write("float", { value }), /does not fit float32/);
   assert.throws(() => write("double", { value: 2n ** 53n + 1n }), /does not fit float64/);
+  const rounded = { schema: { type: "int64" }, value: 18_014_398_509_481_990n } as const;
+  assert.throws(() => write("double", rounded), /does not fit float64/);
   assert.ok(write("float", { value: 12.3 }));
   assert.ok(write("float", { schema: { type: "float" }, value: 1 / 3 }));
 });

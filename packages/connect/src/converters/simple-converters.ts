@@ -1,12 +1,5 @@
 /** Text, bytes and single numbers, in the bytes that Kafka's own serializers write. */
-import {
-  createDecoder,
-  normalizeInteger,
-  shortestFloat32,
-  throwIfUnconvertible,
-  toBufferView,
-  type ValueDecoder,
-} from "@samsa/values";
+import { createDecoder, normalizeInteger, shortestFloat32, throwIfUnconvertible, toBufferView } from "@samsa/values";
 import type { SchemaType } from "../connector/index.ts";
 import { type Converter, type ConverterPlugin, defineConverterPlugin } from "./converter.ts";
 import { valueToTextBytes } from "./value-text.ts";
@@ -109,14 +102,13 @@ function isOfType(value: unknown, type: SchemaType): boolean {
   return typeof value === "number" && (type === "float" || type === "double" || Number.isInteger(value));
 }
 
-/** They refuse a number that the type would round. */
-const floatDecoders: Partial<Record<SchemaType, ValueDecoder>> = {
-  float: createDecoder({ kind: "float32" }),
-  double: createDecoder({ kind: "float64" }),
-};
+const floatKinds: Partial<Record<SchemaType, "float32" | "float64">> = { float: "float32", double: "float64" };
 
 function numberConverter({ type, size, write, read }: NumberFormat & { readonly type: SchemaType }): Converter {
-  const decodeFloat = floatDecoders[type];
+  const kind = floatKinds[type];
+  // They refuse a number that the type would round.
+  const [ofNumber, ofInteger] =
+    kind === undefined ? [] : [createDecoder({ kind }), createDecoder({ kind: "int64" }, { kind })];
   return {
     toBytes(_, { schema, value }) {
       if (value === null) return null;
@@ -124,6 +116,7 @@ function numberConverter({ type, size, write, read }: NumberFormat & { readonly 
         throw new Error(
           `The converter can only write values of the type ${type}. Cast the value, or choose another converter.`,
         );
+      const decodeFloat = schema?.type.startsWith("int") ? ofInteger : ofNumber;
       if (decodeFloat !== undefined && schema?.type !== type) throwIfUnconvertible(decodeFloat(value));
       const bytes = Buffer.alloc(size);
       write(bytes, value);

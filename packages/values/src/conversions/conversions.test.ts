@@ -176,3 +176,10 @@ test("the value decoder rejects an invalid UUID in a union instead of reading it
   const branches = (["uuid", "bytes"] as const).map((kind) => ({ name: kind, type: { kind } }));
   assert.ok(createDecoder({ kind: "union", branches })("abcd") instanceof UnconvertibleValue);
 });
+
+test("an integer is unconvertible if a float would round it, also if that float prints with the same digits", () => {
+  const toDouble = createConverter({ kind: "int64" }, { kind: "float64" });
+  assert.ok(toDouble(18_014_398_509_481_990n) instanceof UnconvertibleValue);
+  assert.equal(toDouble(2n ** 60n), 2 ** 60);
+  assert.ok(createConverter({ kind: "int32" }, { kind: "float32" })(123_456_790) instanceof UnconvertibleValue);
+});

@@ -167,6 +167,13 @@ function scalarConverter(from: ScalarType, to: ScalarType): ValueConverter | und
   // A time is the number of its own units.
   if ((isTime(from) && isIntegerKind(to.kind)) || (isIntegerKind(from.kind) && isTime(to))) return decode;
   if (!isNumber(from) || !isNumber(to)) return undefined;
+  // A float can print with the digits of an integer that it has rounded.
+  if (isIntegerKind(from.kind) && (to.kind === "float32" || to.kind === "float64"))
+    return (value) => {
+      const float = to.kind === "float32" ? Math.fround(Number(value)) : Number(value);
+      const isExact = typeof value === "bigint" ? BigInt(float) === value : float === value;
+      return isExact ? float : new UnconvertibleValue(value, `does not fit ${to.kind} exactly`);
+    };
   if (from.kind === "decimal") return (value) => decode(formatDecimal(value as bigint, from.scale));
   if (from.kind === "float32" && (to.kind === "decimal" || to.kind === "numeric"))
     return (value) => decode(formatFloat(value as number, "float32"));
