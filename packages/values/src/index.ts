@@ -6,7 +6,7 @@ export { createEncoder, createValuePrinter, withReadableEncodings } from "./conv
 export * from "./json/exact-number.ts";
 export { type JsonKind, type JsonNumberMode, JsonScanner } from "./json/json-scanner.ts";
 export * from "./json/parse-json.ts";
-export { printJson, printUnquotedJson } from "./json/print-json.ts";
+export { printDiagnosticJson, printJson, printUnquotedJson } from "./json/print-json.ts";
 export * from "./records/envelope.ts";
 export * from "./records/types-header.ts";
 export * from "./records/unchanged.ts";

@@ -1,5 +1,5 @@
 /** A value that cannot arrive equal. Conversions return it in place of the value, because throwing is slow. */
-import { printJson } from "./json/print-json.ts";
+import { printDiagnosticJson } from "./json/print-json.ts";
 
 /** Characters of the original in a message. */
 const shownLengthMax = 200;
@@ -27,7 +27,7 @@ export class UnconvertibleValue {
 
   /** Such as `price: "NaN" is not a decimal`. */
   get message(): string {
-    const text = printJson(this.original);
+    const text = printDiagnosticJson(this.original);
     const shown = text.length > shownLengthMax ? `${text.slice(0, shownLengthMax).toWellFormed()}…` : text;
     return `${this.path === "" ? "" : `${this.path}: `}${shown} ${this.reason}`;
   }

@@ -5,7 +5,7 @@
  * predecessor is fenced, so nothing is read twice or left out.
  */
 import type { Kafka, Producer } from "@samsa/client";
-import { printJson } from "@samsa/values";
+import { printDiagnosticJson, printJson } from "@samsa/values";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { StorageTopicsContext } from "../connector/storage-topics.ts";
@@ -403,7 +403,7 @@ function badRecord({ topic, partition, key, value, timestampMs, onRefused }: Giv
   const bytesOf = (data: ConnectRecord["value"]): Buffer | null => {
     if (data.value === null || data.value === undefined) return null;
     try {
-      return Buffer.from(printJson(data.value));
+      return Buffer.from(printDiagnosticJson(data.value));
     } catch {
       // `String` would throw for a deeply nested list, and for an object with a field `toString`.
       return Buffer.from(Object.prototype.toString.call(data.value));

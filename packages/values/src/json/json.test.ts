@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { JsonScanner, parseExactJson, parseJson, parseLosslessJson, printJson } from "../index.ts";
+import { JsonScanner, parseExactJson, parseJson, parseLosslessJson, printDiagnosticJson, printJson } from "../index.ts";
 
 const outcome = (parse: () => unknown): unknown => {
   try {
@@ -61,6 +61,12 @@ test("printJson prints NaN, -0, bigints, Maps and bytes, which JSON.stringify lo
 
 test("printJson prints a Set and other collections as lists, and an ArrayBuffer as base64", () => {
   assert.equal(printJson([new Set([1n]), new URLSearchParams("a=b"), new ArrayBuffer(1)]), '[[1],[["a","b"]],"AA=="]');
+});
+
+test("printJson throws for an object whose content it cannot print, and printDiagnosticJson prints its text", () => {
+  for (const a of [new Error("b"), Promise.resolve(1), [1].values(), new Blob(["b"])])
+    assert.throws(() => printJson({ a }), /An object of the class \w+ cannot be represented in JSON/);
+  assert.equal(printDiagnosticJson({ id: 1, a: [new Error("b")] }), '{"id":1,"a":["Error: b"]}');
 });
 
 test("parseLosslessJson returns a RawJsonNumber only where a double would be printed as another number", () => {

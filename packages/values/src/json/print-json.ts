@@ -6,10 +6,15 @@ import { isMap, isOpaqueObject, isRawJsonNumber } from "./exact-number.ts";
 /**
  * Bigints and exact numbers keep their digits, and -0 its sign. NaN and infinities become strings, bytes base64, a
  * Map an object, and a Set a list. `toJSON` is used, so a Date becomes ISO text. `undefined` is null, and left out of
- * objects.
+ * objects. Throws for other objects whose content is not in their properties, such as a Promise.
  */
 export function printJson(value: unknown): string {
-  return isNative(value) ? JSON.stringify(value) : printValue(value);
+  return isNative(value) ? JSON.stringify(value) : printValue(value, true);
+}
+
+/** For error messages and dead letters: where `printJson` throws, it prints a text such as "Error: timeout". */
+export function printDiagnosticJson(value: unknown): string {
+  return isNative(value) ? JSON.stringify(value) : printValue(value, false);
 }
 
 /** Whether `JSON.stringify`, which is several times faster, prints the same. */
@@ -23,7 +28,7 @@ function isNative(value: unknown): boolean {
   return true;
 }
 
-function printValue(value: unknown): string {
+function printValue(value: unknown, isStrict: boolean): string {
   switch (typeof value) {
     case "string":
       return JSON.stringify(value);
@@ -33,7 +38,7 @@ function printValue(value: unknown): string {
     case "boolean":
       return String(value);
     case "object":
-      return value === null ? "null" : printObject(value);
+      return value === null ? "null" : printObject(value, isStrict);
     default:
       return "null";
   }
@@ -46,21 +51,23 @@ export function printUnquotedJson(plain: unknown): string {
   return json.startsWith('"') ? JSON.parse(json) : json;
 }
 
-function printObject(value: object): string {
-  if (Array.isArray(value)) return `[${Array.from(value, printValue).join(",")}]`;
+function printObject(value: object, isStrict: boolean): string {
+  if (Array.isArray(value)) return `[${Array.from(value, (item) => printValue(item, isStrict)).join(",")}]`;
   if (ArrayBuffer.isView(value)) return `"${toBufferView(value).toString("base64")}"`;
   if (isRawJsonNumber(value)) return value.rawJSON;
-  if ("toJSON" in value && typeof value.toJSON === "function") return printJson(value.toJSON());
+  if ("toJSON" in value && typeof value.toJSON === "function") return printValue(value.toJSON(), isStrict);
   if (isOpaqueObject(value)) {
-    if ("byteLength" in value) return printObject(Buffer.from(value as ArrayBuffer));
+    if ("byteLength" in value) return printObject(Buffer.from(value as ArrayBuffer), isStrict);
     // An iterator can be read only once.
-    if (Symbol.iterator in value && !("next" in value)) return printObject([...(value as Iterable<unknown>)]);
+    if (Symbol.iterator in value && !("next" in value)) return printObject([...(value as Iterable<unknown>)], isStrict);
+    if (!isStrict) return JSON.stringify(String(value));
+    throw new Error(`An object of the class ${value.constructor?.name} cannot be represented in JSON.`);
   }
   let members = "";
   for (const [key, member] of isMap(value) ? value : Object.entries(value)) {
     if (member === undefined) continue;
-    members += `${members === "" ? "" : ","}${JSON.stringify(typeof key === "string" ? key : printJson(key))}:`;
-    members += printValue(member);
+    members += `${members === "" ? "" : ","}${JSON.stringify(typeof key === "string" ? key : printValue(key, isStrict))}:`;
+    members += printValue(member, isStrict);
   }
   return `{${members}}`;
 }
