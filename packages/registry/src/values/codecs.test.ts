@@ -206,6 +206,41 @@ test("the Protobuf encoder writes both the getters of an instance and its proper
   assert.throws(() => json({ _id: 7, other: 1 }), /the schema has no field/);
 });
 
+test("the Protobuf encoder writes a getter that has the name of the schema, and accepts one that returns null", () => {
+  const source = proto("int32 unit_price = 1; optional string note = 2;");
+  class Order {
+    _note = null;
+    get unit_price(): number {
+      return 5;
+    }
+    get note(): null {
+      return this._note;
+    }
+  }
+  assert.equal(read(source, write(source, new Order())), '{"unitPrice":5}');
+});
+
+test("inherited defaults, as in a message of protobufjs, hide no property from the Protobuf encoder", () => {
+  const source = proto("int32 id = 1; int32 unit_price = 2;");
+  const json = (properties: object) =>
+    read(source, write(source, Object.assign(Object.create({ id: 1, unitPrice: 0 }), properties)));
+  assert.equal(json({ unit_price: 5, tags: [], $typeName: "M" }), '{"id":1,"unitPrice":5}');
+  assert.throws(() => json({ note: "a" }), /the schema has no field note/);
+});
+
+test("a JSON Schema takes no inherited property for a member, and no member's name for a keyword", () => {
+  write(json({ properties: { constructor: { type: "string" } } }), { a: {} });
+  assert.throws(() => write(json({ required: ["constructor"] }), { a: {} }), /required property 'constructor'/);
+  const $schema = "https://json-schema.org/draft/2020-12/schema";
+  const schema = JSON.stringify({ $schema, dependentRequired: { $ref: ["b"] } });
+  assert.throws(() => write({ ...json({}), schema }, { $ref: "a" }), /must have property b/);
+});
+
+test("uniqueItems accepts integers that differ only beyond 53 bits", () => {
+  const bytes = write(json({ uniqueItems: true }), [2n ** 60n, 2n ** 60n + 1n]);
+  assert.equal(String(bytes), "[1152921504606846976,1152921504606846977]");
+});
+
 test("a 64-bit key of a Protobuf map keeps its value if its bytes are ASCII digits", () => {
   const source = proto("map<int64, int32> a = 1; map<fixed64, int32> b = 2;");
   const map = { 11111111: 1, [String(0x3131313131313131n)]: 2, [String(0x313131313131312dn)]: 3 };

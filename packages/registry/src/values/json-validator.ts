@@ -45,7 +45,14 @@ function compile(source: SchemaSource, options: Options): JsonValidator {
   const schema = readJsonSchema(source.schema);
   const code = { regExp: Object.assign(regExp, { code: "regExp" }) };
   const ajv = configured(
-    createAjv(schema, { ...options, validateFormats: true, validateSchema: false, inlineRefs: false, code }),
+    createAjv(schema, {
+      ...options,
+      validateFormats: true,
+      validateSchema: false,
+      inlineRefs: false,
+      ownProperties: true,
+      code,
+    }),
   );
   ajv.addKeyword({
     keyword: stepKeyword,
@@ -115,8 +122,8 @@ function isMultiple(value: number, divisor: number): boolean {
   return digits !== undefined && digits % unit.digits === 0n;
 }
 
-/** These keywords contain schemas by name. */
-const nameKeywords = /^(properties|patternProperties|definitions|\$defs|dependencies|dependentSchemas)$/;
+/** These keywords contain schemas or lists by name. */
+const nameKeywords = /^(properties|patternProperties|definitions|\$defs|dependencies|dependent(Schemas|Required))$/;
 
 /** Counts each reference as a step, and replaces what the library cannot compile. */
 function prepared(schema: unknown, ids = new Set<unknown>()): unknown {

@@ -35,8 +35,10 @@ const uniqueItems: KeywordDefinition = {
     !isUnique || new Set(items.map(sortedText)).size === items.length,
 };
 
-function sortedText(value: unknown): string {
+function sortedText(value: unknown, index: number): string {
   return JSON.stringify(value, (_, each: unknown) => {
+    // Integers beyond 2^53 arrive rounded, so they may differ.
+    if (Number.isInteger(each) && !Number.isSafeInteger(each)) return `\0${index}`;
     return isJsonSchemaObject(each)
       ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1)))
       : each;

@@ -4,7 +4,7 @@
  */
 
 import protobuf from "protobufjs";
-import { isMapEntry } from "../../schemas/protobuf/index.ts";
+import { isMapEntry, protoFieldNameOf } from "../../schemas/protobuf/index.ts";
 import {
   createPropertyReader,
   describeValue,
@@ -45,7 +45,7 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
     return {
       field,
       name: field.name,
-      read: createPropertyReader(field.name),
+      read: createFieldReader(field),
       toMessage,
       fromMessage,
       missing: missingOf(field),
@@ -53,6 +53,18 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
   });
   shapes.set(type, made);
   return made;
+}
+
+/** A getter may have the name of the schema. Own properties with such names are renamed by `withCanonicalNames`. */
+function createFieldReader(field: protobuf.Field): FieldShape["read"] {
+  const protoName = protoFieldNameOf(field);
+  const [read, readGetter] = [createPropertyReader(field.name), createPropertyReader(protoName)];
+  if (protoName === field.name) return read;
+  return (value) => {
+    const each = read(value);
+    if (each !== undefined || !(protoName in value)) return each;
+    return Object.hasOwn(value, protoName) || hasInheritedDefault(value, protoName) ? undefined : readGetter(value);
+  };
 }
 
 /** Throws if the value does not match the type. The message contains the position. */
@@ -120,19 +132,35 @@ export function findProtobufField(type: protobuf.Type, name: string): protobuf.F
 function withCanonicalNames(type: protobuf.Type, given: Values, path: string): Values {
   const values = new Map<string, unknown>();
   const names = Object.keys(given);
-  const getters = shapesOf(type)
-    .filter(({ name, read }) => !names.includes(name) && (read(given) ?? null) !== null)
-    .map(({ name }) => [name, given[name]] as const);
+  const inherited = shapesOf(type).filter(({ name, read }) => !names.includes(name) && read(given) !== undefined);
+  const getters = inherited.filter(({ name }) => !hasInheritedDefault(given, name));
   let unknownLeft = getters.length;
   for (const [name, each] of Object.entries(given)) {
     const own = findProtobufField(type, name)?.name;
+    if (own === undefined && inherited.length > getters.length && isLibraryProperty(name, each)) continue;
     if (own === undefined && unknownLeft-- > 0) continue;
     if (own === undefined) throw new Error(`the schema has no field ${path}${name}`);
     if (values.has(own)) throw new Error(`${path}${own} is given twice`);
     values.set(own, each);
   }
-  return Object.fromEntries([...values, ...getters]);
+  for (const shape of inherited) {
+    const each = shape.read(given);
+    if (!values.has(shape.name) || (each !== null && getters.includes(shape))) values.set(shape.name, each);
+  }
+  return Object.fromEntries(values);
 }
+
+/** The messages of Protobuf libraries have the defaults of their fields in their prototype. */
+function hasInheritedDefault(value: object, name: string): boolean {
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype === null) return false;
+  const property = Object.getOwnPropertyDescriptor(prototype, name);
+  return property === undefined ? hasInheritedDefault(prototype, name) : "value" in property;
+}
+
+/** Such messages also have properties like `$typeName`, and an empty list or map for each field that is not set. */
+const isLibraryProperty = (name: string, value: unknown): boolean =>
+  name.startsWith("$") || ((Array.isArray(value) || value?.constructor === Object) && Object.keys(value).length === 0);
 
 export function fromProtobufMessage(
   type: protobuf.Type,
