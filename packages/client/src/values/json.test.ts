@@ -7,4 +7,5 @@ test("json() refuses a collection or a Promise that would be written as an empty
   for (const a of [new Set([1]), new Map([["b", 1]]), [1].values(), new ArrayBuffer(1), Promise.resolve(1)])
     assert.throws(() => json().encode({ a }), /a is an object of the class \w+, which cannot be represented in JSON/);
   assert.equal(json().encode([{}, new Map(), new (class {})(), "{}"]), '[{},{},{},"{}"]');
+  assert.equal(json().encode([new Headers(), new FormData()]), "[{},{}]");
 });

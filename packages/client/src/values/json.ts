@@ -41,11 +41,17 @@ function refuseLostContent(name: string, value: unknown): unknown {
     return value;
   const { size, byteLength } = value as { readonly size?: unknown; readonly byteLength?: unknown };
   const hasContent = Symbol.iterator in value || "then" in value || "arrayBuffer" in value || byteLength !== undefined;
-  if (!hasContent || (size ?? byteLength) === 0) return value;
+  if (!hasContent || (size ?? byteLength) === 0 || isEmptyCollection(value)) return value;
   throw new Error(
     `${name || "the value"} is an object of the class ${value.constructor?.name}, which cannot be represented in JSON`,
   );
 }
+
+/** An iterator can be read only once. */
+const isEmptyCollection = (value: object): boolean =>
+  Symbol.iterator in value &&
+  !("next" in value) &&
+  (value as Iterable<unknown>)[Symbol.iterator]().next().done === true;
 
 function checked<T>(schema: StandardSchema<T>, value: unknown): T {
   const result = schema["~standard"].validate(value);
