@@ -9,3 +9,11 @@ test("json() refuses a collection or a Promise that would be written as an empty
   assert.equal(json().encode([{}, new Map(), new (class {})(), "{}"]), '[{},{},{},"{}"]');
   assert.equal(json().encode([new Headers(), new FormData()]), "[{},{}]");
 });
+
+test("json() reads a name with an escape correctly after an object whose name has a backslash there", () => {
+  const objects = ["C:\\\\", "C:\\a", "C:\na"].map((name) => ({ id: ['":', null], [name]: { 1: [name] } }));
+  assert.deepEqual(
+    objects.map((each) => json().decode(Buffer.from(JSON.stringify(each)))),
+    objects,
+  );
+});

@@ -29,10 +29,31 @@ export function json<T>(schema?: StandardSchema<T>): ValueType<T> {
       return written;
     },
     decode(bytes) {
-      const value: unknown = JSON.parse(bytes.toString("utf8"));
+      const value = parse(bytes.toString("utf8"));
       return schema === undefined ? (value as T) : checked(schema, value);
     },
   };
+}
+
+const escapedName = /\\.[^"\\]*"\s*:/;
+const stringOrName = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?/g;
+
+/**
+ * `JSON.parse` can replace a name that has an escape by one of an earlier object, which has a backslash
+ * (nodejs/node#63785). Such a text is parsed again, with numbered names.
+ */
+function parse(text: string): unknown {
+  const value: unknown = JSON.parse(text);
+  if (!text.includes("\\") || !escapedName.test(text) || !JSON.stringify(value).includes("\\\\")) return value;
+  const names: string[] = [];
+  const numbered = text.replace(stringOrName, (token, name, colon) =>
+    colon === undefined ? token : `"${names.push(JSON.parse(name)) - 1}":`,
+  );
+  return JSON.parse(numbered, (_, each: unknown) =>
+    typeof each !== "object" || each === null || Array.isArray(each)
+      ? each
+      : Object.fromEntries(Object.entries(each).map(([index, member]) => [names[Number(index)], member])),
+  );
 }
 
 /** `JSON.stringify` writes a Map, a Set and similar objects as `{}`. */

@@ -1,4 +1,5 @@
 /** JSON objects as Connect's topics have them. What other workers have written is checked. */
+import { parseRoundedJson } from "@samsa/values";
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -9,7 +10,7 @@ export function asJsonObject(value: unknown): JsonObject {
 
 /** Throws SyntaxError. */
 export function parseJsonObject(text: string): JsonObject {
-  return asJsonObject(JSON.parse(text));
+  return asJsonObject(parseRoundedJson(text));
 }
 
 /** The settings of a connector are texts, also if a number was posted. Null stands for a missing setting. */

@@ -1,4 +1,5 @@
 /** The positions of sources as `connect-offsets` has them: by connector and source partition. */
+import { parseRoundedJson } from "@samsa/values";
 import type { SourceOffset, SourcePartition } from "../connector/index.ts";
 import type { RecordToStore } from "./configurations.ts";
 import { asJsonObject, canonicalJson } from "./json-objects.ts";
@@ -35,12 +36,12 @@ export class SourceOffsetStore {
   }
 
   #apply(key: string, text: string | undefined, topicPartition: number, writtenMs: number): void {
-    const [connector, partition] = JSON.parse(key) as unknown[];
+    const [connector, partition] = parseRoundedJson(key) as unknown[];
     if (typeof connector !== "string") return;
     const offsets = this.#connectors.get(connector) ?? new Map<string, readonly Kept[]>();
     this.#connectors.set(connector, offsets);
     const id = canonicalJson(partition);
-    const offset = text === undefined ? null : JSON.parse(text);
+    const offset = text === undefined ? null : parseRoundedJson(text);
     const former = offsets.get(id) ?? [];
     const kept = former.filter((each) => each.key !== key || each.topicPartition !== topicPartition);
     // Within a partition of the topic the later record is the newer one, even if the workers' clocks differ.

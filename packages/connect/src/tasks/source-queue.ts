@@ -3,7 +3,9 @@
  *
  * Invariant: the source is read only while the queue is below its limits, so it holds at most these and one batch.
  */
+
 import { json } from "@samsa/client";
+import { parseRoundedJson } from "@samsa/values";
 import type { Data, SourceBatch, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { estimateValueBytes } from "../connector/value-bytes.ts";
 import { copyData, copyMembers } from "../converters/copy-data.ts";
@@ -82,7 +84,8 @@ export class SourceQueue {
 
 /** Sources may recognize their own objects, so only those that they have changed since are replaced. */
 export function restoreYieldedPosition(batch: QueuedBatch): QueuedBatch {
-  const restore = (value: SourceOffset, json: string) => (JSON.stringify(value) === json ? value : JSON.parse(json));
+  const restore = (value: SourceOffset, json: string) =>
+    JSON.stringify(value) === json ? value : (parseRoundedJson(json) as SourceOffset);
   const { partition, partitionJson, offset, offsetJson } = batch;
   return { ...batch, partition: restore(partition, partitionJson), offset: restore(offset, offsetJson) };
 }

@@ -2,7 +2,15 @@
  * Values of JSON Schemas. Integers beyond 2^53 are bigints, because numbers would lose digits. The validator does not
  * support bigints, so it gets them rounded.
  */
-import { isMap, isOpaqueObject, parseExactJson, parseJson, toBufferView, toRawJsonNumber } from "@samsa/values";
+import {
+  isMap,
+  isOpaqueObject,
+  parseExactJson,
+  parseJson,
+  parseRoundedJson,
+  toBufferView,
+  toRawJsonNumber,
+} from "@samsa/values";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { describeValue, isBytes, type SchemaValueDecoder, type SchemaValueEncoder } from "./codec.ts";
 import { recordInvalidUtf8Text, resetInvalidUtf8Text } from "./invalid-utf8.ts";
@@ -13,7 +21,7 @@ export function jsonEncoder(source: SchemaSource): SchemaValueEncoder {
   return {
     encode(value, prefix, slab) {
       const { text, isPlain } = textOf(value);
-      check(isPlain ? value : JSON.parse(text), text);
+      check(isPlain ? value : parseRoundedJson(text), text);
       const length = prefix.length + Buffer.byteLength(text);
       return slab.write((bytes, at) => {
         const missing = at + length - bytes.length;
@@ -39,7 +47,7 @@ export function jsonDecoder(reader: SchemaSource | undefined): SchemaValueDecode
     decode(bytes, start) {
       const text = decodeText(bytes, start);
       if (check === undefined) return parseJson(text);
-      const rounded: unknown = JSON.parse(text);
+      const rounded: unknown = parseRoundedJson(text);
       check(rounded, text);
       return longNumber.test(text) ? parseJson(text) : rounded;
     },

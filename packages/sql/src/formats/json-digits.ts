@@ -2,7 +2,7 @@
  * JSON numbers with all their digits. `JSON.parse` alone returns doubles, which are usually exact enough and take a
  * fraction of the time. A reader that needs all digits calls `requestExactNumbers`.
  */
-import { parseExactJson } from "@samsa/values";
+import { parseExactJson, parseRoundedJson } from "@samsa/values";
 
 let isComplete = false;
 let areMissed = false;
@@ -26,7 +26,7 @@ export function readJsonWithExactRetry(text: string, needsDigits: boolean, read:
   if (!needsDigits) {
     isComplete = false;
     areMissed = false;
-    read(JSON.parse(text));
+    read(parseRoundedJson(text));
     if (!areMissed) return;
   }
   const json = parseExactJson(text);

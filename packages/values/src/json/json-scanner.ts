@@ -9,9 +9,9 @@ import { setOwnField, toRawJsonNumber } from "./exact-number.ts";
 /**
  * `bigint`: integers beyond 2^53 become bigints, and other numbers doubles. `exact`: a number whose text JavaScript
  * would print differently becomes a RawJsonNumber. `text`: all numbers do. `lossless`: like `bigint`, but a number that
- * a double would round becomes a RawJsonNumber.
+ * a double would round becomes a RawJsonNumber. `double`: all numbers become doubles.
  */
-export type JsonNumberMode = "bigint" | "exact" | "text" | "lossless";
+export type JsonNumberMode = "bigint" | "exact" | "text" | "lossless" | "double";
 
 export type JsonKind = "object" | "array" | "string" | "number" | "boolean" | "null";
 
@@ -227,6 +227,7 @@ export class JsonScanner {
     }
     const text = bytes.toString("latin1", start, this.at);
     const value = Number(text);
+    if (numbers === "double") return value;
     const isLong = this.isInteger && !Number.isSafeInteger(value);
     if (numbers === "bigint") return isLong ? BigInt(text) : value;
     if (numbers === "lossless")

@@ -89,3 +89,12 @@ test("parseLosslessJson returns the same result for a string and for its UTF-8 b
     { seed: 1, numRuns: 10_000 },
   );
 });
+
+test("a name with an escape is parsed correctly after an object whose name has a backslash there", () => {
+  const objects = ["C:\\\\", "C:\\a", "C:\na"].map((name) => ({ id: 1, [name]: 0.5 }));
+  for (const parse of [parseJson, parseExactJson, parseLosslessJson])
+    assert.deepEqual(
+      objects.map((each) => parse(JSON.stringify(each))),
+      objects,
+    );
+});

@@ -9,15 +9,25 @@ const longNumber = new RegExp("\\d".repeat(16));
 /** Without one of these, JavaScript prints each number as it is written. */
 const changedNumber = /[\d.]{16}|\.\d*0\b|\d[eE]|-0|\.0{6}/;
 
+const escapedName = /\\.[^"\\]*"\s*:/;
+
+/** `JSON.parse` can replace a name that has an escape by one of an earlier object (nodejs/node#63785). */
+const hasEscapedName = (json: string): boolean => json.includes("\\") && escapedName.test(json);
+
+/** All numbers are rounded to doubles, as by `JSON.parse`. */
+export function parseRoundedJson(json: string): unknown {
+  return hasEscapedName(json) ? scan(json, "double") : JSON.parse(json);
+}
+
 /** Integers beyond 2^53 become bigints. Other numbers are rounded to doubles. */
 export function parseJson(json: string | Uint8Array): unknown {
-  return typeof json === "string" && !longNumber.test(json) ? JSON.parse(json) : scan(json, "bigint");
+  return typeof json === "string" && !longNumber.test(json) ? parseRoundedJson(json) : scan(json, "bigint");
 }
 
 /** No number changes: where a double would, the result has a RawJsonNumber. With `text`, it has one for each number. */
 export function parseExactJson(json: string | Uint8Array, numbers: "exact" | "text" = "exact"): unknown {
   const isPlain = numbers === "exact" && typeof json === "string" && !changedNumber.test(json);
-  return isPlain ? JSON.parse(json) : scan(json, numbers);
+  return isPlain ? parseRoundedJson(json) : scan(json, numbers);
 }
 
 /** A double prints every number with at most 15 digits and an exponent of two digits as the same number. */
@@ -25,7 +35,7 @@ const roundedNumber = new RegExp(`${"[\\d.]".repeat(16)}|\\d[eE][+-]?\\d\\d\\d`)
 
 /** Like `parseJson`, but a number that a double would round is a RawJsonNumber. `12.30` is the number 12.3. */
 export function parseLosslessJson(json: string | Uint8Array): unknown {
-  if (typeof json !== "string") return scan(json, "lossless");
+  if (typeof json !== "string" || hasEscapedName(json)) return scan(json, "lossless");
   if (!roundedNumber.test(json)) return JSON.parse(json);
   if (!needsScanner.test(json))
     try {

@@ -2,7 +2,15 @@
  * Writes values so that PostgreSQL reads them into a column's type. Rows go as JSON into jsonb_to_recordset, which
  * takes most types as text.
  */
-import { createDecoder, isRawJsonNumber, isUtf8, printJson, shortestFloat32, UnconvertibleValue } from "@samsa/values";
+import {
+  createDecoder,
+  isRawJsonNumber,
+  isUtf8,
+  parseRoundedJson,
+  printJson,
+  shortestFloat32,
+  UnconvertibleValue,
+} from "@samsa/values";
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import {
   convertOrRejectRecord,
@@ -56,7 +64,9 @@ export function toPostgresValue(
     case "point":
       return isPoint(value) ? `(${value.x},${value.y})` : value;
     case "hstore":
-      return typeof value === "string" && value.startsWith("{") ? hstoreText(JSON.parse(value)) : hstoreText(value);
+      return typeof value === "string" && value.startsWith("{")
+        ? hstoreText(parseRoundedJson(value))
+        : hstoreText(value);
   }
   const resolved = resolveAmbiguousDecimals(given, numberColumns.test(column.name));
   const plain = scalarValue(unwrapped({ ...given, value: resolved }, path), column, path);
