@@ -59,10 +59,9 @@ function jsonOf({ schema, value }: SinkRecord["value"]): unknown {
 function tableOf(rows: readonly string[]): string {
   const all = rows.map((row) => parseExactJson(row) as Fields);
   const columns = [...new Set(all.flatMap((row) => Object.keys(row)))];
-  return stringify([
-    columns.map(escapeCsvFormula),
-    ...all.map((row) => columns.map((column) => cellOf(getOwnField(row, column)))),
-  ]);
+  const cells = all.map((row) => columns.map((column) => cellOf(getOwnField(row, column))));
+  // Readers skip blank lines.
+  return stringify([columns.map(escapeCsvFormula), ...cells], { quoted_empty: columns.length === 1 });
 }
 
 function cellOf(value: unknown): string {

@@ -34,7 +34,7 @@ class MemoryStore implements ObjectStore {
   delete = async () => {};
   async *list(prefix: string) {
     for (const key of [...this.#markers, ...this.objects.keys()])
-      if (key.startsWith(prefix)) yield { key, sizeInBytes: 0 };
+      if (key.startsWith(prefix)) yield { key, sizeInBytes: this.objects.get(key)?.length ?? 0 };
   }
 
   get lines(): string[] {
@@ -92,13 +92,14 @@ test("the S3 sink rotates objects by record time and by wall clock; a CSV object
     [1000, { page: "=a", ms: toRawJsonNumber("9007199254740993") }],
     [1500, { page: "b", by: "mia" }],
     [2000, { page: "c" }],
+    [2001, { page: null }],
   ] as const)
     await producer.send("visits", { value: JSON.stringify(value), timestamp });
   await producer.close();
   const rotation = { "rotate.interval.ms": "1000", "rotate.schedule.interval.ms": "0" };
   await worker.worker.configure("visits", { ...config, topics: "visits", "format.class": "CsvFormat", ...rotation });
-  await waitUntil(worker.kafka, () => store.lines.length >= 5);
-  assert.deepEqual(store.lines, ["page,ms,by", "'=a,9007199254740993,", "b,,mia", "page", "c"]);
+  await waitUntil(worker.kafka, () => store.lines.length >= 6);
+  assert.deepEqual(store.lines, ["page,ms,by", "'=a,9007199254740993,", "b,,mia", "page", "c", '""']);
 });
 
 test("the S3 sink writes each record exactly once despite failed writes, lost responses and a worker restart", async () => {
@@ -239,38 +240,43 @@ test("an S3 object that a former task still writes has the same records as the o
   await worker.worker.setTarget("slow", "PAUSED");
   await worker.reaches("slow", "PAUSED", 0);
   await write(worker, "slow", [2, 3]);
+  await worker.worker.configure("slow", { ...config, topics: "slow", "flush.size": "1" });
   await worker.worker.setTarget("slow", "STARTED");
   await waitUntil(worker.kafka, () => store.lines.length === 4);
   await lateWrite?.();
   assert.equal(store.lines.length, 4);
 });
 
-test("a repeated S3 object whose first record was deleted from the topic neither doubles nor removes records", async () => {
-  const store = new MemoryStore();
-  await using worker = await opened(store);
-  for (const [topic, failure, expected] of [
-    ["stored", "after", ["0", "1", "2", "3"]],
-    ["unstored", "before", ["1", "2", "3"]],
-  ] as const) {
-    store.objects.clear();
+for (const [condition, failure, logStart, changed, expected] of [
+  ["is stored and whose first record is deleted", "after", 1, {}, "0123"],
+  ["is not stored and whose first record is deleted", "before", 1, {}, "123"],
+  ["has lost its first record and exceeds a new flush.size", "after", 1, { "flush.size": "1" }, "0123"],
+  ["is stored without the new compression", "after", 0, { "s3.compression.type": "gzip" }, "0123"],
+  ["is not stored and gets a new compression", "before", 0, { "s3.compression.type": "gzip" }, "0123"],
+] as const) {
+  test(`a repeated S3 object that ${condition} neither doubles nor removes records`, async () => {
+    const store = new MemoryStore();
+    await using worker = await opened(store);
     let hasFailed = false;
     store.disturb = (when) => {
       hasFailed ||= when === failure;
       if (when === failure) throw new ObjectStoreError("unavailable", "the request has timed out");
     };
-    await write(worker, topic, [0, 1, 2]);
-    await worker.worker.configure(topic, { ...config, topics: topic, "rotate.schedule.interval.ms": "0" });
+    await write(worker, "twice", [0, 1, 2]);
+    const settings = { ...config, topics: "twice", "rotate.schedule.interval.ms": "0" };
+    await worker.worker.configure("twice", settings);
     await waitUntil(worker.kafka, () => hasFailed);
-    await worker.worker.setTarget(topic, "PAUSED");
-    await worker.reaches(topic, "PAUSED", 0);
+    await worker.worker.setTarget("twice", "PAUSED");
+    await worker.reaches("twice", "PAUSED", 0);
     store.disturb = () => {};
-    await worker.kafka.admin().records.delete([{ topic, partition: 0, offset: 1 }]);
-    await write(worker, topic, [3]);
-    await worker.worker.setTarget(topic, "STARTED");
+    await worker.kafka.admin().records.delete([{ topic: "twice", partition: 0, offset: logStart }]);
+    await write(worker, "twice", [3]);
+    await worker.worker.configure("twice", { ...settings, ...changed });
+    await worker.worker.setTarget("twice", "STARTED");
     await waitUntil(worker.kafka, () => /3/.test(store.lines.join()));
-    assert.deepEqual(store.lines.join().match(/\d/g), expected);
-  }
-});
+    assert.equal(store.lines.join("").replaceAll('"', ""), expected);
+  });
+}
 
 test("an S3 write that ends after its partition has moved does not set the next owner's offset back", async () => {
   const store = new MemoryStore();

@@ -5,7 +5,7 @@
  * committed when the object is complete, and before the partition's next one is written. So every record is there once.
  *
  * A write can arrive late, for example from a frozen worker. So the object's end is committed with its first offset before
- * it is written, and each repetition has the same records.
+ * it is written, and each repetition has the same records. A repetition that cannot replace a stored object is skipped.
  */
 import { hasParentSegment, type ObjectStore, objectContentFromBytes } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
@@ -30,7 +30,7 @@ const waitingBytesMax = 256 * 1024 * 1024;
 const lookMs = 1000;
 /** A repeated object waits this much longer for its last record, which compaction may have removed. */
 const repetitionMsMax = 60_000;
-const endMetadataPrefix = "object.end=";
+const metadataPrefix = "object=";
 
 type Context = SinkContext<typeof s3SettingDefinitions> & ReadAheadContext;
 
@@ -42,8 +42,15 @@ interface OpenObject extends ObjectSourcePartition {
   nextOffset: number;
   /** The `nextOffset` of an earlier write of this object. */
   endOffset: number | undefined;
-  /** Compaction or retention has removed the first record of the earlier write. */
-  readonly lacksFirstRecord: boolean;
+}
+
+/** The metadata of the offset that is committed before an object is written. */
+interface BegunWrite {
+  readonly firstOffset: number;
+  readonly endOffset: number;
+  readonly key: string;
+  /** Distinguishes the object from one that was stored before the offsets were reset. */
+  readonly sizeInBytes: number;
 }
 
 const lacksRecords = ({ nextOffset, endOffset = 0 }: OpenObject): boolean => nextOffset < endOffset;
@@ -68,7 +75,7 @@ class S3Objects {
   /** The last record of each partition that is in an object, whether that is stored or not. */
   readonly #added = new Map<string, Pick<SinkRecord, "topicId" | "offset">>();
   /** The object of each partition that its former owner has begun to write. */
-  readonly #begun = new Map<string, { readonly firstOffset: number; readonly endOffset: number }>();
+  readonly #begun = new Map<string, BegunWrite>();
   #waitingBytes = 0;
   #last: Promise<void> = Promise.resolve();
   /** The last attempt without further records has failed, which the status shows. */
@@ -92,10 +99,9 @@ class S3Objects {
   /** Whoever gets the partitions reads again what is not stored. */
   async offsets(partitions: readonly SinkPartition[]): Promise<readonly PartitionOffset[]> {
     this.onRevoked(partitions);
-    for (const { topic, partition, offset, metadata } of await this.#context.committedOffsets()) {
-      if (!metadata.startsWith(endMetadataPrefix)) continue;
-      const endOffset = Number(metadata.slice(endMetadataPrefix.length));
-      this.#begun.set(`${topic}-${partition}`, { firstOffset: offset, endOffset });
+    for (const { topic, partition, metadata } of await this.#context.committedOffsets()) {
+      if (!metadata.startsWith(metadataPrefix)) continue;
+      this.#begun.set(`${topic}-${partition}`, JSON.parse(metadata.slice(metadataPrefix.length)) as BegunWrite);
     }
     return [];
   }
@@ -149,7 +155,7 @@ class S3Objects {
     let object = this.#objects.get(name);
     if (object !== undefined && object.topicId !== topicId) {
       // The topic was created again, so the offsets of the old one must not be committed.
-      await this.#put(object);
+      await this.#store.put(await this.#keyOf(object), objectContentFromBytes(this.#format.contentOf(object.rows)));
       this.#forget(name);
       object = undefined;
     }
@@ -167,22 +173,24 @@ class S3Objects {
         'A transform has put the path segment ".." into the topic name, which is not allowed in an object name.',
       );
     const row = this.#format.rowOf(record);
-    const interval = config["rotate.interval.ms"];
-    const isLate = object !== undefined && interval >= 0 && timestampMs - object.firstTimestampMs >= interval;
-    if (object !== undefined && (isLate || object.folder !== folder || offset >= (object.endOffset ?? Infinity))) {
+    if (object !== undefined && this.#endsBefore(object, record)) {
       await this.#finish(object);
       object = undefined;
     }
+    const begun = this.#begun.get(name);
+    const repeated = begun !== undefined && offset >= begun.firstOffset && offset < begun.endOffset ? begun : undefined;
+    const source = { folder, topic, topicId, partition, firstOffset: repeated?.firstOffset ?? offset };
+    const isKept = repeated !== undefined && (await this.#isIrreplaceable(repeated, source, offset));
     // An object that began with a record of an outdated batch would skip those since the last commit.
     this.#context.requireCurrentBatch();
-    const begun = this.#begun.get(name);
     this.#begun.delete(name);
-    const { firstOffset = offset, endOffset } =
-      begun !== undefined && offset >= begun.firstOffset && offset < begun.endOffset ? begun : {};
+    if (isKept) {
+      this.#added.set(name, { topicId, offset: repeated.endOffset - 1 });
+      return this.#context.commitOffsets([{ topic, topicId, partition, offset: repeated.endOffset }]);
+    }
     object ??= {
-      ...{ folder, topic, topicId, partition, firstOffset, firstTimestampMs: timestampMs },
-      ...{ sinceMs: clock.monotonicMs(), rows: [], sizeInBytes: 0, nextOffset: offset },
-      ...{ endOffset, lacksFirstRecord: offset > firstOffset },
+      ...{ ...source, firstTimestampMs: timestampMs, sinceMs: clock.monotonicMs() },
+      ...{ rows: [], sizeInBytes: 0, nextOffset: offset, endOffset: repeated?.endOffset },
     };
     this.#objects.set(name, object);
     this.#added.set(name, { topicId, offset });
@@ -190,9 +198,24 @@ class S3Objects {
     object.sizeInBytes += row.length;
     object.nextOffset = offset + 1;
     this.#waitingBytes += row.length;
-    if (object.rows.length >= config["flush.size"] || object.sizeInBytes >= config["flush.bytes"])
-      await this.#finish(object);
+    const isFull = object.rows.length >= config["flush.size"] || object.sizeInBytes >= config["flush.bytes"];
+    if (isFull && !lacksRecords(object)) await this.#finish(object);
     else if (this.#waitingBytes > waitingBytesMax) await this.#finishLargest();
+  }
+
+  #endsBefore(object: OpenObject, { topic: folder, offset, timestampMs }: SinkRecord): boolean {
+    if (object.folder !== folder) return true;
+    if (object.endOffset !== undefined) return offset >= object.endOffset;
+    const interval = this.#context.config["rotate.interval.ms"];
+    return interval >= 0 && timestampMs - object.firstTimestampMs >= interval;
+  }
+
+  /** Whether the write has arrived, and has records that the topic no longer has, or a key of former settings. */
+  async #isIrreplaceable(write: BegunWrite, source: ObjectSourcePartition, offset: number): Promise<boolean> {
+    if (offset === write.firstOffset && write.key === (await this.#keyOf(source))) return false;
+    for await (const { key, sizeInBytes } of this.#store.list(write.key))
+      if (key === write.key) return sizeInBytes === write.sizeInBytes;
+    return false;
   }
 
   async #finishLargest(): Promise<void> {
@@ -204,12 +227,15 @@ class S3Objects {
 
   async #finish(object: OpenObject): Promise<void> {
     const { topic, topicId, partition, firstOffset, nextOffset } = object;
+    const key = await this.#keyOf(object);
     if (!this.#isOpen(object)) return;
     object.endOffset = nextOffset;
-    const begun = { topic, topicId, partition, offset: firstOffset, metadata: endMetadataPrefix + nextOffset };
+    const content = this.#format.contentOf(object.rows);
+    const write: BegunWrite = { firstOffset, endOffset: nextOffset, key, sizeInBytes: content.length };
+    const begun = { topic, topicId, partition, offset: firstOffset, metadata: metadataPrefix + JSON.stringify(write) };
     // Rejects if the partition belongs to another task by now, which may have written a longer object.
     await this.#context.commitOffsets([begun]);
-    await this.#put(object);
+    await this.#store.put(key, objectContentFromBytes(content));
     if (!this.#isOpen(object)) return;
     await this.#context.commitOffsets([{ topic, topicId, partition, offset: nextOffset }]);
     this.#forget(`${topic}-${partition}`);
@@ -225,10 +251,7 @@ class S3Objects {
     this.#objects.delete(name);
   }
 
-  async #put(object: OpenObject): Promise<void> {
-    const key = (await this.#names.keyOf(object)) + this.#format.suffix;
-    // If the earlier write has arrived, it has records that the topic no longer has.
-    if (object.lacksFirstRecord) for await (const stored of this.#store.list(key)) if (stored.key === key) return;
-    await this.#store.put(key, objectContentFromBytes(this.#format.contentOf(object.rows)));
+  async #keyOf(source: ObjectSourcePartition): Promise<string> {
+    return (await this.#names.keyOf(source)) + this.#format.suffix;
   }
 }
