@@ -1,7 +1,7 @@
 /** Compares the key of a record with the primary key of its table, which does not follow a redefined key of the source. */
 import { isPlainObject, printUnquotedJson } from "@samsa/values";
 import { defaultKeyColumnName, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
-import { toPostgresValue } from "./sql-value.ts";
+import { numberColumns, toPostgresValue } from "./sql-value.ts";
 import type { TargetColumns } from "./target-columns.ts";
 
 export const missingPrimaryKeyErrorText = (table: string): string =>
@@ -36,12 +36,19 @@ export function primaryKeyError(
   return `The primary key of ${table} lacks the column ${extra} of the records' key, so rows can be merged. ${advice}`;
 }
 
-/** Key and value can have different converters, so the case and the form of a number do not count. */
+const caselessColumns = /^(?:uuid|bytea|bool|citext|inet|cidr|macaddr8?)$/;
+
+/** Returns the significant digits, of which a double has only the first. */
+const digitsOf = (number: string): string => number.replaceAll(/e.*|\D/gi, "").replaceAll(/^0+|0+$/g, "");
+
+/** Key and value can have different converters, so only differences count that the column stores. */
 function differsFromKey({ key, row }: RowChange, name: string, columns: TargetColumns): boolean {
   const [own, field, column] = [key?.get(name), row?.get(name), columns.get(name)];
   if (own === undefined || field === undefined || column === undefined || own.value === field.value) return false;
-  const [a, b] = [own, field].map((each) => printUnquotedJson(toPostgresValue(each, column, name)).toLowerCase());
-  return a !== b && Number(a) !== Number(b);
+  const [a = "", b = ""] = [own, field].map((each) => printUnquotedJson(toPostgresValue(each, column, name)));
+  if (a === b) return false;
+  if (numberColumns.test(column.name)) return Number(a) !== Number(b) || digitsOf(a) !== digitsOf(b);
+  return !caselessColumns.test(column.name) || a.toLowerCase() !== b.toLowerCase();
 }
 
 /** Whether the value has a field with the name that a bare key gets, but with another value. */

@@ -27,7 +27,7 @@ export interface ColumnType {
   readonly length: number | undefined;
 }
 
-const numberColumns = /^(?:int[248]|float[48]|numeric)$/;
+export const numberColumns = /^(?:int[248]|float[48]|numeric)$/;
 const timeColumns = /^(?:date|time|timetz|timestamp|timestamptz)$/;
 /** PostgreSQL's first and last years in ISO 8601. */
 const years = { first: -4713, lastOfDate: 5_874_897, lastOfTimestamp: 294_276 } as const;

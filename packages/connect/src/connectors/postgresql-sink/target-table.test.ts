@@ -10,9 +10,10 @@ async function reported(
   primaryKey: readonly string[],
   key: unknown,
   value: unknown = { id: 1, v: 2 },
+  type = "int4",
 ): Promise<string> {
   const columns = ["id", "v"].map((column) => ({
-    ...{ column, name: "int4", typeText: "integer", length: null },
+    ...{ column, name: type, typeText: type, length: null },
     ...{ isGenerated: false, isKey: primaryKey.includes(column) },
   }));
   const sql = { unsafe: async (text: string) => (text.includes("pg_attribute") ? columns : []) };
@@ -40,6 +41,16 @@ test("the PostgreSQL sink gives no key warning if a record's key matches the pri
   for (const key of [null, "Oslo", { tenant: 7 }]) assert.equal(await reported(["id"], key), "");
   assert.equal(await reported([], { id: 1 }, { v: 2 }), "");
   assert.equal(await reported([], { id: 1 }, { op: "c", source: {}, before: null, after: { id: 1, v: 2 } }), "");
+});
+
+test("the PostgreSQL sink warns if a record's key and value have ids that the column distinguishes", async () => {
+  const warning = (type: string, key: unknown, id: unknown) => reported(["id"], { id: key }, { id }, type);
+  assert.match(await warning("text", "Ada", "ada"), /differs between/);
+  assert.match(await warning("text", "007", "7"), /differs between/);
+  assert.match(await warning("int8", "9007199254740993", "9007199254740992"), /differs between/);
+  assert.equal(await warning("text", 7, "7"), "");
+  assert.equal(await warning("numeric", "1.50", 1.5), "");
+  assert.equal(await warning("uuid", "A".repeat(32), "a".repeat(32)), "");
 });
 
 /** Returns the first word and the rows of each statement. */
