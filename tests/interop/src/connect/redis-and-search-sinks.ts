@@ -58,6 +58,12 @@ export class RedisAndSearchSinks {
     return (await this.#redis.keys(`${table}:*`)).sort();
   }
 
+  /** Returns the URL of a new user with these ACL rules. */
+  async addRedisUser(name: string, ...rules: string[]): Promise<string> {
+    await this.#redis.call("ACL", "SETUSER", name, "on", ">secret", ...rules);
+    return this.redisUrl.replace("//", `//${name}:secret@`);
+  }
+
   hashInRedis(key: string): Promise<Record<string, string>> {
     return this.#redis.hgetall(key);
   }

@@ -129,6 +129,22 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await eventuallyEquals(() => copies.rowsInRedis("unread"), ["1 1", "1 1"]);
   },
 
+  async "the Redis sink stores rows under their plain names if its user may not read or use transactions"() {
+    const key = { a: "x:y", b: "z" };
+    const change = (body: string, changes: string): Change => ({ key, after: { ...key, body, changes } });
+    for (const [name, rules, problem] of [
+      ["writer", ["+@write"], /^RUNNING .* cannot be read/s],
+      ["reader", ["+@write", "+@read", "-scan"], /^RUNNING .* may not use WATCH/s],
+    ] as const) {
+      await send(`db.${name}`, [{ op: "t" }, change("long", "0"), change("__debezium_unavailable_value", "1")]);
+      const url = await copies.addRedisUser(name, `~${name}:*`, ...rules);
+      await add(name, "redis", `db.${name}`, { url, "value.type": "hash", "hash.replace": "false" });
+      await eventuallyEquals(() => copies.hashInRedis(`${name}:x:y:z`), { ...key, body: "long", changes: "1" });
+      await statusMatches(worker, name, problem);
+      await statusMatches(worker, name, /keeps its earlier rows, because the user may not/);
+    }
+  },
+
   async "the OpenSearch sink reports an unchanged large value that the index excludes from _source"() {
     await search("PUT", "excluded", { mappings: { _source: { excludes: ["body"] } } });
     const change = (body: string): Change => ({ key: { id: 1 }, after: { id: 1, body } });

@@ -1,7 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** Which topics write the keys of each table. All tasks and connectors store that in one hash. */
-import { messageWithCauses } from "../../connect-error.ts";
-import type { RedisCommand } from "./redis-replies.ts";
+import { type RedisCommand, unlessForbidden } from "./redis-replies.ts";
 
 export const keyOwnersRedisKey = "samsa:topics";
 /** Ends the field of a table's second topic. */
@@ -42,12 +41,7 @@ export class KeyPrefixOwners {
 
   /** Returns no replies if the user may only use the keys of its tables. */
   async #runIfPermitted(commands: readonly RedisCommand[]): Promise<unknown[]> {
-    try {
-      return await this.#run(commands);
-    } catch (error) {
-      if (messageWithCauses(error).includes("NOPERM")) return [];
-      throw error;
-    }
+    return (await unlessForbidden(this.#run(commands))) ?? [];
   }
 }
 

@@ -1,4 +1,5 @@
 /** The replies of Redis that mean success. Every other reply is an error, after which the batch is written again. */
+import { messageWithCauses } from "../../connect-error.ts";
 
 export type RedisCommand = readonly [name: keyof typeof successes, ...parameters: string[]];
 
@@ -16,6 +17,11 @@ const successes = {
   hget: (reply: unknown) => typeof reply === "string",
   hgetall: (reply: unknown) => typeof reply === "object" && reply !== null && !Array.isArray(reply),
 } as const;
+
+/** Returns undefined if the user lacks a permission for the commands or their keys. */
+export function unlessForbidden<Result>(work: Promise<Result>): Promise<Result | undefined> {
+  return work.catch((error) => (messageWithCauses(error).includes("NOPERM") ? undefined : Promise.reject(error)));
+}
 
 /** Returns the value of each reply. Throws unless every command has succeeded. */
 export function unwrapRedisReplies(commands: readonly RedisCommand[], replies: RedisReplies | null): unknown[] {

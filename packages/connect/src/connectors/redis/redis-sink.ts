@@ -23,7 +23,7 @@ import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { createWarnOnce } from "../warn-once.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
-import { type RedisCommand, unwrapRedisReplies } from "./redis-replies.ts";
+import { type RedisCommand, unlessForbidden, unwrapRedisReplies } from "./redis-replies.ts";
 import { filterRedisKeysWithRows, readRedisRow } from "./stored-rows.ts";
 
 const definitions = {
@@ -138,7 +138,11 @@ class RedisWriter {
   /** Returns false if another task has written a key that two rows can have. */
   async #tryWrite(changes: readonly ChangeWithRowName[]): Promise<boolean> {
     const contested = changes.flatMap(({ name, escapedName }) => (escapedName === undefined ? [] : [name]));
-    if (contested.length > 0) await this.#redis.watch(contested);
+    const isWatched = contested.length > 0 && (await unlessForbidden(this.#redis.watch(contested))) !== undefined;
+    if (contested.length > 0 && !isWatched)
+      this.#report(
+        "The Redis user may not use WATCH, so two tasks can replace each other's rows whose keys have the same text. Give it +@transaction.",
+      );
     const writes = await planRowWrites(changes, {
       isPlaceholder: this.#isPlaceholder,
       report: (problem) => this.#report(problem),
@@ -147,7 +151,7 @@ class RedisWriter {
     });
     const commands = writes.flatMap((write) => commandsOf(write, this.#isHash, this.#replacesHashes));
     // A replaced hash is deleted first, which neither a reader nor a retry may see.
-    if (contested.length === 0 && !this.#replacesHashes) {
+    if (!isWatched && !this.#replacesHashes) {
       await this.#run(commands);
       return true;
     }
@@ -157,17 +161,19 @@ class RedisWriter {
   }
 
   async #truncate(change: RowChange): Promise<void> {
-    const { config, signal } = this.#context;
-    const keys = expandTableNameFormat(config["key.format"], change);
-    const problem = await this.#findProblem(keys, change);
-    if (problem !== undefined) {
-      return this.#report(
-        `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${problem}. Of the keys ${redisScanPatternOf(keys)}, delete those whose rows no longer exist.`,
-      );
-    }
+    const keys = expandTableNameFormat(this.#context.config["key.format"], change);
+    let problem = await this.#findProblem(keys, change);
+    if (problem === undefined && (await unlessForbidden(this.#deleteRows(keys, change).then(() => true)))) return;
+    problem ??= "the user may not scan, read or delete them";
+    this.#report(
+      `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${problem}. Of the keys ${redisScanPatternOf(keys)}, delete those whose rows no longer exist.`,
+    );
+  }
+
+  async #deleteRows(keys: string, change: RowChange): Promise<void> {
     let kept: string | undefined;
     for await (const found of this.#redis.scanStream({ match: redisScanPatternOf(keys), count: scannedKeys })) {
-      signal.throwIfAborted();
+      this.#context.signal.throwIfAborted();
       const names = (found as string[]).filter((key) => key !== keyOwnersRedisKey);
       const own = new Set(await filterRedisKeysWithRows(this.#redis, names, keys));
       kept ??= names.find((name) => !own.has(name));

@@ -1,16 +1,16 @@
 /** Reads the rows of a table, and tells them from other programs' keys with the same prefix, such as `users:count` or `users:7:profile`. */
 import { isPlainObject, parseExactJson, printUnquotedJson } from "@samsa/values";
 import type { Redis } from "ioredis";
-import { type DocumentFields, unreadableDocument } from "../row-names/row-writes.ts";
+import { type DocumentFields, forbiddenDocument, unreadableDocument } from "../row-names/row-writes.ts";
 import { redisKeyPrefixOf } from "./key-owners.ts";
 
 /** Returns undefined if there is no such key. */
 export async function readRedisRow(redis: Redis, name: string, isHash: boolean): Promise<DocumentFields | undefined> {
   const reply = await (isHash ? redis.hgetall(name) : redis.get(name)).catch((error: Error) => {
-    if (!/^(?:WRONGTYPE|NOPERM)/.test(error.message)) throw error;
-    return unreadableDocument;
+    if (error.message.startsWith("NOPERM")) return forbiddenDocument;
+    return ignoreWrongType(error) ?? unreadableDocument;
   });
-  if (reply === unreadableDocument) return reply;
+  if (reply === unreadableDocument || reply === forbiddenDocument) return reply;
   if (typeof reply !== "string") return reply === null || Object.keys(reply).length === 0 ? undefined : reply;
   const row = parseIfJson(reply);
   return isPlainObject(row) ? row : unreadableDocument;

@@ -30,6 +30,16 @@ test("a key with null and one with the text null are reported if one replaces th
   assert.equal(await reported(undefined, "null", "null"), "");
 });
 
+test("a key with a colon gets an escaped name if a stored key with null has the same text", async () => {
+  const data = { value: { a: "null:null", b: "x" } };
+  const change = sinkRecordToRowChange({ key: data, value: data, headers: [] } as unknown as SinkRecord, true)!;
+  const [write] = await planRowWrites(changesWithRowNames(change, change.key!, String), {
+    ...{ isPlaceholder: () => false, keepsFields: false, report() {} },
+    read: async () => [{ a: null, b: "null:x" }],
+  });
+  assert.equal(write?.name, "null%3Anull,x");
+});
+
 test("a key with a colon is reported if the stored row lacks one of its columns", async () => {
   const data = { value: { a: "x:y", b: "z" } };
   const change = sinkRecordToRowChange({ key: data, value: data, headers: [] } as unknown as SinkRecord, true)!;
@@ -41,7 +51,7 @@ test("a key with a colon is reported if the stored row lacks one of its columns"
   await assert.rejects(planning, /can replace each other/);
 });
 
-test("an unchanged large value is reported if the stored row lacks it, and fails if that row is unreadable", async () => {
+test("an unchanged large value is reported if the stored row lacks it, and fails if an unreadable row is replaced", async () => {
   const record = { topic: "words", key: { value: { id: 1 } }, value: { value: { id: 1, text: "same" } }, headers: [] };
   const change = sinkRecordToRowChange(record as unknown as SinkRecord, true)!;
   const changes = changesWithRowNames(change, change.key!, String);
@@ -54,6 +64,7 @@ test("an unchanged large value is reported if the stored row lacks it, and fails
       });
     await plan({ id: 1, text: "long" });
     await assert.rejects(plan({ id: 1 }), /lack large values/);
-    await assert.rejects(plan(unreadableDocument), /needs their unchanged large values/);
+    if (keepsFields) await plan(unreadableDocument);
+    else await assert.rejects(plan(unreadableDocument), /needs their unchanged large values/);
   }
 });

@@ -32,6 +32,9 @@ export interface RowDocumentWrite extends ChangeWithRowName {
 /** Stands for a stored value without readable fields, such as a document without `_source`. */
 export const unreadableDocument: DocumentFields = {};
 
+/** Stands for a name that the user may not read, so it may have no value. */
+export const forbiddenDocument: DocumentFields = {};
+
 export interface RowDocumentStore {
   /** Whether a value stands for a large one that did not change. */
   isPlaceholder(value: unknown): boolean;
@@ -90,7 +93,7 @@ export async function planRowWrites(
     }),
   );
   // A name does not pass to another row within a batch, because a target may skip all but the last write of a name.
-  const owners = new Map(stored);
+  const owners = new Map([...stored].filter(([, document]) => document !== forbiddenDocument));
   const current = new Map(stored);
   return rows.map(({ named, row }) => {
     const { change, escapedName } = named;
@@ -98,11 +101,13 @@ export async function planRowWrites(
       escapedName !== undefined && (owners.has(escapedName) || hasRowKeyCollision(owners.get(named.name), change));
     const name = isEscaped ? escapedName : named.name;
     const earlier = current.get(name);
-    if (earlier === unreadableDocument || (escapedName !== undefined && lacksKeyColumn(earlier, change))) {
+    const isUnreadable = earlier === unreadableDocument || earlier === forbiddenDocument;
+    if (isUnreadable || (escapedName !== undefined && lacksKeyColumn(earlier, change))) {
       const problem = `Stored rows of ${change.topic} cannot be read, because their index omits fields from _source, or their Redis keys have another type or no read permission.`;
-      if (earlier === unreadableDocument && row?.unchanged.length)
+      if (isUnreadable && !store.keepsFields && row?.unchanged.length)
         throw new Error(`${problem} A record needs their unchanged large values.`);
-      store.report(`${problem} So rows whose keys have the same text can replace each other.`);
+      if (escapedName !== undefined || nullColumnsOf(change).length > 0)
+        store.report(`${problem} So rows whose keys have the same text can replace each other.`);
     } else if (hasNullCollision(earlier, change))
       store.report(
         `Keys of ${change.topic} with null and the text null have the same name, so their rows replace each other. Use key columns that cannot be null.`,
@@ -111,7 +116,7 @@ export async function planRowWrites(
       current.delete(name);
       return { change, name, escapedName, document: undefined };
     }
-    if (row.unchanged.some((column) => getOwnField(earlier ?? {}, column) === undefined))
+    if (!isUnreadable && row.unchanged.some((column) => getOwnField(earlier ?? {}, column) === undefined))
       store.report(missingToastValuesWarning(change.topic));
     for (const column of row.ambiguous) store.report(ambiguousDecimalsWarning(column, change.topic));
     const unchanged = store.keepsFields ? [] : row.unchanged;
@@ -121,7 +126,8 @@ export async function planRowWrites(
     const missing = Object.entries(key).filter(([column]) => !Object.hasOwn(row.fields, column));
     const document: DocumentFields = { ...row.fields, ...Object.fromEntries([...before, ...missing]) };
     const isContested = escapedName !== undefined && !stored.has(name);
-    current.set(name, store.keepsFields ? { ...earlier, ...document } : document);
+    if (!store.keepsFields) current.set(name, document);
+    else if (!isUnreadable) current.set(name, { ...earlier, ...document });
     owners.set(name, document);
     return { change, name, escapedName, document, isContested };
   });
@@ -132,8 +138,11 @@ export function hasRowKeyCollision(document: DocumentFields | undefined, { key }
   if (document === undefined || key === undefined) return false;
   const columns = Object.entries(rowToDocument(key).fields);
   const own = columns.map(([, value]) => comparable(value));
-  const stored = columns.map(([column, value]) => comparable(document[column] ?? value));
-  return own.join(":") === stored.join(":") && own.some((text, at) => text !== stored[at]);
+  // A missing field is null in a hash, and unknown in a document of the first release.
+  return [false, true].some((isMissingNull) => {
+    const stored = columns.map(([column, value]) => comparable(document[column] ?? (isMissingNull ? null : value)));
+    return own.join(":") === stored.join(":") && own.some((text, at) => text !== stored[at]);
+  });
 }
 
 /** Whether the document lacks a key column that the row has. A hash has no field for null. */
