@@ -440,6 +440,45 @@ cases.set(
   },
 );
 
+cases.set("the status names a PostgreSQL partition whose replica identity does not fit its table", async (create) => {
+  const partitioned = (name: string, key: string): string =>
+    `CREATE TABLE ${name} (id int NOT NULL, v int NOT NULL ${key}) PARTITION BY RANGE (id);
+    CREATE TABLE ${name}_rest PARTITION OF ${name} DEFAULT;`;
+  const shop = await create(`${partitioned("fitting", ", PRIMARY KEY (id)")} ${partitioned("keyless", "")}
+    ${partitioned("other", ", PRIMARY KEY (id)")} ALTER TABLE keyless_rest ADD PRIMARY KEY (id);
+    CREATE UNIQUE INDEX by_v ON other_rest (v); ALTER TABLE other_rest REPLICA IDENTITY USING INDEX by_v;
+    CREATE PUBLICATION everything FOR ALL TABLES WITH (publish_via_partition_root)`);
+  await shop.configure({ "publication.name": "everything" });
+  await shop.untilStreaming();
+  for (const table of ["fitting", "keyless", "other"]) await shop.sql.unsafe(`INSERT INTO ${table} VALUES (1, 1)`);
+  for (const table of ["keyless", "other"]) await shop.untilStatus(new RegExp(`A partition of public.${table} has`));
+  assert.doesNotMatch(await shop.status(), /fitting/);
+});
+
+cases.set(
+  "a PostgreSQL row is deleted if its table has a wider replica identity than its partition",
+  async (create) => {
+    const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v int NOT NULL) PARTITION BY RANGE (id);
+    CREATE TABLE rest PARTITION OF items DEFAULT; INSERT INTO items VALUES (1, 1);
+    CREATE UNIQUE INDEX wide ON items (id, v); ALTER TABLE items REPLICA IDENTITY USING INDEX wide`);
+    await shop.configure();
+    await shop.operations("items", "r1");
+    await shop.sql.unsafe("DELETE FROM items");
+    assert.deepEqual(await shop.operations("items", "d1"), ["r1", "d1"]);
+  },
+);
+
+cases.set("a large PostgreSQL value is kept if the row's key and then its replica identity change", async (create) => {
+  const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v int NOT NULL, large text);
+    CREATE UNIQUE INDEX wide ON items (id, v); ALTER TABLE items REPLICA IDENTITY USING INDEX wide;
+    ALTER TABLE items ALTER large SET STORAGE EXTERNAL; INSERT INTO items VALUES (1, 1, repeat('x', 3000))`);
+  await shop.configure();
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  await shop.sql.unsafe("UPDATE items SET id = 2; UPDATE items SET v = 2");
+  await shop.untilCopied("items");
+});
+
 cases.set("the status names a keyless table whose requested snapshot is interrupted", async (create) => {
   const shop = await create(`CREATE TABLE items (id int); ALTER TABLE items REPLICA IDENTITY FULL;
     INSERT INTO items VALUES (1)`);

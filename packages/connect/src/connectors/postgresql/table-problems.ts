@@ -64,6 +64,9 @@ export const interruptedSnapshotWarning = (name: string): string =>
 export const droppedTablePartitionWarning = (table: TableName): string =>
   `A partition of ${formatTableName(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
 
+export const partitionIdentityWarning = (table: TableName): string =>
+  `A partition of ${formatTableName(table)} has a replica identity that is not a key of the whole table, so copies can keep rows that are updated or deleted. Give the partitions REPLICA IDENTITY FULL, and read the table again with samsa connect snapshot.`;
+
 /** Operations that `skipped.operations` names are left out on purpose. */
 export function unpublishedOperationWarnings({ settings, publication }: PublicationContext): string[] {
   const skipped = settings["skipped.operations"].map((operation) => operation.toLowerCase());

@@ -75,7 +75,11 @@ export class PendingChangeBuffer {
     const { columns, identity } = shape;
     const { after } = change;
     if (identity.length === 0 || (after.length === columns.length && !after.includes(undefined))) return [];
-    const isNewRow = change.type === "insert" || isKeyChanged(shape, change) || this.#options.loading.has(shape);
+    // The query for an earlier change does not find a row whose identity has changed since.
+    const hasNewIdentity =
+      change.type === "update" && identity.some((at) => (change.before ?? after)[at] !== after[at]);
+    const isNewRow =
+      change.type === "insert" || hasNewIdentity || isKeyChanged(shape, change) || this.#options.loading.has(shape);
     return columns.flatMap(({ codec, isKey, isReselected }, index) =>
       codec !== undefined && after[index] === undefined && (isNewRow || isKey || isReselected) ? [index] : [],
     );

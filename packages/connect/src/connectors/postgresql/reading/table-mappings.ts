@@ -10,13 +10,18 @@ import {
 import { TypeCatalog } from "../catalog/type-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import type { PgoutputRelation } from "../pgoutput.ts";
-import { type RowLayout, rowLayoutOfCatalog, rowLayoutOfRelation } from "../records/row-layout.ts";
+import {
+  fitsPartitionedTable,
+  type RowLayout,
+  rowLayoutOfCatalog,
+  rowLayoutOfRelation,
+} from "../records/row-layout.ts";
 import {
   buildPostgresTableMapping,
   type PostgresTableMapping,
   type TableMappingSettings,
 } from "../records/table-mapping.ts";
-import { droppedTablePartitionWarning, droppedTableWarning } from "../table-problems.ts";
+import { droppedTablePartitionWarning, droppedTableWarning, partitionIdentityWarning } from "../table-problems.ts";
 import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 
 export interface TableMappingsOptions {
@@ -86,6 +91,7 @@ export class TableMappings {
       formerKey: remembered?.key ?? [],
       reselectsGenerated: settings.reselectsGenerated,
     });
+    if (table !== relation && !fitsPartitionedTable(layout, catalog)) addDifference(partitionIdentityWarning(table));
     const sent = new Set(relation.columns.map(({ name }) => name));
     const unsent = this.#generatedAmong(
       table,

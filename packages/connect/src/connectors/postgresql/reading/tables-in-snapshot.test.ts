@@ -8,6 +8,7 @@ import { TablesInSnapshot } from "./tables-in-snapshot.ts";
 const keyless = {
   schema: "public",
   table: "items",
+  columns: [{ name: "id", current: { isPrimaryKey: true } }, { name: "v" }],
   identity: [0],
   keySchema: undefined,
 } as unknown as PostgresTableMapping;
@@ -44,6 +45,18 @@ test("a change of a PostgreSQL row with the text null does not outdate a row wit
   const shape = { ...keyed, identity: [], columns: [{ name: "k" }] } as unknown as PostgresTableMapping;
   loading.admit({ shape, change: { ...change, before: ["null"] }, transactionId: 100 }, records, () => truncate);
   assert.deepEqual([loading.isOutdated(shape, ["null"]), loading.isOutdated(shape, [null])], [true, false]);
+});
+
+test("a change outdates a PostgreSQL row also if its partition has another replica identity than the table", () => {
+  const wide = { ...keyed, identity: [0, 1] };
+  for (const [table, partition, before] of [
+    [keyed, wide, ["7", "a"]],
+    [wide, keyed, ["7", null]],
+  ] as const) {
+    const loading = restarted();
+    loading.admit({ shape: partition, change: { ...change, before }, transactionId: 100 }, records, () => truncate);
+    assert.deepEqual([loading.isOutdated(table, ["7", "a"]), loading.isOutdated(table, ["8", "a"])], [true, false]);
+  }
 });
 
 test("the PostgreSQL source holds back new changes of a keyless table until the table's snapshot is complete", () => {

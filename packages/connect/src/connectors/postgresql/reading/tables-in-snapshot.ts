@@ -13,7 +13,7 @@ import type { SourceRecord } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/value-bytes.ts";
 import { formatTableName, type TableName } from "../catalog/table-catalog.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
-import type { PostgresTableMapping } from "../records/table-mapping.ts";
+import type { MappedColumn, PostgresTableMapping } from "../records/table-mapping.ts";
 import { SnapshotVisibility } from "../snapshot-visibility.ts";
 
 /** With more to remember than this, the stream waits until the rows are read. */
@@ -210,7 +210,7 @@ export class TablesInSnapshot {
   isOutdated(shape: PostgresTableMapping, tuple: PgoutputTuple): boolean {
     const attempt = this.#tables.get(formatTableName(shape))?.attempt;
     if (attempt === undefined || attempt.isTruncated) return true;
-    return attempt.changedKeys.size > 0 && attempt.changedKeys.has(identityOf(shape, tuple));
+    return attempt.changedKeys.size > 0 && identitiesOf(shape, tuple).some((each) => attempt.changedKeys.has(each));
   }
 
   /** Resolves when there is room to remember more changes. */
@@ -234,19 +234,28 @@ export class TablesInSnapshot {
 function noteChange(attempt: Attempt, shape: PostgresTableMapping, change: TableRowChange["change"]): void {
   if (change.type === "truncate") attempt.isTruncated = true;
   const tuples = ["before" in change ? change.before : undefined, "after" in change ? change.after : undefined];
-  for (const tuple of tuples) {
-    if (tuple === undefined) continue;
-    const key = identityOf(shape, tuple);
+  for (const key of tuples.flatMap((tuple) => (tuple === undefined ? [] : identitiesOf(shape, tuple)))) {
     if (!attempt.changedKeys.has(key)) attempt.bytes += entryBytes + key.length;
     attempt.changedKeys.add(key);
   }
 }
 
-/** A table with `message.key.columns` may have no unique columns. Its changes have whole rows then. */
-function identityOf({ identity, columns }: PostgresTableMapping, tuple: PgoutputTuple): string {
-  if (identity.length > 0) return JSON.stringify(identity.map((index) => tuple[index]));
-  const values = columns.flatMap(({ name, current }, index) =>
-    current?.isGenerated ? [] : [`${name}=${JSON.stringify(tuple[index])}`],
-  );
-  return JSON.stringify(values.toSorted());
+/**
+ * The primary key counts besides the replica identity, because a partition can have another identity than its table.
+ * A table with `message.key.columns` may have no unique columns. Its changes have whole rows then.
+ */
+function identitiesOf({ identity, columns }: PostgresTableMapping, tuple: PgoutputTuple): string[] {
+  const textOf = (isPart: (column: MappedColumn, index: number) => boolean): string =>
+    columns
+      .flatMap((column, index) =>
+        isPart(column, index) ? [`${column.current?.position ?? column.name}=${JSON.stringify(tuple[index])}`] : [],
+      )
+      .toSorted()
+      .join();
+  if (identity.length === 0) return [textOf(({ current }) => !current?.isGenerated)];
+  const texts = [
+    textOf((_, index) => identity.includes(index)),
+    textOf(({ current }) => current?.isPrimaryKey === true),
+  ];
+  return texts.filter((text) => text !== "");
 }

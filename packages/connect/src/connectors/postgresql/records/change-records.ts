@@ -116,7 +116,10 @@ export class PostgresRecordBuilder {
       ts_us: nowMs * 1000,
       ts_ns: BigInt(nowMs) * 1_000_000n,
     };
-    const isValid = !lacksRequired(shape, after) && !(shape.isOldRowWhole && lacksRequired(shape, before));
+    const isValid = !shape.columns.some(
+      ({ name, isRequired, isInOldRow }) =>
+        isRequired && (after?.[name] === null || (isInOldRow && before?.[name] === null)),
+    );
     return {
       topic: shape.topic,
       isOrdered: true,
@@ -205,9 +208,6 @@ export class PostgresRecordBuilder {
     return isText ? [placeholder] : [...Buffer.from(placeholder)];
   }
 }
-
-const lacksRequired = ({ columns }: PostgresTableMapping, row: Row | null): boolean =>
-  row !== null && columns.some(({ name, isRequired }) => isRequired && row[name] === null);
 
 export function isKeyChanged({ columns }: PostgresTableMapping, change: PgoutputChange): boolean {
   if (change.type !== "update" || change.before === undefined) return false;

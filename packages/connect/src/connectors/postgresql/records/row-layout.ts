@@ -80,6 +80,17 @@ export function rowLayoutOfRelation(
   };
 }
 
+/** Whether a partition's old rows are whole or have its table's key. `catalog`: the columns of the table. */
+export function fitsPartitionedTable(
+  { columns, isOldRowWhole }: RowLayout,
+  catalog: readonly CatalogColumn[],
+): boolean {
+  if (isOldRowWhole || catalog.length === 0) return true;
+  const isSent = (column: CatalogColumn): boolean => columns.some((each) => each.current === column && each.isInOldRow);
+  const primary = catalog.filter(({ isPrimaryKey }) => isPrimaryKey);
+  return primary.length > 0 ? primary.every(isSent) : catalog.every((each) => each.isInIdentityIndex === isSent(each));
+}
+
 /** A partition can have another order of columns than its root. */
 const byPosition = (a: RowColumn, b: RowColumn): number =>
   a.current === undefined || b.current === undefined ? 0 : a.current.position - b.current.position;

@@ -50,7 +50,7 @@ export interface PostgresTableMapping extends TableName, RowLayout {
   /** Two rows can have the same key until their transaction ends. */
   readonly isKeyDeferrable: boolean;
   readonly envelope: Schema;
-  /** For rows that are older than a NOT NULL constraint. */
+  /** For rows that are older than a NOT NULL constraint, and old rows of a partition with a narrower replica identity. */
   readonly nullableEnvelope: Schema;
   /** The SQL types of the columns that are written; undefined if records do not name them. */
   readonly columnTypes: string | undefined;
