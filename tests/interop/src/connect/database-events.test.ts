@@ -468,6 +468,17 @@ cases.set(
   },
 );
 
+cases.set("a primary key that is partly published is replaced by the replica identity, or reported", async (create) => {
+  const shop = await create(`CREATE TABLE items (id int NOT NULL, tenant int, hidden int, PRIMARY KEY (tenant, hidden));
+    CREATE TABLE events (LIKE items INCLUDING ALL); INSERT INTO items VALUES (1, 1, 1), (2, 1, 2);
+    CREATE UNIQUE INDEX by_id ON items (id); ALTER TABLE items REPLICA IDENTITY USING INDEX by_id;
+    CREATE PUBLICATION listed FOR TABLE items (id, tenant), events (id, tenant)`);
+  await shop.configure({ "publication.name": "listed" });
+  await shop.untilStatus(/list for public.events lacks a part of its key/);
+  assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
+  assert.doesNotMatch(await shop.status(), /public.items/);
+});
+
 cases.set("a large PostgreSQL value is kept if the row's key and then its replica identity change", async (create) => {
   const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v int NOT NULL, large text);
     CREATE UNIQUE INDEX wide ON items (id, v); ALTER TABLE items REPLICA IDENTITY USING INDEX wide;

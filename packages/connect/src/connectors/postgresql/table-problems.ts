@@ -1,6 +1,7 @@
 /** Why the rows or changes of a table cannot be read, each with the statement that fixes it. */
 import { tableKeyChangedWarning } from "../debezium/earlier-rows.ts";
 import {
+  type CatalogColumn,
   formatTableName,
   type PostgresTableInfo,
   quoteIdentifier,
@@ -27,6 +28,21 @@ export function replicaIdentityProblem({ withoutIdentity: table }: PostgresTable
 
 export const keyNotInReplicaIdentityProblem = (table: TableName): string =>
   `the replica identity of ${formatTableName(table)} lacks columns of the record's key, so PostgreSQL does not send the old key: ALTER TABLE ${quoteTableName(table)} REPLICA IDENTITY FULL, or set message.key.columns to the columns of the replica identity`;
+
+/** `listed`: the publication's column list. The part of a key that it has becomes the key of the records. */
+export function partlyPublishedKeyWarnings(
+  table: TableName,
+  columns: readonly CatalogColumn[],
+  listed: readonly string[] | undefined,
+): string[] {
+  const index = columns.filter(({ isInIdentityIndex }) => isInIdentityIndex);
+  const key = index.length > 0 ? index : columns.filter(({ isPrimaryKey }) => isPrimaryKey);
+  const missing = key.map(({ name }) => name).filter((name) => listed?.includes(name) === false);
+  if (missing.length === 0 || missing.length === key.length) return [];
+  return [
+    `The publication's column list for ${formatTableName(table)} lacks a part of its key, so copies can merge different rows. Add ${missing.join(", ")} to the list, delete the table's topic and its rows in the sinks, and reset the offsets.`,
+  ];
+}
 
 export interface PublicationContext {
   readonly settings: PostgresSettings;

@@ -36,6 +36,7 @@ import {
   interruptedSnapshotWarning,
   missingReadPrivilegeProblem,
   type PublicationContext,
+  partlyPublishedKeyWarnings,
   redefinedPrimaryKeyWarning,
   replicaIdentityProblem,
   unpublishableTableProblem,
@@ -144,6 +145,7 @@ export class TableDiscovery {
       const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
       const cause = found ?? (request && "it was requested");
       if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
+      problems.push(...partlyPublishedKeyWarnings(table, state.columns, published?.columns));
       if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
         if (unreadable !== unpublishable) problems.push(`Rows are not read: ${unreadable}`);
         continue;

@@ -12,6 +12,7 @@ import type { PostgresDatabase } from "../connections/database.ts";
 import type { PgoutputRelation } from "../pgoutput.ts";
 import {
   fitsPartitionedTable,
+  listedColumnsOf,
   type RowLayout,
   rowLayoutOfCatalog,
   rowLayoutOfRelation,
@@ -45,8 +46,7 @@ export class TableMappings {
   /** The columns of a snapshot are those that the table's changes have. */
   ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<PostgresTableMapping> {
     const { settings, addDifference } = this.#options;
-    const listed = table.published?.columns;
-    let columns = catalog.filter(({ name }) => listed?.includes(name) ?? true);
+    let columns = listedColumnsOf(catalog, table.published?.columns);
     const generated = this.#generatedAmong(table, columns);
     if (generated !== "" && settings.reselectsGenerated && rowLayoutOfCatalog(columns).identity.length === 0) {
       addDifference(

@@ -29,6 +29,17 @@ export interface RowLayout {
   readonly isOldRowWhole: boolean;
 }
 
+/** The columns in a publication's list. A primary key that is only partly listed yields to the replica identity's index. */
+export function listedColumnsOf(
+  catalog: readonly CatalogColumn[],
+  listed: readonly string[] | undefined,
+): readonly CatalogColumn[] {
+  const columns = catalog.filter(({ name }) => listed?.includes(name) ?? true);
+  const isKeyPartial = catalog.some((each) => each.isPrimaryKey && !columns.includes(each));
+  if (!isKeyPartial || !columns.some((each) => each.isInIdentityIndex)) return columns;
+  return columns.map((each) => ({ ...each, isPrimaryKey: false }));
+}
+
 export function rowLayoutOfCatalog(catalog: readonly CatalogColumn[]): RowLayout {
   const columns = catalog.map((current): RowColumn => {
     const { name, typeId, typeModifier } = current;
