@@ -186,6 +186,16 @@ test("the MongoDB source continues when the collection of its last event is remo
   await remove("fewer", "fewer-copy");
 });
 
+for (const [name, pattern] of Object.entries({ lower: String.raw`\p{Ll}+`, dashed: String.raw`[\w-.]+` }))
+  test(`the MongoDB source writes the changes of a collection that matches ${pattern}, which the server reads differently`, async () => {
+    await collection(name, "Users").insertOne({ _id: 1 });
+    await copy(name, ["Users"], { "collection.include.list": `${name}[.]${pattern}` });
+    await copyEquals(name, `${name}-copy`, "Users");
+    await collection(name, "Users").insertOne({ _id: 2 });
+    await copyEquals(name, `${name}-copy`, "Users");
+    await remove(name, `${name}-copy`);
+  });
+
 test("the MongoDB sink deletes only the document with the exact key in a collection that ignores case", async () => {
   await mongo.client.db("cased").createCollection("cased", { collation: { locale: "en", strength: 2 } });
   const pair = (name: string) => ({ names: [name], part: 1 });
@@ -269,6 +279,34 @@ test("the MongoDB source resumes after a change event above 16 MiB, whether its 
   const operations = (await eventsOf("split.split.files", 5)).map((event) => event?.op);
   assert.deepEqual(operations, ["r", "u", "c", "u", "d"]);
   await remove("split", "split-copy");
+});
+
+test("the MongoDB source resumes after a change event that exceeds 16 MiB only since its document has grown", async () => {
+  const files = collection("grown", "files");
+  await files.insertOne({ _id: 1.5, kept: "a".repeat(500) });
+  await copy("grown", ["files"]);
+  await copyEquals("grown", "grown-copy", "files");
+  await files.updateOne({}, { $set: { first: "a".repeat(6_000_000) } });
+  await eventsOf("grown.grown.files", 2);
+  await stop("grown");
+  await files.updateOne({}, { $set: { second: "b".repeat(6_000_000) } });
+  await files.insertOne({ _id: 2 });
+  await resume("grown");
+  await copyEquals("grown", "grown-copy", "files");
+  const operations = (await eventsOf("grown.grown.files", 4)).map((event) => event?.op);
+  assert.deepEqual(operations, ["r", "u", "u", "c"]);
+  await remove("grown", "grown-copy");
+});
+
+test("the MongoDB source continues a snapshot after a capped collection has deleted the documents at its cursor", async () => {
+  const log = await mongo.client.db("rolled").createCollection("log", { capped: true, size: 1_000_000, max: 1000 });
+  const fill = () => log.insertMany(Array.from({ length: 1000 }, () => ({})));
+  await fill();
+  await copy("rolled", ["log"], { "max.batch.size": "5" });
+  await eventsOf("rolled.rolled.log", 1);
+  await fill();
+  await copyEquals("rolled", "rolled-copy", "log");
+  await remove("rolled", "rolled-copy");
 });
 
 test("the MongoDB sink mirrors dropped and renamed collections if the source emits truncate records", async () => {

@@ -26,6 +26,8 @@ export function resumeTokenToOplogPosition(token: Document): OplogPosition {
 export const wholeEventTokenData = (token: Document): string =>
   String(token._data).replace(/(?<=00)2B(?!00)..(?=04$)/, "");
 
+export const firstFragmentTokenData = (token: Document): string => wholeEventTokenData(token).replace(/04$/, "2904");
+
 export function oplogPositionToSourceOffset({ BSON }: MongoDriver, { time, token }: OplogPosition): SourceOffset {
   const stored = token && { resume_token: Buffer.from(BSON.serialize(token)).toString("base64") };
   return { sec: time.t, ord: time.i, ...stored };

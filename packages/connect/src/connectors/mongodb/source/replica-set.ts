@@ -3,11 +3,13 @@
  *
  * Invariant: only data that a majority has stored is read, so a failover takes nothing back.
  */
+import { messageOf } from "@samsa/env";
 import type { Document } from "mongodb";
 import { type MongoConnection, mongoErrorCodeOf } from "../connection.ts";
 import { type BsonValue, readBsonFields } from "../documents/bson-to-json.ts";
 import {
   compareOplogTimes,
+  firstFragmentTokenData,
   type OplogPosition,
   type OplogTime,
   resumeTokenToOplogPosition,
@@ -43,8 +45,12 @@ const documentOperations = ["insert", "update", "replace", "delete"];
 /** The server marks the inserts of `cloneCollectionAsCapped` as a migration, and would hide them. */
 const allEvents = { showExpandedEvents: true, showMigrationEvents: true };
 
+/** The server has another dialect of regular expressions than the lists, but reads these alike. */
+const portablePattern = /^(?:[\w.*+?|()-]|\\[.d]|\[(?:\.|[\w-]+)\])*$/;
+const cappedPositionLostCode = 136;
+
 export const isChangeStreamHistoryLost = (error: unknown): boolean =>
-  [136, 260, 280, 286].includes(mongoErrorCodeOf(error));
+  [cappedPositionLostCode, 260, 280, 286].includes(mongoErrorCodeOf(error));
 
 export class MongoReplicaSet {
   readonly #connection: MongoConnection;
@@ -101,15 +107,34 @@ export class MongoReplicaSet {
   async *documents({ db, coll }: MongoNamespace): AsyncGenerator<readonly Buffer[]> {
     const afterClusterTime = new this.#connection.driver.Timestamp(await this.lastWriteTime());
     const command = { find: coll, readConcern: { level: "majority", afterClusterTime } };
-    for await (const { documents } of this.#cursor(db, command, {})) yield documents;
+    for (;;) {
+      try {
+        for await (const { documents } of this.#cursor(db, command, {})) yield documents;
+        return;
+      } catch (error) {
+        // A capped collection has deleted the documents that were read, so it begins with unread ones.
+        if (mongoErrorCodeOf(error) !== cappedPositionLostCode) throw error;
+      }
+    }
   }
 
   /** Yields at least every second. It ends when the watched database is dropped. */
-  async *changes({ time, token }: OplogPosition): AsyncGenerator<ChangeStreamBatch> {
+  async *changes(position: OplogPosition): AsyncGenerator<ChangeStreamBatch> {
+    const { token } = position;
+    try {
+      yield* this.#changes(position, token !== undefined && wholeEventTokenData(token) !== token._data);
+    } catch (error) {
+      // The event's document has grown, so the server has found a fragment instead of the token.
+      if (token === undefined || !messageOf(error).includes(firstFragmentTokenData(token))) throw error;
+      yield* this.#changes(position, true);
+    }
+  }
+
+  /** The server finds a token only if its event is split as before. So the time of a split event is read again. */
+  async *#changes({ time, token }: OplogPosition, isSplit: boolean): AsyncGenerator<ChangeStreamBatch> {
     const database = changeStreamDatabaseName(this.#config);
     const { BSON, Timestamp } = this.#connection.driver;
-    // The server cannot resume after a fragment if the event's document has become smaller, so it repeats that time.
-    const lastSplit = token && wholeEventTokenData(token) !== token._data ? wholeEventTokenData(token) : undefined;
+    const lastSplit = token && isSplit ? wholeEventTokenData(token) : undefined;
     const isRepeated = (event: ChangeStreamEvent): boolean =>
       lastSplit !== undefined &&
       wholeEventTokenData(BSON.deserialize(event.get("_id")?.bytes ?? Buffer.of())) <= lastSplit;
@@ -145,9 +170,9 @@ export class MongoReplicaSet {
   /** Saves the transfer of other collections' documents. The reader applies all lists itself. */
   #filter(start: OplogTime): Document[] {
     const patterns = this.#config["collection.include.list"];
-    if (patterns.length === 0) return [];
+    if (patterns.length === 0 || !patterns.every((pattern) => portablePattern.test(pattern))) return [];
     const regex = `^(?:${patterns.map((pattern) => `(?:${pattern})`).join("|")})$`;
-    const matches = { $regexMatch: { input: { $concat: ["$ns.db", ".", "$ns.coll"] }, regex, options: "i" } };
+    const matches = { $regexMatch: { input: { $concat: ["$ns.db", ".", "$ns.coll"] }, regex, options: "is" } };
     // The server must find the event of the resume token, even if its collection is no longer included.
     const atStart = { clusterTime: new this.#connection.driver.Timestamp(start) };
     return [{ $match: { $or: [{ operationType: { $nin: documentOperations } }, atStart, { $expr: matches }] } }];
