@@ -1,10 +1,11 @@
 /** What a sink of rows needs to find a row again: the same key as before, and the table of a tombstone. */
-import { isPlainObject, printJson, printUnquotedJson } from "@samsa/values";
+import { isPlainObject, parseType, printJson, printType, printUnquotedJson, type Type } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
 import { parseSourceTable, type SourceTable } from "../../connector/source-table.ts";
 import { tableHeaderName } from "../../connector/truncate-header.ts";
+import { sinkRecordTypesOf, valueTypeOfConnectData } from "../../connector/types.ts";
 import { plainConverter } from "../../converters/index.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
 import {
@@ -24,6 +25,8 @@ interface TopicTables {
   readonly partition: SourcePartition;
   /** That of its envelopes. Null if there are several, and undefined if its rows have none. */
   table: SourceTable | null | undefined;
+  /** That of the last key, if only its envelope has it. */
+  keyType: Type | undefined;
 }
 
 const nameFormats = ["key.format", "index.format", "table.name.format", "collection.format"];
@@ -43,6 +46,8 @@ export class SinkKeyFormatChecker {
   readonly #target: string;
   /** Whether the target of a row depends on the table in its envelope. */
   readonly #usesTables: boolean;
+  /** Whether the types of a key are part of its identity, as in MongoDB. */
+  readonly #usesKeyTypes: boolean;
   readonly #formats: KeyFormatTracker;
   readonly #topics = new Map<string, TopicTables>();
   /** The last deletion of each partition. */
@@ -56,8 +61,9 @@ export class SinkKeyFormatChecker {
     const format = String(nameFormats.map((name) => own[name]).find((each) => each !== undefined));
     const url = URL.parse(String(own.url));
     this.#target = shortJsonHash([plugin.name, url?.host, url?.pathname, format]);
+    this.#usesKeyTypes = "collection.format" in own;
     // The key of a MongoDB document has another meaning than that of a row.
-    this.#usesTables = "collection.format" in own || /^$|\$\{(?:schema|table)\}/.test(format);
+    this.#usesTables = this.#usesKeyTypes || /^$|\$\{(?:schema|table)\}/.test(format);
     this.#formats = new KeyFormatTracker({
       configuration,
       offsetOf: storage.offsetOf,
@@ -65,7 +71,7 @@ export class SinkKeyFormatChecker {
     });
   }
 
-  /** Returns `changed`, the result of the transforms, with its table if it is a tombstone. `bytes`: the key in Kafka. */
+  /** Returns `changed`, the result of the transforms; a tombstone gets its table and key type. `bytes`: its Kafka key. */
   add(given: ConnectRecord, changed: ConnectRecord, bytes: Buffer | null): ConnectRecord {
     const { value } = changed.value;
     if (isPlainObject(value) && value.op === "t" && bytes === null) return changed;
@@ -97,24 +103,34 @@ export class SinkKeyFormatChecker {
   #withTable(given: ConnectRecord, changed: ConnectRecord, key: Buffer): ConnectRecord {
     const known = memoize(this.#topics, given.topic, (): TopicTables => {
       const partition = { target: this.#target, tableOf: given.topic };
-      const stored = this.#storage.offsetOf(partition)?.table;
-      return { partition, table: typeof stored === "string" ? JSON.parse(stored) : undefined };
+      const { table, keyType } = this.#storage.offsetOf(partition) ?? {};
+      return {
+        partition,
+        table: typeof table === "string" ? JSON.parse(table) : undefined,
+        keyType: typeof keyType === "string" ? parseType(keyType) : undefined,
+      };
     });
     const { value = null } = changed.value;
+    const isKeyUntyped = this.#usesKeyTypes && valueTypeOfConnectData(changed.key) === undefined;
     const location = `${given.partition} ${given.topic}`;
     if (value === null) {
       const deletion = this.#deletions.get(location);
       const table = deletion?.key.equals(key) ? deletion.table : known.table;
       if (table === null) this.#report(unknownTable(given.topic));
-      return table ? { ...changed, headers: [...changed.headers, { key: tableHeaderName, value: table }] } : changed;
+      if (!table) return changed;
+      const typedKey = isKeyUntyped && known.keyType ? { ...changed.key, logical: known.keyType } : changed.key;
+      return { ...changed, key: typedKey, headers: [...changed.headers, { key: tableHeaderName, value: table }] };
     }
     const table = tableIn(value);
     if (table !== undefined && (value as { readonly op: unknown }).op === "d")
       this.#deletions.set(location, { key: Buffer.from(key), table });
     const isSame = known.table?.schema === table?.schema && known.table?.table === table?.table;
-    if (known.table === null ? table !== undefined : isSame) return changed;
-    known.table = table !== undefined && known.table !== undefined ? null : table;
-    this.#storage.store(known.partition, known.table === undefined ? {} : { table: printJson(known.table) });
+    const next = table === undefined || known.table === undefined ? table : isSame ? known.table : null;
+    const keyType = next && isKeyUntyped ? sinkRecordTypesOf(changed).key : undefined;
+    if (next === known.table && keyType === known.keyType) return changed;
+    [known.table, known.keyType] = [next, keyType];
+    const stored = next === undefined ? {} : { table: printJson(next) };
+    this.#storage.store(known.partition, keyType ? { ...stored, keyType: printType(keyType) } : stored);
     return changed;
   }
 }

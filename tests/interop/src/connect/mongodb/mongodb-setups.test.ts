@@ -422,6 +422,74 @@ test("the MongoDB sink writes PostgreSQL rows as documents with BSON types, and 
   await remove("shop", "orders");
 });
 
+test("the MongoDB sink reports an unchanged large value that the stored document lacks, also before a bad record", async () => {
+  const unchanged = { body: "__debezium_unavailable_value" };
+  const cases: Record<string, [key: string, row: object][]> = {
+    retried: [
+      ["a", unchanged],
+      ["refused", {}],
+    ],
+    renamed: [
+      ["a", { text: "large" }],
+      ["a", unchanged],
+    ],
+    stored: [["a", unchanged]],
+    complete: [
+      ["a", unchanged],
+      ["b", { body: "large" }],
+      ["b", unchanged],
+    ],
+  };
+  await mongo.client.db("toast").createCollection("retried", { validator: { _id: { $ne: "refused" } } });
+  await collection("toast", "stored").insertOne({ _id: "a", text: "large" });
+  await collection("toast", "complete").insertOne({ _id: "a", body: "large" });
+  await using producer = kafka.producer();
+  for (const [name, rows] of Object.entries(cases)) {
+    for (const [key, row] of [...rows, ["last", {}] as const])
+      await producer.send(name, { key, value: JSON.stringify(row) });
+    await add(name, "mongodb-sink", { url: mongo.url("toast"), topics: name, "errors.tolerance": "all" });
+    await eventuallyEquals(() => collection("toast", name).countDocuments({ _id: "last" }), 1);
+    await statusMatches(worker, name, name === "complete" ? /^RUNNING$/ : /lack large values/);
+    await remove(name);
+  }
+});
+
+test("the MongoDB sink updates and deletes rows with a date as the key after time.handling.mode has changed", async () => {
+  const sql = postgres.connect("postgres");
+  await sql.unsafe(
+    "CREATE TABLE days (day date PRIMARY KEY, n int); INSERT INTO days VALUES ('2024-01-01', 1), ('2024-01-02', 2)",
+  );
+  await add("days", "postgresql", { url: postgres.url("postgres"), "table.include.list": "public.days" });
+  await eventsOf("days.public.days", 2);
+  const config = { url: mongo.url("days"), topics: "days.public.days" };
+  const values = () => collection("days", "days").distinct("n");
+  await add("days-copy", "mongodb-sink", config);
+  await eventuallyEquals(values, [1, 2]);
+  await stop("days-copy");
+  await add("days-copy", "mongodb-sink", { ...config, "time.handling.mode": "string" });
+  await sql.unsafe("DELETE FROM days WHERE n = 1; UPDATE days SET n = 3");
+  await sql.end();
+  await resume("days-copy");
+  await eventuallyEquals(values, [3]);
+  await remove("days", "days-copy");
+});
+
+test("the MongoDB sink deletes a row at a tombstone without its deletion, if only envelopes have the key's types", async () => {
+  const after = { code: "123e4567-e89b-42d3-a456-426614174000", day: "2024-01-01", price: "1.50" };
+  const source = { schema: "public", table: "codes", columns: "uuid|date|numeric(8,2)" };
+  const key = JSON.stringify(after);
+  const count = () => collection("codes", "codes").countDocuments();
+  await using producer = kafka.producer();
+  await producer.send("codes", { key, value: JSON.stringify({ before: null, after, source, op: "c" }) });
+  await add("codes", "mongodb-sink", { url: mongo.url("codes"), topics: "codes" });
+  await eventuallyEquals(count, 1);
+  await stop("codes");
+  await producer.send("codes", { key, value: null });
+  await resume("codes");
+  await eventuallyEquals(count, 0);
+  await remove("codes");
+});
+
 test("a MongoDB connector without the required privileges is refused with the statement that grants them", async () => {
   const admin = mongo.client.db("admin");
   await admin.command({ createUser: "app", pwd: "pw-of-users", roles: [] });

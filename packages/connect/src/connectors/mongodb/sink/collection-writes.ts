@@ -19,6 +19,8 @@ export interface MongoWriteTarget {
   readonly driver: MongoDriver;
   readonly database: Db;
   readonly collection: string;
+  /** Called before a write whose unchanged fields are not stored. They become null, so a repetition cannot tell. */
+  onMissingValues(): void;
 }
 
 /** Rejects unless a majority has stored the result, since a failover could take it back after the offset's commit. */
@@ -28,14 +30,8 @@ export async function runWriteCommand(database: Db, command: Document): Promise<
   return response;
 }
 
-/**
- * Deletions go first, without the writes that they supersede, so a batch needs two commands. Returns the writes that have
- * created a document.
- */
-export async function writeDocuments(
-  target: MongoWriteTarget,
-  writes: readonly DocumentWrite[],
-): Promise<DocumentWrite[]> {
+/** Deletions go first, without the writes that they supersede, so a batch needs two commands. */
+export async function writeDocuments(target: MongoWriteTarget, writes: readonly DocumentWrite[]): Promise<void> {
   const lastDeletions = new Map<string, number>();
   for (const [at, { idText, document }] of writes.entries()) if (document === undefined) lastDeletions.set(idText, at);
   const remaining = writes.filter(({ idText }, at) => at >= (lastDeletions.get(idText) ?? 0));
@@ -43,7 +39,7 @@ export async function writeDocuments(
     each.document ? "updates" : "deletions",
   );
   await send(target, "delete", deletions);
-  return send(target, "update", updates);
+  await send(target, "update", updates);
 }
 
 async function hasCollation({ database, collection }: MongoWriteTarget): Promise<boolean> {
@@ -94,38 +90,63 @@ async function send(
   target: MongoWriteTarget,
   kind: "update" | "delete",
   writes: readonly DocumentWrite[],
-): Promise<DocumentWrite[]> {
-  const created: DocumentWrite[] = [];
+): Promise<void> {
   let some: DocumentWrite[] = [];
   let bytes = 0;
   const isCollated = kind === "delete" && writes.length > 0 && (await hasCollation(target));
   for (const write of writes) {
     const size = sizeOf(target.driver, write, statementOf(write, isCollated));
     if (some.length === statementsMax || (some.length > 0 && bytes + size > commandBytesMax)) {
-      created.push(...(await sendCommand(target, kind, some, isCollated)));
+      await sendCommand(target, kind, some, isCollated);
       [some, bytes] = [[], 0];
     }
     some.push(write);
     bytes += size;
   }
-  return some.length === 0 ? created : [...created, ...(await sendCommand(target, kind, some, isCollated))];
+  if (some.length > 0) await sendCommand(target, kind, some, isCollated);
+}
+
+async function lacksUnchangedFields(
+  { database, collection }: MongoWriteTarget,
+  writes: readonly DocumentWrite[],
+): Promise<boolean> {
+  const written = new Map<string, DocumentWrite["document"]>();
+  const readsStored: DocumentWrite[] = [];
+  for (const write of writes) {
+    const earlier = written.get(write.idText);
+    if (earlier !== undefined && !write.unchanged.every((name) => earlier.has(name))) return true;
+    if (earlier === undefined && write.unchanged.length > 0) readsStored.push(write);
+    written.set(write.idText, write.document);
+  }
+  const storedNames = { $map: { input: { $objectToArray: "$$ROOT" }, in: "$$this.k" } };
+  for (const some of Map.groupBy(readsStored, ({ unchanged }) => JSON.stringify(unchanged)).values()) {
+    const $expr = { $setIsSubset: [{ $literal: some[0]?.unchanged }, storedNames] };
+    const { n } = await database.command({
+      count: collection,
+      query: { _id: { $in: some.map(({ id }) => id) }, $expr },
+    });
+    if (n < some.length) return true;
+  }
+  return false;
 }
 
 const isEmptyTimestamp = ({ Timestamp }: MongoDriver, value: unknown): boolean =>
   value instanceof Timestamp && value.isZero();
 
 async function sendCommand(
-  { driver, database, collection }: MongoWriteTarget,
+  target: MongoWriteTarget,
   kind: "update" | "delete",
   writes: readonly DocumentWrite[],
   isCollated: boolean,
-): Promise<DocumentWrite[]> {
+): Promise<void> {
+  const { driver, database, collection } = target;
+  if (await lacksUnchangedFields(target, writes)) target.onMissingValues();
   // The server would replace such a timestamp with its time. Older servers do not know the option.
   const bypasses = writes.some(({ document }) =>
     [...(document?.values() ?? [])].some((each) => isEmptyTimestamp(driver, each)),
   );
   const command = { [kind]: collection, [`${kind}s`]: writes.map((write) => statementOf(write, isCollated)) };
-  const { writeErrors = [], upserted = [] } = await runWriteCommand(
+  const { writeErrors = [] } = await runWriteCommand(
     database,
     bypasses ? { ...command, bypassEmptyTsReplacement: true } : command,
   ).catch((error: unknown) => {
@@ -133,5 +154,4 @@ async function sendCommand(
   });
   for (const { index, code, errmsg } of writeErrors)
     throw dataErrorCodes.has(code) ? new RecordRefused(writes[index]?.change.record, errmsg) : new Error(errmsg);
-  return (upserted as { readonly index: number }[]).flatMap(({ index }) => writes[index] ?? []);
 }

@@ -55,7 +55,7 @@ const definitions = {
     type: "string",
     default: "date",
     values: ["date", "string"],
-    doc: "Whether dates and timestamps of rows become MongoDB's dates, with milliseconds, or ISO text with all digits.",
+    doc: "Whether dates and timestamps of rows become MongoDB's dates, with milliseconds, or ISO text with all digits. It does not apply to _id.",
   },
   ...rowSinkSettings,
   "decode.keys": { ...rowSinkSettings["decode.keys"], default: true },
@@ -132,12 +132,12 @@ class MongoWriter {
   }
 
   async #writeRows(collection: string, changes: readonly RowChange[]): Promise<void> {
-    const target = { driver: this.#connection.driver, database: this.#database, collection };
+    const onMissingValues = () => this.#report(missingToastValuesWarning(`the collection ${collection}`));
+    const target = { driver: this.#connection.driver, database: this.#database, collection, onMissingValues };
     const writes = changes.map((change) => this.#documents.writeOf(change));
     const unnormalized = writes.filter(({ hasUnnormalizedKey }) => hasUnnormalizedKey).map(({ change }) => change);
     reportUnorderedEqualKeys(this.#context.kafka, unnormalized, (problem) => this.#report(problem));
-    for (const { change, unchanged } of await writeDocuments(target, writes))
-      if (unchanged.length > 0) this.#report(missingToastValuesWarning(change.topic));
+    await writeDocuments(target, writes);
   }
 
   /** Returns all topics of the collection. */

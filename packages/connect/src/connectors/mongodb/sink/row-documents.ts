@@ -172,7 +172,8 @@ export class RowToDocumentConverter {
 
   /** Undefined if the value is written as text. */
   #date(value: number | bigint, type: Type, { topic, name, isKey }: Column): unknown {
-    if (!this.#options.writesDates) return undefined;
+    // A key ignores the setting, so that a row keeps its document when that changes.
+    if (!this.#options.writesDates && !isKey) return undefined;
     const perMs = "digits" in type ? 10n ** BigInt(type.digits - 3) : 1n;
     const rest = ((BigInt(value) % perMs) + perMs) % perMs;
     const timeMs = Number((BigInt(value) - rest) / perMs) * (type.kind === "date" ? dayMs : 1);
