@@ -109,6 +109,35 @@ test("a whole decimal, text or map key that a double column would round goes to 
   assert.deepEqual((await table.rows()).flatMap(Object.keys), ["v", "v", "kafka_unfit", "kafka_unfit"]);
 });
 
+test("a map of plain JSON goes to kafka_unfit if the key type of its column would change a key", async () => {
+  for (const [keys, fitting, ...changed] of [
+    ["struct<a double>", '[[{"a":1},1]]', '[[{"a":18014398509481990},1]]', '[[{"a":"007"},1]]'],
+    ["list<double>", "[[[1],1]]", "[[[18014398509481990],1]]"],
+    ["double", '{"0.5":1}', '{"18014398509481990.0":1}'],
+    ["int", '{"7":1}', '{"007":1}', '[["007",1]]'],
+    ["bytes", "{}", '{"abcd":1}'],
+    ["timestamptz(3)", '{"2020-01-01T00:00:00Z":1}', '{"1000":1}', "[[1000,1]]"],
+    ["string", '{"007":1}', "[[7,1]]"],
+  ] as const) {
+    const table = new MemoryTable();
+    const value = `struct<v map<${keys}, int>>`;
+    await table.send({ headers: { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value }) }, value: "{}" });
+    await table.send(...[fitting, ...changed].map((map) => `{"v":${map}}`));
+    assert.deepEqual((await table.rows()).flatMap(Object.keys), ["v", ...changed.map(() => "kafka_unfit")], keys);
+  }
+});
+
+test("after a field becomes JSON text, a string in it goes to kafka_unfit if its column would change it", async () => {
+  for (const [first, json] of [
+    [1, '"007"'],
+    [true, '"TRUE"'],
+    [0.5, '"18014398509481990"'],
+    [0.5, " 18014398509481990\n"],
+  ] as const)
+    assert.deepEqual(Object.keys((await rowInEarlierColumn(first, "json", json)) as object), ["kafka_unfit"], json);
+  for (const json of ["7", '"7"']) assert.deepEqual(await rowInEarlierColumn(1, "json", json), { v: 7 });
+});
+
 test("a map with the same binary or nested key twice goes to kafka_unfit", async () => {
   for (const [type, key, other] of [
     ["bytes", "AA==", "AQ=="],

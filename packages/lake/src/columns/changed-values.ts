@@ -59,19 +59,26 @@ function scalarTest(source: Type, target: Type): ValueTest | undefined {
   if (isIntegerKind(source.kind) && isTime) return () => true;
   const isFloat = kind === "float32" || kind === "float64";
   if (isFloat && isIntegerKind(source.kind)) return (integer) => isRoundedInteger(integer, kind);
+  const isRounded = (text: string) => isFloat && isRoundedInteger(text.replace(/\.0+$/, ""), kind);
+  if (source.kind === "json" && !source.encoding && !source.content) {
+    if (isTime || isNestedType(target)) return () => true;
+    const ofText = scalarTest({ kind: "string" }, target);
+    return (json) => {
+      const text = (json as string).trim();
+      return text.startsWith('"') ? ofText?.(JSON.parse(text)) === true : isRounded(text);
+    };
+  }
   if (isFloat && ["decimal", "numeric", "json"].includes(source.kind)) {
     const print = createValuePrinter(source);
-    return (number) => isRoundedInteger(print(number).replace(/\.0+$/, ""), kind);
+    return (number) => isRounded(print(number));
   }
-  if (source.kind === "json" && !source.encoding && !source.content && (isTime || isNestedType(target)))
-    return () => true;
   if (source.kind !== "string" || isNestedType(target) || kind === "string" || isTime) return undefined;
   if (kind === "bytes") return () => true;
   if (kind === "decimal") return (text) => !plainDecimal.test(text as string);
   const [conversion, print] = [createConverter(source, target), createValuePrinter(target)];
   return (text) => {
     const cell = conversion(text);
-    return cell instanceof UnconvertibleValue || print(cell) !== text || (isFloat && isRoundedInteger(text, kind));
+    return cell instanceof UnconvertibleValue || print(cell) !== text || isRounded(text as string);
   };
 }
 

@@ -9,7 +9,7 @@ import {
   type NestedType,
   type Type,
 } from "@samsa/values";
-import { isRoundedInteger, type ValuePredicate } from "./changed-values.ts";
+import { createLossyConversionCheck, isRoundedInteger, type ValuePredicate } from "./changed-values.ts";
 
 export const isNumericValue: ValuePredicate = (value) => typeof value === "number" || isRawJsonNumber(value);
 const isNumber: ValuePredicate = (value) => isNumericValue(value) || typeof value === "bigint";
@@ -42,14 +42,10 @@ function nestedFormTest(source: Type | undefined, target: NestedType): ValuePred
     return test && ((list) => !Array.isArray(list) || list.every(test));
   }
   if (target.kind === "map") {
-    const test = memberTest(source?.kind === "map" ? source.values : undefined, target.values);
-    const { kind } = target.keys;
-    const mayRoundKeys = source === undefined && (kind === "float32" || kind === "float64");
-    if (test === undefined && !mayRoundKeys) return undefined;
-    return (map) =>
-      entriesOfMap(map).every(
-        ([key, value]) => !(mayRoundKeys && isRoundedInteger(key, kind)) && test?.(value) !== false,
-      );
+    const { keys, values } = source?.kind === "map" ? source : {};
+    const [ofKey, ofValue] = [keyTest(keys, target.keys), memberTest(values, target.values)];
+    if (ofKey === undefined && ofValue === undefined) return undefined;
+    return (map) => entriesOfMap(map).every(([key, value]) => ofKey?.(key) !== false && ofValue?.(value) !== false);
   }
   if (target.kind !== "struct") return undefined;
   const sources = source?.kind === "struct" ? new Map(source.fields.map((field) => [field.name, field])) : undefined;
@@ -66,6 +62,14 @@ function nestedFormTest(source: Type | undefined, target: NestedType): ValuePred
 function memberTest(source: Type | undefined, target: Type): ValuePredicate | undefined {
   const test = createValueShapeCheck(source, target);
   return test && ((value) => (value ?? null) === null || test(value));
+}
+
+/** The names of an object are text, so a key can be text if its type keeps it. Digits have no time unit. */
+function keyTest(source: Type | undefined, target: Type): ValuePredicate | undefined {
+  const test = memberTest(source, target);
+  if (test === undefined || target.kind === "string") return test;
+  const isChanged = createLossyConversionCheck({ kind: "string" }, target) ?? ((key) => /^-?\d+$/.test(`${key}`));
+  return (key) => (isText(key) ? !isChanged(key) : test(key));
 }
 
 /** A map can also be a list of entries, as objects or as pairs. */
