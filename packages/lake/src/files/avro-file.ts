@@ -68,8 +68,15 @@ export interface FileReader {
   read(url: string): Promise<Buffer>;
 }
 
-/** Rejects like `files.read`, or if the file is corrupt. */
-export async function readAvroFile<Item>(files: FileReader, url: string): Promise<Item[]> {
+/**
+ * Rejects like `files.read`, or if the file is corrupt. A file that is cut after its header or a block is valid Avro, so
+ * only `isShort` can recognize it.
+ */
+export async function readAvroFile<Item>(
+  files: FileReader,
+  url: string,
+  isShort: (items: readonly Item[], sizeInBytes: number) => boolean,
+): Promise<Item[]> {
   const bytes = await files.read(url);
   const decoder = new avro.streams.BlockDecoder({ parseHook: typeOf } as never);
   // avsc ignores an incomplete header or block. Each complete one ends with the sync marker.
@@ -79,7 +86,7 @@ export async function readAvroFile<Item>(files: FileReader, url: string): Promis
   });
   try {
     const items = await decoder.end(bytes).toArray();
-    if (!isComplete) throw new Error("it is truncated");
+    if (!isComplete || isShort(items, bytes.length)) throw new Error("it is truncated");
     return items;
   } catch (cause) {
     throw new Error(`${url} cannot be read: ${messageOf(cause)}`, { cause });

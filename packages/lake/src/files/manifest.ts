@@ -159,15 +159,22 @@ export function writeManifestList(
   });
 }
 
-export function readManifest(files: FileReader, url: string): Promise<ManifestEntry[]> {
-  return readAvroFile(files, url);
+export function readManifest(
+  files: FileReader,
+  { manifest_path, manifest_length }: Pick<ManifestFile, "manifest_path" | "manifest_length">,
+): Promise<ManifestEntry[]> {
+  return readAvroFile(files, manifest_path, (_, sizeInBytes) => sizeInBytes < manifest_length);
 }
 
 /** Older releases of Iceberg's Java library have other names for the counts of files. */
 type OlderCounts = Readonly<Record<`${"added" | "existing" | "deleted"}_data_files_count`, number>>;
 
-export async function readManifestList(files: FileReader, url: string): Promise<ManifestFile[]> {
-  return (await readAvroFile<ManifestFile & OlderCounts>(files, url)).map((each) =>
+export async function readManifestList(
+  files: FileReader,
+  url: string,
+  isShort: (manifests: readonly ManifestFile[]) => boolean = () => false,
+): Promise<ManifestFile[]> {
+  return (await readAvroFile<ManifestFile & OlderCounts>(files, url, isShort)).map((each) =>
     each.added_files_count !== undefined
       ? each
       : {
@@ -177,4 +184,8 @@ export async function readManifestList(files: FileReader, url: string): Promise<
           deleted_files_count: each.deleted_data_files_count,
         },
   );
+}
+
+export function countLiveFiles(manifests: readonly ManifestFile[]): number {
+  return manifests.reduce((sum, each) => sum + each.added_files_count + each.existing_files_count, 0);
 }

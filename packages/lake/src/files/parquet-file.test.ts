@@ -98,7 +98,7 @@ test("an Iceberg manifest round-trips its entries, with 63-bit snapshot ids", as
     },
   };
   const manifest = writeManifest([entry], { schema: "{}", schemaId: 0, content: 0 });
-  const [read] = await readManifest({ read: () => manifest }, "manifest");
+  const [read] = await readManifest({ read: () => manifest }, { manifest_path: "manifest", manifest_length: 0 });
   assert.equal(read?.snapshot_id, entry.snapshot_id);
   assert.equal(read?.file_sequence_number, null);
   assert.deepEqual({ ...read?.data_file.null_value_counts?.[0] }, { key: 1, value: 1 });

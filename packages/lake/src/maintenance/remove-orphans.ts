@@ -4,8 +4,9 @@
  * Only files are deleted that Samsa wrote more than a day ago. A younger one may belong to a commit that is being made, and only
  * Samsa's names contain the time.
  */
-import { readManifest, readManifestList } from "../files/manifest.ts";
+import { readManifest } from "../files/manifest.ts";
 import { fileCreationMs, isFileOfOtherTable } from "../table/file-names.ts";
+import { listSnapshotManifests } from "../table/live-files.ts";
 import { createdMsProperty } from "../table/table-metadata.ts";
 import type { TableMetadataStore } from "../table/table-versions.ts";
 import type { Warehouse } from "../table/warehouse.ts";
@@ -25,13 +26,14 @@ export async function removeOrphanFiles(
   // Snapshots that this metadata does not list may need the files, such as those in Nessie's branches.
   if (properties["gc.enabled"]?.toLowerCase() === "false") return 0;
   const [needed, read] = [new Set<string>(), new Set<string>()];
-  for (const { "manifest-list": list } of snapshots) {
-    needed.add(nameOf(list));
-    for (const { manifest_path } of await readManifestList(warehouse, list)) {
+  for (const snapshot of snapshots) {
+    needed.add(nameOf(snapshot["manifest-list"]));
+    for (const manifest of await listSnapshotManifests(warehouse, snapshot)) {
+      const { manifest_path } = manifest;
       if (read.has(manifest_path)) continue;
       read.add(manifest_path);
       needed.add(nameOf(manifest_path));
-      for (const { data_file } of await readManifest(warehouse, manifest_path)) needed.add(nameOf(data_file.file_path));
+      for (const { data_file } of await readManifest(warehouse, manifest)) needed.add(nameOf(data_file.file_path));
     }
   }
   // For the files of an earlier table in this location whose names have no UUID.

@@ -2,6 +2,7 @@
 import { type Cell, type Column, flattenColumns, isSupportedColumn } from "../columns/column.ts";
 import { canReadParquetLosslessly } from "../files/foreign-files.ts";
 import {
+  countLiveFiles,
   type ManifestEntry,
   type ManifestFile,
   manifestContentTypes,
@@ -40,6 +41,18 @@ export function readCurrentManifests(
   return snapshot === undefined ? Promise.resolve([]) : manifestsOf(warehouse, snapshot, known);
 }
 
+/** Rejects with `ObjectStoreError`, or if the manifest list is corrupt or lacks files that the snapshot counts. */
+export function listSnapshotManifests(
+  warehouse: Pick<Warehouse, "read">,
+  { "manifest-list": url, summary }: Snapshot,
+): Promise<readonly ManifestFile[]> {
+  const total = Number(summary?.["total-data-files"] ?? 0) + Number(summary?.["total-delete-files"] ?? 0);
+  // Samsa counts its totals from the list. Other engines add to those of the parent, so theirs can be too high.
+  const isShort = (manifests: readonly ManifestFile[]) =>
+    (manifests.length === 0 || fileCreationMs(url) !== undefined) && countLiveFiles(manifests) < total;
+  return readManifestList(warehouse, url, isShort);
+}
+
 async function manifestsOf(
   warehouse: Warehouse,
   snapshot: Snapshot,
@@ -47,14 +60,14 @@ async function manifestsOf(
 ): Promise<readonly ListedManifest[]> {
   const byPath = new Map(known.map((each) => [each.manifest.manifest_path, each]));
   const listed: ListedManifest[] = [];
-  for (const manifest of await readManifestList(warehouse, snapshot["manifest-list"]))
+  for (const manifest of await listSnapshotManifests(warehouse, snapshot))
     listed.push(byPath.get(manifest.manifest_path) ?? { manifest, entries: await liveEntries(warehouse, manifest) });
   return listed;
 }
 
 /** Entries that inherit the ids and numbers of their manifest get them here, because they may move to another one. */
 async function liveEntries(warehouse: Warehouse, manifest: ManifestFile): Promise<readonly ManifestEntry[]> {
-  const entries = await readManifest(warehouse, manifest.manifest_path);
+  const entries = await readManifest(warehouse, manifest);
   return entries
     .filter(({ status }) => status !== manifestEntryStatus.deleted)
     .map((entry) => ({

@@ -3,15 +3,16 @@ import type { Random } from "@samsa/env";
 import { printJson } from "@samsa/values";
 import {
   type AvroLong,
+  countLiveFiles,
   type ManifestEntry,
   type ManifestFile,
   manifestContentTypes,
   manifestEntryStatus,
-  readManifestList,
   writeManifest,
   writeManifestList,
 } from "../files/manifest.ts";
 import { createUniqueFileId } from "./file-names.ts";
+import { listSnapshotManifests } from "./live-files.ts";
 import { checkTableFeatures } from "./supported-features.ts";
 import { currentSnapshot, type Snapshot, type TableMetadata, type TableSchema } from "./table-metadata.ts";
 import type { CommitRequirement, MetadataUpdate } from "./updates.ts";
@@ -45,7 +46,7 @@ export async function prepareSnapshotCommit(
   const parent = currentSnapshot(metadata);
   const parentId = parent?.["snapshot-id"];
   const sequenceNumber = metadata["last-sequence-number"] + 1;
-  const earlier = parent === undefined ? [] : await readManifestList(warehouse, parent["manifest-list"]);
+  const earlier = parent === undefined ? [] : await listSnapshotManifests(warehouse, parent);
   const folder = `${metadata.location}/metadata`;
   const added: ManifestFile[] = [];
   for (const [content, files] of [entries, deletes].entries()) {
@@ -142,7 +143,7 @@ function summaryOf(
   const totals = (content: number) => {
     const listed = manifests.filter((manifest) => manifest.content === content);
     return {
-      files: listed.reduce((sum, each) => sum + each.added_files_count + each.existing_files_count, 0),
+      files: countLiveFiles(listed),
       rows: listed.reduce((sum, each) => sum + each.added_rows_count + each.existing_rows_count, 0),
     };
   };

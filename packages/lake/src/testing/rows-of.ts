@@ -21,11 +21,11 @@ export async function readSnapshotRows(
   if (snapshot === undefined) return [];
   const rows = new Map<string, Row>();
   const deleted: string[] = [];
-  for (const { manifest_path, content } of await readManifestList(warehouse, snapshot["manifest-list"])) {
-    for (const { status, data_file } of await readManifest(warehouse, manifest_path)) {
+  for (const manifest of await readManifestList(warehouse, snapshot["manifest-list"])) {
+    for (const { status, data_file } of await readManifest(warehouse, manifest)) {
       if (status === manifestEntryStatus.deleted) continue;
       const found = await readFile(warehouse, data_file.file_path);
-      if (content === manifestContentTypes.data)
+      if (manifest.content === manifestContentTypes.data)
         for (const [position, row] of found.entries()) rows.set(`${data_file.file_path} ${position}`, row);
       else deleted.push(...found.map(({ file_path, pos }) => `${file_path} ${pos}`));
     }
