@@ -21,6 +21,16 @@ const routesMs = 3 * pollMs;
 const silenceMsMax = 30_000;
 /** Further routes that end at the source are ignored. */
 const routesMax = 1000;
+const renamingAdvice =
+  "use DefaultReplicationPolicy, with the same name for each cluster in all source.cluster.alias and target.cluster.alias";
+
+/** A chain of copies from the target to the source, which may have ended. */
+interface OppositeRoute {
+  readonly connectors: string;
+  readonly isSelected: (topic: string) => boolean;
+  /** The offset of its last heartbeat in the source. */
+  readonly offset: number;
+}
 
 export interface MirrorCycleGuardOptions {
   /** The connector's name. */
@@ -39,11 +49,15 @@ export interface MirrorCycleGuardOptions {
 export class MirrorCycleGuard {
   /** The source's topic `heartbeats` has records that are no heartbeats. */
   hasOtherRecords = false;
+  /** Why a cycle would not be found. */
+  problem: string | undefined;
   readonly #options: MirrorCycleGuardOptions;
   readonly #producer: Producer<Uint8Array | null, Uint8Array | null>;
   readonly #heartbeats: MirrorInternalTopic;
   /** The current heartbeats of the copies into the source, by their `source`. */
   readonly #incoming = new Map<string, MirrorHeartbeat>();
+  /** By the `source` of their heartbeats. */
+  readonly #opposite = new Map<string, OppositeRoute>();
   #written: readonly MirrorHeartbeat[] = [];
   #topics: readonly string[] = [];
   #from = "";
@@ -74,17 +88,21 @@ export class MirrorCycleGuard {
     this.#topics = topics;
     if (this.#incoming.has(this.#to))
       throw new Error(
-        "Another connector copies the topics of this cluster to the source, under the same names. Together they would copy every record again and again. Stop the other one, and this one starts by itself; or use DefaultReplicationPolicy for both.",
+        `Another connector copies the topics of this cluster to the source, under the same names. Together they would copy every record again and again. Remove one of them, or ${renamingAdvice}. When the other one stops, this one starts by itself, and also copies its records back.`,
       );
-    for (const { route } of this.#incoming.values()) {
-      if (route?.[0]?.cluster !== this.#to) continue;
-      const selections = route.map((hop) => createNameFilter(hop.topics, hop.exclude));
-      const topic = topics.find((name) => selections.every((isSelected) => isSelected(name)));
+    for (const [name, { connectors, isSelected }] of this.#opposite) {
+      const topic = this.#incoming.has(name) ? topics.find(isSelected) : undefined;
       if (topic === undefined) continue;
       throw new Error(
-        `${topic} is copied from this cluster to the source by ${route.map((hop) => hop.connector).join(", then ")}. With this connector they would copy every record again and again. Stop one of them or add the topic to its topics.exclude, or use DefaultReplicationPolicy.`,
+        `${topic} is copied from this cluster to the source by ${connectors}. With this connector they would copy every record again and again. Remove one of them or add the topic to its topics.exclude, or ${renamingAdvice}.`,
       );
     }
+  }
+
+  /** Returns the last route that has copied the topic from the target to the source. */
+  lastOppositeRoute(topic: string): OppositeRoute | undefined {
+    const routes = [...this.#opposite.values()].filter(({ isSelected }) => isSelected(topic));
+    return routes.toSorted((a, b) => a.offset - b.offset).at(-1);
   }
 
   async end(): Promise<void> {
@@ -139,6 +157,10 @@ export class MirrorCycleGuard {
   async #read(): Promise<void> {
     const { source, signal } = this.#options;
     const [found] = await source.admin().topics.describe([heartbeatsTopic]);
+    this.problem =
+      found?.error?.code === "TOPIC_AUTHORIZATION_FAILED"
+        ? `A connector that copies the records back, again and again, would not be noticed. Grant READ on the topic ${heartbeatsTopic} in the source, even if it does not exist.`
+        : undefined;
     if (found !== undefined && found.error === undefined) {
       this.hasOtherRecords ||= found.partitions.length > 1;
       await this.#heartbeats.catchUp(signal);
@@ -147,16 +169,30 @@ export class MirrorCycleGuard {
     this.check(this.#topics);
   }
 
-  #replay({ key, value }: RawRecord): void {
+  #replay({ key, value, offset }: RawRecord): void {
     try {
       const heartbeat = decodeHeartbeat({ key: key ?? Buffer.alloc(0), value: value ?? Buffer.alloc(0) });
       if (heartbeat.target !== this.#from) return;
+      this.#rememberOpposite(heartbeat, offset);
       if (this.#isExpired(heartbeat)) this.#incoming.delete(heartbeat.source);
       else if (this.#incoming.size < routesMax || this.#incoming.has(heartbeat.source))
         this.#incoming.set(heartbeat.source, heartbeat);
     } catch {
       this.hasOtherRecords = true;
     }
+  }
+
+  #rememberOpposite({ source, route }: MirrorHeartbeat, offset: number): void {
+    if (route?.[0]?.cluster !== this.#to || (this.#opposite.size >= routesMax && !this.#opposite.has(source))) return;
+    let selections: readonly ((topic: string) => boolean)[] | undefined;
+    this.#opposite.set(source, {
+      connectors: route.map((hop) => hop.connector).join(", then "),
+      isSelected(topic) {
+        selections ??= route.map((hop) => createNameFilter(hop.topics, hop.exclude));
+        return selections.every((isSelected) => isSelected(topic));
+      },
+      offset,
+    });
   }
 
   #isExpired({ timestampMs }: MirrorHeartbeat): boolean {

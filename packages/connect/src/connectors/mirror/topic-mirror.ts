@@ -7,6 +7,7 @@ import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
 import type { StorageTopicsContext } from "../../connector/storage-topics.ts";
+import { topicHasRecords } from "../../connector/topic-records.ts";
 import { AclMirror } from "./acls/acl-mirror.ts";
 import { createHeaderCopier } from "./copied-headers.ts";
 import { MirrorCycleGuard } from "./cycle-guard.ts";
@@ -51,8 +52,8 @@ export class TopicMirror {
     schemas: [],
     lost: [],
   };
-  /** Batches without records, which store the ACLs that are copied. */
-  #aclBatches: readonly SourceBatch[] = [];
+  /** Batches without records, which store the ACLs that are copied and the opposite copies that are reported. */
+  #emptyBatches: readonly SourceBatch[] = [];
   #topics: readonly SourceTopic[] = [];
   /** The topics when the task started. All records of later ones are new. */
   #firstTopics: ReadonlyMap<string, SourceTopic> | undefined;
@@ -99,6 +100,7 @@ export class TopicMirror {
     signal.addEventListener("abort", stop);
     try {
       await this.#direction?.claim(async () => (await this.#sourceTopics()).map(({ name }) => name));
+      await this.#reportReturningRecords();
       await this.#openRuns();
       await this.#refresh();
       this.#follow();
@@ -122,9 +124,9 @@ export class TopicMirror {
 
   /** Yields a batch for each partition that has one. Returns true if there was none. */
   async *#available(): AsyncGenerator<SourceBatch, boolean, undefined> {
-    const aclBatches = this.#aclBatches;
-    this.#aclBatches = [];
-    yield* aclBatches;
+    const emptyBatches = this.#emptyBatches;
+    this.#emptyBatches = [];
+    yield* emptyBatches;
     let isIdle = true;
     for (const copied of this.#partitions.all) {
       if (this.#context.signal.aborted) break;
@@ -172,10 +174,34 @@ export class TopicMirror {
   #report(): void {
     const kinds = [...Object.values(this.#problems), this.#targets.settingProblems];
     const problems = kinds.flatMap((messages) => messages.slice(0, problemsMax));
+    if (this.#direction?.problem !== undefined) problems.push(this.#direction.problem);
     if (this.#lag.problem !== undefined) problems.unshift(this.#lag.problem);
     const behind = this.#problems.uncreated.length > 0 ? null : this.#lag.recordsBehind(this.#partitions.all);
     const behindRecords = behind === 0 && this.#isYielding ? null : behind;
     this.#context.report({ behindRecords, problem: problems.length === 0 ? null : problems.join("\n") });
+  }
+
+  /** Copies look like other records, so those that an opposite copy has written since the last run are copied back. */
+  async #reportReturningRecords(): Promise<void> {
+    const { config, kafka: target, offsets = [], offsetOf, task } = this.#context;
+    if (this.#direction === undefined || (task.part ?? "0") !== "0") return;
+    const cluster = config["source.cluster.alias"];
+    const resumed = new Set(offsets.flatMap(({ partition }) => (partition.cluster === cluster ? partition.topic : [])));
+    for (const { name } of await this.#sourceTopics()) {
+      const route = this.#direction.lastOppositeRoute(name);
+      const partition = { cluster, opposite: name };
+      if (route === undefined || offsetOf(partition)?.offset === route.offset) continue;
+      this.#emptyBatches = [...this.#emptyBatches, { records: [], partition, offset: { offset: route.offset } }];
+      if ((this.#startsAtEnd && !resumed.has(name)) || !(await topicHasRecords(target, name))) continue;
+      this.#lost(
+        `${name} was copied from this cluster to the source by ${route.connectors}. Those records are copied back, so this cluster may have them twice.`,
+      );
+    }
+  }
+
+  get #startsAtEnd(): boolean {
+    const { config } = this.#context;
+    return (config["source.consumer.auto.offset.reset"] ?? config["consumer.auto.offset.reset"]) === "latest";
   }
 
   async #openRuns(): Promise<void> {
@@ -224,7 +250,7 @@ export class TopicMirror {
     const acls = new AclMirror({ context: this.#context, source: this.#source, policy: this.#policy, move });
     while (!signal.aborted) {
       const { batches, problem } = await acls.copy(this.#topics.map(({ name }) => name));
-      this.#aclBatches = [...this.#aclBatches, ...batches];
+      this.#emptyBatches = [...this.#emptyBatches, ...batches];
       this.#problems.acls = problem === undefined ? [] : [problem];
       this.#wake();
       await sleep(Math.max(config["sync.topic.acls.interval.seconds"] * 1000, 100));
@@ -239,7 +265,7 @@ export class TopicMirror {
     if (policy.isInternal(topic) || policy.isFromTarget(topic)) return false;
     if (policy.isHeartbeats(topic) && this.#context.config["heartbeats.replication.enabled"]) return true;
     // A move leaves out the heartbeats of mirrors, but not an application's topic of that name.
-    if (this.#move !== undefined && topic === heartbeatsTopic && this.#direction?.hasOtherRecords !== true)
+    if (this.#move !== undefined && topic === heartbeatsTopic && this.#direction?.hasOtherRecords === false)
       return false;
     return this.#isSelected(topic);
   }
@@ -255,7 +281,6 @@ export class TopicMirror {
   }
 
   async #refresh(): Promise<void> {
-    const { config } = this.#context;
     const found = await this.#sourceTopics();
     this.#direction?.check(found.map(({ name }) => name));
     const byName = new Map(found.map((topic) => [topic.name, topic]));
@@ -263,11 +288,10 @@ export class TopicMirror {
     const { ready, problems } = await this.#targets.require(found);
     this.#topics = ready;
     this.#problems.uncreated = problems;
-    const from = config["source.consumer.auto.offset.reset"] ?? config["consumer.auto.offset.reset"];
     await this.#partitions.assign(ready, (topic, partition) => {
       const first = this.#firstTopics?.get(topic);
       const isOld = first !== undefined && first.id === byName.get(topic)?.id && partition < first.partitions;
-      return isOld && from.toLowerCase() === "latest";
+      return isOld && this.#startsAtEnd;
     });
     this.#wake();
   }
