@@ -87,6 +87,15 @@ test("a connector's secrets are masked in error messages, including substrings o
   assert.equal(hide("token/of the+worker token%2Fof%20the%2Bworker"), "${env:TOKEN} ${env:TOKEN}");
 });
 
+test("the password of a JAAS configuration is masked with double quotes, single quotes or none", async () => {
+  for (const quote of ['"', "'", ""]) {
+    const { hide } = await read({
+      "sasl.jaas.config": `x required username=shop password=${quote}pass-word-1${quote};`,
+    });
+    assert.equal(hide("shop, pass-word-1"), "shop, [hidden]");
+  }
+});
+
 test("masking a configuration keeps config provider references and non-secret settings", async () => {
   const { definitions } = await read({});
   const config = {

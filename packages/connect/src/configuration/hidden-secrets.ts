@@ -86,8 +86,10 @@ function secretParts(text: string): readonly string[] {
       ...(isWeb && url.pathname.length >= secretPathLengthMin ? [url.pathname] : []),
     ];
   }
-  const values = text.matchAll(/(?:^|\|)[^:|]*:\s*(?:[A-Z]\w+ +)?([^|]+)|password\s*=\s*"([^"]*)"/g);
-  return [text, ...Array.from(values, ([, value, quoted]) => (value ?? quoted ?? "").trim())];
+  const values = text.matchAll(
+    /(?:^|\|)[^:|]*:\s*(?:[A-Z]\w+ +)?([^|]+)|password\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s;]+))/g,
+  );
+  return [text, ...Array.from(values, ([, ...groups]) => groups.join("").trim())];
 }
 
 function loginParts(url: URL | null): readonly string[] {
