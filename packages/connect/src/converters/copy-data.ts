@@ -5,15 +5,13 @@ import { isArrayBuffer, isClassInstance, isDate } from "./plain-forms.ts";
 
 /** The schema, and objects whose copy would be written in another form, are shared. Throws for a circular value. */
 export function copyData<Copied extends Data>(data: Copied): Copied {
-  return { ...copyMembers(data), value: copy(data.value) };
+  return { ...copyMembers(data, ["key", "schema", "logical", "columns", "loss"]), value: copy(data.value) };
 }
 
-/** A shallow copy that also has the getters and methods of an instance's classes. */
-export function copyMembers<Copied extends object>(object: Copied): Copied {
+/** A shallow copy that also has these members if the class defines them. Other getters are not called. */
+export function copyMembers<Copied extends object>(object: Copied, names: readonly string[]): Copied {
   const members = { ...object };
-  for (let owner: object = object; isClassInstance(owner); owner = Object.getPrototypeOf(owner))
-    for (const name of Object.getOwnPropertyNames(Object.getPrototypeOf(owner)))
-      if (name !== "constructor") Reflect.set(members, name, Reflect.get(object, name));
+  for (const name of names) if (name in object) Reflect.set(members, name, Reflect.get(object, name));
   return members;
 }
 

@@ -91,7 +91,11 @@ export function restoreYieldedPosition(batch: QueuedBatch): QueuedBatch {
 }
 
 function copyRecord(record: SourceRecord): SourceRecord {
-  const members = copyMembers(record);
+  const members = {
+    ...copyMembers(record, ["topic", "partition", "key", "isOrdered", "value", "headers", "timestampMs", "refused"]),
+    onRefused: record.onRefused?.bind(record),
+    onStored: record.onStored?.bind(record),
+  };
   const { key, value, headers } = members;
   try {
     return { ...members, key: key && copyData(key), value: copyData(value), headers: headers?.map(copyData) };

@@ -121,8 +121,12 @@ test("a custom source's record keeps the members that its class defines, and its
     get topic(): string {
       return "readings";
     }
+    get parsed(): never {
+      throw new Error("The worker has no use for this getter.");
+    }
+    readonly #stored = stored;
     onStored(offset: number): void {
-      stored.push(offset);
+      this.#stored.push(offset);
     }
   }
   const classes = source({
