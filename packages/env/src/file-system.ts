@@ -78,6 +78,8 @@ export interface File {
 export interface FileStatus {
   readonly size: number;
   readonly isDirectory: boolean;
+  /** A named pipe, a socket or a device. Opening it may block. */
+  readonly isSpecial?: boolean;
   readonly modifiedMs: number;
   /** Stays the same when the file is renamed, and is reused after it is removed. Undefined if the volume has none. */
   readonly inode?: string | undefined;

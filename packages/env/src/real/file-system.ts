@@ -126,6 +126,7 @@ function statusOf(status: fs.BigIntStats): FileStatus {
   return {
     size: Number(status.size),
     isDirectory: status.isDirectory(),
+    isSpecial: !status.isDirectory() && !status.isFile(),
     modifiedMs: Number(status.mtimeMs),
     inode: status.ino === 0n ? undefined : String(status.ino),
     createdMs: status.birthtimeMs === 0n ? undefined : Number(status.birthtimeMs),

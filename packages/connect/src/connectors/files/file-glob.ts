@@ -57,9 +57,11 @@ export class FileGlob {
     for (const filename of filenames) {
       const path = await this.#allowedPath(filename);
       const status = await this.#files.status(path);
-      if (status?.isDirectory === false) found.set(filename, { ...status, path, filename, id: fileIdOf(status) });
-      else if (status !== undefined && filename === this.#setting)
-        throw new ConfigurationRefused(`${path} is a folder, but a file is expected.`);
+      if (status === undefined) continue;
+      const kind = status.isDirectory ? "a folder" : status.isSpecial ? "a pipe, socket or device" : undefined;
+      if (kind === undefined) found.set(filename, { ...status, path, filename, id: fileIdOf(status) });
+      else if (filename === this.#setting)
+        throw new ConfigurationRefused(`${path} is ${kind}, but a file is expected.`);
     }
     return found;
   }

@@ -79,7 +79,8 @@ export class FileReader {
   /** The characters that the layout of a short CSV file was detected from. Later rows must not change it. */
   #layoutLength: number | undefined;
   #unchangedSinceMs = 0;
-  #missingSinceMs = 0;
+  /** When the file was last renamed, moved or deleted. */
+  #movedMs = 0;
   #waiting: string | undefined;
 
   /** `stored`: the committed offset. */
@@ -190,6 +191,7 @@ export class FileReader {
     this.wasSeen = true;
     this.isBehind = file.size > at.position;
     if (at.position === 0) this.unreadSinceMs ??= file.modifiedMs;
+    if (file.filename !== this.filename) this.#movedMs = this.#context.clock.monotonicMs();
     this.filename = file.filename;
     this.id = file.id;
     this.isMissing = false;
@@ -199,7 +201,7 @@ export class FileReader {
 
   /** The file stays open, unless it was overwritten. */
   async setMissing(): Promise<void> {
-    if (!this.isMissing) this.#missingSinceMs = this.#context.clock.monotonicMs();
+    if (!this.isMissing) this.#movedMs = this.#context.clock.monotonicMs();
     this.isMissing = true;
     this.#compared = undefined;
     this.#waiting = undefined;
@@ -215,7 +217,7 @@ export class FileReader {
   /** A writer keeps a moved or deleted log open until it is told to reopen it. `isSuperseded`: it has done so. */
   async closeIfEnded(isSuperseded: boolean): Promise<void> {
     if (!this.isMissing || !this.isGone) return;
-    const idleMs = Math.min(this.unchangedMs, this.#context.clock.monotonicMs() - this.#missingSinceMs);
+    const idleMs = Math.min(this.unchangedMs, this.#context.clock.monotonicMs() - this.#movedMs);
     if (!this.isLog || idleMs >= (isSuperseded ? fileIdleMsMin : missingLogOpenMs)) await this.close();
   }
 
@@ -268,7 +270,8 @@ export class FileReader {
     this.#size = size;
     this.isBehind = size > this.position;
     this.#waiting = undefined;
-    const isStill = nowMs - this.#unchangedSinceMs >= fileIdleMsMin;
+    // A buffered writer finishes its line when it is told to reopen its log, which is after the rotation.
+    const isStill = nowMs - Math.max(this.#unchangedSinceMs, this.isBehind ? this.#movedMs : 0) >= fileIdleMsMin;
     try {
       if (this.position < size) yield* this.#read(file, path, size, isStill);
     } catch (error) {
@@ -294,6 +297,11 @@ export class FileReader {
       const ends = endsIn(read.text, layout, recordsMax);
       const isLast = ends.length === 0;
       if (isLast && !read.isAtEnd) {
+        // The zeros of a preallocated file can exceed the limit of a record.
+        if (!isEnded && lastLine !== "read" && read.text.endsWith("\0\0") && (await file.endsWithZeros(size))) {
+          this.#waiting = lineBreakWaitText(this.filename);
+          return;
+        }
         chunks *= 2;
         if (chunks > chunksMax) throw new Error(`${path} has a record that exceeds the limit of ${chunksMax / 4} MB.`);
         continue;
@@ -302,9 +310,10 @@ export class FileReader {
       if (isLast) ends.push(read.text.length);
       const records = this.#recordsIn(read, ends, layout, path);
       if (isLast && !isEnded && lastLine === "auto" && this.#waitsFor(read.text, records, layout)) return;
-      if (read.isInLine && this.#format !== "json" && !/^[\r\n]/.test(read.text))
+      // Of all JSON values, only a number is valid both with and without its end.
+      if (read.isInLine && (this.#format === "json" ? /^\d/ : /^[^\r\n]/).test(read.text))
         this.#context.addDifference(
-          `A line of ${path} is split into two records at byte ${this.position}, because it was continued after a pause. Set last.line=wait.`,
+          `A line of ${path} is split into two records at byte ${this.position}, because it was continued after a pause.${lastLine === "wait" || isEnded ? "" : " Set last.line=wait."}`,
         );
       chunks = 1;
       if (records.length > 0) this.#layoutLength ??= layout?.sampleLength;
@@ -331,7 +340,7 @@ export class FileReader {
     // Some programs give a file its size first, and then replace the zeros.
     const isPadded = text.endsWith("\0\0");
     if (!isPadded && (isLineLikelyComplete(line) || (!this.hasGrown && unchangedMs >= staticLogMsMin))) return false;
-    this.#waiting = `The last line of ${this.filename} has no line break yet, and the source waits for it. With last.line=read it is read as it is.`;
+    this.#waiting = lineBreakWaitText(this.filename);
     return true;
   }
 
@@ -365,7 +374,7 @@ export class FileReader {
 
   #recordsIn(read: TextChunk, ends: readonly number[], layout: CsvLayout | undefined, path: string): SourceRecord[] {
     // The line break of a line that was read without it makes no empty record.
-    const start = read.isInLine ? (/^(?:\r\n|\r|\n)/.exec(read.text)?.[0].length ?? 0) : 0;
+    const start = read.lineBreakLength;
     const taken = read.text.slice(start, ends.at(-1));
     if (taken.isWellFormed()) return this.#recordsOf(taken, layout);
     return ends.flatMap((end, index) => {
@@ -377,6 +386,9 @@ export class FileReader {
     });
   }
 }
+
+const lineBreakWaitText = (filename: string): string =>
+  `The last line of ${filename} has no line break yet, and the source waits for it. With last.line=read it is read as it is.`;
 
 function endsIn(text: string, layout: CsvLayout | undefined, countMax: number): number[] {
   const ends: number[] = [];

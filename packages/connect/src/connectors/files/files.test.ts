@@ -1,5 +1,6 @@
 /** Files as users and spreadsheets save them, read and written. */
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -385,3 +386,38 @@ test("the CSV file sink closes and reports a quoted cell that a power loss has c
     if (cut !== undefined) assert.deepEqual(values[0], { id: "1", note: cut });
   }
 });
+
+test("the file source detects UTF-16 without a byte-order mark, whichever script it begins with", async () => {
+  for (const text of ["Имя", "Я тут\nдва\n", "Łódź\r\nb\r\n", "Köln\nb\n", "\nΩμέγα\n", "नाम\nराम\n", "你好,a\nb\n"]) {
+    for (const bytes of [Buffer.from(text, "utf16le"), Buffer.from(text, "utf16le").swap16()]) {
+      save("unmarked.txt", bytes);
+      assert.deepEqual((await read({ file: "unmarked.txt" })).values, text.trimEnd().split(/\r?\n/));
+    }
+  }
+});
+
+test("the file source does not take UTF-8 with control characters or zeros for UTF-16", async () => {
+  for (const text of [
+    "1\x01a\x01\n2\x01b\x01\n",
+    "abcd\n\0efgh\n",
+    "INFO\tstarted\n\0next\n",
+    "a\tbc\n\0\0\0\0d\n",
+    "\0\0\0\n",
+  ]) {
+    save("controls.txt", text);
+    assert.deepEqual((await read({ file: "controls.txt" })).values, text.trimEnd().split("\n"));
+  }
+});
+
+const withPipes = { skip: process.platform === "win32" };
+
+test(
+  "the file source skips a named pipe that its pattern matches, and refuses one as its file",
+  withPipes,
+  async () => {
+    execFileSync("mkfifo", [join(folder, "piped-1.log")]);
+    save("piped-2.log", "one\n");
+    assert.deepEqual((await read({ file: "piped-*.log" })).values, ["one"]);
+    await assert.rejects(read({ file: "piped-1.log" }), /is a pipe, socket or device/);
+  },
+);

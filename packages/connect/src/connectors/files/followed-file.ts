@@ -3,7 +3,13 @@ import { createHash } from "node:crypto";
 import { type File, type FileSystem, FileSystemError } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
 import { fileIdOf, type ListedFile } from "./file-glob.ts";
-import { type DecodedText, decodeText, detectTextEncoding, findTextEncoding } from "./text-encoding.ts";
+import {
+  type DecodedText,
+  decodeText,
+  detectTextEncoding,
+  encodingSampleBytes,
+  findTextEncoding,
+} from "./text-encoding.ts";
 
 export const fileChunkBytes = 256 * 1024;
 const tailBytes = 64;
@@ -24,6 +30,8 @@ export interface TextChunk extends DecodedText {
   readonly isAtEnd: boolean;
   /** Whether the text begins in the middle of a line. */
   readonly isInLine: boolean;
+  /** The characters at the start of the text that finish the line break of the line before it. */
+  readonly lineBreakLength: number;
   /** Returns the position after so many characters of the text. */
   after(characters: number): FilePosition;
 }
@@ -64,19 +72,27 @@ export class TailedFile {
     return this.#read(0, size);
   }
 
+  async endsWithZeros(size: number): Promise<boolean> {
+    return (await this.#read(size - 2, 2)).toString("latin1") === "\0\0";
+  }
+
   /** Returns at most `chunks` chunks of text. Throws FileChanged if the bytes before the position have changed. */
   async text(from: FilePosition, label: string, chunks = 1): Promise<TextChunk> {
-    const encoding = findTextEncoding(label) ?? detectTextEncoding(await this.head(4));
+    const encoding = findTextEncoding(label) ?? detectTextEncoding(await this.head(encodingSampleBytes));
     // One read has the tail and the text, so both are of the same content.
     const before = Math.min(from.position, tailBytes);
     const size = before + fileChunkBytes * chunks;
     const bytes = await this.#read(from.position - before, size);
     if (before > 0 && tailOf(bytes, before) !== from.tail) throw new FileChanged(this.#file.path);
     const decoded = decodeText(bytes.subarray(before), encoding);
+    const previous = decodeText(bytes.subarray(0, before).subarray(-encoding.bytesOf("\n")), encoding).text;
+    const isInLine = before > 0 && previous !== "\r" && previous !== "\n";
+    const lineBreak = isInLine ? /^(?:\r\n|\r|\n)/ : previous === "\r" ? /^\n/ : undefined;
     return {
       ...decoded,
       isAtEnd: bytes.length < size,
-      isInLine: before > 0 && !/[\r\n]\0?$/.test(bytes.toString("latin1", 0, before)),
+      isInLine,
+      lineBreakLength: lineBreak?.exec(decoded.text)?.[0].length ?? 0,
       after(characters) {
         const end = before + encoding.bytesOf(decoded.text.slice(0, characters));
         const checksum = end === before ? from.checksum : crc32c(bytes.subarray(before, end), from.checksum);

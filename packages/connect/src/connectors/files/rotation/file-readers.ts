@@ -155,8 +155,9 @@ export class RotatingFileReaders {
       const file = files.get(reading.filename);
       // A missing file can return under another name. Without a creation time, only an open file keeps its id.
       const returned = byId.get(reading.id);
+      const holder = returned && this.#readings.get(returned.filename);
       const isUnclaimed =
-        returned?.createdMs !== undefined && this.#readings.get(returned.filename)?.isMissing !== false;
+        returned?.createdMs !== undefined && (holder?.id !== returned.id || holder?.isMissing === true);
       const isElsewhere = !reading.isMissing || isUnclaimed || (reading.isOpen && returned !== undefined);
       // While the original name had no file, there may have been further rotations.
       const isOriginBack = files.has(reading.origin) && this.#readings.get(reading.origin)?.isUnused === true;

@@ -663,3 +663,94 @@ for (const [what, hasSuccessor] of [
     assert.deepEqual(folder.values, ["one", "two"]);
     assert.equal(folder.problem, "");
   });
+
+test("the file source does not reread a closed file that returns to its pattern and replaces another file", async () => {
+  await using folder = new Folder("*.txt");
+  for (const name of ["a.txt", "b.txt"]) folder.write(name, `${name}\n`);
+  await folder.poll();
+  folder.rename("a.txt", "elsewhere");
+  await folder.pause();
+  folder.rename("elsewhere", "b.txt");
+  folder.write("b.txt", "more\n");
+  await folder.pause();
+  await folder.stop();
+  await folder.poll();
+  assert.deepEqual([folder.values, folder.problem], [["a.txt", "b.txt", "more"], ""]);
+});
+
+test("the file source reports that it rereads a file that is rewritten in place", async () => {
+  for (const seen of ["", "one\n", "one\n2\nthree\n"]) {
+    await using folder = new Folder("export.txt");
+    for (const content of ["one\ntwo\n", seen]) {
+      folder.write("export.txt", content, "w");
+      await folder.poll();
+    }
+    assert.match(folder.problem, /export\.txt was rewritten in place/);
+  }
+});
+
+test("the file source reads no empty line if the writer pauses between a carriage return and its line feed", async () => {
+  for (const encoding of ["utf8", "utf16le"] as const) {
+    await using folder = new Folder("app.log");
+    for (const text of ["one\r", "\ntwo\r", "\r", "\n\r\nthree\r\n"]) {
+      folder.write("app.log", Buffer.from(text, encoding));
+      await folder.pause();
+      await folder.stop();
+    }
+    assert.deepEqual([folder.values, folder.problem], [["one", "two", "", "", "three"], ""]);
+  }
+});
+
+test("the file source reports a JSON number that is continued after it was read, but not an appended object", async () => {
+  for (const [first, rest, expected] of [
+    ["12", "99\n", /split into two records/],
+    ["{}", "{}\n", /^$/],
+  ] as const) {
+    await using folder = new Folder("values.jsonl");
+    for (const text of [first, rest]) {
+      folder.write("values.jsonl", text);
+      await folder.pause();
+    }
+    assert.match(folder.problem, expected);
+  }
+});
+
+test("the file source reads an unfinished first record once if a longer copy replaces its file", async () => {
+  for (const [name, begun, next, expected] of [
+    ["app.log", "price=12", "price=1299\n", ["price=1299"]],
+    ["app.csv", "id,price\n1,12", "id,price\n1,1299\n", [{ id: "1", price: "1299" }]],
+    ["app.log", "one", "two\n", ["two", "one"]],
+  ] as const) {
+    await using folder = new Folder(name);
+    folder.write(name, begun);
+    await folder.poll();
+    folder.replace(name, next);
+    await folder.pause();
+    assert.deepEqual([folder.values, folder.problem], [expected, ""]);
+  }
+});
+
+test("the file source waits in a preallocated file whose zeros exceed the limit of a record", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "one\ntw");
+  fs.truncateSync(folder.pathOf("app.log"), 32 * 1024 * 1024);
+  await folder.pause();
+  assert.match(folder.problem, /has no line break yet/);
+  fs.writeFileSync(folder.pathOf("app.log"), "one\ntwo\n", { flag: "r+" });
+  await folder.pause();
+  assert.deepEqual(folder.values, ["one", "two"]);
+});
+
+test("the file source keeps a line whole that a buffered writer finishes just after its idle log is rotated", async () => {
+  for (const rotated of ["app.log.1", "elsewhere"]) {
+    await using folder = new Folder("app.log", { lastLine: "wait" });
+    folder.write("app.log", "one\nprice=12");
+    await folder.pause();
+    folder.rename("app.log", rotated);
+    await folder.poll();
+    folder.write(rotated, "99\n");
+    await folder.pause();
+    assert.deepEqual(folder.values, ["one", "price=1299"]);
+    assert.doesNotMatch(folder.problem, /split/);
+  }
+});

@@ -34,9 +34,12 @@ export async function findRotatedFiles(
         (isIncluded(filename) && (createdMs !== undefined || reading.isOpen)),
     );
   // Editors and rsync replace a file by a longer copy, and some keep the original as a backup.
-  const saved = ({ filename, position, unreadSinceMs }: FileReader): ListedFile[] => {
-    const file = files.get(filename);
-    return file === undefined || position === 0 || unreadSinceMs !== undefined ? [] : [file];
+  const saved = async (reading: FileReader): Promise<ListedFile[]> => {
+    const file = files.get(reading.filename);
+    if (file === undefined) return [];
+    if (reading.position > 0 && reading.unreadSinceMs === undefined) return [file];
+    // Only its unfinished first record identifies a file of which no record is read.
+    return reading.isOpen && reading.behindBytes > 0 && !(await reading.hasRestOutside(file)) ? [file] : [];
   };
   const setAside = (reading: FileReader): ListedFile[] =>
     reading.hasContent && files.has(reading.filename)
@@ -62,7 +65,7 @@ export async function findRotatedFiles(
   const names = new Set(taken);
   for (const candidatesOf of [renamed, saved, setAside, copied, copiedBefore]) {
     for (const reading of displaced.toSorted((a, b) => b.position - a.position)) {
-      for (const file of candidatesOf(reading)) {
+      for (const file of await candidatesOf(reading)) {
         const isOutdated = names.has(file.filename);
         if (moves.has(reading) || (isOutdated && candidatesOf !== renamed && candidatesOf !== copiedBefore)) continue;
         const at = await reading.positionIn(file);

@@ -36,7 +36,10 @@ export function lostLinesWarning(
   // One text covers all others, so that a cleanup does not displace other reports.
   if (!isTruncated)
     return "Files were deleted, moved or replaced while they were not open, because the task has too many files. Lines that were added in their last moment are not read. The worker's log names the files. Remove finished files sooner, or raise tasks.max.";
-  if (!(reading.hasGrown || names.some((name) => isRotationOf(name, origin)))) return undefined;
+  if (!(reading.hasGrown || names.some((name) => isRotationOf(name, origin))))
+    return reading.unreadSinceMs === undefined
+      ? `${filename} was rewritten in place, and is read from the start. Lines that it had before are read twice. Write to another name, and then rename the file.`
+      : undefined;
   return `${filename} was truncated, and no copy has all ${position} bytes that were read. Lines that were written just before may be missing, and a shorter copy that matches the pattern is read again. Rotate by renaming, not with copytruncate.`;
 }
 
