@@ -52,6 +52,8 @@ export interface OperatorContext {
   forwardFrom(origin: Origin, record: StreamRecord): void;
   /** Forwards the record to one child step. */
   forwardTo(step: string, record: StreamRecord): void;
+  /** Writes the record through a sink of the task that is no child step, so the topology's description stays the same. */
+  forwardToSink(step: string, record: StreamRecord): void;
   store<Store>(name: string): Store;
   /** Logs the text, prefixed with `label` or the name of the step. */
   print(text: string, label?: string): void;

@@ -204,6 +204,7 @@ export class TaskTopology {
         if (process === undefined) throw new KafkaError("BAD_OPTION", `${step} has no child step ${child}`);
         process(record);
       },
+      forwardToSink: (sink, record) => this.#processNamed(sink)(record),
       store: (name) => this.#stores.get(name),
       print: (text, label = step) => logger.info(`[${label}]: ${text}`),
       skip: (reason) => logger.warn(`${step} skips a record: ${reason}`),

@@ -85,7 +85,7 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   topology.addSource(responseSource, [responseTopic], responseTypes);
   const leftRows = left.rows();
   topology.meet(resolver, left.name, responseSource);
-  const resolving = { rows: leftRows, joiner, valueBytes, isLeft };
+  const resolving = { on, subscriptionSink, rows: leftRows, joiner, valueBytes, isLeft };
   topology.addProcessor(resolver, [responseSource], responseJoinOperator(resolving), ...leftRows.stores);
 
   const name = named("KTABLE-FK-JOIN-OUTPUT-", "-result");

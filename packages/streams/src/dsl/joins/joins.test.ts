@@ -17,6 +17,7 @@ import {
   type Stream,
   tumbling,
 } from "../../index.ts";
+import type { OutgoingRecord } from "../../records/topic-record.ts";
 import { StreamTask } from "../../runtime/task.ts";
 import { InMemoryStoreRows } from "../../stores/memory/memory-rows.ts";
 import { TestClock } from "../../testing/test-clock.ts";
@@ -209,6 +210,79 @@ test("a foreign-key join ignores a late subscription response for a left row tha
   assert(response !== undefined);
   driver.topic("app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic").send(response);
   assert.deepEqual(driver.read("out"), []);
+});
+
+/** An inner join of `orders`, whose values begin with a customer's name. Its responses arrive when the test says so. */
+function joinWithDelayedResponses(options: { readonly store?: string }) {
+  const builder = new Builder();
+  const on = (order: string): string | null => /^[a-z]+/.exec(order)?.[0] ?? null;
+  const customers = builder.table("customers", texts);
+  const joined = builder.table("orders", texts).join(customers, pair, { ...texts, ...options, on });
+  joined.toStream().to("out");
+  const { topology } = builder;
+  const [results, responses]: [(string | null)[], OutgoingRecord[]] = [[], []];
+  const add = (record: OutgoingRecord): void => task.add({ ...record, partition: 0, offset: 0 });
+  const task = new StreamTask(topology, topology.steps, {
+    applicationId: "app",
+    partition: 0,
+    logger: silentLogger,
+    clock: new TestClock(),
+    wake: () => {},
+    requestCommit: () => {},
+    openRows: (_name, { groupBytes }) => new InMemoryStoreRows(groupBytes),
+    send(record) {
+      if (record.topic === "out") results.push(record.value && String(record.value));
+      else if (record.topic.includes("RESPONSE")) responses.push(record);
+      else if (task.topics.includes(record.topic)) add(record);
+    },
+  });
+  const process = (record: OutgoingRecord): void => {
+    add(record);
+    while (task.processNext());
+  };
+  const send = (topic: string, key: string, value: string | null): void => {
+    const bytes = { key: Buffer.from(key), value: value === null ? null : Buffer.from(value) };
+    process({ topic, partition: 0, timestamp: 0, headers: [], ...bytes });
+  };
+  /** Returns the last result. */
+  const respond = (order: "in order" | "reversed" = "in order"): string | null | undefined => {
+    if (order === "reversed") responses.reverse();
+    for (let next = responses.shift(); next !== undefined; next = responses.shift()) process(next);
+    return results.at(-1);
+  };
+  send("customers", "alice", "Berlin");
+  send("orders", "1", "alice");
+  assert.equal(respond(), "alice+Berlin");
+  return { send, respond };
+}
+
+test("an inner foreign-key join deletes its result if the left row changes again before the response arrives", () => {
+  for (const options of [{}, { store: "bills" }]) {
+    for (const orders of [
+      ["bob 1", "bob 2"],
+      ["1", "2"],
+      ["1", null],
+      ["1", "bob"],
+      [null, "bob"],
+    ]) {
+      const { send, respond } = joinWithDelayedResponses(options);
+      for (const order of orders) send("orders", "1", order);
+      assert.equal(respond(), null, orders.join());
+    }
+    const { send, respond } = joinWithDelayedResponses(options);
+    send("customers", "alice", null);
+    send("orders", "1", "alice 2");
+    assert.equal(respond(), null);
+  }
+});
+
+test("an inner foreign-key join has the current result after an outdated response without a match", () => {
+  for (const order of ["in order", "reversed"] as const) {
+    const { send, respond } = joinWithDelayedResponses({});
+    send("orders", "1", "bob");
+    send("orders", "1", "alice 2");
+    assert.equal(respond(order), "alice 2+Berlin");
+  }
 });
 
 test("a foreign-key left join emits a tombstone when its left row is deleted", () => {

@@ -7,6 +7,7 @@ import { requireSynchronous } from "../../checks/synchronous.ts";
 import { murmur3, type SubscriptionInstruction } from "../../formats/index.ts";
 import type { RowChange, StreamRecord } from "../../records/stream-record.ts";
 import type { LeftRowSubscription, SubscriptionStore } from "../../stores/joins/subscription-store.ts";
+import type { ValueAndTimestamp } from "../../stores/key-value-store.ts";
 import type { OperatorFactory } from "../operator.ts";
 import type { TableValueGetter } from "../tables/table-rows.ts";
 
@@ -133,6 +134,9 @@ function response<Key, Other>(
 }
 
 export interface ResponseJoinOptions<Key, Value, Other, Result> {
+  readonly on: SubscriptionSendOptions<Key, Value, unknown>["on"];
+  /** The step that writes the subscriptions. */
+  readonly subscriptionSink: string;
   readonly rows: TableValueGetter<Key, Value>;
   readonly joiner: (value: Value | null, other: Other | null) => Result;
   readonly valueBytes: (value: Value) => Buffer;
@@ -141,9 +145,12 @@ export interface ResponseJoinOptions<Key, Value, Other, Result> {
 
 /**
  * Left side: computes the result. A response for an earlier version of the row is ignored, because another one is on its
- * way.
+ * way. But an inner join may get none for a row without a match. So there each response without a match deletes the
+ * result, and an outdated one repeats the subscription, whose response restores the result if the row has a match now.
  */
 export function responseJoinOperator<Key, Value, Other, Result>({
+  on,
+  subscriptionSink,
   rows,
   joiner,
   valueBytes,
@@ -151,12 +158,29 @@ export function responseJoinOperator<Key, Value, Other, Result>({
 }: ResponseJoinOptions<Key, Value, Other, Result>): OperatorFactory<Key, ForeignKeyResponse<Other>> {
   return (context) => {
     const find = rows.open(context);
+    const subscribeAgain = (record: StreamRecord<Key>, { value: row, timestamp }: ValueAndTimestamp<Value>): void => {
+      const key = requireSynchronous(on(row, record.key)) ?? null;
+      if (key === null) return;
+      const value: LeftRowSubscription<Key> = {
+        instruction: "PROPAGATE_ONLY_IF_FK_VAL_AVAILABLE",
+        hash: murmur3(valueBytes(row)),
+        primaryKey: record.key,
+        primaryPartition: context.partition,
+      };
+      context.forwardToSink(subscriptionSink, {
+        ...record,
+        key,
+        value,
+        timestamp: Math.max(timestamp, record.timestamp),
+      });
+    };
     return {
       process(record) {
         const { hash, foreignValue } = record.value;
         const row = find(record.key);
         const isCurrent = row === null || hash === null ? row === hash : murmur3(valueBytes(row.value)).equals(hash);
-        if (!isCurrent) return;
+        if (!isCurrent && (isLeft || foreignValue !== null)) return;
+        if (!isCurrent && row !== null) subscribeAgain(record, row);
         const hasResult = foreignValue !== null || (isLeft && row !== null);
         const value = hasResult ? requireSynchronous(joiner(row === null ? null : row.value, foreignValue)) : null;
         context.forward({ ...record, value });
