@@ -138,7 +138,7 @@ function createAs(
     },
     message: `Created query with ID ${id}`,
     queryId: id,
-    ...(writer && { warnings: replacedQueryWarnings(writer.plan.step, planned.step) }),
+    ...(writer && old && { warnings: replacedQueryWarnings(writer.plan.step, planned.step, [old, source]) }),
     topic: {
       name: source.topic,
       properties,

@@ -45,8 +45,10 @@ export function checkReplacedQuery(old: PlanStep, next: PlanStep, node: SyntaxNo
   );
 }
 
+type SourceVersions = readonly [old: DataSource, next: DataSource];
+
 /** The new query does not process the stored rows of the old one again. */
-export function replacedQueryWarnings(old: PlanStep, next: PlanStep): string[] {
+export function replacedQueryWarnings(old: PlanStep, next: PlanStep, results: SourceVersions): string[] {
   const before = sourcesReadByStep(old);
   const added = sourcesReadByStep(next).flatMap(({ name, kind, columns }, index) =>
     kind === "STREAM" && before.length === 1
@@ -57,6 +59,13 @@ export function replacedQueryWarnings(old: PlanStep, next: PlanStep): string[] {
   );
   const warnings =
     added.length === 0 ? [] : [`Rows that the query has already stored have NULL in ${added.join(", ")}.`];
+  const sources = sourcesReadByStep(next).map((source, index): SourceVersions => [before[index] ?? source, source]);
+  for (const [was, now] of sources)
+    if ((now.kind === "TABLE" || sources.length > 1) && !headerLayoutOf(now).startsWith(headerLayoutOf(was)))
+      warnings.push(`The HEADER columns of ${now.name} have changed, so stored rows can be misread.`);
+  for (const [was, now] of [...sources, results])
+    if ((isTable(next) || sources.length > 1) && keyLayoutOf(was) !== keyLayoutOf(now))
+      warnings.push(`The key layout of ${now.name} has changed, so stored rows and groups may not be found again.`);
   if (tableConditionsOf(old) !== tableConditionsOf(next))
     warnings.push(
       "A condition has changed, but existing rows are not filtered again. So the result can keep outdated rows, and aggregates over a table can be wrong.",
@@ -64,6 +73,16 @@ export function replacedQueryWarnings(old: PlanStep, next: PlanStep): string[] {
   return warnings.map(
     (warning) => `${warning} To process all rows again, DROP the result with DELETE TOPIC and create it anew.`,
   );
+}
+
+function headerLayoutOf({ columns }: DataSource): string {
+  const headers = columns.filter(({ role }) => role !== "key" && role !== "value");
+  return headers.map(({ name, role }) => JSON.stringify([name, role])).join("");
+}
+
+/** The settings that change the bytes of a key within one format. */
+function keyLayoutOf({ keyFormat, window }: DataSource): string {
+  return JSON.stringify([keyFormat.delimiter ?? ",", window && window.type === "SESSION"]);
 }
 
 /** The text of the conditions on a table's rows. A change of a row is only passed on if its old or new value meets them. */

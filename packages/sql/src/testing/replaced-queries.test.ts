@@ -116,3 +116,26 @@ test("a replaced query keeps its start, so it does not skip rows that it has not
     assert.equal(query?.offsetReset, end === undefined ? "earliest" : "latest");
   }
 });
+
+test("CREATE OR REPLACE warns if stored rows have other HEADER columns or another key layout", (context) => {
+  const service = open(context);
+  const [x, y] = ["x BYTES HEADER('x')", "y BYTES HEADER('y')"];
+  const stream = (columns: string, delimiter = ","): string =>
+    `CREATE OR REPLACE STREAM h (id INT KEY, v INT, ${columns})
+      WITH (KAFKA_TOPIC = 'h', KEY_FORMAT = 'DELIMITED', KEY_DELIMITER = '${delimiter}', VALUE_FORMAT = 'JSON');`;
+  const join = "CREATE OR REPLACE STREAM o AS SELECT h.id, h.v FROM h JOIN r WITHIN 1 HOUR ON h.id = r.id;";
+  const copy = "CREATE OR REPLACE STREAM c AS SELECT id, v FROM h;";
+  assert.equal(warningsOf(service, stream(x) + join + copy), "");
+  assert.doesNotMatch(warningsOf(service, stream(`${x}, ${y}`) + join), /misread/);
+  for (const columns of [`${y}, ${x}`, `${y}, x BYTES HEADER('z')`, `${y}, z INT`]) {
+    assert.match(warningsOf(service, stream(columns) + join), /HEADER columns of H have changed/);
+    assert.equal(warningsOf(service, copy), "");
+  }
+  assert.match(warningsOf(service, stream(`${y}, z INT`, "|") + join), /key layout of H has changed/);
+  assert.equal(warningsOf(service, copy), "");
+  const count = (delimiter: string): string =>
+    `CREATE OR REPLACE TABLE n WITH (KEY_FORMAT = 'DELIMITED', KEY_DELIMITER = '${delimiter}')
+      AS SELECT id, v, COUNT(*) n FROM s GROUP BY id, v;`;
+  assert.equal(warningsOf(service, count(",") + count(",")), "");
+  assert.match(warningsOf(service, count("|")), /key layout of N has changed/);
+});
