@@ -19,7 +19,7 @@ import { droppedFieldWarning, lossyTextWarnings } from "../values/insert-losses.
 import { formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isDate, isTimeOfDay } from "../values/time-text.ts";
-import { withInheritedGetters } from "./inherited-getters.ts";
+import { withHiddenProperties } from "./hidden-properties.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatReadOptions } from "./row-format.ts";
@@ -86,6 +86,7 @@ function typeSeenByColumn(written: AnnotatedType | undefined, column: SqlType): 
 /** Programs also insert Dates and bytes, which are texts in JSON. */
 function toJson(value: NonNullable<unknown>): NonNullable<unknown> {
   if (isDate(value)) return value.toISOString();
+  if (value instanceof String) return value.valueOf();
   return ArrayBuffer.isView(value) ? toBufferView(value).toString("base64") : value;
 }
 
@@ -281,7 +282,8 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
       const readItem = jsonValueReader(type.items, `${path}[]`, ofItems);
       return (json) => {
         if (!Array.isArray(json)) throw wrong(path, type, json);
-        return json.map(readItem);
+        // `map` would keep the holes of a sparse array.
+        return (options.isInserted === true ? [...json] : json).map(readItem);
       };
     }
     case "MAP": {
@@ -295,7 +297,8 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
       return (json) => {
         if (!isPlainObject(json)) throw wrong(path, type, json);
         const map = new Map<SqlValue, SqlValue>();
-        for (const key in json) map.set(key, (readers.get(key) ?? readValue)(json[key]));
+        const entries = options.isInserted === true ? withHiddenProperties(json, []) : json;
+        for (const key in entries) map.set(key, (readers.get(key) ?? readValue)(entries[key]));
         return map;
       };
     }
@@ -304,7 +307,7 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
       return (json) => {
         const values: SqlValue[] = [];
         const isInsertedObject = options.isInserted === true && isPlainObject(json);
-        readFields(isInsertedObject ? withInheritedGetters(json, type.fields) : json, values, 0);
+        readFields(isInsertedObject ? withHiddenProperties(json, type.fields) : json, values, 0);
         return values;
       };
     }

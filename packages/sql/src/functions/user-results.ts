@@ -53,7 +53,7 @@ function valueOfType(value: unknown, type: SqlType): SqlValue | undefined {
     case "BYTES":
       return ArrayBuffer.isView(value) ? (value as Uint8Array) : undefined;
     case "ARRAY":
-      return Array.isArray(value) ? value.map((item) => checkedValue(item, type.items)) : undefined;
+      return Array.isArray(value) ? Array.from(value, (item) => checkedValue(item, type.items)) : undefined;
     case "MAP":
       if (!isMap(value)) return undefined;
       return new Map(

@@ -1,7 +1,7 @@
 /** Inserts many rows into one stream or table, as objects with its column names. */
 import { isMap, isOpaqueObject } from "@samsa/values";
 import { findSource } from "../catalogue/catalogue.ts";
-import { withInheritedGetters } from "../formats/inherited-getters.ts";
+import { withHiddenProperties } from "../formats/hidden-properties.ts";
 import { runWithExactNumbers } from "../formats/json-digits.ts";
 import { jsonValueReader } from "../formats/json-readers.ts";
 import type { ProcessingLog } from "../graph/graph-context.ts";
@@ -35,9 +35,11 @@ export function createRowInserter(
   let readying: Promise<void> | undefined;
   return {
     async insert(row) {
+      // The caller may change the row as soon as this function yields.
+      const values = valuesOf(row);
       readying ??= fetchWriterSchemas(source);
       await readying;
-      const { key, value, timestamp, losses } = columnValuesToRecord(valuesOf(row), source, nowhere);
+      const { key, value, timestamp, losses } = columnValuesToRecord(values, source, nowhere);
       for (const reason of losses) report(reason);
       await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
     },
@@ -59,7 +61,7 @@ function rowReader(
     if (typeof row !== "object" || isMap(row) || isOpaqueObject(row))
       throw new Error(`A row of ${name} must be an object with its columns as properties.`);
     const values = new Map<string, SqlValue>();
-    for (const [written, value] of Object.entries(withInheritedGetters(row, own))) {
+    for (const [written, value] of Object.entries(withHiddenProperties(row, own))) {
       const column = readers.has(written) ? written : written.toUpperCase();
       const read = readers.get(column);
       if (read === undefined) {

@@ -25,6 +25,7 @@ const functions = [
   scalar("SAME", ["BIGINT"], "BIGINT", (value: number) => BigInt(value)),
   tableFunction("TEXTS", ["INT"], "INT", () => () => ["1"]),
   aggregate("CENTS", ["INT"], "DECIMAL(4, 2)", cents),
+  scalar("SPARSE", ["INT"], "ARRAY<INT>", () => new Array(2)),
 ];
 
 async function open(context: TestContext, source: string, properties = "", query?: string): Promise<TestService> {
@@ -114,6 +115,7 @@ const expressions: [expression: string, json: string, reasons: RegExp][] = [
   ["EXPLODE(ARRAY[1]) + IFNULL(TEXTS(i), 0)", "1", /the string 1, which is not a value of INT/],
   ["WEIGHTED(i)", "-2147483647", none],
   ["ENTRIES(AS_MAP(ARRAY[2, n, 1], ARRAY[1, 2, 3]), true)[1]->k", "1", /^A key of the MAP is NULL[^\n]*$/],
+  ["SPARSE(i)", "[null,null]", none],
   ["CENTS(i)", "null", /the number 12\.5, which is not a value of DECIMAL/],
   ["ARRAY_SORT(ARRAY[ARRAY[10], ARRAY[9, n], ARRAY[9, 1], ARRAY[9]])", "[[9],[9,1],[9,null],[10]]", none],
   ["REDUCE(ARRAY[0.5, 0.5, 0.5], 1.0, (s, x) => s * x)", "0.13", /^0\.125 is rounded to 0\.13\.$/],

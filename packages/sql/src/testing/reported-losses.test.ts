@@ -82,6 +82,48 @@ test("an insert refuses objects whose content is not in their properties", async
   await inserter.insert({ v: Object.assign(Object.create({ next() {} }), { page: 1 }) });
 });
 
+test("an insert keeps the values of sparse arrays, hidden properties and rows that change after the call", async (context) => {
+  const service = open(context);
+  await executeStatements(
+    service,
+    `CREATE STREAM s (v INT, a ARRAY<INT>, t STRUCT<v INT>, m MAP<VARCHAR, INT>, x VARCHAR)
+      WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON');`,
+  );
+  let written = "";
+  const inserter = createRowInserter("s", {
+    state: { catalogue: service.catalogue } as CatalogueAndQueries,
+    producer: {
+      async send(_topic, { value }) {
+        written = String(value);
+      },
+    },
+    log: ({ reason }) => assert.fail(reason),
+  });
+  const nulls = { V: null, A: null, T: null, M: null, X: null };
+  const check = async (row: object, expected: object): Promise<void> => {
+    await inserter.insert(row as never);
+    assert.deepEqual(JSON.parse(written), { ...nulls, ...expected });
+  };
+  const sparse = Object.assign([], { 1: 1 });
+  await check({ a: sparse, x: sparse }, { A: [null, 1], X: "[null,1]" });
+  class Private {
+    readonly #v = 0;
+    toJSON(): object {
+      return { v: this.#v };
+    }
+  }
+  for (const hidden of [Object.create({ v: 0 }), Object.defineProperty({}, "v", { value: 0 }), new Private()]) {
+    await check(hidden, { V: 0 });
+    await check({ t: hidden }, { T: { V: 0 } });
+  }
+  await check({ m: new Private() }, { M: { v: 0 } });
+  await check({ x: new String("text") }, { X: "text" });
+  const reused = { v: 1 };
+  const checked = check(reused, { V: 1 });
+  reused.v = 2;
+  await checked;
+});
+
 test("an insert reads the inherited getters that are named like columns and fields", async (context) => {
   const service = open(context);
   await executeStatements(
