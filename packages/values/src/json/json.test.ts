@@ -98,3 +98,12 @@ test("a name with an escape is parsed correctly after an object whose name has a
       objects,
     );
 });
+
+test("a name with an escape does not limit the nesting", () => {
+  const text = `${"[".repeat(1_100)}{"\\n":1}${"]".repeat(1_100)}`;
+  for (const parse of [parseJson, parseExactJson, parseLosslessJson]) assert.ok(Array.isArray(parse(text)));
+});
+
+test("printJson prints a String, Number or Boolean object as its value", () => {
+  assert.equal(printJson(["ab", 1, true, 2n].map((each) => Object(each))), '["ab",1,true,2]');
+});

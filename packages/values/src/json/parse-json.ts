@@ -16,7 +16,9 @@ const hasEscapedName = (json: string): boolean => json.includes("\\") && escaped
 
 /** All numbers are rounded to doubles, as by `JSON.parse`. */
 export function parseRoundedJson(json: string): unknown {
-  return hasEscapedName(json) ? scan(json, "double") : JSON.parse(json);
+  const value: unknown = JSON.parse(json);
+  // A replaced name has a backslash.
+  return hasEscapedName(json) && JSON.stringify(value).includes("\\\\") ? scan(json, "double") : value;
 }
 
 /** Integers beyond 2^53 become bigints. Other numbers are rounded to doubles. */
@@ -35,9 +37,9 @@ const roundedNumber = new RegExp(`${"[\\d.]".repeat(16)}|\\d[eE][+-]?\\d\\d\\d`)
 
 /** Like `parseJson`, but a number that a double would round is a RawJsonNumber. `12.30` is the number 12.3. */
 export function parseLosslessJson(json: string | Uint8Array): unknown {
-  if (typeof json !== "string" || hasEscapedName(json)) return scan(json, "lossless");
-  if (!roundedNumber.test(json)) return JSON.parse(json);
-  if (!needsScanner.test(json))
+  if (typeof json !== "string") return scan(json, "lossless");
+  if (!roundedNumber.test(json)) return parseRoundedJson(json);
+  if (!needsScanner.test(json) && !hasEscapedName(json))
     try {
       return unmarked(JSON.parse(json.replace(longToken, '"\\u0000$&"')));
     } catch {

@@ -56,6 +56,8 @@ function printObject(value: object, isStrict: boolean): string {
   if (ArrayBuffer.isView(value)) return `"${toBufferView(value).toString("base64")}"`;
   if (isRawJsonNumber(value)) return value.rawJSON;
   if ("toJSON" in value && typeof value.toJSON === "function") return printValue(value.toJSON(), isStrict);
+  if (value instanceof String || value instanceof Number || value instanceof Boolean || value instanceof BigInt)
+    return printValue(value.valueOf(), isStrict);
   if (isOpaqueObject(value)) {
     if ("byteLength" in value) return printObject(Buffer.from(value as ArrayBuffer), isStrict);
     // An iterator can be read only once.
