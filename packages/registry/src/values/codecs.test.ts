@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseExactJson, printJson } from "@samsa/values";
+import protobuf from "protobufjs";
 import { parseSchema, type SchemaSource, type SchemaType } from "../schemas/index.ts";
 import { compileRe2Pattern } from "../schemas/json/index.ts";
 import { toJsonSafeValue } from "../value-text.ts";
@@ -220,12 +221,48 @@ test("the Protobuf encoder writes a getter that has the name of the schema, and 
   assert.equal(read(source, write(source, new Order())), '{"unitPrice":5}');
 });
 
-test("inherited defaults, as in a message of protobufjs, hide no property from the Protobuf encoder", () => {
+test("inherited defaults hide no property from the Protobuf encoder", () => {
   const source = proto("int32 id = 1; int32 unit_price = 2;");
   const json = (properties: object) =>
     read(source, write(source, Object.assign(Object.create({ id: 1, unitPrice: 0 }), properties)));
-  assert.equal(json({ unit_price: 5, tags: [], $typeName: "M" }), '{"id":1,"unitPrice":5}');
+  assert.equal(json({ unit_price: 5 }), '{"id":1,"unitPrice":5}');
   assert.throws(() => json({ note: "a" }), /the schema has no field note/);
+});
+
+test("the Protobuf encoder does not set the fields that are unset in a message of protobufjs", () => {
+  const fields = "int32 unit_price = 1; oneof kind { int64 card_id = 2; string cash = 3; }";
+  const source = proto(fields);
+  for (const keepCase of [false, true]) {
+    const { root } = protobuf.parse(proto(`${fields} repeated int32 tags = 4;`).schema, { keepCase });
+    const message = root.lookupType("M").create({ [keepCase ? "unit_price" : "unitPrice"]: 5 });
+    assert.equal(read(source, write(source, message)), '{"unitPrice":5}');
+  }
+  assert.throws(() => write(source, { $type: "M" }), /the schema has no field \$type/);
+});
+
+test("the Protobuf encoder writes properties that are not enumerable, and they hide no others", () => {
+  const source = proto('string message = 1; int32 error_code = 2 [json_name = "status"];');
+  for (const value of [
+    Object.assign(new Error("a"), { name: "Timeout", error_code: 5 }),
+    Object.defineProperty({ message: "a" }, "error_code", { value: 5 }),
+    Object.create({ message: "a", status: 5 }),
+  ])
+    assert.equal(read(source, write(source, value)), '{"message":"a","errorCode":5}');
+  assert.throws(() => write(source, Object.assign(new Error("a"), { port: 1 })), /the schema has no field port/);
+});
+
+test("the Avro encoder writes a property that is not enumerable together with a default", () => {
+  const fields = [
+    { name: "a", type: "int" },
+    { name: "b", type: "int", default: 1 },
+  ];
+  const source = sourceOf("AVRO", record("R", ...fields));
+  assert.equal(read(source, write(source, Object.defineProperty({}, "a", { value: 5 }))), '{"a":5,"b":1}');
+});
+
+test("a JSON Schema checks a property whose name has an escape, after a schema with a backslash there", () => {
+  write(json({ properties: { path: {}, "\\": {} } }), {});
+  assert.throws(() => write(json({ properties: { path: {}, "\n": { type: "string" } } }), { "\n": 1 }), /string/);
 });
 
 test("a JSON Schema takes no inherited property for a member, and no member's name for a keyword", () => {

@@ -1,4 +1,5 @@
 /** JSON Schema as a format of the registry. */
+import { parseRoundedJson } from "@samsa/values";
 import { isJsonObject, type JsonValue, parseSchemaJson, stripJsonComments } from "../json-text.ts";
 import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.ts";
 import { checkJsonSchema, upgradeDraft04 } from "./json-dialects.ts";
@@ -28,7 +29,7 @@ export function parseJsonSchema({ schema, dependencies }: SchemaSource): ParsedJ
 /** Throws InvalidSchema. */
 export function readJsonSchema(text: string): JsonSchema {
   parseSchemaJson(text);
-  const schema = upgradeDraft04(JSON.parse(stripJsonComments(text)));
+  const schema = upgradeDraft04(parseRoundedJson(stripJsonComments(text)));
   if (!isJsonSchema(schema)) throw new InvalidSchema("a JSON Schema must be an object, true or false");
   return schema;
 }

@@ -146,7 +146,7 @@ function ofRecord(type: AvroRecordType, records: Records): Prepare {
       const given = isRenamed ? field.read(value) : value[field.name];
       const prepared = within(field.name, field.prepare, given === undefined ? field.default() : given);
       if (copy === undefined && Object.is(prepared, given)) continue;
-      copy ??= Object.getPrototypeOf(value) === Object.prototype ? { ...value } : copyOf(value, type);
+      copy ??= copyOf(value, type);
       copy[field.libraryName] = prepared;
     }
     return copy ?? value;
@@ -162,7 +162,7 @@ function ofRecord(type: AvroRecordType, records: Records): Prepare {
   return prepare;
 }
 
-/** Spreading would miss the getters of a class. */
+/** Spreading would miss the getters of a class, and properties that are not enumerable. */
 function copyOf(value: Readonly<Record<string, unknown>>, { fields }: AvroRecordType): Record<string, unknown> {
   const copy: Record<string, unknown> = {};
   for (const { name } of fields) copy[name] = value[name];

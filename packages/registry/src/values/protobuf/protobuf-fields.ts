@@ -45,7 +45,7 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
     return {
       field,
       name: field.name,
-      read: createFieldReader(field),
+      read: createFieldReader(type, field),
       toMessage,
       fromMessage,
       missing: missingOf(field),
@@ -55,33 +55,43 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
   return made;
 }
 
-/** A getter may have the name of the schema. Own properties with such names are renamed by `withCanonicalNames`. */
-function createFieldReader(field: protobuf.Field): FieldShape["read"] {
-  const protoName = protoFieldNameOf(field);
-  const [read, readGetter] = [createPropertyReader(field.name), createPropertyReader(protoName)];
-  if (protoName === field.name) return read;
+/** Enumerable own properties with another name of the field are not read: `withCanonicalNames` renames them. */
+function createFieldReader(type: protobuf.Type, field: protobuf.Field): FieldShape["read"] {
+  const readers = namesOf(field)
+    .filter((name) => findProtobufField(type, name) === field)
+    .map((name) => ({ name, read: createPropertyReader(name) }));
   return (value) => {
-    const each = read(value);
-    if (each !== undefined || !(protoName in value)) return each;
-    return Object.hasOwn(value, protoName) || hasInheritedDefault(value, protoName) ? undefined : readGetter(value);
+    for (const { name, read } of readers) {
+      const each = read(value);
+      if (each === undefined) continue;
+      if (name !== field.name && (typeof each === "function" || isEnumerable(value, name))) continue;
+      const isUnset = !Object.hasOwn(value, name) && isLibraryMessage(value) && hasDataProperty(value, name);
+      if (!isUnset || field.required) return each;
+    }
+    return undefined;
   };
 }
+
+const namesOf = (field: protobuf.Field): readonly string[] => [
+  ...new Set([field.name, protoFieldNameOf(field), field.jsonName ?? field.name]),
+];
+
+const isEnumerable = (value: object, name: string): boolean => Object.prototype.propertyIsEnumerable.call(value, name);
 
 /** Throws if the value does not match the type. The message contains the position. */
 export function toProtobufMessage(type: protobuf.Type, value: unknown, path: string): Values {
   if (!hasFieldsOf(value, type.fieldsArray)) throw wrong(path, value, type.name);
+  const isCanonical = Object.keys(value).every((name) => Object.hasOwn(type.fields, name));
+  const values = isCanonical ? value : withCanonicalNames(type, value, path);
   const message: { [name: string]: unknown } = {};
-  let known = 0;
   for (const { field, name, read, toMessage } of shapesOf(type)) {
-    const each = read(value);
-    if (Object.hasOwn(value, name)) known++;
+    const each = read(values);
     if (each === undefined || each === null) continue;
     const at = `${path}${name}`;
     if (field.repeated) message[name] = listOf(field, each, at).map((item, index) => toMessage(item, `${at}.${index}`));
     else if (field.map) message[name] = mapOf(field, each, at, toMessage);
     else message[name] = toMessage(each, at);
   }
-  if (known < Object.keys(value).length) return toProtobufMessage(type, withCanonicalNames(type, value, path), path);
   checkPresence(type, message, path);
   return message;
 }
@@ -132,35 +142,47 @@ export function findProtobufField(type: protobuf.Type, name: string): protobuf.F
 function withCanonicalNames(type: protobuf.Type, given: Values, path: string): Values {
   const values = new Map<string, unknown>();
   const names = Object.keys(given);
-  const inherited = shapesOf(type).filter(({ name, read }) => !names.includes(name) && read(given) !== undefined);
-  const getters = inherited.filter(({ name }) => !hasInheritedDefault(given, name));
+  const hidden = shapesOf(type).filter(({ name, read }) => !names.includes(name) && read(given) !== undefined);
+  const getters = hidden.filter(({ field }) =>
+    namesOf(field).some((name) => given[name] !== undefined && !hasDataProperty(given, name)),
+  );
   let unknownLeft = getters.length;
   for (const [name, each] of Object.entries(given)) {
     const own = findProtobufField(type, name)?.name;
-    if (own === undefined && inherited.length > getters.length && isLibraryProperty(name, each)) continue;
+    if (own === undefined && isMetadata(given, name)) continue;
     if (own === undefined && unknownLeft-- > 0) continue;
     if (own === undefined) throw new Error(`the schema has no field ${path}${name}`);
     if (values.has(own)) throw new Error(`${path}${own} is given twice`);
     values.set(own, each);
   }
-  for (const shape of inherited) {
+  for (const shape of hidden) {
     const each = shape.read(given);
     if (!values.has(shape.name) || (each !== null && getters.includes(shape))) values.set(shape.name, each);
   }
   return Object.fromEntries(values);
 }
 
-/** The messages of Protobuf libraries have the defaults of their fields in their prototype. */
-function hasInheritedDefault(value: object, name: string): boolean {
-  const prototype: object | null = Object.getPrototypeOf(value);
-  if (prototype === null) return false;
-  const property = Object.getOwnPropertyDescriptor(prototype, name);
-  return property === undefined ? hasInheritedDefault(prototype, name) : "value" in property;
+/** Own or inherited. False for a getter, and for what a Proxy computes. */
+function hasDataProperty(value: object | null, name: string): boolean {
+  if (value === null) return false;
+  const property = Object.getOwnPropertyDescriptor(value, name);
+  return property === undefined ? hasDataProperty(Object.getPrototypeOf(value), name) : "value" in property;
 }
 
-/** Such messages also have properties like `$typeName`, and an empty list or map for each field that is not set. */
-const isLibraryProperty = (name: string, value: unknown): boolean =>
-  name.startsWith("$") || ((Array.isArray(value) || value?.constructor === Object) && Object.keys(value).length === 0);
+/** The messages of protobufjs and protobuf-es inherit the defaults of the fields that are not set. */
+function isLibraryMessage(value: Values): boolean {
+  if (Object.getPrototypeOf(value) === Object.prototype) return false;
+  return "$typeName" in value || (typeof value.constructor === "function" && "encodeDelimited" in value.constructor);
+}
+
+/** The name of an Error is that of its class. In a library's message, lists and maps that are not set are empty. */
+function isMetadata(value: Values, name: string): boolean {
+  if (!isLibraryMessage(value)) return name === "name" && Error.isError(value);
+  const each = value[name];
+  return (
+    name.startsWith("$") || ((Array.isArray(each) || each?.constructor === Object) && Object.keys(each).length === 0)
+  );
+}
 
 export function fromProtobufMessage(
   type: protobuf.Type,
