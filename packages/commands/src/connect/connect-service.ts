@@ -1,4 +1,5 @@
 /** A client for the REST API of Connect workers, Samsa's or Kafka's. */
+import { parseRoundedJson } from "@samsa/values";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { type ServerAccess, sendServerRequest, serverUrl } from "../sql-prompt/server-request.ts";
@@ -107,7 +108,7 @@ export class ConnectRestClient {
 
 function jsonIn(responseBody: string): unknown {
   try {
-    return responseBody === "" ? undefined : JSON.parse(responseBody);
+    return responseBody === "" ? undefined : parseRoundedJson(responseBody);
   } catch {
     return undefined;
   }

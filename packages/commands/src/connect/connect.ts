@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "@samsa/env";
+import { parseRoundedJson } from "@samsa/values";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -190,7 +191,7 @@ function configIn(file: string | undefined): ConnectorConfig {
 
 function jsonIn(text: string, where: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseRoundedJson(text);
   } catch (error) {
     throw new StartError(`${where} is not valid JSON: ${messageOf(error)}`);
   }

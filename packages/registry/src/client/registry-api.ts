@@ -2,8 +2,10 @@
  * The requests to a registry. Temporary errors are retried, with the next server if there are several: lost
  * connections, overload, and servers that are about to elect a leader.
  */
+
 import { describeTlsError } from "@samsa/client/internals";
 import { Backoff, type HttpResponse, type Logger, messageOf, sleep, type World } from "@samsa/env";
+import { parseRoundedJson } from "@samsa/values";
 import { RegistryError } from "./registry-error.ts";
 import type { RegistryClientSettings } from "./registry-options.ts";
 
@@ -105,7 +107,7 @@ export class RegistryApi {
   #read(url: URL, { status, body }: HttpResponse): unknown {
     let response: unknown;
     try {
-      response = JSON.parse(body.toString("utf8"));
+      response = parseRoundedJson(body.toString("utf8"));
     } catch {
       response = undefined;
     }

@@ -3,6 +3,7 @@
  *
  * Invariant: the highest id of a context never decreases, so that no id is used twice.
  */
+import { parseRoundedJson } from "@samsa/values";
 import { decodeSchemasTopicKey, encodeSchemasTopicKey, type SchemasTopicKey } from "../records/record-key.ts";
 import { createTombstone, type JsonObject, type SchemasTopicRecord } from "../records/stored-record.ts";
 import { LegacyRecordKeyTracker } from "./alternative-key-encodings.ts";
@@ -129,7 +130,7 @@ export class RegistryState {
   replay({ key: written, value: text }: SchemasTopicRecord): void {
     const key = decodeSchemasTopicKey(written);
     if (key === undefined) return;
-    const value = text === null || text === "" ? undefined : (JSON.parse(text) as JsonObject | null);
+    const value = text === null || text === "" ? undefined : (parseRoundedJson(text) as JsonObject | null);
     const canonical = encodeSchemasTopicKey(key);
     if (!value) {
       this.#spellings.deleted(canonical, written);

@@ -1,5 +1,7 @@
 /** A request to the worker, and how endpoints return it. */
+
 import { asJsonObject, ConnectError, type JsonObject, messageWithCauses, type Worker } from "@samsa/connect";
+import { parseRoundedJson } from "@samsa/values";
 import type { FastifyRequest } from "fastify";
 
 export interface RestResponse {
@@ -63,7 +65,7 @@ export class ConnectRestRequest {
 /** Throws ConnectError. */
 export function parseJsonBody(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseRoundedJson(text);
   } catch (error) {
     // Kafka Connect responds with this status, too.
     throw new ConnectError(500, `The body is not JSON: ${messageWithCauses(error)}`);

@@ -1,6 +1,8 @@
 /** Requests to the other workers of the group, with the credentials of the user who has queried this one. */
+
 import { ConnectError, type WorkerAddress } from "@samsa/connect";
 import type { TlsOptions } from "@samsa/env";
+import { parseRoundedJson } from "@samsa/values";
 import {
   type ForwardedResponse,
   type ForwardedUser,
@@ -51,7 +53,7 @@ export class PeerWorkerClient {
     const responses = workers.map(async ({ url }): Promise<readonly Result[]> => {
       const request = { method: "GET", url: path, headers };
       const { status, body } = await this.#request(request, "", { url, timeoutMs: lookMsMax }, user);
-      return status === 200 ? [JSON.parse(body) as Result] : [];
+      return status === 200 ? [parseRoundedJson(body) as Result] : [];
     });
     return (await Promise.allSettled(responses)).flatMap((each) => (each.status === "fulfilled" ? each.value : []));
   }

@@ -2,6 +2,7 @@
 
 import { messageOf } from "@samsa/env";
 import { NotPrimaryError, RegistryError, type RegistryService, registryUrlOf } from "@samsa/registry/server";
+import { parseRoundedJson } from "@samsa/values";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
 import { RegistryRestRequest } from "./call.ts";
@@ -99,7 +100,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
 
 function parsed(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseRoundedJson(text);
   } catch (error) {
     const reason = messageOf(error);
     throw new RegistryError(400, `The body is not valid JSON: ${reason}`);

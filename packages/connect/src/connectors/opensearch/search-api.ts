@@ -1,6 +1,6 @@
 /** OpenSearch's and Elasticsearch's HTTP API, as far as a sink needs it. */
 import type { HttpResponse } from "@samsa/env";
-import { parseExactJson } from "@samsa/values";
+import { parseExactJson, parseRoundedJson } from "@samsa/values";
 import { type ConnectorContext, RecordRefused, type SettingDefinitions } from "../../connector/index.ts";
 import { type HttpEndpoint, httpRequestTimeoutMs, parseHttpEndpoint } from "../http/http-endpoint.ts";
 import { type DocumentFields, unreadableDocument } from "../row-names/row-writes.ts";
@@ -87,7 +87,7 @@ export class OpenSearchApi {
   async mapping(index: string): Promise<IndexMapping | undefined> {
     const { status, text } = await this.#request("GET", `${encodeURIComponent(index)}/_mapping`, undefined, missing);
     const [first] =
-      status === missing ? [] : Object.values(JSON.parse(text) as Record<string, { mappings?: IndexMapping }>);
+      status === missing ? [] : Object.values(parseRoundedJson(text) as Record<string, { mappings?: IndexMapping }>);
     return first && (first.mappings ?? {});
   }
 
