@@ -247,10 +247,14 @@ export class TopicMirror {
   async #followAcls(): Promise<void> {
     const { signal, sleep, config } = this.#context;
     const move = this.#policy.keepsNames ? this.#move : undefined;
-    const acls = new AclMirror({ context: this.#context, source: this.#source, policy: this.#policy, move });
-    while (!signal.aborted) {
-      const { batches, problem } = await acls.copy(this.#topics.map(({ name }) => name));
+    const enqueue = (batches: readonly SourceBatch[]): void => {
       this.#emptyBatches = [...this.#emptyBatches, ...batches];
+      this.#wake();
+    };
+    const acls = new AclMirror({ context: this.#context, source: this.#source, policy: this.#policy, move, enqueue });
+    while (!signal.aborted) {
+      const problem = await acls.copy(this.#topics.map(({ name }) => name));
+      if (signal.aborted) return;
       this.#problems.acls = problem === undefined ? [] : [problem];
       this.#wake();
       await sleep(Math.max(config["sync.topic.acls.interval.seconds"] * 1000, 100));

@@ -35,7 +35,11 @@ test("ACLs are mirrored with the DENY entries that cover them, and revoked ACLs 
   const [source, target] = [clusters.source.admin(), clusters.target.kafka.admin()];
   await source.topics.create([{ name: "orders" }]);
   await source.groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 0 }]);
-  const revoked = ["ALLOW mia WRITE TOPIC LITERAL orders", "ALLOW mia READ GROUP PREFIXED shop-"];
+  const revoked = [
+    "ALLOW mia WRITE TOPIC LITERAL orders",
+    "ALLOW mia READ GROUP PREFIXED shop-",
+    "DENY ann WRITE TRANSACTIONAL_ID PREFIXED shop-",
+  ];
   const same = ["ALLOW eve READ TOPIC LITERAL orders", "ALLOW mia WRITE TRANSACTIONAL_ID PREFIXED shop-"];
   const patterns = [
     "DENY eve READ TOPIC PREFIXED ord",
@@ -43,11 +47,13 @@ test("ACLs are mirrored with the DENY entries that cover them, and revoked ACLs 
     "DENY eve READ GROUP LITERAL *",
   ];
   await source.acls.create([...revoked, ...same, ...patterns].map(aclOf));
-  const own = "ALLOW ops READ TOPIC LITERAL orders";
-  await target.acls.create([aclOf(own)]);
+  const inBoth = "DENY joe WRITE TRANSACTIONAL_ID PREFIXED shop-";
+  await source.acls.create([aclOf(inBoth)]);
+  const own = ["ALLOW ops READ TOPIC LITERAL orders", inBoth];
+  await target.acls.create(own.map(aclOf));
   const kept = [
     ...same,
-    own,
+    ...own,
     "DENY eve READ TOPIC LITERAL orders",
     "ALLOW bob READ TOPIC LITERAL orders",
     "DENY eve READ GROUP LITERAL billing",
@@ -70,8 +76,25 @@ test("ACLs are mirrored with the DENY entries that cover them, and revoked ACLs 
   );
   await worker.setTarget("moved", "STOPPED");
   await clusters.target.reaches("moved", "STOPPED");
-  await source.acls.delete(revoked.map(aclOf));
+  await source.acls.delete([...revoked, inBoth].map(aclOf));
   await worker.setTarget("moved", "STARTED");
   await targetHas(kept);
   assert.equal(worker.storage.statuses.tasks("moved").get(0)?.trace, undefined);
+});
+
+test("an ACL is in the mirror's offsets before it is created, so that it is revoked after any failure", async () => {
+  await using clusters = await openMirrorTestClusters(() => startNode({ properties: authorizer }));
+  const { worker, kafka } = clusters.target;
+  const { offsets } = worker.storage;
+  const { acls } = kafka.admin();
+  await clusters.source.admin().topics.create([{ name: "orders" }]);
+  await clusters.source.admin().acls.create([aclOf("ALLOW mia READ TOPIC LITERAL orders")]);
+  // The task does not see its commit.
+  const get = offsets.get.bind(offsets);
+  offsets.get = (name, partition) => ("acls" in partition ? undefined : get(name, partition));
+  await clusters.mirror("moved", {});
+  await waitUntil(kafka, () => offsets.of("moved").some(({ partition }) => "acls" in partition));
+  assert.deepEqual(await acls.list(), []);
+  offsets.get = get;
+  await waitUntil(kafka, async () => (await acls.list()).length === 1);
 });

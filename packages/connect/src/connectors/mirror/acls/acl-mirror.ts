@@ -1,10 +1,12 @@
 /**
  * Copies ACLs, and deletes the copies of revoked ones. The copied ACLs of each resource are stored as a source offset, so
  * that the target's own ACLs are left alone.
+ *
+ * Invariant: an ACL is in a committed offset before it is created, so no failure leaves a copy that is never revoked.
  */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { messageWithCauses } from "../../../connect-error.ts";
-import type { SourceBatch, SourceContext, SourceOffset, SourcePartition } from "../../../connector/index.ts";
+import type { SourceBatch, SourceContext, SourcePartition } from "../../../connector/index.ts";
 import type { ReplicationPolicy } from "../replication-policy.ts";
 import type { ClusterMigrationOptions, replicationFlowSettings } from "../settings.ts";
 import {
@@ -20,18 +22,15 @@ import {
 
 /** The ACLs of one request. Apache Kafka's controller refuses more than 10,000. */
 const requestAclsMax = 1000;
+const commitPollMs = 20;
 
 export interface AclMirrorOptions {
-  readonly context: Pick<SourceContext<typeof replicationFlowSettings>, "config" | "kafka" | "offsetOf" | "logger">;
+  readonly context: SourceContext<typeof replicationFlowSettings>;
   readonly source: Kafka;
   readonly policy: ReplicationPolicy;
   readonly move: ClusterMigrationOptions | undefined;
-}
-
-export interface MirroredAcls {
-  /** The offsets to store. */
-  readonly batches: readonly SourceBatch[];
-  readonly problem?: string;
+  /** Has the task yield these batches, which have only offsets. */
+  readonly enqueue: (batches: readonly SourceBatch[]) => void;
 }
 
 interface Copied {
@@ -42,37 +41,37 @@ interface Copied {
 
 export class AclMirror {
   readonly #options: AclMirrorOptions;
-  /** Offsets that may not be committed yet, by resource of the target. */
-  readonly #stored = new Map<string, SourceOffset>();
   #isWithoutAuthorizer = false;
 
   constructor(options: AclMirrorOptions) {
     this.#options = options;
   }
 
-  /** Never rejects. */
-  async copy(topics: readonly string[]): Promise<MirroredAcls> {
+  /** Returns why ACLs are not copied, if that is a problem. Never rejects. */
+  async copy(topics: readonly string[]): Promise<string | undefined> {
     try {
-      return { batches: await this.#copy(topics) };
+      await this.#copy(topics);
+      return undefined;
     } catch (error) {
       if (!KafkaError.is(error) || error.code !== "SECURITY_DISABLED") {
         const advice = "Grant the permission that is missing, or set sync.topic.acls.enabled=false.";
-        return { batches: [], problem: `ACLs are not copied: ${messageWithCauses(error)}\n${advice}` };
+        return `ACLs are not copied: ${messageWithCauses(error)}\n${advice}`;
       }
       if (!this.#isWithoutAuthorizer)
         this.#options.context.logger.info(`ACLs are not copied: ${messageWithCauses(error)}`);
       this.#isWithoutAuthorizer = true;
-      return { batches: [] };
+      return undefined;
     }
   }
 
-  async #copy(topics: readonly string[]): Promise<SourceBatch[]> {
+  async #copy(topics: readonly string[]): Promise<void> {
     const { source, context, move } = this.#options;
     const acls = await source.admin().acls.list();
     const present = Map.groupBy(await context.kafka.admin().acls.list(), aclResourceKey);
     const created: Acl[] = [];
     const revoked: Acl[] = [];
-    const offsets = new Map<string, SourceOffset>();
+    const during = new Map<string, Copied>();
+    const after = new Map<string, Copied>();
     for (const [key, { target, name }] of await this.#resources(topics, acls, present)) {
       const entries = mirroredAclEntries({ ...target, resourceName: name }, acls, move !== undefined);
       const expected = new Map(entries.map((entry) => [aclEntryKey(entry), { ...target, ...entry }]));
@@ -80,13 +79,35 @@ export class AclMirror {
       const before = this.#copiedTo(key)?.entries ?? [];
       for (const [entry, acl] of expected) if (!existing.has(entry)) created.push(acl);
       for (const [entry, acl] of existing) if (!expected.has(entry) && before.includes(entry)) revoked.push(acl);
-      const after = [...expected.keys()].toSorted();
-      // Offsets of Kafka Connect have no lists.
-      if (after.join("\n") !== before.join("\n")) offsets.set(key, { name, entries: after.join("\n") });
+      // An equal ACL in the target may be its own or that of an earlier mirror. In doubt, a DENY stays and an ALLOW goes.
+      const isOwnDenial = (entry: string): boolean =>
+        existing.get(entry)?.permissionType === "DENY" && !before.includes(entry);
+      const entriesAfter = [...expected.keys()].filter((entry) => !isOwnDenial(entry));
+      during.set(key, { name, entries: [...new Set([...before, ...entriesAfter])] });
+      after.set(key, { name, entries: entriesAfter });
     }
+    await this.#store(during);
     await this.#apply(created, revoked);
-    for (const [key, offset] of offsets) this.#stored.set(key, offset);
-    return Array.from(offsets, ([key, offset]) => ({ records: [], partition: this.#partitionOf(key), offset }));
+    await this.#store(after);
+  }
+
+  /** Resolves when the offsets are committed. */
+  async #store(copies: ReadonlyMap<string, Copied>): Promise<void> {
+    const { context, enqueue } = this.#options;
+    const isStored = ({ partition = {}, offset }: SourceBatch): boolean =>
+      (context.offsetOf(partition)?.entries ?? "") === offset.entries;
+    const batches = Array.from(copies, ([key, { name, entries }]) => ({
+      records: [],
+      partition: this.#partitionOf(key),
+      // Offsets of Kafka Connect have no lists.
+      offset: { name, entries: entries.toSorted().join("\n") },
+    })).filter((batch) => !isStored(batch));
+    enqueue(batches);
+    for (const batch of batches)
+      while (!isStored(batch)) {
+        context.signal.throwIfAborted();
+        await context.sleep(commitPollMs);
+      }
   }
 
   /** The resources of the target that are copied, or were once, with their names in the source. */
@@ -139,7 +160,7 @@ export class AclMirror {
   }
 
   #copiedTo(key: string): Copied | undefined {
-    const { name, entries } = this.#stored.get(key) ?? this.#options.context.offsetOf(this.#partitionOf(key)) ?? {};
+    const { name, entries } = this.#options.context.offsetOf(this.#partitionOf(key)) ?? {};
     if (typeof name !== "string" || typeof entries !== "string" || entries === "") return undefined;
     return { name, entries: entries.split("\n") };
   }
