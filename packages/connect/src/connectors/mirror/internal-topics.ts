@@ -76,7 +76,10 @@ export class MirrorInternalTopic {
   /** Resolves when all records that were there before the call are replayed. */
   async catchUp(signal: AbortSignal): Promise<void> {
     const location = { topic: this.#name, partition: 0 };
-    this.#state ??= this.#open().add({ ...location, offset: await offsetAt(this.#kafka, location, "earliest") });
+    if (this.#state === undefined) {
+      const offset = await offsetAt(this.#kafka, location, "earliest");
+      this.#state = this.#open().add({ ...location, offset });
+    }
     const end = await offsetAt(this.#kafka, location, "latest");
     const state = this.#state;
     const stop = (): void => this.#wake();
