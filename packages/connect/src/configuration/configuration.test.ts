@@ -8,7 +8,7 @@ import type { StringMap } from "../storage/configurations.ts";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "./connector-configuration.ts";
 import { buildConfigValidationResult } from "./describe-settings.ts";
 import { withoutSecrets } from "./hidden-secrets.ts";
-import { checkDeadLetterTopicLoop, withCreationDefaults } from "./new-connectors.ts";
+import { checkDeadLetterTopicLoop, checkNegatedTransforms, withCreationDefaults } from "./new-connectors.ts";
 import { PluginRegistry } from "./plugins.ts";
 import { readSettings } from "./read-settings.ts";
 
@@ -49,6 +49,17 @@ test("topic.creation.default.* accepts only topic configs", async () => {
     errors.map(({ setting }) => setting),
     ["topic.creation.default.partition"],
   );
+});
+
+test("a transform with negate and without a predicate is rejected, unless the connector already has it", async () => {
+  const negated = { transforms: "f", "transforms.f.type": "Filter", "transforms.f.negate": "true" };
+  const check = async (config: StringMap, stored?: StringMap) =>
+    checkNegatedTransforms(await read(config), stored).map(({ setting }) => setting);
+  const complete = { ...negated, "transforms.f.predicate": "p" };
+  assert.deepEqual(await check(negated), ["transforms.f.negate"]);
+  assert.deepEqual(await check(negated, complete), ["transforms.f.negate"]);
+  assert.deepEqual(await check(negated, negated), []);
+  assert.deepEqual(await check(complete), []);
 });
 
 test("a new sink that would consume its own dead letter queue is rejected, as is an invalid topics.regex", async () => {
@@ -94,6 +105,8 @@ test("the password of a JAAS configuration is masked with double quotes, single 
     });
     assert.equal(hide("shop, pass-word-1"), "shop, [hidden]");
   }
+  const { hide } = await read({ "sasl.jaas.config": String.raw`x required username=shop password="pass:\"word\"";` });
+  assert.equal(hide('shop, pass:"word"'), "shop, [hidden]");
 });
 
 test("masking a configuration keeps config provider references and non-secret settings", async () => {

@@ -2,6 +2,7 @@
 import type { Logger } from "@samsa/env";
 import { messageWithCauses } from "../connect-error.ts";
 import type { SettingDefinitions } from "../connector/index.ts";
+import { parseJaasOptions } from "../connector/jaas-options.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { toSettingDefinition } from "./read-settings.ts";
 
@@ -86,10 +87,9 @@ function secretParts(text: string): readonly string[] {
       ...(isWeb && url.pathname.length >= secretPathLengthMin ? [url.pathname] : []),
     ];
   }
-  const values = text.matchAll(
-    /(?:^|\|)[^:|]*:\s*(?:[A-Z]\w+ +)?([^|]+)|password\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s;]+))/g,
-  );
-  return [text, ...Array.from(values, ([, ...groups]) => groups.join("").trim())];
+  const values = text.matchAll(/(?:^|\|)[^:|]*:\s*(?:[A-Z]\w+ +)?([^|]+)/g);
+  const passwords = [...parseJaasOptions(text)].flatMap(([name, value]) => (name.endsWith("password") ? value : []));
+  return [text, ...Array.from(values, ([, value = ""]) => value.trim()), ...passwords];
 }
 
 function loginParts(url: URL | null): readonly string[] {

@@ -3,7 +3,7 @@ import type { SettingError } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { outboxEventRouter } from "../transforms/debezium-routes.ts";
 import { compileRegex } from "../transforms/patterns.ts";
-import type { FrameworkSettings } from "./connector-configuration.ts";
+import type { ConnectorConfiguration, FrameworkSettings } from "./connector-configuration.ts";
 import { findPlugin } from "./plugins.ts";
 
 /** With these, a copy equals its source. The Java classes do not get them. */
@@ -51,4 +51,19 @@ export function checkDeadLetterTopicLoop(framework: FrameworkSettings): SettingE
   if (letters === "" || !(regex === "" ? topics.includes(letters) : compileRegex(regex).matches(letters))) return [];
   const message = `The value includes ${letters}, the connector's own dead letter queue topic, which would be read in a loop.`;
   return [{ setting: regex === "" ? "topics" : "topics.regex", message }];
+}
+
+/** Without a predicate, the transform applies to all records, so a `Filter` drops them. Kafka refuses it, too. */
+export function checkNegatedTransforms(
+  { framework, written }: ConnectorConfiguration,
+  stored: StringMap | undefined,
+): SettingError[] {
+  const lacksPredicate = (config: StringMap, name: string): boolean =>
+    config[`transforms.${name}.negate`]?.trim().toLowerCase() === "true" && !config[`transforms.${name}.predicate`];
+  return framework.transforms
+    .filter((name) => lacksPredicate(written, name) && !lacksPredicate(stored ?? {}, name))
+    .map((name) => ({
+      setting: `transforms.${name}.negate`,
+      message: `There is no predicate to negate. Set transforms.${name}.predicate.`,
+    }));
 }

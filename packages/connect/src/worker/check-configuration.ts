@@ -1,7 +1,7 @@
 /** Checks a connector's name and configuration before they are stored, also at the other system. */
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { formatSettingError } from "../configuration/describe-settings.ts";
-import { checkDeadLetterTopicLoop } from "../configuration/new-connectors.ts";
+import { checkDeadLetterTopicLoop, checkNegatedTransforms } from "../configuration/new-connectors.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { SettingError } from "../connector/index.ts";
 import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
@@ -18,10 +18,11 @@ export async function validateConfiguration(
 ): Promise<readonly SettingError[]> {
   const { connector, framework, hide } = configuration;
   if (configuration.errors.length > 0) return configuration.errors;
-  const isNewSink = connector.type === "sink" && setup.storage.configurations.get(name) === undefined;
-  const errors = isNewSink
-    ? checkDeadLetterTopicLoop(framework).map((each) => ({ ...each, message: hide(each.message) }))
-    : [];
+  const stored = setup.storage.configurations.get(name)?.config;
+  const errors = [
+    ...(connector.type === "sink" && stored === undefined ? checkDeadLetterTopicLoop(framework) : []),
+    ...checkNegatedTransforms(configuration, stored),
+  ].map((each) => ({ ...each, message: hide(each.message) }));
   if (errors.length > 0 || connector.check === undefined) return errors;
   const late = new AbortController();
   const timer = setup.kafka.cluster.world.clock.setTimer(validationTimeoutMs, () => late.abort());

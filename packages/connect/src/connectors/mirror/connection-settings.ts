@@ -1,6 +1,7 @@
 /** How the connectors reach the other cluster: the settings of Kafka's clients, with `source.cluster.` before their names. */
 import type { KafkaOptions } from "@samsa/client";
 import type { SettingRules, Settings } from "../../connector/index.ts";
+import { parseJaasOptions } from "../../connector/jaas-options.ts";
 
 const prefix = "source.cluster.";
 const mechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
@@ -89,11 +90,7 @@ function tlsOf(config: SourceClusterSettings): Exclude<KafkaOptions["tls"], bool
 function loginOf(config: SourceClusterSettings): Exclude<KafkaOptions["sasl"], undefined> {
   const name = config["source.cluster.sasl.mechanism"].toUpperCase();
   const mechanism = mechanisms.find((each) => each === name) ?? "PLAIN";
-  const options = new Map<string, string>();
-  const pairs = config["source.cluster.sasl.jaas.config"].matchAll(
-    /([\w.]+)\s*=\s*(?:(["'])((?:(?!\2)[^\\]|\\.)*)\2|([^\s;"]+))/gs,
-  );
-  for (const [, key = "", , quoted, bare = ""] of pairs) options.set(key, quoted?.replaceAll(/\\(.)/gs, "$1") ?? bare);
+  const options = parseJaasOptions(config["source.cluster.sasl.jaas.config"]);
   const username = options.get("username");
   const password = options.get("password");
   if (username === undefined || password === undefined)
