@@ -2,8 +2,9 @@
 
 import type { Kafka, OffsetToCommit } from "@samsa/client";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
+import { resolveSecrets } from "../configuration/secrets.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
-import type { ConfiguredConnector } from "../storage/configurations.ts";
+import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
 import { sinkGroupId } from "../tasks/sink-task.ts";
@@ -40,7 +41,7 @@ export class ConnectorOffsets {
       await this.#storage.ofSources.caughtUp();
       return this.#storage.offsets.of(name);
     }
-    const committed = await this.#committed(sinkGroupId(name, config));
+    const committed = await this.#committed(sinkGroupId(name, await this.#resolve(config)));
     return committed.map(({ topic, partition, offset }) => ({
       partition: { kafka_partition: partition, kafka_topic: topic },
       offset: { kafka_offset: offset },
@@ -48,8 +49,9 @@ export class ConnectorOffsets {
   }
 
   /** Rejects if the lag of the sink is unknown. */
-  behind({ name, config }: ConfiguredConnector): Promise<SinkLag> {
-    return fetchSinkLag(this.#kafka, sinkGroupId(name, config), config);
+  async behind({ name, config }: ConfiguredConnector): Promise<SinkLag> {
+    const resolved = await this.#resolve(config, ["topics", "topics.regex"]);
+    return fetchSinkLag(this.#kafka, sinkGroupId(name, resolved), resolved);
   }
 
   /** The connector must be stopped. `entries`: undefined resets everything. */
@@ -74,7 +76,7 @@ export class ConnectorOffsets {
       );
       return;
     }
-    const groupId = sinkGroupId(name, config);
+    const groupId = sinkGroupId(name, await this.#resolve(config));
     const { groups } = this.#kafka.admin();
     const requested = entries?.map(sinkOffset);
     const reset = requested?.filter(({ offset }) => offset === undefined) ?? (await this.#committed(groupId));
@@ -115,6 +117,14 @@ export class ConnectorOffsets {
     } finally {
       timer.cancel();
     }
+  }
+
+  /** Returns a sink's group and the other settings, without references to config providers. */
+  async #resolve(config: StringMap, others: readonly string[] = []): Promise<StringMap> {
+    const needed = Object.entries(config).filter(([name]) => ["consumer.override.group.id", ...others].includes(name));
+    const { texts, errors } = await resolveSecrets(Object.fromEntries(needed), this.#setup.secrets);
+    if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
+    return texts;
   }
 
   async #committed(groupId: string) {

@@ -1,4 +1,5 @@
 /** The lag of a connector is exact or unknown, and never 0 while records wait. */
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: references to secrets
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type RunningNode, startNode } from "samsa";
@@ -20,11 +21,13 @@ const connectors = {
   failing: sink({ config: {}, write: () => Promise.reject(new ConfigurationRefused("The target is gone.")) }),
 };
 
+const secrets = { env: (name: string) => name.toLowerCase(), file: async () => undefined };
+
 let node: RunningNode;
 let opened: TestWorker;
 before(async () => {
   node = await startNode();
-  opened = await openTestWorker(node.bootstrapServers, { connectors });
+  opened = await openTestWorker(node.bootstrapServers, { connectors, secrets });
 });
 after(async () => {
   await opened[Symbol.asyncDispose]();
@@ -65,4 +68,23 @@ test("the lag of a sink without committed offsets is all records of its topics",
   for (const partition of [0, 1, 1]) await producer.send("rows", { value: "1", partition });
   await worker.configure("out", { "connector.class": "failing", topics: "rows, missing" }, { initialState: "STOPPED" });
   assert.equal((await worker.offsets.behind(worker.connector("out"))).records, 3);
+});
+
+test("the lag and the offsets of a sink use the group and the topics that config providers resolve", async () => {
+  const { worker, kafka } = opened;
+  await using producer = kafka.producer();
+  for (const value of "abc") await producer.send("named", { value });
+  const { groups } = kafka.admin();
+  await groups.alterOffsets("readers", [{ topic: "named", partition: 0, offset: 1 }]);
+  const config = {
+    "connector.class": "failing",
+    topics: "${env:NAMED}",
+    "consumer.override.group.id": "${env:READERS}",
+  };
+  await worker.configure("resolved", config, { initialState: "STOPPED" });
+  const connector = worker.connector("resolved");
+  assert.equal((await worker.offsets.behind(connector)).records, 2);
+  assert.equal((await worker.offsets.of(connector, "sink")).length, 1);
+  await worker.offsets.change(connector, "sink", undefined);
+  assert.deepEqual(await groups.offsets("readers"), []);
 });
