@@ -9,13 +9,7 @@ import { toTableRows } from "../columns/table-rows.ts";
 import { LakeError } from "../lake-error.ts";
 import { removeOrphanFiles } from "../maintenance/remove-orphans.ts";
 import { appendRows } from "../table/append-rows.ts";
-import {
-  committedOffsetsOf,
-  createTableMetadata,
-  currentSchema,
-  currentSnapshot,
-  topicOfTable,
-} from "../table/table-metadata.ts";
+import { committedOffsetsOf, createTableMetadata, currentSchema, topicOfTable } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 import { Warehouse } from "../table/warehouse.ts";
 import { FakeCatalog } from "../testing/fake-catalog.ts";
@@ -51,6 +45,7 @@ class Lake {
     return new CatalogMetadataStore({
       catalog,
       table: "orders",
+      random: this.world.random,
       openFiles: (_, config) => {
         this.config = config();
         return new Warehouse({ store: this.store, url: "s3://lake/wh", prefix: "" });
@@ -164,14 +159,29 @@ test("a table in an external catalog can be reset to no rows and no offsets", as
   const properties = { "samsa.topic": "orders", "samsa.topic.id": "2" };
   await versions.replace(await loaded(versions), { ...empty, properties });
   const { metadata } = await loaded(versions);
-  assert.equal(currentSnapshot(metadata), undefined);
+  assert.deepEqual(await readSnapshotRows(versions.warehouse, metadata), []);
   assert.deepEqual(
-    [metadata.snapshots, committedOffsetsOf(metadata), topicOfTable(metadata)?.topicId],
-    [[], new Map(), "2"],
+    [metadata.snapshots.length, committedOffsetsOf(metadata), topicOfTable(metadata)?.topicId],
+    [1, new Map(), "2"],
   );
   assert.deepEqual(currentSchema(metadata).fields, columns);
   while (await writeSome(lake, versions, 0));
   assert.equal((await readSnapshotRows(versions.warehouse, (await loaded(versions)).metadata)).length, recordsMax);
+});
+
+test("a commit conflicts if the table was replaced or its offsets have moved meanwhile, also without rows", async () => {
+  const lake = new Lake();
+  const versions = lake.versions();
+  let version = await versions.create(empty);
+  const storage = { warehouse: versions.warehouse, versions, random: lake.world.random };
+  const moveOffset = (from: TableVersion) =>
+    appendRows(storage, from, { ...toTableRows(columns, []), lastColumnId: lastId, offsets: new Map([[0, 5]]) }, 1);
+  const replace = (from: TableVersion) => versions.replace(from, empty);
+  for (const change of [replace, replace, moveOffset]) {
+    const next = await change(version);
+    await assert.rejects(moveOffset(version), { problem: "conflict" });
+    version = next;
+  }
 });
 
 test("an OAuth token that the catalog rejects is renewed", async () => {
@@ -222,9 +232,10 @@ test("orphan file removal keeps the files of another Iceberg table in the same l
     return lake.catalog.tables.get("orders") ?? assert.fail();
   };
   const renamed = await fill();
-  await versions.replace(await loaded(versions), empty);
-  const emptied = lake.catalog.tables.get("orders") ?? assert.fail();
-  lake.catalog.tables.set("orders", emptied.replace('"table-uuid":"orders"', '"table-uuid":"successor"'));
+  lake.catalog.tables.delete("orders");
+  await versions.create(empty);
+  const created = lake.catalog.tables.get("orders") ?? assert.fail();
+  lake.catalog.tables.set("orders", created.replace('"table-uuid":"orders"', '"table-uuid":"successor"'));
   const tables = [renamed, await fill()];
   for (const table of tables) {
     lake.catalog.tables.set("orders", table);

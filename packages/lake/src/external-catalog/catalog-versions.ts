@@ -2,14 +2,17 @@
  * The metadata of a table in another catalog.
  *
  * Invariant: a commit names the snapshot that it follows, so of two writers that change the same version one has a
- * conflict. A commit without a new snapshot only moves offsets over records that make no rows, which does no harm twice.
+ * conflict. A catalog cannot compare properties, so each change of the offsets needs a new snapshot, also one without rows.
  */
+import type { Random } from "@samsa/env";
 import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
+import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
 import {
   createdMsProperty,
   currentSchema,
   currentSnapshot,
+  nextSchemaId,
   type TableMetadata,
   type TableSchema,
 } from "../table/table-metadata.ts";
@@ -26,6 +29,7 @@ export type TableStoreOpener = (location: string, config: () => ObjectStoreConfi
 export interface CatalogMetadataStoreOptions {
   readonly catalog: CatalogClient;
   readonly table: string;
+  readonly random: Random;
   readonly openFiles: TableStoreOpener;
 }
 
@@ -46,6 +50,7 @@ const tableProperties = {
 
 export class CatalogMetadataStore implements TableMetadataStore {
   readonly mayShareLocation = true;
+  readonly comparesOnlySnapshots = true;
   readonly #options: CatalogMetadataStoreOptions;
   readonly #path: string;
   #last: TableVersion | undefined;
@@ -125,10 +130,10 @@ export class CatalogMetadataStore implements TableMetadataStore {
     return this.#taken(await catalog.request("POST", this.#path, body));
   }
 
-  /** The table stays the same one for the catalog, without rows. */
-  replace(version: TableVersion, next: TableMetadata): Promise<TableVersion> {
+  /** The table stays the same one for the catalog, with an empty snapshot. */
+  async replace(version: TableVersion, next: TableMetadata): Promise<TableVersion> {
     const { metadata } = version;
-    const { main, ...others } = metadata.refs;
+    const { main: _, ...others } = metadata.refs;
     const named = new Set(Object.values(others).map((reference) => String(reference["snapshot-id"])));
     const ids = metadata.snapshots.map((each) => each["snapshot-id"]).filter((id) => !named.has(String(id)));
     const schema = currentSchema(next);
@@ -137,17 +142,23 @@ export class CatalogMetadataStore implements TableMetadataStore {
     const removals = Object.keys(metadata.properties).filter(
       (name) => name.startsWith(ownPrefix) && name !== createdMsProperty && next.properties[name] === undefined,
     );
+    const nowMs = next["last-updated-ms"];
+    const emptied = await prepareSnapshotCommit(
+      { warehouse: this.warehouse, random: this.#options.random },
+      { ...metadata, snapshots: [], schemas: next.schemas, "current-schema-id": next["current-schema-id"] },
+      { operation: "append", entries: [], schema: known ?? { ...schema, "schema-id": nextSchemaId(metadata) }, nowMs },
+    );
     const updates: readonly MetadataUpdate[] = [
-      ...(main === undefined ? [] : [{ action: "remove-snapshot-ref", "ref-name": "main" } as const]),
-      ...(ids.length === 0 ? [] : [{ action: "remove-snapshots", "snapshot-ids": ids } as const]),
       ...(known === undefined
         ? [{ action: "add-schema", schema, "last-column-id": metadata["last-column-id"] } as const]
         : []),
       { action: "set-current-schema", "schema-id": known?.["schema-id"] ?? -1 },
+      ...emptied.updates,
+      ...(ids.length === 0 ? [] : [{ action: "remove-snapshots", "snapshot-ids": ids } as const]),
       ...(removals.length === 0 ? [] : [{ action: "remove-properties", removals } as const]),
       { action: "set-properties", updates: next.properties },
     ];
-    return this.commit(version, { updates, nowMs: next["last-updated-ms"] });
+    return this.commit(version, { updates, nowMs });
   }
 
   /** They belong to the catalog. */

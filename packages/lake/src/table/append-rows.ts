@@ -74,7 +74,7 @@ export async function appendRows(
   const { deleted = new Map() } = rows;
   const deletes =
     deleted.size === 0 ? [] : [await storePositionDeletes({ warehouse, random }, metadata, deleted, nowMs)];
-  const hasSnapshot = entries.length + deletes.length > 0;
+  const hasSnapshot = entries.length + deletes.length > 0 || versions.comparesOnlySnapshots;
   if (hasSnapshot) {
     const operation = deletes.length > 0 ? "overwrite" : "append";
     const snapshot = { operation, entries, deletes, schema, nowMs } as const;

@@ -28,6 +28,7 @@ export class FileMetadataStore implements TableMetadataStore {
   readonly warehouse: Warehouse;
   readonly location: string;
   readonly mayShareLocation = false;
+  readonly comparesOnlySnapshots = false;
   /** The versions of one table never change. */
   #last: TableVersion | undefined;
 

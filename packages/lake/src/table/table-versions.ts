@@ -25,6 +25,8 @@ export interface TableMetadataStore {
   readonly location: string;
   /** A table that is renamed in its catalog keeps its location, which the next table with its name can get, too. */
   readonly mayShareLocation: boolean;
+  /** If true, a change of properties alone causes no conflict for other writers. */
+  readonly comparesOnlySnapshots: boolean;
   /** The files of the table. Throws if a catalog chooses their location and no version was loaded. */
   readonly warehouse: Warehouse;
   /** Rejects if tables cannot be created here. */

@@ -21,7 +21,7 @@ export function openCatalog(settings: CatalogSettings, world: World): (table: st
   const isLocal = isLoopback(new URL(settings.url).hostname.replace(/^\[(.*)\]$/, "$1"));
   return (table) =>
     new CatalogMetadataStore({
-      ...{ catalog, table },
+      ...{ catalog, table, random: world.random },
       openFiles: (location, config) => openCatalogTableWarehouse(location, config, { world, isLocal }),
     });
 }
