@@ -51,7 +51,10 @@ export class SinkKeyFormatChecker {
   readonly #formats: KeyFormatTracker;
   readonly #topics = new Map<string, TopicTables>();
   /** The last deletion of each partition. */
-  readonly #deletions = new Map<string, { readonly key: Buffer; readonly table: SourceTable }>();
+  readonly #deletions = new Map<
+    string,
+    { readonly key: Buffer; readonly table: SourceTable; readonly keyType: Type | undefined }
+  >();
 
   constructor(configuration: ConnectorConfiguration, storage: SinkKeyFormatStorage, report: (problem: string) => void) {
     this.#configuration = configuration;
@@ -115,18 +118,19 @@ export class SinkKeyFormatChecker {
     const location = `${given.partition} ${given.topic}`;
     if (value === null) {
       const deletion = this.#deletions.get(location);
-      const table = deletion?.key.equals(key) ? deletion.table : known.table;
+      const { table, keyType } = deletion?.key.equals(key) ? deletion : known;
       if (table === null) this.#report(unknownTable(given.topic));
       if (!table) return changed;
-      const typedKey = isKeyUntyped && known.keyType ? { ...changed.key, logical: known.keyType } : changed.key;
+      const typedKey = isKeyUntyped && keyType ? { ...changed.key, logical: keyType } : changed.key;
       return { ...changed, key: typedKey, headers: [...changed.headers, { key: tableHeaderName, value: table }] };
     }
     const table = tableIn(value);
+    const listedType = table && isKeyUntyped ? sinkRecordTypesOf(changed).key : undefined;
     if (table !== undefined && (value as { readonly op: unknown }).op === "d")
-      this.#deletions.set(location, { key: Buffer.from(key), table });
+      this.#deletions.set(location, { key: Buffer.from(key), table, keyType: listedType });
     const isSame = known.table?.schema === table?.schema && known.table?.table === table?.table;
     const next = table === undefined || known.table === undefined ? table : isSame ? known.table : null;
-    const keyType = next && isKeyUntyped ? sinkRecordTypesOf(changed).key : undefined;
+    const keyType = next ? listedType : undefined;
     if (next === known.table && keyType === known.keyType) return changed;
     [known.table, known.keyType] = [next, keyType];
     const stored = next === undefined ? {} : { table: printJson(next) };

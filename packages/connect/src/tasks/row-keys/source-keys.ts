@@ -33,7 +33,7 @@ const comparedOffsets = 20;
 const registryPrefixBytes = 5;
 
 const changedKeys = (topic: string): string =>
-  `The keys of ${topic} differ from earlier ones, since key.converter, the key's schema or registry, a transform or a type's mode has changed. So copies may have rows twice. Delete the topic and its rows in the sinks, and reset the offsets.`;
+  `The keys of ${topic} differ from earlier ones, since key.converter, the key's schema or registry, a transform, document.format or a type's mode has changed. So copies may have rows twice. Delete the topic and its rows in the sinks, and reset the offsets.`;
 
 /** Without `topic.prefix`. */
 const tableNameIn = (topic: string): string => topic.split(".").slice(-2).join(".");
@@ -105,14 +105,17 @@ export class SourceKeyFormatChecker {
     if (!isChangeEvent(given.value) || isTruncateEvent(given.value)) return;
     const { key, topic } = changed;
     const aspects = () => {
-      const { keyFormat, converters } = this.#configuration;
+      const { keyFormat, converters, own } = this.#configuration;
       const decimals = converters.key.structs?.decimals ?? "text";
       // The plain converter refuses half of a surrogate pair, which the connector's own can have written.
       const plain = typeof key.value === "string" ? { ...key, value: key.value.toWellFormed() } : key;
       const isPlain =
         bytes === null || bytes.equals((plainConverter.toBytes(topic, plain) as Buffer | null) ?? Buffer.of());
       const type = printType(encodedTypeOfConnectSchema(key.schema, { decimals }));
+      // The forms of a MongoDB document have the same key schema, but other texts in it.
+      const form = "document.format" in own ? String(own["document.format"]).toLowerCase() : undefined;
       return {
+        ...(form === undefined ? {} : { document: [form, form] as const }),
         converter: [keyFormat, isPlain || keyFormat],
         type: [[settingsMatchingPattern(this.#configuration, typeSetting), decimals], type],
       } as const;

@@ -490,6 +490,92 @@ test("the MongoDB sink deletes a row at a tombstone without its deletion, if onl
   await remove("codes");
 });
 
+test("the MongoDB sink reports keys that get another BSON type after types.header has changed, but not other keys", async () => {
+  const sql = postgres.connect("postgres");
+  const tables = {
+    blobs: ["bytea", "'a'"],
+    counts: ["int", "1"],
+    times: ["timestamptz", "'2024-01-01 01:02:03.0004Z'"],
+  };
+  const names = Object.keys(tables);
+  for (const [name, [type, key]] of Object.entries(tables))
+    await sql.unsafe(`CREATE TABLE ${name} (id ${type} PRIMARY KEY, n int); INSERT INTO ${name} VALUES (${key}, 1)`);
+  const config = { url: postgres.url("postgres"), "table.include.list": `public.(${names.join("|")})` };
+  await add("typed", "postgresql", config);
+  for (const name of names) {
+    await eventsOf(`typed.public.${name}`, 1);
+    await add(name, "mongodb-sink", {
+      url: mongo.url("typed"),
+      topics: `typed.public.${name}`,
+      "time.handling.mode": "string",
+    });
+    await eventuallyEquals(() => collection("typed", name).countDocuments(), 1);
+  }
+  await Promise.all(["typed", "blobs"].map(stop));
+  await add("typed", "postgresql", { ...config, "types.header": "false" });
+  await Promise.all(["typed", "blobs"].map(resume));
+  await sql.unsafe("ALTER TABLE counts ALTER id TYPE bigint");
+  for (const name of names) await sql.unsafe(`UPDATE ${name} SET n = 2`);
+  await statusMatches(worker, "blobs", /another BSON type/);
+  for (const name of ["counts", "times"]) {
+    await eventuallyEquals(() => collection("typed", name).distinct("n"), [2]);
+    await sql.unsafe(`DELETE FROM ${name}`);
+    await eventuallyEquals(() => collection("typed", name).countDocuments(), 0);
+    assert.equal(await statusOf(worker, name), "RUNNING");
+  }
+  await sql.end();
+  await remove("typed", ...names);
+});
+
+test("the MongoDB sink reports a key column that changes from text to uuid, unless its collection is emptied between", async () => {
+  const after = { id: "123e4567-e89b-42d3-a456-426614174000" };
+  const cases: Record<string, string[]> = {
+    altered: ["c a text", "u a uuid"],
+    truncated: ["c a text", "t a uuid", "r a uuid"],
+    routed: ["tombstone", "c a uuid", "c b text", "c c uuid", "d c uuid", "tombstone"],
+  };
+  await using producer = kafka.producer();
+  for (const [name, events] of Object.entries(cases)) {
+    await kafka.admin().topics.create([{ name, partitions: 1 }]);
+    for (const event of [...events, "c last text"]) {
+      const [op, table, columns] = event.split(" ");
+      const value = table && JSON.stringify({ after, source: { schema: "public", table, columns }, op });
+      await producer.send(name, { key: op === "t" ? null : JSON.stringify(after), value: value ?? null });
+    }
+    await add(name, "mongodb-sink", { url: mongo.url(name), topics: name });
+    await eventuallyEquals(() => collection(name, "last").countDocuments(), 1);
+    await statusMatches(worker, name, name === "altered" ? /another BSON type/ : /^RUNNING$/);
+    await remove(name);
+  }
+});
+
+test("after document.format has changed, the MongoDB source reports its other keys, and the sink applies its deletions", async () => {
+  const items = collection("reformatted", "items");
+  const topics = "reformatted.reformatted.items";
+  await kafka.admin().topics.create([{ name: topics, partitions: 1 }]);
+  await items.insertOne({});
+  await add("reformatted", "mongodb", { url: mongo.url("reformatted") });
+  await eventsOf(topics, 1);
+  await stop("reformatted");
+  await add("reformatted", "mongodb", { url: mongo.url("reformatted"), "document.format": "string" });
+  await items.deleteOne({});
+  await items.insertOne({ _id: 1 });
+  await resume("reformatted");
+  await eventsOf(topics, 4);
+  await add("reformatted-copy", "mongodb-sink", { url: mongo.url("reformatted-copy"), topics });
+  await copyEquals("reformatted", "reformatted-copy", "items");
+  await statusMatches(worker, "reformatted", /keys of .* differ from earlier ones/);
+  await remove("reformatted", "reformatted-copy");
+});
+
+test("the MongoDB sink keeps each record without a key whose field _id is null", async () => {
+  await using producer = kafka.producer();
+  for (const n of [1, 2]) await producer.send("unkeyed", { value: JSON.stringify({ _id: null, n }) });
+  await add("unkeyed", "mongodb-sink", { url: mongo.url("unkeyed"), topics: "unkeyed" });
+  await eventuallyEquals(() => collection("unkeyed", "unkeyed").distinct("n"), [1, 2]);
+  await remove("unkeyed");
+});
+
 test("a MongoDB connector without the required privileges is refused with the statement that grants them", async () => {
   const admin = mongo.client.db("admin");
   await admin.command({ createUser: "app", pwd: "pw-of-users", roles: [] });

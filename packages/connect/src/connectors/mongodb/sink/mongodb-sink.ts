@@ -33,6 +33,7 @@ import {
   validateMongoUrl,
 } from "../connection.ts";
 import { runWriteCommand, writeDocuments } from "./collection-writes.ts";
+import { IdTypeTracker } from "./id-types.ts";
 import { RowToDocumentConverter } from "./row-documents.ts";
 
 const definitions = {
@@ -63,7 +64,7 @@ const definitions = {
 
 type Context = SinkContext<typeof definitions>;
 
-/** It lists the topics that have written to each collection. */
+/** It lists the topics that have written to each collection, and the types of its `_id`. */
 const topicsCollection = "samsa_connect_topics";
 
 const connect = ({ config, signal }: ConnectorContext<typeof definitions>): Promise<MongoConnection> =>
@@ -100,6 +101,7 @@ class MongoWriter {
   readonly #documents: RowToDocumentConverter;
   readonly #warn: (text: string) => void;
   readonly #claimed = new Set<string>();
+  readonly #idTypes = new IdTypeTracker(topicsCollection, (problem) => this.#report(problem));
 
   constructor(connection: MongoConnection, context: Context) {
     const { config } = context;
@@ -137,6 +139,7 @@ class MongoWriter {
     const writes = changes.map((change) => this.#documents.writeOf(change));
     const unnormalized = writes.filter(({ hasUnnormalizedKey }) => hasUnnormalizedKey).map(({ change }) => change);
     reportUnorderedEqualKeys(this.#context.kafka, unnormalized, (problem) => this.#report(problem));
+    await this.#idTypes.check(target, writes);
     await writeDocuments(target, writes);
   }
 

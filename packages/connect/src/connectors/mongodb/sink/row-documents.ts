@@ -17,14 +17,16 @@ import { requireWellFormedText } from "../../../connector/well-formed-text.ts";
 import { hasUnnormalizedNumberKey } from "../../row-changes/equal-keys.ts";
 import type { Row, RowChange } from "../../row-changes/row-change.ts";
 import type { MongoDriver } from "../connection.ts";
-import { isUnnormalizedDocumentKey, parseDocumentId } from "../documents/document-ids.ts";
+import { isUnnormalizedDocumentKey, normalizedDocumentIdText, parseDocumentId } from "../documents/document-ids.ts";
 import { type BsonDocument, parseExtendedJson, toBsonDate } from "../documents/json-to-bson.ts";
 
 export interface DocumentWrite {
   readonly change: RowChange;
   readonly id: unknown;
-  /** The same text for the same key. */
+  /** The same text for ids that MongoDB treats as equal, whichever form their keys have. */
   readonly idText: string;
+  /** The columns that give a row its id. */
+  readonly idColumns?: Row | undefined;
   /** An equal `_id` can have another key, and so another partition. */
   readonly hasUnnormalizedKey: boolean;
   /** Undefined for a deletion. */
@@ -49,10 +51,6 @@ interface Column {
 const dayMs = 86_400_000;
 const dateMsMax = 8.64e15;
 
-/** Only an `_id` of several columns has their names. */
-const keyText = (key: Row): string =>
-  printJson(Array.from(key, ([name, { value }]) => (key.size > 1 ? [name, value] : value)));
-
 function requireWellFormedTexts(value: unknown): void {
   if (typeof value === "string") requireWellFormedText(undefined, value);
   if (Array.isArray(value) || isMap(value)) for (const item of value) requireWellFormedTexts(item);
@@ -72,14 +70,13 @@ export class RowToDocumentConverter {
     try {
       const { key, record } = change;
       const location = `${record.topicId || record.originalTopic}/${record.partition}/${record.offset}`;
-      const idText = key === undefined ? location : keyText(key);
       const isCopied = change.source?.connector === "mongodb";
       const write = isCopied ? this.#copied(change) : this.#ofRow(change, location);
       requireWellFormedTexts(write.document ?? write.id);
       const hasUnnormalizedKey = isCopied
         ? isUnnormalizedDocumentKey(this.#driver, String(key?.get("id")?.value))
         : hasUnnormalizedNumberKey(change);
-      return { change, idText, hasUnnormalizedKey, ...write };
+      return { change, idText: normalizedDocumentIdText(this.#driver, write.id), hasUnnormalizedKey, ...write };
     } catch (error) {
       throw new RecordRefused(change.record, messageOf(error));
     }
@@ -94,22 +91,22 @@ export class RowToDocumentConverter {
     return { id: document.get("_id"), document, unchanged: [] };
   }
 
-  #ofRow(change: RowChange, location: string): Pick<DocumentWrite, "id" | "document" | "unchanged"> {
+  #ofRow(change: RowChange, location: string): Pick<DocumentWrite, "id" | "idColumns" | "document" | "unchanged"> {
     const { topic, key, row, before } = change;
     if (key === undefined && (row === undefined || before !== undefined))
       throw new Error(
         "the source table has no key, so the document to update or delete cannot be found. Add a primary key, or set message.key.columns in the source",
       );
     const own = row?.get("_id");
-    const idColumns = key ?? (own && new Map([["_id", own]]));
+    const idColumns = key ?? (own && (own.value ?? null) !== null ? new Map([["_id", own]]) : undefined);
     const fields = idColumns && this.#fields(idColumns, topic, true);
     const id = fields === undefined ? location : fields.size === 1 ? fields.values().next().value : fields;
-    if (row === undefined) return { id, document: undefined, unchanged: [] };
+    if (row === undefined) return { id, idColumns, document: undefined, unchanged: [] };
     if (own && key && (key.size > 1 || printJson(key.values().next().value?.value) !== printJson(own.value)))
       throw new Error("the column _id is not the record's key. Rename it with the transform ReplaceField");
     const unchanged = [...row].flatMap(([name, { value }]) => (this.#options.isPlaceholder(value) ? [name] : []));
     const others = new Map([...row].filter(([name]) => name !== "_id"));
-    return { id, document: new Map([["_id", id], ...this.#fields(others, topic, false)]), unchanged };
+    return { id, idColumns, document: new Map([["_id", id], ...this.#fields(others, topic, false)]), unchanged };
   }
 
   #fields(row: Row, topic: string, isKey: boolean): BsonDocument {
