@@ -8,7 +8,7 @@ import type { Kafka, Producer } from "@samsa/client";
 import { printDiagnosticJson, printJson } from "@samsa/values";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
-import type { StorageTopicsContext } from "../connector/storage-topics.ts";
+import type { InternalSourceContext } from "../connector/internal-source-context.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
@@ -170,11 +170,11 @@ class SourceTask {
 
   async #read(signal: AbortSignal): Promise<void> {
     const { connectorName, progress } = this.#context;
-    const { connector, storage } = this.#options;
+    const { connector, storage, reportLoss } = this.#options;
     const offsetOf = (partition: SourcePartition) => storage.offsets.get(connectorName, partition);
     const batches = connector.read({
       ...createConnectorContext({ ...this.#context, signal }),
-      ...({ storageTopics: storage.topics } satisfies StorageTopicsContext),
+      ...({ storageTopics: storage.topics, reportLoss } satisfies InternalSourceContext),
       task: this.#context.settings,
       offset: offsetOf({}),
       offsetOf,

@@ -46,6 +46,11 @@ test("a mirror reports records that it copies back, once after each run of the o
   await second.worker.setTarget("copy", "STARTED");
   await write(first, "orders", "3");
   await second.read("orders", 4);
+  assert.match(traceOf(second, "copy"), /twice/);
+  await second.worker.restart({ connector: "copy", includeTasks: true, onlyFailed: false });
+  await waitUntil(second.kafka, () => traceOf(second, "copy") === "");
+  await write(first, "orders", "4");
+  await second.read("orders", 5);
   assert.equal(traceOf(second, "copy"), "");
 });
 

@@ -6,7 +6,7 @@
 import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
-import type { StorageTopicsContext } from "../../connector/storage-topics.ts";
+import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
 import { topicHasRecords } from "../../connector/topic-records.ts";
 import { AclMirror } from "./acls/acl-mirror.ts";
 import { createHeaderCopier } from "./copied-headers.ts";
@@ -33,7 +33,7 @@ const servicesTopic =
 /** The status has this many messages of each kind; the log has all. */
 const problemsMax = 5;
 
-type Context = SourceContext<typeof replicationFlowSettings & typeof topicMirrorSettings> & StorageTopicsContext;
+type Context = SourceContext<typeof replicationFlowSettings & typeof topicMirrorSettings> & InternalSourceContext;
 
 export class TopicMirror {
   readonly #context: Context;
@@ -45,12 +45,11 @@ export class TopicMirror {
   readonly #partitions: MirroredPartitions;
   readonly #lag: MirrorLag;
   readonly #direction: MirrorCycleGuard | undefined;
-  readonly #problems: Record<"uncreated" | "excluded" | "acls" | "schemas" | "lost", readonly string[]> = {
+  readonly #problems: Record<"uncreated" | "excluded" | "acls" | "schemas", readonly string[]> = {
     uncreated: [],
     excluded: [],
     acls: [],
     schemas: [],
-    lost: [],
   };
   /** Batches without records, which store the ACLs that are copied and the opposite copies that are reported. */
   #emptyBatches: readonly SourceBatch[] = [];
@@ -167,8 +166,7 @@ export class TopicMirror {
 
   readonly #lost = (message: string): void => {
     this.#context.logger.warn(message);
-    const shown = `${message} The copy continues, and a restart of the connector clears this message.`;
-    this.#problems.lost = [shown, ...this.#problems.lost.slice(0, problemsMax)];
+    this.#context.reportLoss?.(message);
   };
 
   #report(): void {

@@ -1,0 +1,7 @@
+/** A part of the context of sources that is not public. */
+export interface InternalSourceContext {
+  /** The topics in which the worker stores its connectors, their offsets and their states. */
+  readonly storageTopics?: readonly string[];
+  /** Shows the reason in the status until a user restarts the connector, also after a failure or a rebalance. */
+  readonly reportLoss?: (reason: string) => void;
+}
