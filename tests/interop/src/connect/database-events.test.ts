@@ -292,7 +292,7 @@ cases.set(
 
 cases.set("the PostgreSQL source's status names the operations that a publication leaves out", async (create) => {
   const shop = await create(`${items}; CREATE PUBLICATION part FOR ALL TABLES WITH (publish = 'insert')`);
-  await shop.configure({ "publication.name": "part", "skipped.operations": "u" });
+  await shop.configure({ "publication.name": "part", "skipped.operations": "u,t" });
   await shop.untilStatus(/RUNNING.*part leaves out delete:/);
 });
 
@@ -488,6 +488,78 @@ cases.set("a large PostgreSQL value is kept if the row's key and then its replic
   await shop.untilCopied("items");
   await shop.sql.unsafe("UPDATE items SET id = 2; UPDATE items SET v = 2");
   await shop.untilCopied("items");
+});
+
+const twoLevels = `CREATE TABLE items (id int PRIMARY KEY, v int, secret text) PARTITION BY RANGE (id);
+  CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100) PARTITION BY RANGE (id);
+  CREATE TABLE lowest PARTITION OF low DEFAULT; CREATE TABLE high PARTITION OF items DEFAULT;
+  INSERT INTO items VALUES (1, 1, 'x'), (2, 2, 'x'), (3, 3, 'x'), (100, 4, 'x')`;
+
+cases.set("a snapshot of sub-partitions uses the row filter of the topmost published table", async (create) => {
+  const shop = await create(`${twoLevels}; CREATE PUBLICATION listed
+    FOR TABLE low WHERE (id <> 2), lowest WHERE (id <> 1), high WITH (publish_via_partition_root)`);
+  await shop.configure({ "publication.name": "listed" });
+  assert.deepEqual(await shop.operations("items", "r100"), ["r1", "r3", "r100"]);
+});
+
+cases.set("a table gets a snapshot when one of its partitions gets another row filter", async (create) => {
+  const shop = await create(`${twoLevels}; CREATE PUBLICATION listed FOR TABLE lowest WHERE (id <> 2), high`);
+  await shop.configure({ "publication.name": "listed" });
+  await shop.addSink("items");
+  await shop.operations("items", "r100");
+  await shop.sql.unsafe("ALTER PUBLICATION listed SET TABLE lowest, high");
+  await shop.untilCopied("items");
+  await shop.untilStatus(/public.items was replaced, or was not read or published/);
+  await shop.sql.unsafe(`CREATE TABLE late PARTITION OF items FOR VALUES FROM (200) TO (300);
+    INSERT INTO items VALUES (200); ALTER PUBLICATION listed ADD TABLE late`);
+  await shop.untilCopied("items");
+});
+
+cases.set("the status names a table whose partitions are published with different columns", async (create) => {
+  const shop = await create(`${twoLevels}; CREATE PUBLICATION listed FOR TABLE lowest (id, v), high`);
+  await shop.configure({ "publication.name": "listed" });
+  await shop.untilStatus(/partitions of public.items are published with different column lists/);
+});
+
+cases.set("a new partition does not make the connector override the row filters of the others", async (create) => {
+  const shop = await create(`${twoLevels};
+    CREATE PUBLICATION listed FOR TABLE low WHERE (id <> 2), high WITH (publish_via_partition_root)`);
+  await shop.configure({ "publication.name": "listed" });
+  await shop.operations("items", "r100");
+  await shop.sql.unsafe("CREATE TABLE late PARTITION OF items FOR VALUES FROM (200) TO (300)");
+  await shop.untilStatus(/a partition of public.items is not in the publication/);
+  await shop.request("POST", "/snapshots", { table: "public.items" });
+  await shop.untilStatus(/snapshot of public.items is cancelled/);
+  await shop.sql.unsafe("INSERT INTO items VALUES (200); ALTER PUBLICATION listed ADD TABLE late");
+  assert(!(await shop.operations("items", "r200")).includes("r2"));
+});
+
+cases.set("the status names a publication without TRUNCATE if truncate records are wanted", async (create) => {
+  const shop = await create(
+    `${items}; CREATE PUBLICATION few FOR TABLE items WITH (publish = 'insert, update, delete')`,
+  );
+  await shop.configure({ "publication.name": "few", "skipped.operations": "none" });
+  await shop.untilStatus(/publication few leaves out truncate/);
+});
+
+cases.set("the status names a table with a partition that is unlogged", async (create) => {
+  const shop = await create(`${twoLevels}; ALTER TABLE lowest SET UNLOGGED`);
+  await shop.configure();
+  await shop.untilStatus(/Changes are not read: the partition public.lowest/);
+});
+
+cases.set("the status reports the TRUNCATE of a partition, which PostgreSQL does not send", async (create) => {
+  const shop = await create(`${twoLevels}; CREATE TABLE whole (LIKE items INCLUDING ALL) PARTITION BY RANGE (id);
+    CREATE TABLE rest PARTITION OF whole DEFAULT; INSERT INTO whole VALUES (1)`);
+  await shop.configure({ "skipped.operations": "none" });
+  await shop.operations("whole", "r1");
+  await shop.sql.unsafe("TRUNCATE low");
+  await shop.untilStatus(/A partition of public.items was truncated/);
+  await shop.sql.unsafe("TRUNCATE whole");
+  await shop.operations("whole", "t");
+  await shop.sql.unsafe("CREATE TABLE last (id int PRIMARY KEY); INSERT INTO last VALUES (1)");
+  await shop.operations("last", "r1");
+  assert.doesNotMatch(await shop.status(), /public.whole/);
 });
 
 cases.set("the status names a keyless table whose requested snapshot is interrupted", async (create) => {

@@ -8,7 +8,7 @@ import {
   quoteTableName,
   type TableName,
 } from "./catalog/table-catalog.ts";
-import type { PublicationState } from "./replication/publication.ts";
+import type { PublicationEntry, PublicationState } from "./replication/publication.ts";
 import { addsTablesToPublication, type PostgresSettings } from "./settings.ts";
 
 export const rowLevelSecurityProblem = (table: TableName, user: string): string =>
@@ -44,6 +44,19 @@ export function partlyPublishedKeyWarnings(
   ];
 }
 
+export function partitionWarnings(table: PostgresTableInfo, published: PublicationEntry | undefined): string[] {
+  const name = formatTableName(table);
+  const warnings = table.partitionsWithoutWal.map(
+    (each) =>
+      `Changes are not read: the partition ${formatTableName(each)} is unlogged or foreign. Make it a logged table, and read ${name} again with samsa connect snapshot.`,
+  );
+  if (published?.hasUnequalLists)
+    warnings.push(
+      `The partitions of ${name} are published with different column lists, and snapshots have only their common columns. Give all of them the same list.`,
+    );
+  return warnings;
+}
+
 export interface PublicationContext {
   readonly settings: PostgresSettings;
   readonly user: string;
@@ -58,6 +71,9 @@ export function unpublishableTableProblem(
 ): string | undefined {
   const name = settings["publication.name"];
   const statement = `ALTER PUBLICATION ${quoteIdentifier(name)} ADD TABLE ${quoteTableName(table)}`;
+  // An entry for the table would override those of its partitions.
+  if (publication?.isViaRoot && publication.restrictsPartitions(table))
+    return `a partition of ${formatTableName(table)} is not in the publication ${name}, and others have row filters or column lists: add it with ALTER PUBLICATION`;
   if (publication !== undefined && (!addsTablesToPublication(settings) || !publication.isOwned)) {
     return `${formatTableName(table)} is not in the publication ${name}: ${statement}, or add it to table.exclude.list`;
   }
@@ -80,13 +96,16 @@ export const interruptedSnapshotWarning = (name: string): string =>
 export const droppedTablePartitionWarning = (table: TableName): string =>
   `A partition of ${formatTableName(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
 
+export const truncatedPartitionWarning = (table: TableName): string =>
+  `A partition of ${formatTableName(table)} was truncated or rewritten. If a TRUNCATE named the partition, sinks keep its rows until you read the table again with samsa connect snapshot.`;
+
 export const partitionIdentityWarning = (table: TableName): string =>
   `A partition of ${formatTableName(table)} has a replica identity that is not a key of the whole table, so copies can keep rows that are updated or deleted. Give the partitions REPLICA IDENTITY FULL, and read the table again with samsa connect snapshot.`;
 
 /** Operations that `skipped.operations` names are left out on purpose. */
 export function unpublishedOperationWarnings({ settings, publication }: PublicationContext): string[] {
   const skipped = settings["skipped.operations"].map((operation) => operation.toLowerCase());
-  const letters: Readonly<Record<string, string>> = { insert: "c", update: "u", delete: "d" };
+  const letters: Readonly<Record<string, string>> = { insert: "c", update: "u", delete: "d", truncate: "t" };
   const omitted = publication?.omitted.filter((operation) => !skipped.includes(letters[operation] ?? "")) ?? [];
   if (omitted.length === 0) return [];
   const name = settings["publication.name"];

@@ -8,8 +8,10 @@ export interface TableName {
 
 export interface TablePartition extends TableName {
   readonly id: number;
-  /** Its own id, and those of the tables above it. */
-  readonly ancestors: readonly number[];
+  /** The partition itself, and the tables above it up to the root. */
+  readonly ancestors: readonly (readonly [id: number, schemaId: number])[];
+  /** The transaction that has last changed its definition or its file. */
+  readonly version: string;
   /** Changes when it is rewritten. */
   readonly fileId: number;
   /** It was a table of its own before, so it may have brought rows. */
@@ -24,6 +26,8 @@ export interface PostgresTableInfo extends TableName {
   readonly isPartitioned: boolean;
   /** Those that hold rows. */
   readonly partitions: readonly TablePartition[];
+  /** Unlogged and foreign partitions. Queries return their rows, but the WAL lacks their changes. */
+  readonly partitionsWithoutWal: readonly TableName[];
   /** The table or a partition whose old rows PostgreSQL cannot identify. Its updates fail once it is published. */
   readonly withoutIdentity: TableName | undefined;
   readonly isReadable: boolean;
@@ -79,6 +83,7 @@ const hidesRows = `row_security_active(c.oid) AND NOT COALESCE((
 
 interface RelationRow extends Omit<PostgresTableInfo, "partitions" | "withoutIdentity">, TablePartition {
   readonly rootId: number | null;
+  readonly hasWal: boolean;
   readonly isFull: boolean;
   /** Whether an index is its replica identity. A deferrable primary key is none. */
   readonly hasKey: boolean;
@@ -93,7 +98,9 @@ export async function listTables(database: PostgresDatabase): Promise<PostgresTa
     `SELECT c.oid::int8::float8 AS id, n.oid::int8::float8 AS "schemaId", c.relfilenode::int8::float8 AS "fileId",
             n.nspname AS schema, c.relname AS table, c.relkind = 'p' AS "isPartitioned",
             CASE WHEN c.relispartition THEN pg_partition_root(c.oid)::oid::int8::float8 END AS "rootId",
-            to_json(ARRAY(SELECT relid::oid::int8 FROM pg_partition_ancestors(c.oid))) AS ancestors,
+            to_json(ARRAY(SELECT json_build_array(relid::oid::int8, (SELECT relnamespace::int8 FROM pg_class WHERE oid = relid))
+                            FROM pg_partition_ancestors(c.oid))) AS ancestors,
+            c.xmin::text AS version, c.relkind <> 'f' AND c.relpersistence = 'p' AS "hasWal",
             EXISTS (SELECT FROM pg_inherits h, pg_type t
                      WHERE h.inhrelid = c.oid AND t.oid = c.reltype AND NOT h.xmin = t.xmin) AS "isAttached",
             c.relreplident = 'f' AS "isFull",
@@ -105,20 +112,21 @@ export async function listTables(database: PostgresDatabase): Promise<PostgresTa
             ${hidesRows} AS "hidesRows",
             pg_has_role(c.relowner, 'USAGE') AS "isOwned"
        FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-      WHERE c.relkind IN ('r', 'p') AND c.relpersistence = 'p'
+      WHERE c.relkind IN ('r', 'p', 'f') AND (c.relispartition OR c.relkind <> 'f' AND c.relpersistence = 'p')
         AND n.nspname NOT IN ('pg_catalog', 'information_schema') AND n.nspname NOT LIKE 'pg\\_toast%'
       ORDER BY n.nspname, c.relname`,
   );
   const byRoot = Map.groupBy(rows, ({ rootId }) => rootId);
   return (byRoot.get(null) ?? []).map((table): PostgresTableInfo => {
-    const partitions = (byRoot.get(table.id) ?? []).filter(({ isPartitioned }) => !isPartitioned);
+    const leaves = (byRoot.get(table.id) ?? []).filter(({ isPartitioned }) => !isPartitioned);
+    const partitions = leaves.filter(({ hasWal }) => hasWal);
     const withRows = table.isPartitioned ? partitions : [table];
     // The key of one partition does not identify a row of the whole table.
     const unidentified = withRows.filter(({ isFull, hasKey }) => !isFull && !(hasKey && table.hasKey));
     // Inserts need no identity. A table that declares one is only refused if it is known to get other changes.
     const isDeclared = table.isFull || table.hasKey || table.hasPrimaryKey;
     const withoutIdentity = unidentified.find(({ isInsertOnly }) => !(isDeclared && isInsertOnly));
-    return { ...table, partitions, withoutIdentity };
+    return { ...table, partitions, partitionsWithoutWal: leaves.filter(({ hasWal }) => !hasWal), withoutIdentity };
   });
 }
 

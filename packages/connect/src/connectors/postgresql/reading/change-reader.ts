@@ -19,6 +19,7 @@ export interface WalChangeReaderOptions {
   readonly writesTruncates: boolean;
   unfinished(): readonly string[];
   untilVisible(transactionId: number): Promise<void>;
+  noteTruncate(tableId: number, transactionId: number): void;
   addDifference(text: string): void;
 }
 
@@ -130,7 +131,7 @@ export class WalChangeReader {
 
   /** Positions do not count it. It is written again unless a later change was written, which does no harm. */
   #truncate(relationId: number, lsn: bigint): void {
-    const { shapes, pending, writesTruncates, addDifference } = this.#options;
+    const { shapes, pending, writesTruncates, noteTruncate, addDifference } = this.#options;
     const transaction = this.#current();
     const shape = shapes.ofRelation(relationId);
     const resumed = this.#resumed;
@@ -140,6 +141,7 @@ export class WalChangeReader {
         ? resumed.commitLsn === transaction.commitLsn && transaction.changes < resumed.changes
         : lsn < resumed.lsn);
     if (shape === undefined || isWritten) return;
+    noteTruncate(shape.tableId, transaction.transactionId);
     const name = formatTableName(shape);
     if (!writesTruncates)
       addDifference(

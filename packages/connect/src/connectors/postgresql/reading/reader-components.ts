@@ -94,6 +94,7 @@ export function createPostgresReaderComponents(
     pending,
     addDifference,
     writesTruncates: !skipped.has("t"),
+    noteTruncate: (tableId, transactionId) => survey.noteTruncate(tableId, transactionId),
     unfinished: () => loading.unfinished,
     untilVisible: (transactionId) => waitUntilTransactionsVisible(database, [transactionId], sleep),
   });

@@ -36,9 +36,11 @@ import {
   interruptedSnapshotWarning,
   missingReadPrivilegeProblem,
   type PublicationContext,
+  partitionWarnings,
   partlyPublishedKeyWarnings,
   redefinedPrimaryKeyWarning,
   replicaIdentityProblem,
+  truncatedPartitionWarning,
   unpublishableTableProblem,
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
@@ -47,6 +49,8 @@ import {
   type CurrentTableDefinition,
   describeTableAlteration,
   isKeyRedefined,
+  isRepublished,
+  partitionsWithNewFiles,
   removedTableFingerprint,
   type TableFingerprint,
   tableFingerprintOf,
@@ -89,6 +93,8 @@ export class TableDiscovery {
   #names = new Map<number, string>();
   #readable: readonly DiscoveredTable[] = [];
   #hasRun = false;
+  /** The transaction of the last TRUNCATE that PostgreSQL has sent, by the table's id. */
+  readonly #truncations = new Map<number, string>();
 
   constructor(context: SourceContext<typeof postgresSettingDefinitions>, options: TableDiscoveryOptions) {
     this.#context = context;
@@ -112,6 +118,10 @@ export class TableDiscovery {
     return this.#remembered.get(relationId);
   }
 
+  noteTruncate(tableId: number, transactionId: number): void {
+    this.#truncations.set(tableId, String(transactionId));
+  }
+
   isNew(relation: PgoutputRelation): boolean {
     return this.#isRead(relation) && this.#names.get(relation.id) !== formatTableName(relation);
   }
@@ -129,10 +139,13 @@ export class TableDiscovery {
     for (const state of states) {
       const name = formatTableName(state.table);
       const published = publisher.publication?.of(state.table);
-      const unreadable = missingReadPrivilegeProblem(state.table, publisher.user);
+      const denied = missingReadPrivilegeProblem(state.table, publisher.user);
       const unpublishable = published
         ? undefined
-        : (replicaIdentityProblem(state.table) ?? unpublishableTableProblem(state.table, publisher) ?? unreadable);
+        : (replicaIdentityProblem(state.table) ?? unpublishableTableProblem(state.table, publisher) ?? denied);
+      // The snapshot of a table that is only partly published would ignore the filters of its partitions.
+      const unreadable =
+        denied ?? (publisher.publication?.restrictsPartitions(state.table) ? unpublishable : undefined);
       const table = { ...state.table, published, isToPublish: published === undefined && unpublishable === undefined };
       const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(state)).get(name);
       const customKey = (this.#customKeyOf(name) ?? []).filter((each) =>
@@ -146,6 +159,8 @@ export class TableDiscovery {
       const cause = found ?? (request && "it was requested");
       if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
       problems.push(...partlyPublishedKeyWarnings(table, state.columns, published?.columns));
+      problems.push(...partitionWarnings(table, published));
+      if (earlier !== undefined) this.#reportTruncatedPartitions(table, earlier);
       if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
         if (unreadable !== unpublishable) problems.push(`Rows are not read: ${unreadable}`);
         continue;
@@ -217,6 +232,13 @@ export class TableDiscovery {
     }
   }
 
+  /** The catalogue does not distinguish TRUNCATE from a rewrite such as VACUUM FULL. */
+  #reportTruncatedPartitions(table: DiscoveredTable, earlier: TableFingerprint): void {
+    const partitions = partitionsWithNewFiles(earlier, table.published?.hiddenPartitions ?? []);
+    if (partitions.some(({ version }) => version !== this.#truncations.get(table.id)))
+      this.#options.status.addDifference(truncatedPartitionWarning(table));
+  }
+
   /** `existing`: the names of all tables, also of those that are not read. */
   async #read(): Promise<{
     readonly states: readonly CurrentTableDefinition[];
@@ -243,7 +265,8 @@ export class TableDiscovery {
     const tables = all.filter(this.#isRead);
     const columns = Map.groupBy(catalog, ({ tableId }) => tableId);
     const states = tables.map((table): CurrentTableDefinition => {
-      return { table, columns: columns.get(table.id) ?? [], entry: publication.of(table)?.id ?? null };
+      const { id: entry = null, partitionEntries } = publication.of(table) ?? {};
+      return { table, columns: columns.get(table.id) ?? [], entry, partitionEntries };
     });
     return { states, publisher: { settings, user, publication }, existing: new Set(all.map(formatTableName)) };
   }
@@ -273,7 +296,7 @@ export class TableDiscovery {
     const { status } = this.#options;
     const name = formatTableName(table);
     const isReplaced =
-      earlier !== undefined && earlier.entry !== null && (earlier.id !== table.id || earlier.entry !== state.entry);
+      earlier !== undefined && earlier.entry !== null && (earlier.id !== table.id || isRepublished(earlier, state));
     // A truncate record precedes the snapshot of a table without a key.
     const hasKey = tableFingerprintOf(state, undefined).key.length > 0 || this.#customKeyOf(name) !== undefined;
     if (isReplaced && (hasKey || !this.#takesSnapshots)) {
@@ -284,7 +307,7 @@ export class TableDiscovery {
     if (table.isToPublish) return "it is not published yet";
     if (table.published === undefined || !this.#takesSnapshots) return undefined;
     if (earlier === undefined || earlier.id !== table.id) return "it is new";
-    if (earlier.entry !== state.entry) return "its entry in the publication is new";
+    if (isRepublished(earlier, state)) return "its entry in the publication is new";
     if (hasNewKey) return this.#context.config["snapshot.on.alter"] ? "its key has changed" : undefined;
     const alteration = await describeTableAlteration(earlier, state, this.#alterationChecks(table));
     if (alteration === undefined || this.#context.config["snapshot.on.alter"]) return alteration;

@@ -19,7 +19,7 @@ export interface TableFingerprint {
   readonly columns: readonly ColumnMark[];
   /** The positions of the key's columns. */
   readonly key: readonly number[];
-  readonly partitions: readonly (readonly [id: number, fileId: number])[];
+  readonly partitions: readonly (readonly [id: number, fileId: number, entry?: number])[];
   /** Its columns in `message.key.columns`. Earlier versions did not store them. */
   readonly customKey?: readonly string[];
   /** Its key was redefined, and the snapshot after that is unfinished. */
@@ -40,10 +40,12 @@ export interface CurrentTableDefinition {
   readonly table: PostgresTableInfo;
   readonly columns: readonly CatalogColumn[];
   readonly entry: string | null;
+  /** The entries of partitions that are not published like the table, by the partitions' ids. */
+  readonly partitionEntries: ReadonlyMap<number, number> | undefined;
 }
 
 export function tableFingerprintOf(
-  { table, columns, entry }: CurrentTableDefinition,
+  { table, columns, entry, partitionEntries }: CurrentTableDefinition,
   earlier: TableFingerprint | undefined,
 ): TableFingerprint {
   const isDropped = ([position, name]: ColumnMark): boolean =>
@@ -56,7 +58,10 @@ export function tableFingerprintOf(
     entry,
     columns: [...columns.map(columnMark), ...(earlier?.id === table.id ? earlier.columns.filter(isDropped) : [])],
     key: key.map(({ position }) => position),
-    partitions: table.partitions.map(({ id, fileId }) => [id, fileId]),
+    partitions: table.partitions.map(({ id, fileId }) => {
+      const own = partitionEntries?.get(id);
+      return own === undefined ? [id, fileId] : [id, fileId, own];
+    }),
   };
 }
 
@@ -64,11 +69,29 @@ function columnMark({ position, name, typeId, typeModifier, isFilled, version }:
   return [position, name, typeId, typeModifier, isFilled ? null : version];
 }
 
-function hasNewFiles(earlier: TableFingerprint, table: PostgresTableInfo): boolean {
-  const files = new Map(earlier.partitions);
+/** Whether the table or a partition has left the publication and returned, or has another filter. */
+export function isRepublished(
+  earlier: TableFingerprint,
+  { table, entry, partitionEntries }: CurrentTableDefinition,
+): boolean {
+  const remaining = new Set(table.partitions.map(({ id }) => id));
   return (
-    table.fileId !== earlier.fileId || table.partitions.some(({ id, fileId }) => (files.get(id) ?? fileId) !== fileId)
+    earlier.entry !== entry ||
+    earlier.partitions.some(([id, , own]) => remaining.has(id) && partitionEntries?.get(id) !== own)
   );
+}
+
+/** The partitions that were truncated or rewritten. */
+export function partitionsWithNewFiles(
+  earlier: TableFingerprint,
+  partitions: readonly TablePartition[],
+): TablePartition[] {
+  const files = new Map(earlier.partitions.map(([id, fileId]) => [id, fileId]));
+  return partitions.filter(({ id, fileId }) => (files.get(id) ?? fileId) !== fileId);
+}
+
+function hasNewFiles(earlier: TableFingerprint, table: PostgresTableInfo): boolean {
+  return table.fileId !== earlier.fileId || partitionsWithNewFiles(earlier, table.partitions).length > 0;
 }
 
 /** `text` and `varchar`, whose values and schemas are the same. */
@@ -112,11 +135,12 @@ export async function describeTableAlteration(
   current: CurrentTableDefinition,
   { isWritten, isEmpty }: AlterTableChecks,
 ): Promise<string | undefined> {
-  const { table, columns } = current;
-  const files = new Map(earlier.partitions);
+  const { table, columns, partitionEntries } = current;
+  const known = new Set(earlier.partitions.map(([id]) => id));
   for (const partition of table.partitions) {
-    if (partition.isAttached && !files.has(partition.id) && !(await isEmpty(partition)))
-      return `the partition ${partition.table} was attached`;
+    const mayBringRows = partition.isAttached || partitionEntries?.get(partition.id) !== undefined;
+    if (mayBringRows && !known.has(partition.id) && !(await isEmpty(partition)))
+      return `the partition ${partition.table} was ${partition.isAttached ? "attached" : "published"}`;
   }
   const isRewritten = hasNewFiles(earlier, table);
   for (const { position, name, typeId, typeModifier, isFilled, version } of columns.filter(isWritten)) {

@@ -59,6 +59,19 @@ test("a change outdates a PostgreSQL row also if its partition has another repli
   }
 });
 
+test("a change does not outdate another PostgreSQL row that shares its deferrable primary key", () => {
+  for (const isInIdentityIndex of [true, false]) {
+    const columns = [
+      { name: "id", current: { isPrimaryKey: true, isInDeferrableKey: true } },
+      { name: "v", isKey: true, current: { isInIdentityIndex } },
+    ];
+    const shape = { ...keyed, columns, identity: [isInIdentityIndex ? 1 : 0] } as unknown as PostgresTableMapping;
+    const loading = restarted();
+    loading.admit({ shape, change: { ...change, before: ["7", "a"] }, transactionId: 100 }, records, () => truncate);
+    assert.deepEqual([loading.isOutdated(shape, ["7", "a"]), loading.isOutdated(shape, ["7", "b"])], [true, false]);
+  }
+});
+
 test("the PostgreSQL source holds back new changes of a keyless table until the table's snapshot is complete", () => {
   const loading = restarted();
   for (const transactionId of [99, 100])

@@ -242,6 +242,7 @@ function noteChange(attempt: Attempt, shape: PostgresTableMapping, change: Table
 
 /**
  * The primary key counts besides the replica identity, because a partition can have another identity than its table.
+ * A deferrable primary key does not identify a row, because two rows can share it within a transaction.
  * A table with `message.key.columns` may have no unique columns. Its changes have whole rows then.
  */
 function identitiesOf({ identity, columns }: PostgresTableMapping, tuple: PgoutputTuple): string[] {
@@ -253,9 +254,10 @@ function identitiesOf({ identity, columns }: PostgresTableMapping, tuple: Pgoutp
       .toSorted()
       .join();
   if (identity.length === 0) return [textOf(({ current }) => !current?.isGenerated)];
+  const isDeferrable = identity.every((index) => columns[index]?.current?.isInDeferrableKey);
   const texts = [
-    textOf((_, index) => identity.includes(index)),
-    textOf(({ current }) => current?.isPrimaryKey === true),
+    textOf(({ isKey }, index) => identity.includes(index) || (isDeferrable && isKey)),
+    textOf(({ current }) => current?.isPrimaryKey === true && !current.isInDeferrableKey),
   ];
   return texts.filter((text) => text !== "");
 }

@@ -1,5 +1,11 @@
 /** The publication: which tables' changes PostgreSQL sends. */
-import { type PostgresTableInfo, quoteIdentifier, quoteTableName, type TableName } from "../catalog/table-catalog.ts";
+import {
+  type PostgresTableInfo,
+  quoteIdentifier,
+  quoteTableName,
+  type TableName,
+  type TablePartition,
+} from "../catalog/table-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 
 /** How a table is published. */
@@ -8,6 +14,12 @@ export interface PublicationEntry {
   readonly id: string;
   /** The publication's column list; undefined for all columns. */
   readonly columns: readonly string[] | undefined;
+  /** Its partitions have different column lists. `columns` are those that all of them have. */
+  readonly hasUnequalLists: boolean;
+  /** Like `id`, for the partitions that depend on another entry than the table's. */
+  readonly partitionEntries: ReadonlyMap<number, number>;
+  /** The partitions that are published as a table above them. PostgreSQL does not send their TRUNCATE. */
+  readonly hiddenPartitions: readonly TablePartition[];
   /** The entries with a row filter, of the table or its partitions. */
   readonly filterIds: readonly number[];
 }
@@ -16,8 +28,11 @@ export interface PublicationState {
   /** Operations that it leaves out, such as `delete`. */
   readonly omitted: readonly string[];
   readonly isOwned: boolean;
+  readonly isViaRoot: boolean;
   /** Undefined unless the changes of all its rows are published. */
   of(table: PostgresTableInfo): PublicationEntry | undefined;
+  /** Whether one of the table's partitions has a row filter or a column list. */
+  restrictsPartitions(table: PostgresTableInfo): boolean;
 }
 
 interface PublicationRow {
@@ -28,6 +43,7 @@ interface PublicationRow {
   readonly insert: boolean;
   readonly update: boolean;
   readonly delete: boolean;
+  readonly truncate: boolean;
   /** PostgreSQL 15 has added schemas, column lists and row filters. */
   readonly hasFilters: boolean;
 }
@@ -56,7 +72,7 @@ export class Publication {
     const [row] = await this.#database.query<PublicationRow>(
       `SELECT oid::int8::float8 AS id, puballtables AS "isForAllTables", pubviaroot AS "isViaRoot",
               pg_has_role(pubowner, 'USAGE') AS "isOwned", pubinsert AS insert, pubupdate AS update, pubdelete AS delete,
-              to_regclass('pg_catalog.pg_publication_namespace') IS NOT NULL AS "hasFilters"
+              pubtruncate AS truncate, to_regclass('pg_catalog.pg_publication_namespace') IS NOT NULL AS "hasFilters"
          FROM pg_publication WHERE pubname = $1`,
       [this.name],
     );
@@ -76,9 +92,12 @@ export class Publication {
         )
       : new Map<number, Entry>();
     return {
-      omitted: (["insert", "update", "delete"] as const).filter((operation) => !row[operation]),
+      omitted: (["insert", "update", "delete", "truncate"] as const).filter((operation) => !row[operation]),
       isOwned: row.isOwned,
+      isViaRoot: row.isViaRoot,
       of: (table) => publishedOf(table, row, tables, schemas),
+      restrictsPartitions: ({ partitions }) =>
+        partitions.some(({ ancestors }) => ancestors.some(([id]) => isRestricted(tables.get(id)))),
     };
   }
 
@@ -110,25 +129,45 @@ export class Publication {
   }
 }
 
+const isRestricted = (entry: Entry | undefined): boolean => Boolean(entry?.hasFilter || entry?.columns);
+
+/**
+ * A partition is published with any table above it. With `publish_via_partition_root`, the row filter and column list of
+ * the topmost published table apply to it. Otherwise only its own do.
+ */
 function publishedOf(
   table: PostgresTableInfo,
   publication: PublicationRow,
   tables: ReadonlyMap<number, Entry>,
   schemas: ReadonlyMap<number, Entry>,
 ): PublicationEntry | undefined {
-  const whole = publication.isForAllTables ? publication : schemas.get(table.schemaId);
-  if (whole !== undefined) return { id: String(whole.id), columns: undefined, filterIds: [] };
-  const own = tables.get(table.id);
-  const hasEntry = ({ ancestors }: PostgresTableInfo["partitions"][number]): boolean =>
-    ancestors.some((id) => tables.has(id));
-  if (own === undefined && (table.partitions.length === 0 || !table.partitions.every(hasEntry))) return undefined;
-  const isOwnUsed = own !== undefined && (publication.isViaRoot || !table.isPartitioned);
-  const used = isOwnUsed ? [own] : table.partitions.flatMap(({ id }) => tables.get(id) ?? []);
-  const lists = used.flatMap(({ columns }) => (columns ? [columns] : []));
+  const entryOf = ([id, schemaId]: TablePartition["ancestors"][number]): Entry | undefined =>
+    publication.isForAllTables ? { id: publication.id, targetId: id } : (schemas.get(schemaId) ?? tables.get(id));
+  const own = entryOf([table.id, table.schemaId]);
+  if (own === undefined && table.partitions.length === 0) return undefined;
+  const used = new Set(own !== undefined && table.partitions.length === 0 ? [own] : []);
+  const partitionEntries = new Map<number, number>();
+  const hiddenPartitions: TablePartition[] = [];
+  for (const partition of table.partitions) {
+    const entries = partition.ancestors.map(entryOf);
+    const level = entries.findLastIndex((each) => each !== undefined);
+    const topmost = entries[level];
+    if (topmost === undefined) return undefined;
+    const applied = publication.isViaRoot ? topmost : entries[0];
+    const entry = applied !== undefined && isRestricted(applied) ? applied : { id: topmost.id, targetId: partition.id };
+    used.add(entry);
+    if (entry.id !== own?.id) partitionEntries.set(partition.id, entry.id);
+    if (publication.isViaRoot && level > 0) hiddenPartitions.push(partition);
+  }
+  const lists = [...used].flatMap(({ columns }) => (columns ? [columns] : []));
+  const columns = lists[0]?.filter((name) => lists.every((list) => list.includes(name)));
   return {
     id: own === undefined ? `partitions in ${publication.id}` : String(own.id),
-    columns: lists[0]?.filter((name) => lists.every((list) => list.includes(name))),
-    filterIds: used.filter(({ hasFilter }) => hasFilter).map(({ id }) => id),
+    columns,
+    hasUnequalLists: [...used].some((each) => each.columns?.length !== columns?.length),
+    partitionEntries,
+    hiddenPartitions,
+    filterIds: [...used].filter(({ hasFilter }) => hasFilter).map(({ id }) => id),
   };
 }
 
@@ -147,7 +186,11 @@ export async function readPublicationRowFilter(
   // An entry that is gone must not reveal its rows. The table is read again when its new entry is found.
   if (filters.length < published.filterIds.length) return "false";
   return filters
-    .map(({ tableId, filter }) => (tableId === table.id ? `(${filter})` : `(tableoid <> ${tableId} OR (${filter}))`))
+    .map(({ tableId, filter }) =>
+      tableId === table.id
+        ? `(${filter})`
+        : `(tableoid NOT IN (SELECT relid FROM pg_partition_tree(${tableId}::oid)) OR (${filter}))`,
+    )
     .join(" AND ");
 }
 
