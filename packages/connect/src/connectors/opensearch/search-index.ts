@@ -166,11 +166,13 @@ export class OpenSearchIndex {
   }
 
   /** Returns the document in the forms that the mappings of its fields read. Call `addFields` first. */
-  documentOf({ change: { row }, document }: RowDocumentWrite): DocumentFields | undefined {
+  documentOf({ change: { row }, document, storedColumns }: RowDocumentWrite): DocumentFields | undefined {
     if (document === undefined) return undefined;
     const entries = Object.entries(document).map(([field, value]) => [
       field,
-      toSearchableValue(value, row?.get(field)?.type, this.#fields.get(field), field),
+      storedColumns?.includes(field)
+        ? value
+        : toSearchableValue(value, row?.get(field)?.type, this.#fields.get(field), field),
     ]);
     return Object.fromEntries(entries);
   }

@@ -27,6 +27,8 @@ export interface RowDocumentWrite extends ChangeWithRowName {
   readonly document: DocumentFields | undefined;
   /** The name was free, and another key has the same text. */
   readonly isContested?: boolean;
+  /** Columns whose unchanged values were read from the target, and have its form already. */
+  readonly storedColumns?: readonly string[];
 }
 
 /** Stands for a stored value without readable fields, such as a document without `_source`. */
@@ -129,7 +131,8 @@ export async function planRowWrites(
     if (!store.keepsFields) current.set(name, document);
     else if (!isUnreadable) current.set(name, { ...earlier, ...document });
     owners.set(name, document);
-    return { change, name, escapedName, document, isContested };
+    const storedColumns = unchanged.filter((column) => document[column] === stored.get(name)?.[column]);
+    return { change, name, escapedName, document, isContested, storedColumns };
   });
 }
 

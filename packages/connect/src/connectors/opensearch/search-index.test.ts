@@ -1,0 +1,28 @@
+/** The documents that an index gets. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Type } from "@samsa/values";
+import type { RowChange } from "../row-changes/row-change.ts";
+import { planRowWrites } from "../row-names/row-writes.ts";
+import { OpenSearchIndex } from "./search-index.ts";
+
+test("unchanged large decimals are decoded once, whether they come from the index or from the same batch", async () => {
+  const type: Type = { kind: "list", items: { kind: "decimal", precision: 10, scale: 0, encoding: "bytes" } };
+  const api = { mapping: async () => ({ properties: { amounts: { type: "double" } } }) };
+  const index = new OpenSearchIndex("orders", api as never, {} as never);
+  const store = {
+    ...{ isPlaceholder: (value: unknown) => value === "same", report: assert.fail, keepsFields: false },
+    read: async () => [{ amounts: ["1234"] }],
+  };
+  const written = async (...values: unknown[]) => {
+    const changes = values.map((value) => {
+      const change = { row: new Map([["amounts", { value, type }]]) } as unknown as RowChange;
+      return { change, name: "1", escapedName: undefined };
+    });
+    const writes = await planRowWrites(changes, store);
+    await index.addFields(writes);
+    return index.documentOf(writes.at(-1)!)?.amounts;
+  };
+  assert.deepEqual(await written("same", "same"), ["1234"]);
+  assert.deepEqual(await written(["Bw=="], "same"), ["7"]);
+});
