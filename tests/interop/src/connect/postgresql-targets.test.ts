@@ -14,12 +14,16 @@ let sql: Sql;
 let worker: ConnectWorker;
 let kafka: Kafka;
 
-/** Writes the records to a new topic, and adds a sink of the same name. */
-async function copy(topic: string, records: readonly KeyAndValue[], settings: object = {}): Promise<void> {
-  await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
+async function append(topic: string, records: readonly KeyAndValue[]): Promise<void> {
   await using producer = kafka.producer();
   for (const [key, value] of records)
     await producer.send(topic, { key: key && JSON.stringify(key), value: value && JSON.stringify(value) });
+}
+
+/** Writes the records to a new topic, and adds a sink of the same name. */
+async function copy(topic: string, records: readonly KeyAndValue[], settings: object = {}): Promise<void> {
+  await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
+  await append(topic, records);
   const config = { "connector.class": "postgresql-sink", url, topics: topic, ...settings };
   await worker.call("PUT", `/connectors/${topic}/config`, config);
 }
@@ -29,6 +33,12 @@ const tableEquals = (table: string, rows: readonly string[]): Promise<void> =>
     async () => (await sql.unsafe(`SELECT t::text FROM ${table} t ORDER BY 1`).catch(() => [])).map(({ t }) => t),
     rows,
   );
+
+/** An insertion into a table whose column has this type in the source. */
+const typed = (type: string, v: unknown): KeyAndValue => [
+  null,
+  { op: "c", source: { columns: type }, before: null, after: { v } },
+];
 
 const cases: Readonly<Record<string, () => Promise<void>>> = {
   async "a field with a long name is stored, and fields whose cut names are equal are refused"() {
@@ -72,6 +82,50 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await sql.unsafe("CREATE TABLE words (a boolean, b date, c boolean, d date)");
     await copy("words", [[null, { a: "y", b: "today", c: "true", d: "2024-01-01" }]]);
     await statusMatches(worker, "words", /^RUNNING The column b .*column a /s);
+  },
+
+  async "the status names a column that reads a text as a number or as JSON, cuts spaces, or reads a number as a time"() {
+    await sql.unsafe("CREATE TABLE codes (a numeric, b jsonb, c varchar(1), d time, e numeric, f jsonb)");
+    await copy("codes", [[null, { a: "12E4", b: "123", c: "x ", d: 120000, e: "1.2E-7", f: "{}" }]]);
+    await statusMatches(worker, "codes", /^RUNNING The column d .*column c .*column b .*column a /s);
+  },
+
+  async "a widened column keeps the values of earlier records"() {
+    await copy("decimals", [typed("real", 1234567)]);
+    await tableEquals("decimals", ["(1.234567e+06)"]);
+    await append("decimals", [typed("numeric", "0.123456789012")]);
+    await tableEquals("decimals", ["(0.123456789012)", "(1234567)"]);
+    const widenings = [
+      ["real", "double precision", 0.1, 0.123456789012],
+      ["integer", "real", 1, 1.5],
+      ["numeric", "text", "1", "x"],
+    ] as const;
+    for (const [at, [narrow, wide, first, second]] of widenings.entries()) {
+      await sql.unsafe(`CREATE TABLE widened${at} (v ${narrow})`);
+      await copy(`widened${at}`, [typed(wide, first)]);
+      await tableEquals(`widened${at}`, [`(${first})`]);
+      await append(`widened${at}`, [typed(wide, second)]);
+      await tableEquals(`widened${at}`, [`(${first})`, `(${second})`]);
+    }
+  },
+
+  async "a column that another session widens at the same time is not narrowed"() {
+    await sql.unsafe("CREATE TABLE shared (v numeric(3,2))");
+    await sql.begin(async (other) => {
+      await other.unsafe("ALTER TABLE shared ALTER v TYPE numeric(5,4); INSERT INTO shared VALUES (1.2345)");
+      await copy("shared", [typed("numeric(4,2)", "99.25")]);
+      const waiting = "SELECT FROM pg_locks WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid))";
+      await eventuallyEquals(async () => (await other.unsafe(waiting)).length > 0, true);
+    });
+    await tableEquals("shared", ["(1.2345)", "(99.2500)"]);
+  },
+
+  async "null clears a column that another session has added"() {
+    await copy("extended", [[{ id: 1 }, { id: 1 }]]);
+    await tableEquals("extended", ["(1)"]);
+    await sql.unsafe("ALTER TABLE extended ADD v text DEFAULT 'old'");
+    await append("extended", [[{ id: 1 }, { id: 1, v: null }]]);
+    await tableEquals("extended", ["(1,)"]);
   },
 
   async "the status names records with only nulls that come before their table"() {

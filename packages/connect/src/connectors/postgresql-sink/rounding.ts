@@ -28,15 +28,30 @@ export function isTimeZoneIgnored(written: unknown, column: TargetColumn): boole
   return typeof written === "string" && /^_?time(?:stamp)?$/.test(column.name) && zonedTime.test(written);
 }
 
-export const replacedWordsMessage = (table: string, name: string, { typeText }: TargetColumn): string =>
-  `The column ${name} of ${table} has the type ${typeText}, so it replaces some words, such as y by true, or today by a date. If they are texts, give it the type text, and reset the offsets.`;
+/** Texts that PostgreSQL reads as numbers, such as 0x1F, -007, 01.10, 12E4 and 1_000. */
+const numericCode = /^(?:-?0[box]|-0\d|0\d+\.|\d+e\d+$|\d+_|inf$)/i;
+
+export const replacedTextsWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
+  `The column ${name} of ${table} has the type ${typeText}, so it reads some texts as other values, such as y as true, today as a date, or 12E4 as a number. If they are texts, give it the type text, and reset the offsets.`;
 
 /** `written`: the result of `toPostgresValue`. */
-export function isWordReplaced(written: unknown, column: TargetColumn): boolean {
-  if (Array.isArray(written)) return written.some((item) => isWordReplaced(item, column));
+export function isTextReplaced(given: TypedColumnValue | undefined, written: unknown, column: TargetColumn): boolean {
+  if (given === undefined) return false;
+  const { value, schema, type, isFromDebezium } = given;
+  const { name, typeText } = column;
+  if (Array.isArray(written) && Array.isArray(value))
+    return written.some((item, at) => isTextReplaced({ ...given, value: value[at] }, item, column));
+  // Milliseconds such as 120000 are read as 12:00:00.
+  if (typeof written === "number") return /^_?time(?:tz)?$/.test(name);
   if (typeof written !== "string") return false;
-  if (/^_?bool$/.test(column.name)) return !/^(?:t|f|true|false|0|1|\{.*)$/i.test(written);
-  return /^_?(?:date|time)/.test(column.name) && /\b(?:now|today|tomorrow|yesterday)\b/i.test(written);
+  if (/^_?bool$/.test(name)) return !/^(?:t|f|true|false|0|1|\{.*)$/i.test(written);
+  if (/^_?(?:date|time)/.test(name)) return /\b(?:now|today|tomorrow|yesterday)\b/i.test(written);
+  // Spaces beyond the limit are cut.
+  if (/^_?varchar$/.test(name)) return written.endsWith(" ") && !fitsColumnType(written, typeText);
+  if (written !== value) return false;
+  if (/^_?(?:int[248]|float[48]|numeric)$/.test(name)) return numericCode.test(written);
+  const isUntyped = !isFromDebezium && schema?.name === undefined && (type === undefined || type.kind === "union");
+  return isUntyped && /^_?jsonb?$/.test(name) && !/^\s*[[{]/.test(written);
 }
 
 /** A column of JSON keeps the object. A column of numbers decodes it, which is a guess if its value is a number. */

@@ -9,9 +9,9 @@ import {
   ignoredTimeZonesWarning,
   isDecimalGuessed,
   isRoundedByColumn,
+  isTextReplaced,
   isTimeZoneIgnored,
-  isWordReplaced,
-  replacedWordsMessage,
+  replacedTextsWarning,
   roundedValuesWarning,
 } from "./rounding.ts";
 import { toPostgresValue } from "./sql-value.ts";
@@ -176,8 +176,8 @@ export class RowWriteStatements {
     const { count } = await this.#sql.unsafe(statement(given), [printJson(objects)]);
     for (const { name, column: own } of columns) {
       const column = { ...own, typeText: own.baseTypeText ?? own.typeText };
-      if (objects.some((object) => isWordReplaced(object[name], column)))
-        this.#report(replacedWordsMessage(this.#table, name, column));
+      if (rows.some((row, at) => isTextReplaced(row.get(name), objects[at]?.[name], column)))
+        this.#report(replacedTextsWarning(this.#table, name, column));
       if (rows.some((row) => isDecimalGuessed(row.get(name), column)))
         this.#report(ambiguousDecimalsWarning(name, this.#table));
       if (!canColumnRoundValues(column)) continue;

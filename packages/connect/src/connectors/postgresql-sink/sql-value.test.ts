@@ -1,6 +1,7 @@
 /** Values of records as PostgreSQL takes them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseExactJson } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import { valueTypeOfConnectSchema } from "../../connector/types.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
@@ -130,4 +131,14 @@ test("an object of scale and value without a type is reported in a text column, 
   const given = { value: { scale: 2, value: "good" }, schema: undefined, type: undefined, sourceType: undefined };
   const reported = ["text", "jsonb", "numeric"].filter((name) => isDecimalGuessed(given, { name } as TargetColumn));
   assert.deepEqual(reported, ["text"]);
+});
+
+test("values for hstore, point and bit columns keep their content or are refused", () => {
+  assert.equal(written("a=>1", "hstore"), '"a=>1"');
+  assert.equal(
+    JSON.parse(written('{"a":12345678901234567890,"b":[1]}', "hstore")),
+    '"a"=>"12345678901234567890","b"=>"[1]"',
+  );
+  assert.equal(written(parseExactJson('{"x":0.12345678901234567890,"y":2}'), "point"), '"(0.12345678901234567890,2)"');
+  for (const value of [5, "x1F"]) assert.throws(() => written(value, "varbit"), /neither a bit string nor base64/);
 });

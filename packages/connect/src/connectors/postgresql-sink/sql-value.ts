@@ -4,10 +4,12 @@
  */
 import {
   createDecoder,
+  isPlainObject,
   isRawJsonNumber,
   isUtf8,
-  parseRoundedJson,
+  parseExactJson,
   printJson,
+  printUnquotedJson,
   shortestFloat32,
   UnconvertibleValue,
 } from "@samsa/values";
@@ -49,24 +51,25 @@ export function toPostgresValue(
       return toPostgresValue({ ...inner, value: item }, own, `${path}[${index}]`);
     });
   }
-  const bytes = Buffer.isBuffer(value) ? value : undefined;
   switch (column.name) {
     case "json":
     case "jsonb":
       return jsonDocument(value);
     case "bytea": {
-      const decoded = type?.kind === "bytes" ? convertOrRejectRecord(createDecoder(type)(value), path) : bytes;
-      return decoded === undefined ? hexText(value) : `\\x${Buffer.from(decoded as Uint8Array).toString("hex")}`;
+      const bytes = bytesOf(given, path);
+      return bytes === undefined ? hexText(value) : `\\x${bytes.toString("hex")}`;
     }
     case "bit":
     case "varbit":
-      return bitText(value, bytes, column.length);
+      return convertOrRejectRecord(bitText(bytesOf(given, path) ?? value, column.length), path);
     case "point":
-      return isPoint(value) ? `(${value.x},${value.y})` : value;
+      return isPoint(value)
+        ? `(${[value.x, value.y].map((each) => scalarValue({ value: each, schema: undefined, type: undefined }, column, path))})`
+        : value;
     case "hstore":
-      return typeof value === "string" && value.startsWith("{")
-        ? hstoreText(parseRoundedJson(value))
-        : hstoreText(value);
+      return hstoreText(
+        typeof value === "string" && value.startsWith("{") ? parseExactJson(jsonDocument(value)) : value,
+      );
   }
   const resolved = resolveAmbiguousDecimals(given, numberColumns.test(column.name));
   const plain = scalarValue(unwrapped({ ...given, value: resolved }, path), column, path);
@@ -79,6 +82,11 @@ export function toPostgresValue(
   if (!timeColumns.test(column.name)) return plain;
   // PostgreSQL would round nanoseconds, up to the next day.
   return dayText(plain.replace(/(?<=\.\d{6})\d+/, ""), column, path);
+}
+
+function bytesOf({ value, type }: Pick<TypedColumnValue, "value" | "type">, path: string): Buffer | undefined {
+  if (type?.kind !== "bytes") return Buffer.isBuffer(value) ? value : undefined;
+  return Buffer.from(convertOrRejectRecord(createDecoder(type)(value), path) as Uint8Array);
 }
 
 /** Protobuf's wrappers and Avro's binary UUIDs get the column of the value that they contain. */
@@ -137,22 +145,30 @@ function jsonDocument(value: unknown): string {
 }
 
 /** Debezium writes bit strings as bytes, the lowest first, and JSON has them as base64. */
-function bitText(value: unknown, bytes: Buffer | undefined, length: number | undefined): unknown {
+function bitText(value: unknown, length: number | undefined): string | UnconvertibleValue {
   if (typeof value === "boolean") return value ? "1" : "0";
-  if (bytes === undefined && typeof value === "string" && /^[01]*$/.test(value)) return value;
-  const little = bytes ?? Buffer.from(String(value), "base64");
+  if (typeof value === "string" && /^[01]*$/.test(value)) return value;
+  const little = typeof value === "string" ? Buffer.from(value, "base64") : value;
+  if (!Buffer.isBuffer(little) || (typeof value === "string" && !isBase64Of(value, little)))
+    return new UnconvertibleValue(value, "is neither a bit string nor base64");
   const digits = [...little].toReversed().map((byte) => byte.toString(2).padStart(8, "0"));
   const text = digits.join("").replace(/^0+/, "");
   return length === undefined ? text : text.padStart(length, "0");
 }
 
+/** `Buffer.from` skips what is not base64. */
+const isBase64Of = (text: string, bytes: Buffer): boolean =>
+  bytes.toString("base64").startsWith(text) || bytes.toString("base64url") === text.replace(/=+$/, "");
+
 const isPoint = (value: unknown): value is { readonly x: number; readonly y: number } =>
   typeof value === "object" && value !== null && "x" in value && "y" in value;
 
+/** PostgreSQL reads or refuses a value that is no object. */
 function hstoreText(value: unknown): string {
+  if (!isPlainObject(value)) return printUnquotedJson(value);
   const quoted = (text: unknown): string =>
-    text === null ? "NULL" : `"${String(text).replaceAll(/["\\]/g, (letter) => `\\${letter}`)}"`;
-  return Object.entries(value as Readonly<Record<string, unknown>>)
+    text === null ? "NULL" : `"${printUnquotedJson(text).replaceAll(/["\\]/g, (letter) => `\\${letter}`)}"`;
+  return Object.entries(value)
     .map(([key, item]) => `${quoted(key)}=>${quoted(item)}`)
     .join(",");
 }

@@ -10,7 +10,7 @@ import {
 import type { RowChange } from "../row-changes/row-change.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
 import { type ColumnType, toPostgresValue } from "./sql-value.ts";
-import { fitsColumnType, widerColumnType } from "./widening.ts";
+import { fitsColumnType, isStoredExactly, widerColumnType } from "./widening.ts";
 
 export interface TargetTableOptions {
   /** Whether a value stands for a large one that did not change. */
@@ -74,6 +74,7 @@ export async function createOrAlterTable(
   }: { readonly table: TableName; readonly columns: TargetColumns; readonly options: TargetTableOptions },
   changes: readonly RowChange[],
   mayHaveKey: boolean,
+  isLocked = false,
 ): Promise<boolean> {
   const added = new Map<string, string>();
   const widened = new Map<string, string>();
@@ -90,12 +91,9 @@ export async function createOrAlterTable(
         added.set(name, first === undefined || first === type ? type : (widerColumnType(first, type) ?? first));
       } else if (column.typeText !== type) {
         const wider = widerColumnType(widened.get(name) ?? column.typeText, type);
-        if (
-          wider === undefined ||
-          wider === column.typeText ||
-          fitsColumnType(toPostgresValue(value, column, name), column.typeText)
-        )
-          continue;
+        if (wider === undefined || wider === column.typeText) continue;
+        const fits = options.isEvolving ? isStoredExactly : fitsColumnType;
+        if (fits(toPostgresValue(value, column, name), column.typeText)) continue;
         widened.set(name, wider);
       } else continue;
       if (options.isEvolving) continue;
@@ -104,6 +102,18 @@ export async function createOrAlterTable(
     }
   }
   if (added.size === 0 && widened.size === 0) return false;
+  if (widened.size > 0 && !isLocked) {
+    // If another task has widened a column meanwhile, the new type could round its values.
+    await sql.unsafe(`LOCK TABLE ${quoteTableName(table)}`);
+    await createOrAlterTable(
+      sql,
+      { table, columns: await readTargetColumns(sql, table), options },
+      changes,
+      mayHaveKey,
+      true,
+    );
+    return true;
+  }
   const definitions = await definitionsOf(sql, added);
   if (columns.size === 0) {
     const key = [...(changes.find((change) => change.key !== undefined)?.key?.keys() ?? [])];
@@ -117,7 +127,11 @@ export async function createOrAlterTable(
   }
   const actions = [
     ...definitions.map((definition) => `ADD COLUMN IF NOT EXISTS ${definition}`),
-    ...[...widened].map(([name, type]) => `ALTER COLUMN ${quoteIdentifier(name)} TYPE ${type}`),
+    ...[...widened].map(([name, type]) => {
+      // The direct cast from real to numeric keeps only six digits.
+      const isCut = columns.get(name)?.name.endsWith("float4") && type.startsWith("numeric");
+      return `ALTER COLUMN ${quoteIdentifier(name)} TYPE ${type}${isCut ? ` USING ${quoteIdentifier(name)}::text::${type}` : ""}`;
+    }),
   ];
   await sql.unsafe(`ALTER TABLE ${quoteTableName(table)} ${actions.join(", ")}`);
   return true;

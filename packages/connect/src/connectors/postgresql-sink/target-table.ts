@@ -40,7 +40,8 @@ export class TargetTable {
 
   /** Applies changes in their order. Several changes of one row are written as one, with the same result. */
   async apply(sql: TransactionSql, given: readonly RowChange[]): Promise<void> {
-    if (this.#columns.size === 0) await this.#read(sql);
+    // Other tasks and users may have altered the table.
+    await this.#read(sql);
     const { changes, mayHaveKey } = await this.#withKeys(given);
     const table = { table: this.name, columns: this.#columns, options: this.#options };
     if (await createOrAlterTable(sql, table, changes, mayHaveKey)) await this.#read(sql);
@@ -270,8 +271,10 @@ export class TargetTable {
   }
 
   async #read(sql: TransactionSql): Promise<void> {
+    const isChecked = this.#columns.size > 0;
     this.#columns = await readTargetColumns(sql, this.name);
     this.#primaryKey = [...this.#columns].filter(([, { isKey }]) => isKey).map(([name]) => name);
+    if (isChecked) return;
     const denials = await sql.unsafe(
       `SELECT WHERE row_security_active(to_regclass($1)) AND NOT EXISTS (
          SELECT FROM pg_policy, unnest(polroles) role WHERE polrelid = to_regclass($1) AND polpermissive

@@ -1,4 +1,5 @@
 /** Finds values that a column would round or refuse, and a type that holds them. Types are those of `format_type`. */
+import { shortestFloat32 } from "@samsa/values";
 import { numericDigitsMax } from "./column-type.ts";
 
 interface ParsedType {
@@ -45,7 +46,8 @@ export function widerColumnType(first: string, second: string): string | undefin
   const [a, b] = [parsed(first), parsed(second)];
   if (a.suffix !== b.suffix) return undefined;
   const ladder = ladders.find((names) => names.includes(a.name) && names.includes(b.name));
-  const isNumber = ({ name }: ParsedType): boolean => /^(?:bigint|numeric|real|double precision)$/.test(name);
+  const isNumber = ({ name }: ParsedType): boolean =>
+    name in integerBits || /^(?:numeric|real|double precision)$/.test(name);
   if (ladder === undefined) return isNumber(a) && isNumber(b) ? `numeric${a.suffix}` : undefined;
   const name = ladder[Math.max(ladder.indexOf(a.name), ladder.indexOf(b.name))] ?? "";
   if (a.size === undefined || b.size === undefined) return name + a.suffix;
@@ -53,6 +55,19 @@ export function widerColumnType(first: string, second: string): string | undefin
   const scale = Math.max(a.scale, b.scale);
   const size = Math.max(a.size - a.scale, b.size - b.scale) + scale;
   return `${size > numericDigitsMax ? name : `numeric(${size},${scale})`}${a.suffix}`;
+}
+
+/** Whether the value fits, and is still the same after the column has been widened. */
+export function isStoredExactly(value: unknown, type: string): boolean {
+  if (Array.isArray(value)) return value.every((item) => isStoredExactly(item, type));
+  if (value === null) return true;
+  const { name, size } = parsed(type);
+  const number = Number(value);
+  // The real 0.1 becomes the double 0.10000000149011612.
+  if (name === "real")
+    return [Math.fround(number), shortestFloat32(Math.fround(number))].every((each) => Object.is(each, number));
+  const losesSpaces = name === "character" && String(value).endsWith(" ") && [...String(value)].length !== size;
+  return !losesSpaces && fitsColumnType(value, type);
 }
 
 /** Whether the column stores the value unchanged. `value`: a result of `toPostgresValue`. */
@@ -69,7 +84,7 @@ export function fitsColumnType(value: unknown, type: string): boolean {
       Number(Math.fround(Number(text)).toPrecision(6)) === Number(text)
     );
   if (name === "date") return !/\d\d:/.test(text) || /[T ]00:00:00(?:\.0+)?(?![.\d])/.test(text);
-  if (size === undefined) return true;
+  if (size === undefined) return name !== "numeric" || text === "NaN" || !Number.isNaN(Number(text));
   if (name.startsWith("character")) return text.length <= size || [...text].length <= size;
   const fraction = (/\.(\d+)/.exec(text)?.[1] ?? "").replace(/0+$/, "");
   if (name.startsWith("time")) return fraction.length <= size;
