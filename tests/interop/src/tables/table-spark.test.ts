@@ -34,6 +34,17 @@ async function untilShown(table: string, holds: (shown: TableSummary) => boolean
     assert(Date.now() < endMs, `${await fixture.tables(table)}\n${fixture.broker.daemon.output().slice(-3000)}`);
 }
 
+/** Resolves to false if Samsa has merged some of the same files first. */
+async function compactWithSpark(table: string): Promise<boolean> {
+  try {
+    await spark(`CALL samsa.system.rewrite_data_files('kafka.${table}', options => map('rewrite-all', 'true'))`);
+    return true;
+  } catch (error) {
+    assert.match(String(error), /ValidationException|CommitFailedException/);
+    return false;
+  }
+}
+
 test("Spark reads the columns of JSON records, including the record that was just acknowledged", async () => {
   await fixture.topics("create", "events", "--table");
   const producer = fixture.kafka.producer();
@@ -81,7 +92,8 @@ test("a table of latest rows stays correct when Spark compacts its files", async
     if (n % 10 !== 8) continue;
     const expected = [n - 2, n - 1, n].map((each) => [`c${each % 3}`, each]);
     assert.deepEqual(await spark(all), expected);
-    await spark("CALL samsa.system.rewrite_data_files('kafka.customers', options => map('rewrite-all', 'true'))");
+    // Samsa merges the files of a quiet table once.
+    assert((await compactWithSpark("customers")) || (await compactWithSpark("customers")));
     assert.deepEqual([await spark(all), await duckdb(all)], [expected, expected]);
     await untilShown("customers", ({ rows }) => rows === 3);
   }
@@ -122,14 +134,8 @@ test("1,440 commits are merged into a few files, while Spark compacts the same t
   };
   const merges = { done: 0, lost: 0 };
   const merge = async () => {
-    try {
-      await spark("CALL samsa.system.rewrite_data_files('kafka.orders', options => map('rewrite-all', 'true'))");
-      merges.done++;
-    } catch (error) {
-      // Samsa has merged some of the same files first.
-      assert.match(String(error), /ValidationException|CommitFailedException/);
-      merges.lost++;
-    }
+    const isDone = await compactWithSpark("orders");
+    merges[isDone ? "done" : "lost"]++;
   };
   let merging: Promise<void> | undefined;
   for (let count = 1; count <= commits; count++) {
