@@ -278,6 +278,29 @@ for (const [condition, failure, logStart, changed, expected] of [
   });
 }
 
+test("an S3 object that awaits its repetition does not stand for the records of a recreated topic", async () => {
+  const store = new MemoryStore();
+  await using worker = await opened(store);
+  store.disturb = (when) => {
+    if (when === "after") throw new ObjectStoreError("unavailable", "the request has timed out");
+  };
+  await write(worker, "anew", [0, 1]);
+  await worker.worker.configure("anew", { ...config, topics: "anew", "rotate.schedule.interval.ms": "0" });
+  await waitUntil(worker.kafka, () => store.lines.length === 2);
+  await worker.worker.setTarget("anew", "PAUSED");
+  await worker.reaches("anew", "PAUSED", 0);
+  store.disturb = () => {};
+  const { records, topics } = worker.kafka.admin();
+  await records.delete([{ topic: "anew", partition: 0, offset: 2 }]);
+  await worker.worker.setTarget("anew", "STARTED");
+  const status = () => JSON.stringify(worker.worker.storage.statuses.tasks("anew").get(0));
+  await waitUntil(worker.kafka, () => /were deleted/.test(status()));
+  await topics.delete(["anew"]);
+  await write(worker, "anew", [2, 3, 4]);
+  await waitUntil(worker.kafka, () => /4/.test(store.lines.join()));
+  assert.equal(store.lines.join("").replaceAll('"', ""), "01234");
+});
+
 test("an S3 write that ends after its partition has moved does not set the next owner's offset back", async () => {
   const store = new MemoryStore();
   const put = store.put.bind(store);

@@ -46,6 +46,7 @@ interface OpenObject extends ObjectSourcePartition {
 
 /** The metadata of the offset that is committed before an object is written. */
 interface BegunWrite {
+  readonly topicId: string;
   readonly firstOffset: number;
   readonly endOffset: number;
   readonly key: string;
@@ -178,7 +179,8 @@ class S3Objects {
       object = undefined;
     }
     const begun = this.#begun.get(name);
-    const repeated = begun !== undefined && offset >= begun.firstOffset && offset < begun.endOffset ? begun : undefined;
+    const repeated =
+      begun?.topicId === topicId && offset >= begun.firstOffset && offset < begun.endOffset ? begun : undefined;
     const source = { folder, topic, topicId, partition, firstOffset: repeated?.firstOffset ?? offset };
     const isKept = repeated !== undefined && (await this.#isIrreplaceable(repeated, source, offset));
     // An object that began with a record of an outdated batch would skip those since the last commit.
@@ -231,7 +233,7 @@ class S3Objects {
     if (!this.#isOpen(object)) return;
     object.endOffset = nextOffset;
     const content = this.#format.contentOf(object.rows);
-    const write: BegunWrite = { firstOffset, endOffset: nextOffset, key, sizeInBytes: content.length };
+    const write: BegunWrite = { topicId, firstOffset, endOffset: nextOffset, key, sizeInBytes: content.length };
     const begun = { topic, topicId, partition, offset: firstOffset, metadata: metadataPrefix + JSON.stringify(write) };
     // Rejects if the partition belongs to another task by now, which may have written a longer object.
     await this.#context.commitOffsets([begun]);
