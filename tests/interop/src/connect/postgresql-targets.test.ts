@@ -109,6 +109,59 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     }
   },
 
+  async "a column is not widened for values that it holds, so a view of it does not stop the sink"() {
+    const cases = [
+      ["real", "double precision", 0.1, "(0.1)"],
+      ["numeric", "text", "NAN", "(NaN)"],
+      ["numeric(10,8)", "double precision", 1e-7, "(0.00000010)"],
+    ] as const;
+    for (const [at, [own, source, value, row]] of cases.entries()) {
+      await sql.unsafe(`CREATE TABLE viewed${at} (v ${own}); CREATE VIEW view${at} AS TABLE viewed${at}`);
+      await copy(`viewed${at}`, [typed(source, value)]);
+      await tableEquals(`viewed${at}`, [row]);
+    }
+  },
+
+  async "nested domains and arrays of domains get values in the form of their base type"() {
+    await sql.unsafe(`CREATE DOMAIN document AS jsonb; CREATE DOMAIN letter AS document;
+      CREATE TABLE domains (a letter, b document[]); CREATE VIEW kinds AS SELECT a -> 'n' a, b[1] -> 'n' b FROM domains`);
+    await copy("domains", [[null, { a: '{"n":1}', b: ['{"n":2}'] }]]);
+    await tableEquals("kinds", ["(1,2)"]);
+  },
+
+  async "Debezium's bit strings keep their leading zeros, also after they have become longer"() {
+    const bits = (length: string): KeyAndValue => {
+      const fields = [{ field: "v", type: "bytes", name: "io.debezium.data.Bits", parameters: { length } }];
+      return [null, { schema: { type: "struct", fields }, payload: { v: length === "4" ? "BQ==" : "/w==" } }];
+    };
+    await copy("bits", [bits("4")], { "value.converter": "org.apache.kafka.connect.json.JsonConverter" });
+    await tableEquals("bits", ["(0101)"]);
+    await append("bits", [bits("10")]);
+    await tableEquals("bits", ["(0011111111)", "(0101)"]);
+  },
+
+  async "the status names each column that stores only a part of a value"() {
+    const columns = [
+      ["fee[]", [1.239]],
+      ["numeric(5,2)[]", "{1.239}"],
+      ["interval(0)", "PT1.5S"],
+      ["interval day", "P1DT5H"],
+      ["interval", "PT0.123456789S"],
+      ["time", "2024-01-01 10:00:00"],
+      ["name", "x".repeat(64)],
+      ['"char"', "xy"],
+      ["pair", { a: 1, c: 3 }],
+      ["numeric(5,2)", "1.1", "text"],
+      ["character(5)", "ab", "text"],
+    ] as const;
+    await sql.unsafe("CREATE DOMAIN fee AS numeric(5,2); CREATE TYPE pair AS (a integer, b integer)");
+    for (const [at, [type, v, source]] of columns.entries()) {
+      await sql.unsafe(`CREATE TABLE part${at} (v ${type})`);
+      await copy(`part${at}`, [source === undefined ? [null, { v }] : typed(source, v)]);
+      await statusMatches(worker, `part${at}`, /^RUNNING The column v /);
+    }
+  },
+
   async "a column that another session widens at the same time is not narrowed"() {
     await sql.unsafe("CREATE TABLE shared (v numeric(3,2))");
     await sql.begin(async (other) => {
@@ -253,9 +306,13 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
 
   async "the status says if row-level security ignores deletions"() {
     await sql.unsafe(`CREATE USER app; CREATE TABLE secured (id integer PRIMARY KEY);
-      GRANT ALL ON SCHEMA public TO app; GRANT ALL ON ALL TABLES IN SCHEMA public TO app;
-      ALTER TABLE secured ENABLE ROW LEVEL SECURITY; CREATE POLICY reads ON secured FOR SELECT USING (true)`);
-    await copy("secured", [[{ id: 1 }, null]], { url: url.replace("//postgres", "//app") });
+      GRANT ALL ON SCHEMA public TO app; GRANT ALL ON ALL TABLES IN SCHEMA public TO app`);
+    await copy("secured", [[{ id: 1 }, { id: 1 }]], { url: url.replace("//postgres", "//app") });
+    await tableEquals("secured", ["(1)"]);
+    await sql.unsafe(
+      "ALTER TABLE secured ENABLE ROW LEVEL SECURITY; CREATE POLICY reads ON secured FOR SELECT USING (true)",
+    );
+    await append("secured", [[{ id: 1 }, null]]);
     await statusMatches(worker, "secured", /^RUNNING Deletions in public.secured have no effect/);
   },
 };

@@ -39,6 +39,8 @@ export function inferPostgresColumnType({ value, schema, type, sourceType }: Typ
 }
 
 function sqlTypeOf(type: Type, schema: Schema | undefined): string {
+  const bitLength = bitLengthOf(schema);
+  if (bitLength !== undefined) return `varbit(${bitLength})`;
   const named = typesByName.get(schema?.name);
   if (named !== undefined) return named;
   // The inner lists of a PostgreSQL array must have the same length.
@@ -48,6 +50,12 @@ function sqlTypeOf(type: Type, schema: Schema | undefined): string {
   const isAssumed = schema?.name === logicalTypeNames.decimal && !schema.parameters?.["connect.decimal.precision"];
   const isValid = scale >= 0 && scale <= precision && precision <= numericDigitsMax;
   return isValid && !isAssumed ? `numeric(${precision},${scale})` : "numeric";
+}
+
+/** Debezium's bytes lack leading zeros. Its length 2147483647 stands for no limit. */
+export function bitLengthOf(schema: Schema | undefined): number | undefined {
+  const length = schema?.name === "io.debezium.data.Bits" ? Number(schema.parameters?.length) : 0;
+  return length > 0 && length < 2 ** 31 - 1 ? length : undefined;
 }
 
 /** Types come from records, so they are checked before they are part of a statement. */

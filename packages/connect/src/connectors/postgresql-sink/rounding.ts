@@ -6,10 +6,11 @@ import {
   isAmountOrDecimal,
   logicalTypeOfSchemaName,
 } from "../row-changes/typed-text.ts";
+import { bitLengthOf } from "./column-type.ts";
 import type { TargetColumn } from "./target-columns.ts";
-import { fitsColumnType } from "./widening.ts";
+import { fitsColumnType, significantDigitsOf } from "./widening.ts";
 
-const roundingTypes = /^_?(?:int[248]|numeric|money|float[48]|date|time|timetz|timestamp|timestamptz)$/;
+const roundingTypes = /^_?(?:int[248]|numeric|money|float[48]|date|time|timetz|timestamp|timestamptz|interval|varbit)$/;
 /** The limit of `toExponential`. */
 const floatDigitsMax = 100;
 
@@ -37,13 +38,21 @@ export const replacedTextsWarning = (table: string, name: string, { typeText }: 
 /** `written`: the result of `toPostgresValue`. */
 export function isTextReplaced(given: TypedColumnValue | undefined, written: unknown, column: TargetColumn): boolean {
   if (given === undefined) return false;
-  const { value, schema, type, isFromDebezium } = given;
+  const { value, schema, type, sourceType, isFromDebezium } = given;
+  const isString = (type?.kind === "list" ? type.items : type)?.kind === "string";
   const { name, typeText } = column;
   if (Array.isArray(written) && Array.isArray(value))
     return written.some((item, at) => isTextReplaced({ ...given, value: value[at] }, item, column));
   // Milliseconds such as 120000 are read as 12:00:00.
   if (typeof written === "number") return /^_?time(?:tz)?$/.test(name);
   if (typeof written !== "string") return false;
+  if (/^_?time(?:tz)?$/.test(name) && /^\d{4}-\d\d-/.test(written)) return true;
+  if (/^_?(?:name|char)$/.test(name)) return Buffer.byteLength(written) > (name.endsWith("name") ? 63 : 1);
+  // Without the source's type, a string can be a padded character(n).
+  const isText = sourceType
+    ? /^(?:text|character varying|varchar)/.test(sourceType)
+    : isString && !name.endsWith("bpchar");
+  if (isText && !isTextKept(written, column)) return true;
   if (/^_?bool$/.test(name)) return !/^(?:t|f|true|false|0|1|\{.*)$/i.test(written);
   if (/^_?(?:date|time)/.test(name)) return /\b(?:now|today|tomorrow|yesterday)\b/i.test(written);
   // Spaces beyond the limit are cut.
@@ -53,6 +62,19 @@ export function isTextReplaced(given: TypedColumnValue | undefined, written: unk
   const isUntyped = !isFromDebezium && schema?.name === undefined && (type === undefined || type.kind === "union");
   return isUntyped && /^_?jsonb?$/.test(name) && !/^\s*[[{]/.test(written);
 }
+
+/** Whether a column of numbers or of padded texts returns a text as it was written. */
+function isTextKept(text: string, { name, typeText }: TargetColumn): boolean {
+  const [, size, scale] = /\((\d+)(?:,(\d+))?/.exec(typeText) ?? [];
+  if (/^_?bpchar$/.test(name)) return !text.endsWith(" ") && (size === undefined || [...text].length === Number(size));
+  if (/^_?float[48]$/.test(name)) return String(Number(text)) === text;
+  if (!/^_?(?:int[248]|numeric)$/.test(name) || /^(?:NaN|-?Infinity)$/i.test(text)) return true;
+  const [isPlain, fraction = ""] = /^(?!-[0.]+$)-?(?:0|[1-9]\d*)(?:\.(\d+))?$/.exec(text) ?? [];
+  return isPlain !== undefined && (scale === undefined || fraction.length === Number(scale));
+}
+
+export const uncheckedFieldsWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
+  `The column ${name} of ${table} has the composite type ${typeText}, which omits the fields that it lacks and may round others. The sink cannot check that. A column of the type jsonb keeps all fields.`;
 
 /** A column of JSON keeps the object. A column of numbers decodes it, which is a guess if its value is a number. */
 export function isDecimalGuessed(given: TypedColumnValue | undefined, column: TargetColumn): boolean {
@@ -67,6 +89,18 @@ export const canColumnRoundValues = ({ name }: TargetColumn): boolean => roundin
 /** `written`: the result of `toPostgresValue`, which has cut nanoseconds. */
 export function isRoundedByColumn(given: TypedColumnValue, written: unknown, column: TargetColumn): boolean {
   if (written === null || given.sourceType === column.typeText) return false;
+  if (column.name.endsWith("interval")) return hasNanoseconds(given);
+  if (column.name.endsWith("varbit")) {
+    const length = bitLengthOf(given.schema?.items ?? given.schema) ?? 0;
+    return [written].flat(Infinity).some((bits) => typeof bits === "string" && bits.length < length);
+  }
+  // An array can be written as PostgreSQL's literal.
+  if (column.name.startsWith("_") && typeof written === "string")
+    return isRoundedByColumn(
+      given,
+      written.match(/[^\s{},"][^{},"]*/g)?.filter((item) => /\d/.test(item)) ?? [],
+      column,
+    );
   if (/int|float|numeric|money/.test(column.name)) return isNumberRounded(written, column);
   return (column.name.includes("time") && hasNanoseconds(given)) || !fitsColumnType(written, column.typeText);
 }
@@ -78,23 +112,16 @@ function isNumberRounded(written: unknown, column: TargetColumn): boolean {
   if (typeof written === "string" && /^(?:0|\+)\d+$/.test(written)) return true;
   if (name.includes("int")) return false;
   // The locale decides, and most have two decimal places.
-  if (name.endsWith("money")) return significantOf(String(written)).scale > 2;
+  if (name.endsWith("money")) return significantDigitsOf(String(written)).scale > 2;
   const isNumeric = name.endsWith("numeric");
   if (isNumeric ? !typeText.includes("(") : name.endsWith("8") && typeof written === "number") return false;
-  const { digits, scale } = significantOf(String(written));
+  const { digits, scale } = significantDigitsOf(String(written));
   if (digits === "") return false;
   if (isNumeric) return scale > Number(/,(-?\d+)\)/.exec(typeText)?.[1] ?? 0);
   const stored = name.endsWith("4") ? Math.fround(Number(written)) : Number(written);
-  return digits.length > floatDigitsMax || significantOf(stored.toExponential(digits.length - 1)).digits !== digits;
-}
-
-/** Without leading and trailing zeros, so 0 and NaN have no digits. */
-function significantOf(text: string): { readonly digits: string; readonly scale: number } {
-  const [, whole = "", fraction = "", exponent = 0] = /^[+-]?(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i.exec(text) ?? [];
-  const all = whole + fraction;
-  let end = all.length;
-  while (all[end - 1] === "0") end--;
-  return { digits: all.slice(0, end).replace(/^0+/, ""), scale: end - whole.length - Number(exponent) };
+  return (
+    digits.length > floatDigitsMax || significantDigitsOf(stored.toExponential(digits.length - 1)).digits !== digits
+  );
 }
 
 function hasNanoseconds({ value, schema, type }: Omit<TypedColumnValue, "sourceType">): boolean {

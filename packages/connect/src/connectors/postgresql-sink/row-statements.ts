@@ -13,6 +13,7 @@ import {
   isTimeZoneIgnored,
   replacedTextsWarning,
   roundedValuesWarning,
+  uncheckedFieldsWarning,
 } from "./rounding.ts";
 import { toPostgresValue } from "./sql-value.ts";
 import type { TargetColumn, TargetColumns } from "./target-columns.ts";
@@ -154,6 +155,17 @@ export class RowWriteStatements {
     return column;
   }
 
+  /** Whether a type such as `interval day` or `interval(0)` omits a part of a value. */
+  async #cutsIntervals({ typeText }: TargetColumn, values: readonly unknown[]): Promise<boolean> {
+    if (!/^interval[ (]/.test(typeText)) return false;
+    const whole = typeText.endsWith("[]") ? "interval[]" : "interval";
+    const cut = await this.#sql.unsafe(
+      `SELECT FROM jsonb_to_recordset($1::text::jsonb) AS r (v ${whole}) WHERE v <> v::${typeText} LIMIT 1`,
+      [printJson(values.map((v) => ({ v })))],
+    );
+    return cut.length > 0;
+  }
+
   /** `statement` gets the SQL of a table `k` with the rows. Returns the number of affected rows. */
   async #run(names: readonly string[], rows: readonly Row[], statement: (given: string) => string): Promise<number> {
     if (rows.length === 0) return 0;
@@ -175,17 +187,26 @@ export class RowWriteStatements {
     );
     const { count } = await this.#sql.unsafe(statement(given), [printJson(objects)]);
     for (const { name, column: own } of columns) {
-      const column = { ...own, typeText: own.baseTypeText ?? own.typeText };
+      const column = { ...own, typeText: own.baseTypeText };
       if (rows.some((row, at) => isTextReplaced(row.get(name), objects[at]?.[name], column)))
         this.#report(replacedTextsWarning(this.#table, name, column));
       if (rows.some((row) => isDecimalGuessed(row.get(name), column)))
         this.#report(ambiguousDecimalsWarning(name, this.#table));
+      if (column.isComposite && rows.some((row, at) => objects[at]?.[name] !== null && !row.get(name)?.sourceType))
+        this.#report(uncheckedFieldsWarning(this.#table, name, column));
       if (!canColumnRoundValues(column)) continue;
       const isLossy = rows.some((row, at) => {
         const value = row.get(name);
         return value !== undefined && isRoundedByColumn(value, objects[at]?.[name], column);
       });
-      if (isLossy) this.#report(roundedValuesWarning(this.#table, name, column));
+      if (
+        isLossy ||
+        (await this.#cutsIntervals(
+          column,
+          objects.map((object) => object[name]),
+        ))
+      )
+        this.#report(roundedValuesWarning(this.#table, name, column));
       if (objects.some((object) => isTimeZoneIgnored(object[name], column)))
         this.#report(ignoredTimeZonesWarning(this.#table, name, column));
     }

@@ -160,8 +160,14 @@ function bitText(value: unknown, length: number | undefined): string | Unconvert
 const isBase64Of = (text: string, bytes: Buffer): boolean =>
   bytes.toString("base64").startsWith(text) || bytes.toString("base64url") === text.replace(/=+$/, "");
 
+/** PostgreSQL refuses an object with other fields, which would be lost. */
+const pointFields = ["x", "y", "wkb", "srid"];
+
 const isPoint = (value: unknown): value is { readonly x: number; readonly y: number } =>
-  typeof value === "object" && value !== null && "x" in value && "y" in value;
+  isPlainObject(value) &&
+  "x" in value &&
+  "y" in value &&
+  Object.keys(value).every((name) => pointFields.includes(name));
 
 /** PostgreSQL reads or refuses a value that is no object. */
 function hstoreText(value: unknown): string {

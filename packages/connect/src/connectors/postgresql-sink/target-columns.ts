@@ -27,8 +27,9 @@ export interface TargetTableOptions {
 export interface TargetColumn extends ColumnType {
   /** Such as `numeric(10,2)`. */
   readonly typeText: string;
-  /** The type that a domain is based on; null for other types. */
-  readonly baseTypeText?: string | null;
+  /** With each domain replaced by the type that it is based on. */
+  readonly baseTypeText: string;
+  readonly isComposite: boolean;
   readonly isGenerated: boolean;
   /** GENERATED ALWAYS AS IDENTITY, which UPDATE cannot set. */
   readonly isAlwaysIdentity: boolean;
@@ -46,14 +47,21 @@ export type TargetColumns = ReadonlyMap<string, TargetColumn>;
 
 export async function readTargetColumns(sql: TransactionSql, table: TableName): Promise<TargetColumns> {
   const rows = await sql.unsafe<(Omit<TargetColumn, "length"> & { column: string; length: number | null })[]>(
-    `SELECT a.attname AS column, COALESCE(b.typname, t.typname) AS name, NULLIF(a.atttypmod, -1) AS length,
+    `SELECT a.attname AS column, CASE WHEN b.is_array THEN '_' ELSE '' END || t.typname AS name,
+            t.typtype = 'c' AS "isComposite", NULLIF(a.atttypmod, -1) AS length,
             format_type(a.atttypid, a.atttypmod) AS "typeText", a.attgenerated <> '' AS "isGenerated",
-            format_type(b.oid, t.typtypmod) AS "baseTypeText",
+            format_type(b.type, b.modifier) || CASE WHEN b.is_array THEN '[]' ELSE '' END AS "baseTypeText",
             a.attidentity = 'a' AS "isAlwaysIdentity", NOT COALESCE(i.indimmediate, true) AS "isKeyDeferrable",
             a.attnotnull AND NOT a.atthasdef AND a.attidentity = '' AS "isRequired",
             EXISTS (SELECT FROM pg_collation WHERE oid = a.attcollation AND NOT collisdeterministic) AS "hasNondeterministicCollation",
             COALESCE(a.attnum = ANY((i.indkey::int2[])[0:i.indnkeyatts - 1]), false) AS "isKey"
-       FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid LEFT JOIN pg_type b ON b.oid = t.typbasetype
+       FROM pg_attribute a CROSS JOIN LATERAL (
+         WITH RECURSIVE bases (type, modifier, is_array, depth) AS (
+           SELECT a.atttypid, a.atttypmod, false, 0 UNION ALL
+           SELECT CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END, greatest(typtypmod, modifier), is_array OR typtype <> 'd', depth + 1
+             FROM bases JOIN pg_type ON oid = type WHERE typtype = 'd' OR typinput = 'array_in'::regproc)
+         SELECT * FROM bases ORDER BY depth DESC LIMIT 1) b
+       JOIN pg_type t ON t.oid = b.type
        LEFT JOIN pg_index i ON i.indrelid = a.attrelid AND i.indisprimary
       WHERE a.attrelid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`,
     [quoteTableName(table)],
@@ -128,9 +136,9 @@ export async function createOrAlterTable(
   const actions = [
     ...definitions.map((definition) => `ADD COLUMN IF NOT EXISTS ${definition}`),
     ...[...widened].map(([name, type]) => {
-      // The direct cast from real to numeric keeps only six digits.
-      const isCut = columns.get(name)?.name.endsWith("float4") && type.startsWith("numeric");
-      return `ALTER COLUMN ${quoteIdentifier(name)} TYPE ${type}${isCut ? ` USING ${quoteIdentifier(name)}::text::${type}` : ""}`;
+      // A direct cast turns the real 0.1 into the double 0.10000000149011612, and gives a numeric only six digits.
+      const isReal = columns.get(name)?.name.endsWith("float4");
+      return `ALTER COLUMN ${quoteIdentifier(name)} TYPE ${type}${isReal ? ` USING ${quoteIdentifier(name)}::text::${type}` : ""}`;
     }),
   ];
   await sql.unsafe(`ALTER TABLE ${quoteTableName(table)} ${actions.join(", ")}`);

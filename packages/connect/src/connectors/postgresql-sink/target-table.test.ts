@@ -13,7 +13,7 @@ async function reported(
   type = "int4",
 ): Promise<string> {
   const columns = ["id", "v"].map((column) => ({
-    ...{ column, name: type, typeText: type, length: null },
+    ...{ column, name: type, typeText: type, baseTypeText: type, length: null },
     ...{ isGenerated: false, isKey: primaryKey.includes(column) },
   }));
   const sql = { unsafe: async (text: string) => (text.includes("pg_attribute") ? columns : []) };
@@ -56,7 +56,7 @@ test("the PostgreSQL sink warns if a record's key and value have ids that the co
 /** Returns the first word and the rows of each statement. */
 async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> {
   const columns = ["id", "a", "b"].map((column) => ({
-    ...{ column, name: "int4", typeText: "integer", length: null },
+    ...{ column, name: "int4", typeText: "integer", baseTypeText: "integer", length: null },
     ...{ isGenerated: false, isKey: column === "id", isRequired: column === "b" },
   }));
   const statements: unknown[] = [];
@@ -159,7 +159,15 @@ test("the PostgreSQL sink creates no primary key for events whose value has only
 
 test("a tombstone whose untyped key has scale and value deletes both the object and the decimal in a text column", async () => {
   const deletedFrom = async (name: string, id: unknown, typeText = name) => {
-    const column = { column: "id", name, typeText, length: null, isGenerated: false, isKey: true };
+    const column = {
+      column: "id",
+      name,
+      typeText,
+      baseTypeText: typeText,
+      length: null,
+      isGenerated: false,
+      isKey: true,
+    };
     const deleted: unknown[] = [];
     const unsafe = async (text: string, [rows = ""]: string[]) => {
       if (text.startsWith("DELETE") && !text.includes("ROW("))

@@ -30,8 +30,6 @@ export class TargetTable {
   #primaryKey: readonly string[] = [];
   #hasWiderKeys = false;
   #hasPlainRows = false;
-  /** Row-level security lets DELETE succeed without deleting anything. */
-  #ignoresDeletions = false;
 
   constructor(name: TableName, options: TargetTableOptions) {
     this.name = name;
@@ -40,6 +38,7 @@ export class TargetTable {
 
   /** Applies changes in their order. Several changes of one row are written as one, with the same result. */
   async apply(sql: TransactionSql, given: readonly RowChange[]): Promise<void> {
+    const isFirst = this.#columns.size === 0;
     // Other tasks and users may have altered the table.
     await this.#read(sql);
     const { changes, mayHaveKey } = await this.#withKeys(given);
@@ -52,10 +51,7 @@ export class TargetTable {
         );
       return;
     }
-    if (this.#ignoresDeletions && changes.some(({ row, before }) => row === undefined || before !== undefined))
-      this.#options.report(
-        `Deletions in ${formatTableName(this.name)} have no effect, because row-level security has no DELETE policy for the user. Add one, or give the user BYPASSRLS, and reset the offsets.`,
-      );
+    if (isFirst || changes.some(isDeleting)) await this.#checkDeletions(sql, changes);
     const statements = new RowWriteStatements(sql, this.name, this.#columns, this.#options.report);
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
     if (truncatedAt >= 0) await statements.deleteAll();
@@ -194,7 +190,7 @@ export class TargetTable {
       if (column === undefined || !/text|char/.test(column.name)) return [];
       if (!isDecimalGuessed({ ...value, isFromDebezium: false }, column)) return [];
       // A longer text would fail the statement. PostgreSQL prints the object with three spaces.
-      const lengthMax = Number(/\((\d+)\)/.exec(column.baseTypeText ?? column.typeText)?.[1] ?? Infinity);
+      const lengthMax = Number(/\((\d+)\)/.exec(column.baseTypeText)?.[1] ?? Infinity);
       return printJson(value.value).length + 3 > lengthMax ? [] : [[name, { ...value, type: { kind: "json" } }]];
     });
     return objects.length === 0 ? undefined : new Map([...key, ...objects]);
@@ -271,17 +267,22 @@ export class TargetTable {
   }
 
   async #read(sql: TransactionSql): Promise<void> {
-    const isChecked = this.#columns.size > 0;
     this.#columns = await readTargetColumns(sql, this.name);
     this.#primaryKey = [...this.#columns].filter(([, { isKey }]) => isKey).map(([name]) => name);
-    if (isChecked) return;
+  }
+
+  /** Row-level security lets DELETE succeed without deleting anything. */
+  async #checkDeletions(sql: TransactionSql, changes: readonly RowChange[]): Promise<void> {
     const denials = await sql.unsafe(
       `SELECT WHERE row_security_active(to_regclass($1)) AND NOT EXISTS (
          SELECT FROM pg_policy, unnest(polroles) role WHERE polrelid = to_regclass($1) AND polpermissive
             AND polcmd IN ('*', 'd') AND (role = 0 OR pg_has_role(role, 'USAGE')))`,
       [quoteTableName(this.name)],
     );
-    this.#ignoresDeletions = denials.length > 0;
+    if (denials.length > 0 && changes.some(isDeleting))
+      this.#options.report(
+        `Deletions in ${formatTableName(this.name)} have no effect, because row-level security has no DELETE policy for the user. Add one, or give the user BYPASSRLS, and reset the offsets.`,
+      );
     const cascades = await sql.unsafe(
       `SELECT FROM pg_constraint WHERE confrelid = to_regclass($1) AND confdeltype IN ('c', 'n', 'd')
           AND current_setting('session_replication_role') <> 'replica'`,
@@ -293,6 +294,8 @@ export class TargetTable {
     );
   }
 }
+
+const isDeleting = ({ row, before }: RowChange): boolean => row === undefined || before !== undefined;
 
 function printKey(key: Row | undefined): string {
   return printJson(Array.from(key?.values() ?? [], ({ value }) => value));

@@ -15,6 +15,7 @@ const aliases: Readonly<Record<string, string>> = {
   timestamptz: "timestamp with time zone",
   time: "time without time zone",
   varchar: "character varying",
+  varbit: "bit varying",
 };
 
 function parsed(type: string): ParsedType {
@@ -39,6 +40,7 @@ const ladders: readonly (readonly string[])[] = [
   ["character", "character varying", "text"],
   ["date", "timestamp without time zone", "timestamp with time zone"],
   ["time without time zone"],
+  ["bit varying"],
 ];
 
 /** Returns a type for the values of both; undefined if there is none. */
@@ -63,9 +65,8 @@ export function isStoredExactly(value: unknown, type: string): boolean {
   if (value === null) return true;
   const { name, size } = parsed(type);
   const number = Number(value);
-  // The real 0.1 becomes the double 0.10000000149011612.
-  if (name === "real")
-    return [Math.fround(number), shortestFloat32(Math.fround(number))].every((each) => Object.is(each, number));
+  // A real is widened by its shortest text.
+  if (name === "real") return Object.is(shortestFloat32(Math.fround(number)), number);
   const losesSpaces = name === "character" && String(value).endsWith(" ") && [...String(value)].length !== size;
   return !losesSpaces && fitsColumnType(value, type);
 }
@@ -84,11 +85,24 @@ export function fitsColumnType(value: unknown, type: string): boolean {
       Number(Math.fround(Number(text)).toPrecision(6)) === Number(text)
     );
   if (name === "date") return !/\d\d:/.test(text) || /[T ]00:00:00(?:\.0+)?(?![.\d])/.test(text);
-  if (size === undefined) return name !== "numeric" || text === "NaN" || !Number.isNaN(Number(text));
-  if (name.startsWith("character")) return text.length <= size || [...text].length <= size;
-  const fraction = (/\.(\d+)/.exec(text)?.[1] ?? "").replace(/0+$/, "");
-  if (name.startsWith("time")) return fraction.length <= size;
-  if (name !== "numeric" || text === "NaN") return true;
-  const whole = /^-?0*(\d*)(?:\.\d*)?$/.exec(text)?.[1];
-  return whole !== undefined && whole.length <= size - scale && fraction.length <= scale;
+  if (name === "numeric" && /^nan$/i.test(text)) return true;
+  if (size === undefined)
+    return name !== "numeric" || /^[+-]?inf(?:inity)?$/i.test(text) || !Number.isNaN(Number(text));
+  if (/^(?:character|bit)/.test(name)) return text.length <= size || [...text].length <= size;
+  if (name.startsWith("time")) return (/\.(\d+)/.exec(text)?.[1] ?? "").replace(/0+$/, "").length <= size;
+  if (name !== "numeric") return true;
+  if (!decimalNumber.test(text)) return false;
+  const own = significantDigitsOf(text);
+  return own.digits === "" || (own.scale <= scale && own.digits.length - own.scale <= size - scale);
+}
+
+const decimalNumber = /^[+-]?(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i;
+
+/** Without leading and trailing zeros, so 0 and NaN have no digits. */
+export function significantDigitsOf(text: string): { readonly digits: string; readonly scale: number } {
+  const [, whole = "", fraction = "", exponent = 0] = decimalNumber.exec(text) ?? [];
+  const all = whole + fraction;
+  let end = all.length;
+  while (all[end - 1] === "0") end--;
+  return { digits: all.slice(0, end).replace(/^0+/, ""), scale: end - whole.length - Number(exponent) };
 }
