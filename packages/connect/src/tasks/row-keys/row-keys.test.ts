@@ -270,3 +270,23 @@ test("a source does not compare a table's key schema with the keys of other tabl
   assert.equal(await source(settings, from("shop.west.users")), "");
   assert.match(await source(settings, from("renamed.west.users")), /rows twice/);
 });
+
+test("a MongoDB source warns of duplicate rows if it writes rows to a topic that Debezium has written", async () => {
+  const mongodb = { "connector.class": "mongodb", url: "mongodb://127.0.0.1:1/a" };
+  assert.match(await connectors().source({ ...mongodb, "document.format": "row" }), /may have rows twice/);
+  assert.equal(await connectors().source({ ...mongodb, "document.format": "string" }), "");
+  await using producer = kafka.producer();
+  await producer.send("typed", { key: '{"id":1}', value: "{}", headers: { "samsa.types": "{}" } });
+  assert.equal(await connectors().source({ ...mongodb, "document.format": "row" }, [from("typed", "c")]), "");
+});
+
+test("sinks whose URLs list several hosts have key formats of their own, which a new password keeps", async () => {
+  const { sink } = connectors();
+  const to = (database: string, password = "a"): StringMap => ({
+    "connector.class": "mongodb-sink",
+    url: `mongodb://app:${password}@127.0.0.1:1,127.0.0.1:2/${database}`,
+  });
+  await sink(to("a"));
+  assert.equal((await sink({ ...to("b"), "key.converter": "bytes" })).problems, "");
+  assert.match((await sink({ ...to("a", "new"), "key.converter": "bytes" })).problems, /may have rows twice/);
+});

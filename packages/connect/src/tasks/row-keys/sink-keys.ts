@@ -63,7 +63,9 @@ export class SinkKeyFormatChecker {
     const { own, plugin } = configuration;
     const format = String(nameFormats.map((name) => own[name]).find((each) => each !== undefined));
     const url = URL.parse(String(own.url));
-    this.#target = shortJsonHash([plugin.name, url?.host, url?.pathname, format]);
+    // A URL with several hosts cannot be parsed.
+    const host = url?.host ?? String(own.url).replace(/\?.*/s, "").replace(/.*@/s, "");
+    this.#target = shortJsonHash([plugin.name, host, url?.pathname, format]);
     this.#usesKeyTypes = "collection.format" in own;
     // The key of a MongoDB document has another meaning than that of a row.
     this.#usesTables = this.#usesKeyTypes || /^$|\$\{(?:schema|table)\}/.test(format);

@@ -5,7 +5,7 @@
  * the rows of another table.
  */
 import { type Kafka, KafkaError } from "@samsa/client";
-import { parseExactJson, printType } from "@samsa/values";
+import { parseExactJson, printType, typesHeaderName } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import type { SourceOffset, SourcePartition, TopicRouting } from "../../connector/index.ts";
 import { listTopicPartitions, topicHasRecords } from "../../connector/topic-records.ts";
@@ -105,15 +105,14 @@ export class SourceKeyFormatChecker {
     if (!isChangeEvent(given.value) || isTruncateEvent(given.value)) return;
     const { key, topic } = changed;
     const aspects = () => {
-      const { keyFormat, converters, own } = this.#configuration;
+      const { keyFormat, converters } = this.#configuration;
       const decimals = converters.key.structs?.decimals ?? "text";
       // The plain converter refuses half of a surrogate pair, which the connector's own can have written.
       const plain = typeof key.value === "string" ? { ...key, value: key.value.toWellFormed() } : key;
       const isPlain =
         bytes === null || bytes.equals((plainConverter.toBytes(topic, plain) as Buffer | null) ?? Buffer.of());
       const type = printType(encodedTypeOfConnectSchema(key.schema, { decimals }));
-      // The forms of a MongoDB document have the same key schema, but other texts in it.
-      const form = "document.format" in own ? String(own["document.format"]).toLowerCase() : undefined;
+      const form = this.#documentFormat;
       return {
         ...(form === undefined ? {} : { document: [form, form] as const }),
         converter: [keyFormat, isPlain || keyFormat],
@@ -155,6 +154,12 @@ export class SourceKeyFormatChecker {
     return outdated;
   }
 
+  /** The forms of a MongoDB document have the same key schema, but other texts in it. */
+  get #documentFormat(): string | undefined {
+    const { own } = this.#configuration;
+    return "document.format" in own ? String(own["document.format"]).toLowerCase() : undefined;
+  }
+
   get #hasSchema(): boolean {
     return this.#configuration.converters.key.structs?.hasSchema === true;
   }
@@ -167,7 +172,11 @@ export class SourceKeyFormatChecker {
     if (this.#hasSchema && writers.length > 0 && writers.every(({ from }) => tableNameIn(String(from)) !== table))
       return false;
     // Debezium or the first release may have written the topic.
-    const frames = (await lastKeys(this.#kafka, topic)).map((key) => shortJsonHash(this.#frameOf(key)));
+    const last = await lastKeys(this.#kafka, topic);
+    const isForeign = writers.length === 0 && last.length > 0 && !last.some(({ hasTypes }) => hasTypes);
+    // Only Samsa writes documents as rows.
+    if (this.#documentFormat === "row" && isForeign) return true;
+    const frames = last.map(({ key }) => shortJsonHash(this.#frameOf(key)));
     return frames.length > 0 && !frames.includes(String(offset.frame));
   }
 
@@ -184,20 +193,27 @@ export class SourceKeyFormatChecker {
   }
 }
 
+interface WrittenKey {
+  readonly key: Buffer;
+  /** Its record has the header `samsa.types`. */
+  readonly hasTypes: boolean;
+}
+
 /** Those of one partition that has some. Empty if the user may only write to the topic. */
-async function lastKeys(kafka: Kafka, topic: string): Promise<Buffer[]> {
+async function lastKeys(kafka: Kafka, topic: string): Promise<WrittenKey[]> {
   const all = await listTopicPartitions(kafka, topic);
   if (all.length === 0) return [];
   const { records } = kafka.admin();
   const [starts, ends] = await Promise.all([records.offsets(all, "earliest"), records.offsets(all, "latest")]);
-  const keys: Buffer[] = [];
+  const keys: WrittenKey[] = [];
   for (const { partition, offset: end = 0 } of ends) {
     const start = starts.find((each) => each.partition === partition)?.offset ?? end;
     if (start >= end || keys.length > 0) continue;
     const partitions = [{ topic, partition, offset: Math.max(start, end - comparedOffsets) }];
     const consumer = kafka.consumer({ partitions, from: "earliest", until: "end" });
     try {
-      for await (const { key } of consumer) if (key !== null) keys.push(Buffer.from(key));
+      for await (const { key, headers } of consumer)
+        if (key !== null) keys.push({ key: Buffer.from(key), hasTypes: typesHeaderName in headers });
     } catch (error) {
       if (KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED") return [];
       throw error;

@@ -12,21 +12,29 @@ import type { DocumentWrite } from "./row-documents.ts";
 const changedIdTypeWarning = (collection: string): string =>
   `The _id of rows in the collection ${collection} has another BSON type than before, since types.header or the type of a key column has changed. So it may have rows twice and keep deleted ones. Delete its documents and topics, and reset the source's offsets.`;
 
+const uuidText = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
+
+function shapeOf(value: unknown): "uuid" | "text" | "integer" | "other" {
+  if (typeof value === "string") return uuidText.test(value) ? "uuid" : "text";
+  return typeof value === "bigint" || Number.isSafeInteger(value) ? "integer" : "other";
+}
+
 /** Empty if the `_id` equals that of the same value without a type. MongoDB treats all types of numbers alike. */
-function conversionOf(type: Type | undefined, isText: boolean): string {
+function conversionOf(type: Type | undefined, value?: unknown): string {
   if (type === undefined || type.kind === "string" || type.kind === "boolean") return "";
-  if (/int|float/.test(type.kind)) return isText ? "number" : "";
-  if (type.kind === "list") return conversionOf(type.items, false);
-  if (type.kind === "struct") return type.fields.map((field) => conversionOf(field.type, false)).join("");
-  return type.kind === "numeric" ? "decimal" : type.kind;
+  if (/int|float/.test(type.kind)) return typeof value === "string" ? "number" : "";
+  if (type.kind === "numeric" || type.kind === "decimal") return shapeOf(value) === "integer" ? "" : "decimal";
+  if (type.kind === "list") return conversionOf(type.items);
+  if (type.kind === "struct") return type.fields.map((field) => conversionOf(field.type)).join("");
+  return type.kind;
 }
 
 /** Keys of different shapes are never equal, so they may have different types, as in merged tables. */
 function describeKey(key: Row): { readonly shape: string; readonly conversions: string } {
   const columns = [...key.values()];
   return {
-    shape: columns.map(({ value }) => (typeof value === "string" ? "text" : "other")).join() || "empty",
-    conversions: columns.map(({ value, type }) => conversionOf(type, typeof value === "string")).join(),
+    shape: columns.map(({ value }) => shapeOf(value)).join() || "empty",
+    conversions: columns.map(({ value, type }) => conversionOf(type, value)).join(),
   };
 }
 
