@@ -1,6 +1,6 @@
 /** Debezium's placeholder for a large value that an update has not changed, and that PostgreSQL has not sent. */
 import { isMap, isPlainObject } from "../json/exact-number.ts";
-import { printJson } from "../json/print-json.ts";
+import { printDiagnosticJson, printJson } from "../json/print-json.ts";
 import { toBufferView } from "../scalars/bytes.ts";
 
 export const defaultUnavailablePlaceholder = "__debezium_unavailable_value";
@@ -22,7 +22,22 @@ export function placeholderPredicate(placeholder: string = defaultUnavailablePla
     if (isPlainObject(plain)) return plain[placeholder] === placeholder || plain.key === placeholder;
     if (!Array.isArray(plain)) return false;
     if (plain.length === 1) return plain[0] === uuid || (!Array.isArray(plain[0]) && isPlaceholder(plain[0]));
-    return plain.length === bytes.length && bytes.every((byte, index) => plain[index] === byte);
+    if (plain.length !== bytes.length) return false;
+    if (typeof plain[0] === "number") return bytes.every((byte, index) => plain[index] === byte);
+    return placeholder === defaultUnavailablePlaceholder && repeatsLikeBytes(plain, bytes);
   };
   return isPlaceholder;
+}
+
+/**
+ * In a list of decimals or times, a converter encodes each byte of the placeholder as such a value. Every encoding keeps
+ * which items are equal. Random items have the repetitions of the default placeholder in fewer than 1 of 10^21 lists.
+ */
+function repeatsLikeBytes(items: readonly unknown[], bytes: Buffer): boolean {
+  const texts: string[] = [];
+  return bytes.every((byte, index) => {
+    const text = printDiagnosticJson(items[index]);
+    texts.push(text);
+    return texts.indexOf(text) === bytes.indexOf(byte);
+  });
 }
