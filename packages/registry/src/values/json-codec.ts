@@ -2,6 +2,7 @@
  * Values of JSON Schemas. Integers beyond 2^53 are bigints, because numbers would lose digits. The validator does not
  * support bigints, so it gets them rounded.
  */
+import { messageOf } from "@samsa/env";
 import {
   isMap,
   isOpaqueObject,
@@ -64,10 +65,19 @@ function decodeText(bytes: Buffer, start: number): string {
 /** `isPlain` means that parsing the text would return an equal value. `printJson` would turn NaN into a string. */
 function textOf(value: unknown): { readonly text: string; readonly isPlain: boolean } {
   let isPlain = true;
+  const ancestors: { readonly json: unknown; readonly name: string }[] = [];
   const text = JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, each: unknown) {
     const original = this[name];
     if (typeof original === "string" || typeof original === "boolean" || original === null) return each;
-    const json = typeof each === "number" ? jsonNumber(each, name) : jsonForm(original, each, name);
+    while (ancestors.length > 0 && ancestors.at(-1)?.json !== this) ancestors.pop();
+    let json: unknown;
+    try {
+      json = typeof each === "number" ? jsonNumber(each) : jsonForm(original, each);
+    } catch (error) {
+      const path = [...ancestors, { name }].slice(1).map((step) => step.name);
+      throw new Error(`${path.join(".") || "the value"} ${messageOf(error)}`);
+    }
+    if (typeof json === "object") ancestors.push({ json, name });
     isPlain &&= json === original && (typeof json === "number" || Array.isArray(json) || json?.constructor === Object);
     return json;
   });
@@ -75,12 +85,13 @@ function textOf(value: unknown): { readonly text: string; readonly isPlain: bool
   return { text, isPlain };
 }
 
-function refuse(name: string, description: string): never {
-  throw new Error(`${name || "the value"} is ${description}, which cannot be represented in JSON`);
+/** `textOf` adds the position. */
+function refuse(description: string): never {
+  throw new Error(`is ${description}, which cannot be represented in JSON`);
 }
 
-function jsonNumber(number: number, name: string): unknown {
-  if (!Number.isFinite(number)) refuse(name, String(number));
+function jsonNumber(number: number): unknown {
+  if (!Number.isFinite(number)) refuse(String(number));
   if (Object.is(number, -0)) return toRawJsonNumber("-0");
   // JavaScript pads such a number with zeros, and other parsers would take them for its digits.
   const isPadded = Math.abs(number) > Number.MAX_SAFE_INTEGER && Math.abs(number) < 1e21;
@@ -88,21 +99,21 @@ function jsonNumber(number: number, name: string): unknown {
 }
 
 /** `converted` is the result of `toJSON`, if the original has it. */
-function jsonForm(original: unknown, converted: unknown, name: string): unknown {
+function jsonForm(original: unknown, converted: unknown): unknown {
   if (typeof converted === "bigint") return toRawJsonNumber(String(converted));
   if (converted === original && (original?.constructor === Object || Array.isArray(original))) return converted;
   if (isBytes(original)) return toBufferView(original).toString("base64");
-  if (converted instanceof Number) return jsonNumber(converted.valueOf(), name);
+  if (converted instanceof Number) return jsonNumber(converted.valueOf());
   if (converted instanceof String || converted instanceof Boolean) return converted.valueOf();
-  if (isOpaqueObject(converted)) refuse(name, describeValue(converted));
-  if (converted === null && original?.constructor?.name === "Date") refuse(name, String(original));
-  return isMap(converted) ? objectOfMap(converted, name) : converted;
+  if (isOpaqueObject(converted)) refuse(describeValue(converted));
+  if (converted === null && original?.constructor?.name === "Date") refuse(String(original));
+  return isMap(converted) ? objectOfMap(converted) : converted;
 }
 
-function objectOfMap(map: ReadonlyMap<unknown, unknown>, name: string): unknown {
+function objectOfMap(map: ReadonlyMap<unknown, unknown>): unknown {
   const object = Object.fromEntries(map as ReadonlyMap<string, unknown>);
   const isExact = Object.keys(object).length === map.size && [...map.keys()].every((key) => typeof key !== "object");
-  return isExact ? object : refuse(name, "a Map whose keys are not distinct strings or numbers");
+  return isExact ? object : refuse("a Map whose keys are not distinct strings or numbers");
 }
 
 function checkOf(source: SchemaSource): (value: unknown, text: string) => void {
