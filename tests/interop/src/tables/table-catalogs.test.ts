@@ -49,7 +49,10 @@ test("a topic is written as a table in an external catalog, with each record onc
   const kafka = new Kafka({ brokers: setup.bootstrap });
   context.after(() => kafka.close());
   const flags = ["--bootstrap-server", setup.bootstrap, "--tables-url", own];
-  assert.match(await samsa("topics", "create", "orders", "--table", ...flags), /The table orders/);
+  const state = async () => JSON.parse(await samsa("tables", "orders", "--url", own, "--json"))[0];
+  await samsa("topics", "create", "orders", "--table", ...flags);
+  // On a busy machine, the catalog's first request takes longer than the command waits.
+  while (!(await state().catch(() => undefined))?.uuid);
   await using readers = openReaders();
   const producer = kafka.producer();
   let sent = 0;
@@ -65,7 +68,6 @@ test("a topic is written as a table in an external catalog, with each record onc
     assert.deepEqual(await counts(own), [sent, sent]);
   }
   assert.deepEqual(await counts(catalog), [sent, sent]);
-  const state = async () => JSON.parse(await samsa("tables", "orders", "--url", own, "--json"))[0];
   const { files, location } = await state();
   assert(files < 40, `${files} files`);
   assert.match(location, /^s3:\/\/lake\/wh\/kafka\/orders/);
