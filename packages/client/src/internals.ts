@@ -40,7 +40,11 @@ export {
   type HeartbeatProtocol,
 } from "./consumer/group/epochs/heartbeat-membership.ts";
 export type { AssignmentListener } from "./consumer/group/membership.ts";
-export { findEndOfLastOffsetGap, nextFetchOffset } from "./consumer/reading/batches/batch-bounds.ts";
+export {
+  findEndOfLastOffsetGap,
+  findOriginalBatchCrc,
+  nextFetchOffset,
+} from "./consumer/reading/batches/batch-bounds.ts";
 export { type BatchLocation, iterateCompleteBatches } from "./consumer/reading/batches/complete-batches.ts";
 export { copyHeaderBytes, type RawRecord } from "./consumer/reading/batches/raw-record.ts";
 export { type FetchOnceResult, fetchOnce } from "./consumer/reading/fetch-once.ts";

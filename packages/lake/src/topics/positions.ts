@@ -1,6 +1,7 @@
 /**
  * Where a table continues in each partition of its topic. An offset alone does not show that: after a recovery, an
- * unclean election or a power failure, the log is shorter and other records get the same offsets.
+ * unclean election or a power failure, the log is shorter and other records get the same offsets. A data directory that is
+ * restored from a copy also uses leader epochs again, so a position has the CRC of its last batch, too.
  *
  * Invariant: the table has the records that the leader of a position's epoch had below its offset, except those that it
  * counts as missed.
@@ -12,6 +13,8 @@ export interface PartitionPosition {
   readonly offset: number;
   /** -1 if it is unknown. */
   readonly leaderEpoch: number;
+  /** That of the batch with the previous offset; undefined if it is unknown. */
+  readonly crc?: number | undefined;
 }
 
 /** By partition. */
@@ -47,7 +50,7 @@ export interface TableProgress extends LostOffsetCounts {
   readonly lag: number;
 }
 
-/** The value is `EPOCH@OFFSET`: a writer of an earlier release changes only the offset, and then the epoch is unknown. */
+/** The value is `EPOCH@OFFSET[@CRC]`. A writer of an earlier release changes only the offset; then the rest is unknown. */
 const epochPrefix = "samsa.leader.epoch.";
 const missedProperty = "samsa.missed.records";
 const truncatedProperty = "samsa.truncated.records";
@@ -72,8 +75,9 @@ function missedBeforeFirstCommit(metadata: TableMetadata, offsets: ReadonlyMap<n
 export function partitionPositionsOf(metadata: TableMetadata): PartitionPositions {
   return new Map(
     Array.from(committedOffsetsOf(metadata), ([partition, offset]) => {
-      const [epoch, ofOffset] = metadata.properties[`${epochPrefix}${partition}`]?.split("@") ?? [];
-      return [partition, { offset, leaderEpoch: Number(ofOffset) === offset ? Number(epoch) : -1 }];
+      const [epoch, ofOffset, crc] = metadata.properties[`${epochPrefix}${partition}`]?.split("@") ?? [];
+      if (Number(ofOffset) !== offset) return [partition, { offset, leaderEpoch: -1 }];
+      return [partition, { offset, leaderEpoch: Number(epoch), ...(crc !== undefined && { crc: Number(crc) }) }];
     }),
   );
 }
@@ -90,8 +94,8 @@ export function partitionPositionProperties(
 ): Record<string, string> {
   const { missed, truncated } = readLostOffsetCounts(metadata);
   const properties: Record<string, string> = {};
-  for (const [partition, { offset, leaderEpoch }] of positions)
-    properties[`${epochPrefix}${partition}`] = `${leaderEpoch}@${offset}`;
+  for (const [partition, { offset, leaderEpoch, crc }] of positions)
+    properties[`${epochPrefix}${partition}`] = `${leaderEpoch}@${offset}${crc === undefined ? "" : `@${crc}`}`;
   const newlyMissed = added.missed + missedBeforeFirstCommit(metadata, added.offsets);
   if (newlyMissed > 0) properties[missedProperty] = String(missed + newlyMissed);
   if (added.truncated > 0) properties[truncatedProperty] = String(truncated + added.truncated);
@@ -120,8 +124,9 @@ export function computeTableProgress(
     missed += offset - valid;
     lag += Math.max(0, end - offset);
     offsets.set(partition, offset);
-    if (offset < end) behind.set(partition, { offset, leaderEpoch });
-    if (offset !== stored?.offset || leaderEpoch !== stored.leaderEpoch) moved.set(partition, { offset, leaderEpoch });
+    const position = { ...(offset === stored?.offset && stored), offset, leaderEpoch };
+    if (offset < end) behind.set(partition, position);
+    if (offset !== stored?.offset || leaderEpoch !== stored.leaderEpoch) moved.set(partition, position);
   }
   const ends = new Map(Array.from(ranges, ([partition, { end }]) => [partition, end]));
   return { offsets, ends, behind, moved, missed, truncated, lag };
@@ -135,12 +140,17 @@ export function areOffsetRangesStale(positions: PartitionPositions, ranges: Offs
   });
 }
 
+interface TableAndTopicNames {
+  readonly name: string;
+  readonly topic: string;
+}
+
 /**
  * Throws a conflict if a position is beyond its log and the epochs do not show where the two diverge. Nothing is
  * rewound then, because a leader that does not know of its successor looks the same.
  */
 export function checkNotAheadOfLog(
-  { name, topic }: { readonly name: string; readonly topic: string },
+  table: TableAndTopicNames,
   positions: PartitionPositions,
   ranges: OffsetRangesByPartition,
 ): void {
@@ -148,9 +158,14 @@ export function checkNotAheadOfLog(
     const position = positions.get(partition);
     if (position === undefined || (position.leaderEpoch >= 0 && position.leaderEpoch < leaderEpoch)) continue;
     if (position.offset > end || position.leaderEpoch > leaderEpoch)
-      throw new LakeError(
-        "conflict",
-        `The table ${name} is ahead of ${topic}-${partition}: it continues at offset ${position.offset}, which is from another log. If the node's data was restored from a backup, samsa tables rebuild ${name} fills the table again, with only the records that the topic has. samsa topics alter ${topic} --table --table-name NAME starts a second table instead.`,
-      );
+      throw new LakeError("conflict", otherLogProblem(table, partition, position));
   }
+}
+
+export function otherLogProblem(
+  { name, topic }: TableAndTopicNames,
+  partition: number,
+  { offset }: PartitionPosition,
+): string {
+  return `The table ${name} does not match ${topic}-${partition}: it continues at offset ${offset}, which is from another log. If the node's data was restored from a backup, samsa tables rebuild ${name} fills the table again, with only the records that the topic has. samsa topics alter ${topic} --table --table-name NAME starts a second table instead.`;
 }

@@ -101,11 +101,14 @@ export class RecordAppender {
     const history = await earlierReleaseDeletionProperties(metadata, reader);
     const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
     const readStartMs = clock.nowMs();
-    const { records: all, offsets, gapEnds, scanned, properties } = await this.#read(withHistory, progress, listed);
+    const read = await this.#read(withHistory, progress, listed);
+    const { records: all, offsets, gapEnds, scanned, properties } = read;
     const positions = new Map(progress.moved);
     for (const [partition, { offset: from, leaderEpoch }] of progress.behind) {
       const offset = offsets.get(partition) ?? from;
-      if (offset > from) positions.set(partition, { offset, leaderEpoch });
+      // The last records that were read can wait for a later commit.
+      const reached = read.positions?.get(partition);
+      if (offset > from) positions.set(partition, reached?.offset === offset ? reached : { offset, leaderEpoch });
     }
     if (positions.size === 0) return undefined;
     const { missed, truncated } = progress;

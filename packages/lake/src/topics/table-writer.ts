@@ -24,6 +24,7 @@ import {
   computeTableProgress,
   initialOffsetProperties,
   type OffsetRangesByPartition,
+  otherLogProblem,
   type PartitionPositions,
   partitionPositionsOf,
   type TableProgress,
@@ -224,7 +225,7 @@ export class TableWriter {
     // After a rebuild, the ranges of this run are older than the table.
     if (run.ranges === undefined || positions.size === 0 || areOffsetRangesStale(positions, run.ranges))
       run.ranges = await this.#ranges(positions);
-    const progress = computeTableProgress(positions, run.ranges, await this.#reader.epochEnds(positions, run.ranges));
+    const progress = await this.#compare(positions, run.ranges);
     committed(progress.offsets);
     if (progress.behind.size + progress.moved.size === 0) return true;
     const appended = await commitSlots.run(this, async () =>
@@ -270,8 +271,26 @@ export class TableWriter {
   async progress(version: TableVersion | undefined): Promise<TableProgress> {
     if (version !== undefined) this.#checkWritable(version);
     const positions: PartitionPositions = version === undefined ? new Map() : partitionPositionsOf(version.metadata);
-    const ranges = await this.#ranges(positions);
-    return computeTableProgress(positions, ranges, await this.#reader.epochEnds(positions, ranges));
+    return this.#compare(positions, await this.#ranges(positions));
+  }
+
+  /** Rejects with `LakeError` if a position is from another log with the same leader epochs. */
+  async #compare(positions: PartitionPositions, ranges: OffsetRangesByPartition): Promise<TableProgress> {
+    const progress = computeTableProgress(positions, ranges, await this.#reader.epochEnds(positions, ranges));
+    const checks = Array.from(ranges, async ([partition, { start, leaderEpoch }]) => {
+      const stored = positions.get(partition);
+      if (stored === undefined || stored.offset <= start || stored.offset !== progress.offsets.get(partition)) return;
+      const isBehind = progress.behind.has(partition);
+      for (let reads = 0; ; reads++) {
+        const matches = await this.#reader.matchesLog(partition, { ...stored, leaderEpoch }, { retries: isBehind });
+        if (matches === false) throw new LakeError("refused", otherLogProblem(this.#options, partition, stored));
+        if (matches || !isBehind) return;
+        if (reads === emptyReads.max) throw this.#emptyReadError(new Map([[partition, stored]]));
+        await sleep(this.#clock, emptyReads.pauseMs);
+      }
+    });
+    await Promise.all(checks);
+    return progress;
   }
 
   /** Changes by this writer follow one another, so that they have no conflicts among themselves. */

@@ -1,10 +1,11 @@
 /** Reads the committed records of a topic from given offsets on, a limited part at a time. */
-import type { Kafka } from "@samsa/client";
+import { type Kafka, KafkaError } from "@samsa/client";
 import {
   Deadline,
   fetchEpochEndOffsets,
   fetchOnce,
   findEndOfLastOffsetGap,
+  findOriginalBatchCrc,
   type RawRecord,
 } from "@samsa/client/internals";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
@@ -19,11 +20,13 @@ export interface TopicReadResult {
   readonly offsets: ReadonlyMap<number, number>;
   /** For the partitions in which compaction has removed records: the end of the last such offsets. */
   readonly gapEnds: ReadonlyMap<number, number>;
+  /** The same offsets, each with the CRC of its last batch. */
+  readonly positions?: PartitionPositions;
 }
 
 interface PartitionRead {
   readonly partition: number;
-  readonly offset: number;
+  readonly position: PartitionPosition;
   readonly records: readonly DecodedRecord[];
   readonly gapEnd: number | undefined;
 }
@@ -48,6 +51,8 @@ const startOffsetsMsMax = 5000;
 export class TopicReader {
   readonly #kafka: Kafka;
   readonly #topic: TableSourceTopic;
+  /** The position of each partition that was last read or checked. `isUnchecked` if the leader returned no records. */
+  readonly #seen = new Map<number, PartitionPosition & { readonly isUnchecked?: boolean }>();
 
   constructor(kafka: Kafka, topic: TableSourceTopic) {
     this.#kafka = kafka;
@@ -156,15 +161,47 @@ export class TopicReader {
     return fetchEpochEndOffsets(cluster, this.#topic.topic, queries, new Deadline(cluster.world.clock, responseMsMax));
   }
 
+  /**
+   * Resolves to false if the leader of the position's epoch has another batch before the position, and to undefined if it
+   * returns no records. Only `retries` asks again then, because that reads remote storage. Rejects like `epochEnds`.
+   */
+  async matchesLog(
+    partition: number,
+    position: PartitionPosition,
+    { retries }: { readonly retries: boolean },
+  ): Promise<boolean | undefined> {
+    const { offset, leaderEpoch, crc } = position;
+    const seen = this.#seen.get(partition);
+    const isSeen = seen?.offset === offset && seen.leaderEpoch === leaderEpoch && seen.crc === crc;
+    if (crc === undefined || (isSeen && seen.isUnchecked !== true)) return true;
+    if (isSeen && !retries) return undefined;
+    const { cluster } = this.#kafka;
+    const { topic, topicId } = this.#topic;
+    const request = { topicId, currentLeaderEpoch: leaderEpoch, isReadCommitted: false, bytesMax: 1 };
+    const deadline = new Deadline(cluster.world.clock, responseMsMax);
+    try {
+      const { bytes } = await fetchOnce(cluster, { topic, partition, offset: offset - 1 }, { ...request, deadline });
+      if ((findOriginalBatchCrc(bytes, offset - 1) ?? crc) !== crc) return false;
+      this.#seen.set(partition, { ...position, isUnchecked: bytes.length === 0 });
+      if (bytes.length === 0) return undefined;
+    } catch (error) {
+      // Retention has deleted the batch.
+      if (!KafkaError.is(error) || error.code !== "OFFSET_OUT_OF_RANGE") throw error;
+    }
+    return true;
+  }
+
   /** Reads from the leaders of the positions' epochs. Rejects like `epochEnds`, or with the error of `decoder`. */
   async read(from: PartitionPositions, { rows = rowsMax, ...options }: TopicReadOptions): Promise<TopicReadResult> {
     const share = { rows: Math.ceil(Math.min(rows, rowsMax) / from.size), bytes: Math.ceil(bytesMax / from.size) };
     const parts = await Promise.all(
       Array.from(from, ([partition, position]) => this.#readPart(partition, position, share, options)),
     );
+    for (const { partition, position } of parts) this.#seen.set(partition, position);
     return {
       records: parts.flatMap(({ records }) => records),
-      offsets: new Map(parts.map(({ partition, offset }) => [partition, offset])),
+      offsets: new Map(parts.map(({ partition, position }) => [partition, position.offset])),
+      positions: new Map(parts.map(({ partition, position }) => [partition, position])),
       gapEnds: new Map(parts.flatMap(({ partition, gapEnd }) => (gapEnd === undefined ? [] : [[partition, gapEnd]]))),
     };
   }
@@ -180,11 +217,17 @@ export class TopicReader {
     const records: DecodedRecord[] = [];
     const bytesAtOnce = Math.min(requestBytes.max, Math.max(requestBytes.min, share.bytes));
     const request = { topicId, currentLeaderEpoch: from.leaderEpoch, isReadCommitted: true, bytesMax: bytesAtOnce };
-    let { offset } = from;
+    let position = from;
     let gapEnd: number | undefined;
     for (let rows = 0, bytes = 0; ; ) {
       const deadline = new Deadline(cluster.world.clock, responseMsMax);
+      const { offset, leaderEpoch } = position;
       const response = await fetchOnce(cluster, { topic, partition, offset }, { ...request, deadline });
+      const positionAfter = (last: number) => ({
+        offset: last + 1,
+        leaderEpoch,
+        crc: findOriginalBatchCrc(response.bytes, last),
+      });
       const fetched = response.records;
       gapEnd = findEndOfLastOffsetGap(response.bytes, offset) ?? gapEnd;
       for (let taken = fetched.take(); taken.length > 0; taken = fetched.take()) {
@@ -199,11 +242,11 @@ export class TopicReader {
           const { key, value, headers } = record;
           bytes += (key?.length ?? 0) + (value?.length ?? 0) + (headers ? headers.end - headers.headersStart : 0);
           if (++rows >= share.rows || bytes >= share.bytes)
-            return { partition, offset: record.offset + 1, records, gapEnd };
+            return { partition, position: positionAfter(record.offset), records, gapEnd };
         }
       }
-      if (fetched.nextOffset === offset) return { partition, offset, records, gapEnd };
-      offset = fetched.nextOffset;
+      if (fetched.nextOffset === offset) return { partition, position, records, gapEnd };
+      position = positionAfter(fetched.nextOffset - 1);
     }
   }
 }

@@ -61,6 +61,22 @@ export function findEndOfLastOffsetGap(records: Buffer, offset: number): number 
   return gapEnd;
 }
 
+/**
+ * Returns the CRC of the batch with this offset; undefined if there is none, or if compaction has changed it. Throws
+ * ProtocolError if a length is invalid.
+ */
+export function findOriginalBatchCrc(records: Buffer, offset: number): number | undefined {
+  for (let at = 0; isCompleteBatch(records, at); at = batchEndPosition(records, at)) {
+    const end = lastOffsetOfBatch(records, at) + 1;
+    if (end <= offset) continue;
+    if (isLegacyMessage(records, at) || recordBatch.hasDeleteHorizon(records, at)) return undefined;
+    const baseOffset = recordBatch.baseOffset(records, at);
+    const isOriginal = baseOffset <= offset && recordBatch.recordCount(records, at) === end - baseOffset;
+    return isOriginal ? recordBatch.crc(records, at) : undefined;
+  }
+  return undefined;
+}
+
 /** Like `nextFetchOffset`, with the leader epoch of the last batch, or that of `from` if there is no batch. */
 export function logPositionAfterBatches(records: Buffer, from: LogPosition): LogPosition {
   let { offset, leaderEpoch } = from;
