@@ -1,14 +1,10 @@
 /** What happens to a PostgreSQL database and its connector either reaches the copy, or is named in the status. */
 import assert from "node:assert/strict";
-import { type TestContext, test } from "node:test";
-import { Kafka } from "@samsa/client";
 import { makeCertificate } from "../../../../packages/samsa/src/security/make-certificate.ts";
-import { CopiedDatabase, eventually, type Services } from "./copied-database.ts";
-import { PostgresServer, replicationSlotsMax } from "./postgres-server.ts";
-import { openConnectFixture } from "./workers.ts";
+import { eventually } from "./copied-database.ts";
+import { type DatabaseCase, testDatabaseCases } from "./database-cases.ts";
 
-type Create = (ddl: string) => Promise<CopiedDatabase>;
-const cases = new Map<string, (create: Create, services: Services) => Promise<void>>();
+const cases = new Map<string, DatabaseCase>();
 
 const items = "CREATE TABLE items (id int PRIMARY KEY, v varchar(10)); INSERT INTO items VALUES (1, 'a'), (2, 'b')";
 
@@ -59,58 +55,10 @@ cases.set(
   },
 );
 
-cases.set(
-  "the PostgreSQL source takes no snapshot for offsets of an earlier version, or for ALTERs that change no value",
-  async (create) => {
-    const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v varchar(10)) PARTITION BY RANGE (id);
-    CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); INSERT INTO items VALUES (1, 'a');
-    CREATE TABLE high (LIKE items INCLUDING ALL)`);
-    await shop.configure({ "column.exclude.list": "public.items.hidden" });
-    await shop.operations("items", "r1");
-    const whileStopped = async (change: () => Promise<unknown>, id: number): Promise<void> => {
-      await shop.stop();
-      await change();
-      await shop.sql.unsafe(`INSERT INTO items VALUES (${id}, 'new')`);
-      await shop.request("PUT", "/resume");
-      await shop.operations("items", `c${id}`);
-      await eventually(async () => assert.equal((await position()).samsa_unfinished, "[]"));
-    };
-    const position = async (): Promise<Record<string, unknown>> => {
-      const { offsets } = (await shop.request("GET", "/offsets")) as { offsets: { offset: Record<string, unknown> }[] };
-      return offsets.find(({ offset }) => "lsn" in offset)?.offset ?? {};
-    };
-    await whileStopped(async () => {
-      const { samsa_slot: _, samsa_database: __, ...offset } = await position();
-      await shop.request("DELETE", "/offsets");
-      await shop.request("PATCH", "/offsets", { offsets: [{ partition: { server: shop.name }, offset }] });
-    }, 2);
-    const harmless = `ALTER TABLE items ALTER v TYPE varchar(20), ADD note text, ADD hidden int DEFAULT 1;
-    ALTER TABLE items ALTER note SET DEFAULT 'none'; ALTER TABLE high ALTER v TYPE varchar(20), ADD note text, ADD hidden int;
-    ALTER TABLE items ATTACH PARTITION high FOR VALUES FROM (100) TO (200)`;
-    await whileStopped(() => shop.sql.unsafe(harmless), 3);
-    await whileStopped(() => shop.sql.unsafe("VACUUM FULL items"), 4);
-    assert.deepEqual(await shop.operations("items", "c4"), ["r1", "c2", "c3", "c4"]);
-  },
-);
-
 cases.set("the status names PostgreSQL tables that share a topic", async (create) => {
   const shop = await create(`CREATE TABLE "a$b" (id int PRIMARY KEY); CREATE TABLE a_b (id int PRIMARY KEY)`);
   await shop.configure();
   await shop.untilStatus(/The tables public.a.b and public.a.b share the topic \w+.public.a_b,/);
-});
-
-cases.set("ALTERs that change values of a partitioned PostgreSQL table reach the sink's table", async (create) => {
-  const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v int) PARTITION BY RANGE (id);
-    CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); INSERT INTO items VALUES (1, 1);
-    CREATE TABLE high (LIKE items INCLUDING ALL); INSERT INTO high VALUES (100, 1)`);
-  await shop.configure();
-  await shop.addSink("items");
-  await shop.untilCopied("items");
-  for (const action of ["ATTACH PARTITION high DEFAULT", "ALTER v TYPE int USING v * 2", "ADD n int DEFAULT 7"]) {
-    await shop.sql.unsafe(`ALTER TABLE items ${action}`);
-    await shop.request("POST", "/restart?includeTasks=true");
-    await shop.untilCopied("items");
-  }
 });
 
 cases.set("a truncate record precedes the snapshot of a table whose key is redefined", async (create) => {
@@ -240,26 +188,6 @@ cases.set(
 );
 
 cases.set(
-  "the PostgreSQL source's status names dropped tables and partitions, even a partition that existed only while the source was stopped",
-  async (create) => {
-    const parted = (table: string): string => `CREATE TABLE ${table} (id int PRIMARY KEY) PARTITION BY RANGE (id);
-    CREATE TABLE ${table}_low PARTITION OF ${table} FOR VALUES FROM (0) TO (100); INSERT INTO ${table} VALUES (1);`;
-    const shop = await create(`${parted("a")} ${parted("b")} ${items}`);
-    await shop.configure({ "table.include.list": "public.a,public.b,public.items" });
-    await shop.operations("items", "r2");
-    await shop.sql.unsafe("INSERT INTO a VALUES (2)");
-    await shop.operations("a", "c2");
-    assert.doesNotMatch(await shop.status(), /trace/);
-    await shop.stop();
-    await shop.sql.unsafe("CREATE TABLE b_high PARTITION OF b DEFAULT; INSERT INTO b VALUES (100)");
-    await shop.sql.unsafe("DROP TABLE b_high, items; ALTER TABLE a DETACH PARTITION a_low");
-    await shop.request("PUT", "/resume");
-    for (const text of ["partition of public.a was", "partition of public.b was", "public.items was dropped"])
-      await shop.untilStatus(new RegExp(text));
-  },
-);
-
-cases.set(
   "the PostgreSQL source's status names the columns that the settings of the first release omit",
   async (create) => {
     const shop = await create(
@@ -289,12 +217,6 @@ cases.set(
     await shop.untilStatus(/RUNNING.*begins after Debezium's position/);
   },
 );
-
-cases.set("the PostgreSQL source's status names the operations that a publication leaves out", async (create) => {
-  const shop = await create(`${items}; CREATE PUBLICATION part FOR ALL TABLES WITH (publish = 'insert')`);
-  await shop.configure({ "publication.name": "part", "skipped.operations": "u,t" });
-  await shop.untilStatus(/RUNNING.*part leaves out delete:/);
-});
 
 cases.set("the PostgreSQL source fails if its stored offset belongs to another database", async (create) => {
   const shop = await create(items);
@@ -440,45 +362,6 @@ cases.set(
   },
 );
 
-cases.set("the status names a PostgreSQL partition whose replica identity does not fit its table", async (create) => {
-  const partitioned = (name: string, key: string): string =>
-    `CREATE TABLE ${name} (id int NOT NULL, v int NOT NULL ${key}) PARTITION BY RANGE (id);
-    CREATE TABLE ${name}_rest PARTITION OF ${name} DEFAULT;`;
-  const shop = await create(`${partitioned("fitting", ", PRIMARY KEY (id)")} ${partitioned("keyless", "")}
-    ${partitioned("other", ", PRIMARY KEY (id)")} ALTER TABLE keyless_rest ADD PRIMARY KEY (id);
-    CREATE UNIQUE INDEX by_v ON other_rest (v); ALTER TABLE other_rest REPLICA IDENTITY USING INDEX by_v;
-    CREATE PUBLICATION everything FOR ALL TABLES WITH (publish_via_partition_root)`);
-  await shop.configure({ "publication.name": "everything" });
-  await shop.untilStreaming();
-  for (const table of ["fitting", "keyless", "other"]) await shop.sql.unsafe(`INSERT INTO ${table} VALUES (1, 1)`);
-  for (const table of ["keyless", "other"]) await shop.untilStatus(new RegExp(`A partition of public.${table} has`));
-  assert.doesNotMatch(await shop.status(), /fitting/);
-});
-
-cases.set(
-  "a PostgreSQL row is deleted if its table has a wider replica identity than its partition",
-  async (create) => {
-    const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v int NOT NULL) PARTITION BY RANGE (id);
-    CREATE TABLE rest PARTITION OF items DEFAULT; INSERT INTO items VALUES (1, 1);
-    CREATE UNIQUE INDEX wide ON items (id, v); ALTER TABLE items REPLICA IDENTITY USING INDEX wide`);
-    await shop.configure();
-    await shop.operations("items", "r1");
-    await shop.sql.unsafe("DELETE FROM items");
-    assert.deepEqual(await shop.operations("items", "d1"), ["r1", "d1"]);
-  },
-);
-
-cases.set("a primary key that is partly published is replaced by the replica identity, or reported", async (create) => {
-  const shop = await create(`CREATE TABLE items (id int NOT NULL, tenant int, hidden int, PRIMARY KEY (tenant, hidden));
-    CREATE TABLE events (LIKE items INCLUDING ALL); INSERT INTO items VALUES (1, 1, 1), (2, 1, 2);
-    CREATE UNIQUE INDEX by_id ON items (id); ALTER TABLE items REPLICA IDENTITY USING INDEX by_id;
-    CREATE PUBLICATION listed FOR TABLE items (id, tenant), events (id, tenant)`);
-  await shop.configure({ "publication.name": "listed" });
-  await shop.untilStatus(/list for public.events lacks a part of its key/);
-  assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
-  assert.doesNotMatch(await shop.status(), /public.items/);
-});
-
 cases.set("a large PostgreSQL value is kept if the row's key and then its replica identity change", async (create) => {
   const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v int NOT NULL, large text);
     CREATE UNIQUE INDEX wide ON items (id, v); ALTER TABLE items REPLICA IDENTITY USING INDEX wide;
@@ -488,78 +371,6 @@ cases.set("a large PostgreSQL value is kept if the row's key and then its replic
   await shop.untilCopied("items");
   await shop.sql.unsafe("UPDATE items SET id = 2; UPDATE items SET v = 2");
   await shop.untilCopied("items");
-});
-
-const twoLevels = `CREATE TABLE items (id int PRIMARY KEY, v int, secret text) PARTITION BY RANGE (id);
-  CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100) PARTITION BY RANGE (id);
-  CREATE TABLE lowest PARTITION OF low DEFAULT; CREATE TABLE high PARTITION OF items DEFAULT;
-  INSERT INTO items VALUES (1, 1, 'x'), (2, 2, 'x'), (3, 3, 'x'), (100, 4, 'x')`;
-
-cases.set("a snapshot of sub-partitions uses the row filter of the topmost published table", async (create) => {
-  const shop = await create(`${twoLevels}; CREATE PUBLICATION listed
-    FOR TABLE low WHERE (id <> 2), lowest WHERE (id <> 1), high WITH (publish_via_partition_root)`);
-  await shop.configure({ "publication.name": "listed" });
-  assert.deepEqual(await shop.operations("items", "r100"), ["r1", "r3", "r100"]);
-});
-
-cases.set("a table gets a snapshot when one of its partitions gets another row filter", async (create) => {
-  const shop = await create(`${twoLevels}; CREATE PUBLICATION listed FOR TABLE lowest WHERE (id <> 2), high`);
-  await shop.configure({ "publication.name": "listed" });
-  await shop.addSink("items");
-  await shop.operations("items", "r100");
-  await shop.sql.unsafe("ALTER PUBLICATION listed SET TABLE lowest, high");
-  await shop.untilCopied("items");
-  await shop.untilStatus(/public.items was replaced, or was not read or published/);
-  await shop.sql.unsafe(`CREATE TABLE late PARTITION OF items FOR VALUES FROM (200) TO (300);
-    INSERT INTO items VALUES (200); ALTER PUBLICATION listed ADD TABLE late`);
-  await shop.untilCopied("items");
-});
-
-cases.set("the status names a table whose partitions are published with different columns", async (create) => {
-  const shop = await create(`${twoLevels}; CREATE PUBLICATION listed FOR TABLE lowest (id, v), high`);
-  await shop.configure({ "publication.name": "listed" });
-  await shop.untilStatus(/partitions of public.items are published with different column lists/);
-});
-
-cases.set("a new partition does not make the connector override the row filters of the others", async (create) => {
-  const shop = await create(`${twoLevels};
-    CREATE PUBLICATION listed FOR TABLE low WHERE (id <> 2), high WITH (publish_via_partition_root)`);
-  await shop.configure({ "publication.name": "listed" });
-  await shop.operations("items", "r100");
-  await shop.sql.unsafe("CREATE TABLE late PARTITION OF items FOR VALUES FROM (200) TO (300)");
-  await shop.untilStatus(/a partition of public.items is not in the publication/);
-  await shop.request("POST", "/snapshots", { table: "public.items" });
-  await shop.untilStatus(/snapshot of public.items is cancelled/);
-  await shop.sql.unsafe("INSERT INTO items VALUES (200); ALTER PUBLICATION listed ADD TABLE late");
-  assert(!(await shop.operations("items", "r200")).includes("r2"));
-});
-
-cases.set("the status names a publication without TRUNCATE if truncate records are wanted", async (create) => {
-  const shop = await create(
-    `${items}; CREATE PUBLICATION few FOR TABLE items WITH (publish = 'insert, update, delete')`,
-  );
-  await shop.configure({ "publication.name": "few", "skipped.operations": "none" });
-  await shop.untilStatus(/publication few leaves out truncate/);
-});
-
-cases.set("the status names a table with a partition that is unlogged", async (create) => {
-  const shop = await create(`${twoLevels}; ALTER TABLE lowest SET UNLOGGED`);
-  await shop.configure();
-  await shop.untilStatus(/Changes are not read: the partition public.lowest/);
-});
-
-cases.set("the status reports the TRUNCATE of a partition, which PostgreSQL does not send", async (create) => {
-  const shop = await create(`${twoLevels}; CREATE TABLE whole (LIKE items INCLUDING ALL) PARTITION BY RANGE (id);
-    CREATE TABLE rest PARTITION OF whole DEFAULT; INSERT INTO whole VALUES (1)`);
-  await shop.configure({ "skipped.operations": "none" });
-  await shop.operations("whole", "r1");
-  await shop.sql.unsafe("TRUNCATE low");
-  await shop.untilStatus(/A partition of public.items was truncated/);
-  await shop.sql.unsafe("TRUNCATE whole");
-  await shop.operations("whole", "t");
-  await shop.sql.unsafe("CREATE TABLE last (id int PRIMARY KEY); INSERT INTO last VALUES (1)");
-  await shop.operations("last", "r1");
-  assert.doesNotMatch(await shop.status(), /public.whole/);
 });
 
 cases.set("the status names a keyless table whose requested snapshot is interrupted", async (create) => {
@@ -591,22 +402,7 @@ cases.set(
   },
 );
 
-test("with unusual keys, DDL and snapshots, the PostgreSQL source either captures each change or reports why it cannot", {
-  concurrency: 12,
-  timeout: 300_000,
-}, async (context) => {
-  assert(cases.size <= replicationSlotsMax, "the server needs a replication slot for each case");
-  const [server, fixture] = await Promise.all([PostgresServer.start(), openConnectFixture(context)]);
-  context.after(() => server.close());
-  const kafka = new Kafka({ brokers: fixture.bootstrap });
-  context.after(() => kafka.close());
-  const services = { server, kafka, worker: await fixture.startSamsa() };
-  let databases = 0;
-  const creating =
-    (own: TestContext): Create =>
-    (ddl) =>
-      CopiedDatabase.create(own, services, `shop${databases++}`, ddl);
-  await Promise.all(
-    [...cases].map(([title, run]) => context.test(title, { timeout: 120_000 }, (own) => run(creating(own), services))),
-  );
-});
+testDatabaseCases(
+  "with unusual keys, DDL and snapshots, the PostgreSQL source either captures each change or reports why it cannot",
+  cases,
+);

@@ -12,7 +12,7 @@ import { freePorts } from "../targets.ts";
 /** Debian's nobody: PostgreSQL refuses to run as root. */
 const nobody = 65_534;
 /** Cases that share a server run at once, and each needs a slot. */
-export const replicationSlotsMax = 40;
+export const replicationSlotsMax = 32;
 const settings = {
   wal_level: "logical",
   listen_addresses: "127.0.0.1",
