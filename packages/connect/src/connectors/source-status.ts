@@ -27,6 +27,8 @@ export class SourceProblemReporter {
   readonly #warn: (text: string) => void;
   readonly #partition: SourcePartition;
   readonly #differences: Set<string>;
+  /** The differences that an event can still explain, each with that event. */
+  readonly #explanations = new Map<string, string>();
   #problems: readonly string[] = [];
   #isStored: boolean;
 
@@ -47,14 +49,27 @@ export class SourceProblemReporter {
     this.#report();
   }
 
-  /** Records are missing, doubled or outdated, and no later record corrects that. */
-  addDifference(text: string): void {
+  /** Records are missing, doubled or outdated, and no later record corrects that. `unless`: see `withdrawDifferences`. */
+  addDifference(text: string, unless?: string): void {
     this.#warn(text);
+    if (unless === undefined || this.#differences.has(text)) this.#explanations.delete(text);
+    else this.#explanations.set(text, unless);
     if (this.#differences.has(text)) return;
     if (this.#differences.size >= storedMax) this.#differences.delete(this.#differences.values().next().value ?? "");
     this.#differences.add(text);
     this.#isStored = false;
     this.#report();
+  }
+
+  /** Removes the differences that were reported only once, with this event as `unless`. */
+  withdrawDifferences(event: string): void {
+    for (const [text, unless] of this.#explanations) {
+      if (unless !== event) continue;
+      this.#explanations.delete(text);
+      this.#differences.delete(text);
+      this.#isStored = false;
+      this.#report();
+    }
   }
 
   /** Returns the batch to yield, or none if nothing has changed. */

@@ -192,6 +192,84 @@ cases.set("the status reports the TRUNCATE of a partition, which PostgreSQL does
   assert.doesNotMatch(await shop.status(), /public.whole/);
 });
 
+const oneLevel = `CREATE TABLE items (id int PRIMARY KEY, v int) PARTITION BY RANGE (id);
+  CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); INSERT INTO items VALUES (1, 1)`;
+
+for (const [condition, statements] of Object.entries({
+  "is created, filled and attached in one transaction": `CREATE TABLE high (LIKE items);
+    INSERT INTO high VALUES (100); ALTER TABLE items ATTACH PARTITION high DEFAULT`,
+  "is attached with its parent": `CREATE TABLE high (LIKE items) PARTITION BY RANGE (id);
+    CREATE TABLE rest PARTITION OF high DEFAULT; INSERT INTO high VALUES (100); COMMIT;
+    ALTER TABLE items ATTACH PARTITION high DEFAULT`,
+  "is filled before it is set LOGGED": `CREATE UNLOGGED TABLE high PARTITION OF items DEFAULT;
+    INSERT INTO items VALUES (100); ALTER TABLE high SET LOGGED`,
+  "is detached, changed and attached again": `ALTER TABLE items DETACH PARTITION low;
+    INSERT INTO low VALUES (100); ALTER TABLE items ATTACH PARTITION low DEFAULT`,
+})) {
+  cases.set(`a table gets a snapshot if a partition ${condition}`, async (create) => {
+    const shop = await create(oneLevel);
+    await shop.configure({ "table.include.list": "public.items" });
+    await shop.addSink("items");
+    await shop.untilCopied("items");
+    await shop.sql.unsafe(statements);
+    await shop.untilCopied("items");
+    if (condition.includes("detached")) await shop.untilStatus(/public.items was replaced, or was not read/);
+  });
+}
+
+cases.set("the status reports the TRUNCATE of a partition that is new", async (create) => {
+  const shop = await create(oneLevel);
+  await shop.configure();
+  await shop.operations("items", "r1");
+  await shop.sql.unsafe(
+    "CREATE TABLE high PARTITION OF items DEFAULT; INSERT INTO items VALUES (100); COMMIT; TRUNCATE high",
+  );
+  await shop.untilStatus(/A partition of public.items was truncated/);
+});
+
+cases.set("the status names a table that was unlogged for a moment, but not one after VACUUM FULL", async (create) => {
+  const shop = await create(`${items}; CREATE TABLE notes (id int PRIMARY KEY, v text);
+    CREATE TABLE staged (LIKE notes INCLUDING ALL); CREATE PUBLICATION whole FOR ALL TABLES`);
+  await shop.configure({ "publication.name": "whole" });
+  await shop.operations("items", "r2");
+  await shop.sql.unsafe("VACUUM FULL notes");
+  for (const table of ["items", "staged"]) {
+    await shop.sql.unsafe(
+      `ALTER TABLE ${table} SET UNLOGGED; INSERT INTO ${table} VALUES (3); ALTER TABLE ${table} SET LOGGED`,
+    );
+    await shop.untilStatus(new RegExp(`public.${table} was rewritten`));
+  }
+  assert.doesNotMatch(await shop.status(), /notes/);
+});
+
+cases.set("a TRUNCATE of whole tables while the connector is stopped leaves no warning", async (create) => {
+  const shop = await create(`${oneLevel}; CREATE TABLE plain (id int PRIMARY KEY); INSERT INTO plain VALUES (1);
+    CREATE PUBLICATION whole FOR ALL TABLES WITH (publish_via_partition_root)`);
+  await shop.configure({ "publication.name": "whole", "skipped.operations": "none" });
+  await shop.operations("plain", "r1");
+  await shop.stop();
+  await shop.sql.unsafe("TRUNCATE items, plain");
+  await shop.request("PUT", "/resume");
+  await shop.operations("plain", "t");
+  await eventually(async () => assert.doesNotMatch(await shop.status(), /trace/));
+});
+
+cases.set("new partitions and their maintenance cause neither a snapshot nor a warning", async (create) => {
+  const shop = await create(`${oneLevel}; CREATE TABLE high (LIKE items) PARTITION BY RANGE (id);
+    CREATE TABLE first PARTITION OF high FOR VALUES FROM (100) TO (200); ALTER TABLE items ATTACH PARTITION high DEFAULT;
+    ALTER TABLE items ALTER id SET DEFAULT 0, ALTER v SET DEFAULT 0`);
+  await shop.configure();
+  await shop.operations("items", "r1");
+  await shop.sql.unsafe(`CREATE TABLE second PARTITION OF high DEFAULT; INSERT INTO items VALUES (200); COMMIT;
+    ALTER TABLE second RENAME TO rest; CREATE INDEX ON items (v); GRANT SELECT ON low TO PUBLIC; ANALYZE items`);
+  await shop.sql.unsafe("VACUUM FREEZE");
+  await shop.sql.unsafe("CREATE TABLE last (id int PRIMARY KEY); INSERT INTO last VALUES (1)");
+  await shop.operations("last", "r1");
+  await shop.sql.unsafe("INSERT INTO items VALUES (2)");
+  assert.deepEqual(await shop.operations("items", "c2"), ["r1", "c200", "c2"]);
+  assert.doesNotMatch(await shop.status(), /trace/);
+});
+
 testDatabaseCases(
   "with partitions and publications, the PostgreSQL source either captures each change or reports why it cannot",
   cases,

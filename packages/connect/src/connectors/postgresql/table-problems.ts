@@ -97,7 +97,10 @@ export const droppedTablePartitionWarning = (table: TableName): string =>
   `A partition of ${formatTableName(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
 
 export const truncatedPartitionWarning = (table: TableName): string =>
-  `A partition of ${formatTableName(table)} was truncated or rewritten. If a TRUNCATE named the partition, sinks keep its rows until you read the table again with samsa connect snapshot.`;
+  `A partition of ${formatTableName(table)} was truncated or rewritten. If a TRUNCATE named the partition, or if it was unlogged, copies differ until you read the table again with samsa connect snapshot.`;
+
+export const rewrittenTableWarning = (table: TableName): string =>
+  `${formatTableName(table)} was rewritten. If it was changed between SET UNLOGGED and SET LOGGED, copies differ until you read it again with samsa connect snapshot.`;
 
 export const partitionIdentityWarning = (table: TableName): string =>
   `A partition of ${formatTableName(table)} has a replica identity that is not a key of the whole table, so copies can keep rows that are updated or deleted. Give the partitions REPLICA IDENTITY FULL, and read the table again with samsa connect snapshot.`;

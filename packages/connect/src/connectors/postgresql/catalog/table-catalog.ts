@@ -6,23 +6,28 @@ export interface TableName {
   readonly table: string;
 }
 
-export interface TablePartition extends TableName {
+/** A table or a partition. */
+export interface CatalogRelation extends TableName {
   readonly id: number;
-  /** The partition itself, and the tables above it up to the root. */
-  readonly ancestors: readonly (readonly [id: number, schemaId: number])[];
+  readonly schemaId: number;
+  /** Changes when it is truncated or rewritten; 0 if it is partitioned. */
+  readonly fileId: number;
+  /** Changes when ALTER TABLE rewrites it, but not with TRUNCATE or VACUUM FULL. 0 if it has no TOAST table. */
+  readonly toastId: number;
   /** The transaction that has last changed its definition or its file. */
   readonly version: string;
-  /** Changes when it is rewritten. */
-  readonly fileId: number;
+  /** The transaction that has made it a partition; null if it is none. */
+  readonly attachment: string | null;
   /** It was a table of its own before, so it may have brought rows. */
   readonly isAttached: boolean;
 }
 
-export interface PostgresTableInfo extends TableName {
-  readonly id: number;
-  readonly schemaId: number;
-  /** Changes when the table is rewritten; 0 for a partitioned table. */
-  readonly fileId: number;
+export interface TablePartition extends CatalogRelation {
+  /** The partition itself, and the tables above it up to the root. */
+  readonly ancestors: readonly CatalogRelation[];
+}
+
+export interface PostgresTableInfo extends CatalogRelation {
   readonly isPartitioned: boolean;
   /** Those that hold rows. */
   readonly partitions: readonly TablePartition[];
@@ -81,8 +86,17 @@ const hidesRows = `row_security_active(c.oid) AND NOT COALESCE((
       FROM pg_policy WHERE polrelid = c.oid AND polcmd IN ('r', '*')
        AND EXISTS (SELECT FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)), false)`;
 
-interface RelationRow extends Omit<PostgresTableInfo, "partitions" | "withoutIdentity">, TablePartition {
-  readonly rootId: number | null;
+/**
+ * Whether the partition `c` was attached. CREATE TABLE writes its columns before its row `h` in `pg_inherits`. ATTACH
+ * PARTITION updates them in the same command as that row, also if the table is from the same transaction.
+ */
+const isAttached = `c.relispartition AND NOT EXISTS (
+    SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
+       AND a.xmin = h.xmin AND a.cmin::text::int8 < h.cmin::text::int8)`;
+
+interface RelationRow extends Omit<PostgresTableInfo, "partitions" | "withoutIdentity"> {
+  /** Also null for a partition that is being detached. */
+  readonly parentId: number | null;
   readonly hasWal: boolean;
   readonly isFull: boolean;
   /** Whether an index is its replica identity. A deferrable primary key is none. */
@@ -97,12 +111,9 @@ export async function listTables(database: PostgresDatabase): Promise<PostgresTa
   const rows = await database.query<RelationRow>(
     `SELECT c.oid::int8::float8 AS id, n.oid::int8::float8 AS "schemaId", c.relfilenode::int8::float8 AS "fileId",
             n.nspname AS schema, c.relname AS table, c.relkind = 'p' AS "isPartitioned",
-            CASE WHEN c.relispartition THEN pg_partition_root(c.oid)::oid::int8::float8 END AS "rootId",
-            to_json(ARRAY(SELECT json_build_array(relid::oid::int8, (SELECT relnamespace::int8 FROM pg_class WHERE oid = relid))
-                            FROM pg_partition_ancestors(c.oid))) AS ancestors,
+            CASE WHEN pg_partition_root(c.oid) <> c.oid THEN h.inhparent::int8::float8 END AS "parentId",
+            h.xmin::text AS attachment, ${isAttached} AS "isAttached", c.reltoastrelid::int8::float8 AS "toastId",
             c.xmin::text AS version, c.relkind <> 'f' AND c.relpersistence = 'p' AS "hasWal",
-            EXISTS (SELECT FROM pg_inherits h, pg_type t
-                     WHERE h.inhrelid = c.oid AND t.oid = c.reltype AND NOT h.xmin = t.xmin) AS "isAttached",
             c.relreplident = 'f' AS "isFull",
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND CASE c.relreplident WHEN 'i' THEN indisreplident
                       WHEN 'n' THEN false WHEN 'f' THEN indisprimary ELSE indisprimary AND indimmediate END) AS "hasKey",
@@ -112,13 +123,21 @@ export async function listTables(database: PostgresDatabase): Promise<PostgresTa
             ${hidesRows} AS "hidesRows",
             pg_has_role(c.relowner, 'USAGE') AS "isOwned"
        FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+       LEFT JOIN pg_inherits h ON h.inhrelid = c.oid AND c.relispartition
       WHERE c.relkind IN ('r', 'p', 'f') AND (c.relispartition OR c.relkind <> 'f' AND c.relpersistence = 'p')
         AND n.nspname NOT IN ('pg_catalog', 'information_schema') AND n.nspname NOT LIKE 'pg\\_toast%'
       ORDER BY n.nspname, c.relname`,
   );
-  const byRoot = Map.groupBy(rows, ({ rootId }) => rootId);
-  return (byRoot.get(null) ?? []).map((table): PostgresTableInfo => {
-    const leaves = (byRoot.get(table.id) ?? []).filter(({ isPartitioned }) => !isPartitioned);
+  const byId = new Map<number | null, RelationRow>(rows.map((row) => [row.id, row]));
+  const ancestorsOf = (row: RelationRow | undefined): RelationRow[] =>
+    row === undefined ? [] : [row, ...ancestorsOf(byId.get(row.parentId))];
+  const byRoot = Map.groupBy(
+    rows.map((row) => ({ ...row, ancestors: ancestorsOf(row) })),
+    ({ ancestors }) => ancestors.at(-1)?.id,
+  );
+  const roots = rows.filter(({ attachment }) => attachment === null);
+  return roots.map((table): PostgresTableInfo => {
+    const leaves = (byRoot.get(table.id) ?? []).filter(({ id, isPartitioned }) => !isPartitioned && id !== table.id);
     const partitions = leaves.filter(({ hasWal }) => hasWal);
     const withRows = table.isPartitioned ? partitions : [table];
     // The key of one partition does not identify a row of the whole table.

@@ -122,7 +122,7 @@ export class WalChangeReader {
   #change(change: PgoutputChange, lsn: bigint): void {
     const transaction = this.#current();
     transaction.changes++;
-    const shape = this.#options.shapes.ofRelation(change.relationId);
+    const shape = this.#options.shapes.ofRelation(change.relationId, "change");
     const isWritten = this.#isResumed(transaction, lsn);
     if (shape === undefined) return;
     if (isWritten) this.#options.pending.skip(shape, change, transaction.transactionId);
@@ -133,7 +133,7 @@ export class WalChangeReader {
   #truncate(relationId: number, lsn: bigint): void {
     const { shapes, pending, writesTruncates, noteTruncate, addDifference } = this.#options;
     const transaction = this.#current();
-    const shape = shapes.ofRelation(relationId);
+    const shape = shapes.ofRelation(relationId, "truncate");
     const resumed = this.#resumed;
     const isWritten =
       resumed !== undefined &&

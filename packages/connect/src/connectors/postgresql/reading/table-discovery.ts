@@ -17,6 +17,7 @@ import { droppedSnapshotRequestWarning, planTruncateRecord } from "../../debeziu
 import { parseMessageKeyColumns, sharedTopicWarnings, tableNameMatcher } from "../../debezium/table-names.ts";
 import type { SourceProblemReporter } from "../../source-status.ts";
 import {
+  type CatalogRelation,
   formatTableName,
   isTableEmpty,
   listColumns,
@@ -40,6 +41,7 @@ import {
   partlyPublishedKeyWarnings,
   redefinedPrimaryKeyWarning,
   replicaIdentityProblem,
+  rewrittenTableWarning,
   truncatedPartitionWarning,
   unpublishableTableProblem,
   unpublishedOperationWarnings,
@@ -51,6 +53,7 @@ import {
   isKeyRedefined,
   isRepublished,
   partitionsWithNewFiles,
+  relationsRewrittenByAlter,
   removedTableFingerprint,
   type TableFingerprint,
   tableFingerprintOf,
@@ -120,6 +123,7 @@ export class TableDiscovery {
 
   noteTruncate(tableId: number, transactionId: number): void {
     this.#truncations.set(tableId, String(transactionId));
+    this.#options.status.withdrawDifferences(`${tableId}:${transactionId}`);
   }
 
   isNew(relation: PgoutputRelation): boolean {
@@ -160,7 +164,7 @@ export class TableDiscovery {
       if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
       problems.push(...partlyPublishedKeyWarnings(table, state.columns, published?.columns));
       problems.push(...partitionWarnings(table, published));
-      if (earlier !== undefined) this.#reportTruncatedPartitions(table, earlier);
+      if (earlier?.id === table.id && earlier.entry !== null) this.#reportNewFiles(table, earlier, found !== undefined);
       if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
         if (unreadable !== unpublishable) problems.push(`Rows are not read: ${unreadable}`);
         continue;
@@ -232,11 +236,18 @@ export class TableDiscovery {
     }
   }
 
-  /** The catalogue does not distinguish TRUNCATE from a rewrite such as VACUUM FULL. */
-  #reportTruncatedPartitions(table: DiscoveredTable, earlier: TableFingerprint): void {
-    const partitions = partitionsWithNewFiles(earlier, table.published?.hiddenPartitions ?? []);
-    if (partitions.some(({ version }) => version !== this.#truncations.get(table.id)))
-      this.#options.status.addDifference(truncatedPartitionWarning(table));
+  /** The catalogue does not always show which statement has replaced a file. A TRUNCATE may still be in the stream. */
+  #reportNewFiles(table: DiscoveredTable, earlier: TableFingerprint, isAltered: boolean): void {
+    const { status } = this.#options;
+    const { hiddenPartitions = [], unlisted = [] } = table.published ?? {};
+    const reportUnlessTruncated = (relations: readonly CatalogRelation[], text: string): void => {
+      for (const version of new Set(relations.map((each) => each.version)))
+        if (version !== this.#truncations.get(table.id)) status.addDifference(text, `${table.id}:${version}`);
+    };
+    reportUnlessTruncated(partitionsWithNewFiles(earlier, hiddenPartitions), truncatedPartitionWarning(table));
+    const rewritten = isAltered ? [] : relationsRewrittenByAlter(earlier, unlisted);
+    if (rewritten.some(({ toastId }) => toastId !== 0)) status.addDifference(rewrittenTableWarning(table));
+    else if (hiddenPartitions.length === 0) reportUnlessTruncated(rewritten, rewrittenTableWarning(table));
   }
 
   /** `existing`: the names of all tables, also of those that are not read. */

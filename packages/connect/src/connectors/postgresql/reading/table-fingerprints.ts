@@ -1,5 +1,5 @@
 /** What is stored about a table, to find out later whether its topic still has all its rows. */
-import type { CatalogColumn, PostgresTableInfo, TablePartition } from "../catalog/table-catalog.ts";
+import type { CatalogColumn, CatalogRelation, PostgresTableInfo, TablePartition } from "../catalog/table-catalog.ts";
 
 /** `version` is null if a rewrite changes it by itself, as it does for a column that was added with a default. */
 type ColumnMark = readonly [
@@ -20,6 +20,8 @@ export interface TableFingerprint {
   /** The positions of the key's columns. */
   readonly key: readonly number[];
   readonly partitions: readonly (readonly [id: number, fileId: number, entry?: number])[];
+  /** The table and its partitions of all levels. */
+  readonly relations?: readonly (readonly [id: number, attachment: string | null, toastId: number])[];
   /** Its columns in `message.key.columns`. Earlier versions did not store them. */
   readonly customKey?: readonly string[];
   /** Its key was redefined, and the snapshot after that is unfinished. */
@@ -52,6 +54,7 @@ export function tableFingerprintOf(
     !columns.some((each) => each.position === position || each.name === name);
   const primary = columns.filter(({ isPrimaryKey }) => isPrimaryKey);
   const key = primary.length > 0 ? primary : columns.filter(({ isInIdentityIndex }) => isInIdentityIndex);
+  const relations = new Set(table.isPartitioned ? table.partitions.flatMap(({ ancestors }) => ancestors) : [table]);
   return {
     id: table.id,
     fileId: table.fileId,
@@ -62,6 +65,7 @@ export function tableFingerprintOf(
       const own = partitionEntries?.get(id);
       return own === undefined ? [id, fileId] : [id, fileId, own];
     }),
+    relations: [...relations].map(({ id, attachment, toastId }) => [id, attachment, toastId]),
   };
 }
 
@@ -69,25 +73,51 @@ function columnMark({ position, name, typeId, typeModifier, isFilled, version }:
   return [position, name, typeId, typeModifier, isFilled ? null : version];
 }
 
+/** The levels of a partition that were created or attached since the fingerprint was taken. */
+function newLevelFinder(earlier: TableFingerprint): (partition: TablePartition) => CatalogRelation[] {
+  const attachments = new Map(earlier.relations?.map(([id, attachment]) => [id, attachment]));
+  return ({ ancestors }) =>
+    ancestors.filter(({ id, attachment }) => attachment !== null && attachments.get(id) !== attachment);
+}
+
 /** Whether the table or a partition has left the publication and returned, or has another filter. */
 export function isRepublished(
   earlier: TableFingerprint,
   { table, entry, partitionEntries }: CurrentTableDefinition,
 ): boolean {
-  const remaining = new Set(table.partitions.map(({ id }) => id));
+  const newLevelsOf = newLevelFinder(earlier);
+  const current = new Map(table.partitions.map((partition) => [partition.id, partition]));
   return (
     earlier.entry !== entry ||
-    earlier.partitions.some(([id, , own]) => remaining.has(id) && partitionEntries?.get(id) !== own)
+    earlier.partitions.some(([id, , own]) => {
+      const partition = current.get(id);
+      if (partition === undefined) return false;
+      return (
+        partitionEntries?.get(id) !== own || (earlier.relations !== undefined && newLevelsOf(partition).length > 0)
+      );
+    })
   );
 }
 
-/** The partitions that were truncated or rewritten. */
+/** The partitions that were truncated or rewritten. The first file of a partition has the partition's id. */
 export function partitionsWithNewFiles(
   earlier: TableFingerprint,
   partitions: readonly TablePartition[],
 ): TablePartition[] {
   const files = new Map(earlier.partitions.map(([id, fileId]) => [id, fileId]));
-  return partitions.filter(({ id, fileId }) => (files.get(id) ?? fileId) !== fileId);
+  return partitions.filter(({ id, fileId, isAttached }) => (files.get(id) ?? (isAttached ? fileId : id)) !== fileId);
+}
+
+/** Those of `relations` that ALTER TABLE may have rewritten, as SET UNLOGGED and SET LOGGED do. */
+export function relationsRewrittenByAlter(
+  earlier: TableFingerprint,
+  relations: readonly CatalogRelation[],
+): CatalogRelation[] {
+  const files = new Map(earlier.partitions.map(([id, fileId]) => [id, fileId])).set(earlier.id, earlier.fileId);
+  const toasts = new Map(earlier.relations?.map(([id, , toastId]) => [id, toastId]));
+  return relations.filter(
+    ({ id, fileId, toastId }) => (files.get(id) ?? fileId) !== fileId && (toastId === 0 || toastId !== toasts.get(id)),
+  );
 }
 
 function hasNewFiles(earlier: TableFingerprint, table: PostgresTableInfo): boolean {
@@ -137,10 +167,16 @@ export async function describeTableAlteration(
 ): Promise<string | undefined> {
   const { table, columns, partitionEntries } = current;
   const known = new Set(earlier.partitions.map(([id]) => id));
-  for (const partition of table.partitions) {
-    const mayBringRows = partition.isAttached || partitionEntries?.get(partition.id) !== undefined;
-    if (mayBringRows && !known.has(partition.id) && !(await isEmpty(partition)))
-      return `the partition ${partition.table} was ${partition.isAttached ? "attached" : "published"}`;
+  const newLevelsOf = newLevelFinder(earlier);
+  for (const partition of table.partitions.filter(({ id }) => !known.has(id))) {
+    const events = {
+      attached: newLevelsOf(partition).some(({ isAttached }) => isAttached),
+      published: partitionEntries?.has(partition.id),
+      // It may have been filled while it was unlogged.
+      rewritten: partition.fileId !== partition.id,
+    };
+    const [event] = Object.entries(events).find(([, hasHappened]) => hasHappened) ?? [];
+    if (event !== undefined && !(await isEmpty(partition))) return `the partition ${partition.table} was ${event}`;
   }
   const isRewritten = hasNewFiles(earlier, table);
   for (const { position, name, typeId, typeModifier, isFilled, version } of columns.filter(isWritten)) {

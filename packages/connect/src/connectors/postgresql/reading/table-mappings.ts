@@ -38,6 +38,8 @@ export class TableMappings {
   readonly #ofRelations = new Map<number, PostgresTableMapping>();
   /** With `publish_via_partition_root`, the announcement of a partition follows that of its root. */
   #announcedRoot: CatalogTableState | undefined;
+  /** The announcement of a relation that is not its partition has followed that of this root. */
+  #formerRoot: TableName | undefined;
 
   constructor(options: TableMappingsOptions) {
     this.#options = options;
@@ -58,7 +60,11 @@ export class TableMappings {
   }
 
   /** Returns undefined if the relation was not announced, or is not read. */
-  ofRelation(relationId: number): PostgresTableMapping | undefined {
+  ofRelation(relationId: number, message: "change" | "truncate"): PostgresTableMapping | undefined {
+    // A partition may have come and gone between two surveys. A TRUNCATE announces unrelated tables together.
+    if (this.#formerRoot !== undefined && message === "change")
+      this.#options.addDifference(droppedTablePartitionWarning(this.#formerRoot));
+    this.#formerRoot = undefined;
     this.#announcedRoot = undefined;
     return this.#ofRelations.get(relationId);
   }
@@ -73,9 +79,8 @@ export class TableMappings {
     const found = await findRootTable(database, relation.id);
     const parent = this.#announcedRoot;
     this.#announcedRoot = found?.isPartitioned && found.id === relation.id ? found : undefined;
-    // It may have come and gone between two surveys.
     const isLostPartition = parent !== undefined && found?.id !== parent.id;
-    if (isLostPartition && isRead(parent)) addDifference(droppedTablePartitionWarning(parent));
+    if (isLostPartition && isRead(parent)) this.#formerRoot = parent;
     else if (found === undefined && remembered === undefined && isRead(relation))
       addDifference(droppedTableWarning(formatTableName(relation)));
     const root = found ?? remembered;

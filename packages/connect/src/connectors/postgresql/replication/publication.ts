@@ -1,5 +1,6 @@
 /** The publication: which tables' changes PostgreSQL sends. */
 import {
+  type CatalogRelation,
   type PostgresTableInfo,
   quoteIdentifier,
   quoteTableName,
@@ -20,6 +21,8 @@ export interface PublicationEntry {
   readonly partitionEntries: ReadonlyMap<number, number>;
   /** The partitions that are published as a table above them. PostgreSQL does not send their TRUNCATE. */
   readonly hiddenPartitions: readonly TablePartition[];
+  /** The table or its partitions, if they have no entry of their own. PostgreSQL lets them become unlogged. */
+  readonly unlisted: readonly CatalogRelation[];
   /** The entries with a row filter, of the table or its partitions. */
   readonly filterIds: readonly number[];
 }
@@ -97,7 +100,7 @@ export class Publication {
       isViaRoot: row.isViaRoot,
       of: (table) => publishedOf(table, row, tables, schemas),
       restrictsPartitions: ({ partitions }) =>
-        partitions.some(({ ancestors }) => ancestors.some(([id]) => isRestricted(tables.get(id)))),
+        partitions.some(({ ancestors }) => ancestors.some(({ id }) => isRestricted(tables.get(id)))),
     };
   }
 
@@ -141,9 +144,9 @@ function publishedOf(
   tables: ReadonlyMap<number, Entry>,
   schemas: ReadonlyMap<number, Entry>,
 ): PublicationEntry | undefined {
-  const entryOf = ([id, schemaId]: TablePartition["ancestors"][number]): Entry | undefined =>
+  const entryOf = ({ id, schemaId }: CatalogRelation): Entry | undefined =>
     publication.isForAllTables ? { id: publication.id, targetId: id } : (schemas.get(schemaId) ?? tables.get(id));
-  const own = entryOf([table.id, table.schemaId]);
+  const own = entryOf(table);
   if (own === undefined && table.partitions.length === 0) return undefined;
   const used = new Set(own !== undefined && table.partitions.length === 0 ? [own] : []);
   const partitionEntries = new Map<number, number>();
@@ -167,6 +170,7 @@ function publishedOf(
     hasUnequalLists: [...used].some((each) => each.columns?.length !== columns?.length),
     partitionEntries,
     hiddenPartitions,
+    unlisted: [table, ...table.partitions].filter(({ id }) => !tables.has(id)),
     filterIds: [...used].filter(({ hasFilter }) => hasFilter).map(({ id }) => id),
   };
 }
@@ -178,19 +182,21 @@ export async function readPublicationRowFilter(
   published: PublicationEntry | undefined,
 ): Promise<string> {
   if (published === undefined || published.filterIds.length === 0) return "true";
-  const filters = await database.query<{ tableId: number; filter: string }>(
-    `SELECT prrelid::int8::float8 AS "tableId", pg_get_expr(prqual, prrelid) AS filter
+  const filters = await database.query<{ filter: string; ids: string | null }>(
+    `SELECT pg_get_expr(prqual, prrelid) AS filter,
+            CASE WHEN prrelid <> $2::text::oid
+                 THEN (SELECT string_agg(relid::oid::text, ',') FROM pg_partition_tree(prrelid)) END AS ids
        FROM pg_publication_rel WHERE oid = ANY(string_to_array($1, ',')::oid[])`,
-    [published.filterIds.join()],
+    [published.filterIds.join(), String(table.id)],
   );
   // An entry that is gone must not reveal its rows. The table is read again when its new entry is found.
   if (filters.length < published.filterIds.length) return "false";
-  return filters
-    .map(({ tableId, filter }) =>
-      tableId === table.id
-        ? `(${filter})`
-        : `(tableoid NOT IN (SELECT relid FROM pg_partition_tree(${tableId}::oid)) OR (${filter}))`,
-    )
+  // PostgreSQL plans the whole condition for each partition, so those with the same filter share one term.
+  return [...Map.groupBy(filters, ({ filter }) => filter)]
+    .map(([filter, entries]) => {
+      const partitionIds = entries.flatMap(({ ids }) => ids ?? []).join();
+      return partitionIds === "" ? `(${filter})` : `(tableoid <> ALL('{${partitionIds}}'::oid[]) OR (${filter}))`;
+    })
     .join(" AND ");
 }
 
