@@ -61,9 +61,11 @@ export class StreamsInternalTopicCreator {
     for (const { name, errorCode: code, errorMessage } of response.topics) {
       if (code === errorCode.NONE) continue;
       const error = errorByCode(code).name;
-      this.#logger.warn(`The internal topic ${name} of a streams application could not be created: ${error}`, {
-        errorMessage,
-      });
+      // The metadata of a topic that was just created may not have arrived yet.
+      if (code !== errorCode.TOPIC_ALREADY_EXISTS)
+        this.#logger.warn(`The internal topic ${name} of a streams application could not be created: ${error}`, {
+          errorMessage,
+        });
       this.#remember(name, { reason: errorMessage || error, untilMs: this.#clock.monotonicMs() + retryMs });
     }
   }

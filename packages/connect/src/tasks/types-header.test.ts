@@ -85,6 +85,15 @@ test("a source record gets no samsa.types header if its format preserves all typ
   assert.doesNotMatch(String(await json(true).toBytes("orders", record(price).value)), /logical|decimal/);
 });
 
+test("a change gets the samsa.types header for a custom placeholder, although its format preserves all types", () => {
+  const source: Schema & { field: string } = { type: "struct", fields: [], field: "source" };
+  const schema = createEnvelopeSchema("orders", [{ type: "string", field: "note" }], source);
+  const record: ConnectRecord = { ...change, key: { value: null }, value: { ...change.value, schema } };
+  assert.equal(headersOf(json(true)).of(record), undefined);
+  const header = headersOf(json(true), { "unavailable.value.placeholder": "same" }).of(record);
+  assert.equal(JSON.parse(String(header?.value ?? "{}")).placeholder, "same");
+});
+
 for (const [name, converter] of Object.entries({ plain: plainConverter, bare: json(false), schemas: json(true) }))
   test(`${name} JSON: a sink gets the source's column types and values, whether the source or the sink unwraps the envelope`, async () => {
     const unwrap = { type: "unwrap" };

@@ -45,7 +45,7 @@ export class TypesHeaderCache {
       typeof placeholder === "string" && placeholder !== defaultUnavailablePlaceholder ? placeholder : undefined;
   }
 
-  /** Returns undefined if the formats lose no type. */
+  /** Returns undefined if the formats lose no type, and readers need not learn a custom placeholder. */
   of({ topic, key, value }: Pick<ConnectRecord, "topic" | "key" | "value">): WrittenHeader | undefined {
     const keySchema = structSchemaOf(key);
     const valueSchema = structSchemaOf(value);
@@ -58,7 +58,7 @@ export class TypesHeaderCache {
   #header(topic: string, keySchema: Schema, valueSchema: Schema): WrittenHeader | null {
     const key = writtenType(keySchema, this.#converters.key);
     const value = writtenType(valueSchema, this.#converters.value);
-    if (key?.isLost !== true && value?.isLost !== true) return null;
+    if (key?.isLost !== true && value?.isLost !== true && this.#placeholder === undefined) return null;
     const row = value && rowTypeOfEnvelope(value.type);
     const envelope = row === undefined ? undefined : "debezium";
     const types = {

@@ -1,5 +1,5 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
-import { normalizeInteger, setOwnField } from "@samsa/values";
+import { defaultUnavailablePlaceholder, normalizeInteger, setOwnField } from "@samsa/values";
 import type { SourceRecord } from "../../../connector/index.ts";
 import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
@@ -190,7 +190,7 @@ export class PostgresRecordBuilder {
   ): unknown {
     // The row is gone, so a later change deletes it.
     if (text === undefined && isReselected) return null;
-    if (text === undefined) return codec && this.#placeholderOf(codec.schema);
+    if (text === undefined) return codec && this.#placeholderOf(codec.schema, `${formatTableName(shape)}.${name}`);
     if (text === null) return null;
     const value = codec?.read(text);
     const loss = codec?.lossOf?.(text);
@@ -198,12 +198,17 @@ export class PostgresRecordBuilder {
     return value;
   }
 
-  #placeholderOf(schema: PostgresTableMapping["envelope"]): unknown {
+  #placeholderOf(schema: PostgresTableMapping["envelope"], column: string): unknown {
     const { placeholder } = this.#settings;
     if (schema.type === "bytes") return Buffer.from(placeholder);
     if (schema.type === "map") return { [placeholder]: placeholder };
     if (schema.type !== "array") return placeholder;
     const isText = schema.items?.type === "string";
+    // Converters encode each byte as a decimal or a time, and readers recognize only the default placeholder then.
+    if (!isText && schema.items?.name !== undefined && placeholder !== defaultUnavailablePlaceholder)
+      this.#settings.addDifference(
+        `An update has left a large list in ${column} unchanged, and readers can take its placeholder for the list. Remove unavailable.value.placeholder, or set REPLICA IDENTITY FULL.`,
+      );
     // Debezium's form for arrays of numbers: the bytes of the text.
     return isText ? [placeholder] : [...Buffer.from(placeholder)];
   }
