@@ -274,6 +274,28 @@ test("a mirrored topic gets the retention and the cleanup policy that the source
   assert.deepEqual(copy?.configs?.map(({ value }) => value).toSorted(), ["-1", "compact"]);
 });
 
+test("copies keep their timestamps if the target's default is LogAppendTime, and a topic that sets it is reported", async () => {
+  const properties = [{}, { "log.message.timestamp.type": "LogAppendTime" }];
+  await using own = await openMirrorTestClusters(() => startNode({ properties: properties.shift() ?? {} }));
+  const { kafka } = own.target;
+  const names = ["created", "existing", "stamped"];
+  await own.source.admin().topics.create(names.map((name) => ({ name })));
+  const configs = { "message.timestamp.type": "LogAppendTime" };
+  await kafka.admin().topics.create([{ name: "existing" }, { name: "stamped", configs }]);
+  await using producer = own.source.producer();
+  const timestamp = kafka.cluster.world.clock.nowMs() - 3_600_000;
+  for (const name of names) await producer.send(name, { value: "old", timestamp });
+  await own.mirror("times", { topics: names.join() });
+  for (const topics of ["created", "existing"]) {
+    await own.target.read(topics, 1);
+    await using consumer = kafka.consumer({ topics, from: "earliest", until: "end" });
+    for await (const record of consumer) assert.equal(record.timestamp, timestamp);
+  }
+  await waitUntil(kafka, () => /^stamped has message.timestamp.type=LogAppendTime/.test(traceOf("times", own)));
+  await kafka.admin().configs.alter([{ type: "topic", name: "stamped", remove: Object.keys(configs) }]);
+  await waitUntil(kafka, () => traceOf("times", own) === "");
+});
+
 const properties = {
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
   "allow.everyone.if.no.acl.found": "true",

@@ -6,6 +6,7 @@ import { createTopic, nonZeroTopicId } from "./internal-topics.ts";
 import type { ReplicationPolicy } from "./replication-policy.ts";
 import { createNameFilter, type TopicMirrorSettings } from "./settings.ts";
 
+const timestampSetting = "message.timestamp.type";
 const sizeSetting = "max.message.bytes";
 /** It closes a topic until `samsa restore` removes it, which would never happen to the copy. */
 const unfinishedRestoreSetting = "samsa.restore.unfinished";
@@ -40,7 +41,7 @@ export interface MirrorTargetTopicsOptions {
   readonly target: Kafka;
   readonly config: TopicMirrorSettings;
   readonly policy: ReplicationPolicy;
-  /** Whether a copy keeps its records as long as the source does by a default. MirrorMaker 2 does not. */
+  /** Whether a copy keeps its records and their timestamps whatever the brokers' defaults are. MirrorMaker 2 does not. */
   readonly inheritsRetention: boolean;
   readonly logger: Logger;
   readonly sleep: (delayMs: number) => Promise<void>;
@@ -65,6 +66,10 @@ export class MirrorTargetTopics {
   readonly #allowedBytes = new Map<string, number>();
   /** By the names in the target. */
   readonly #settingProblems = new Map<string, string>();
+  /** The copies whose own setting replaces the timestamps of records. */
+  readonly #restamping = new Set<string>();
+  /** The copies that were ready at the last `require`. */
+  #ready: ReadonlySet<string> = new Set();
   #ids = new Map<string, string | undefined>();
 
   constructor(options: MirrorTargetTopicsOptions) {
@@ -72,9 +77,15 @@ export class MirrorTargetTopics {
     this.#isCopied = createNameFilter([".*"], options.config["config.properties.exclude"]);
   }
 
-  /** The copies that may delete records which the source keeps. */
+  /** The copies that may delete records which the source keeps, or change their timestamps. */
   get settingProblems(): readonly string[] {
-    return [...this.#settingProblems.values()];
+    const restamped = [...this.#restamping]
+      .filter((name) => this.#ready.has(name))
+      .map(
+        (name) =>
+          `${name} has ${timestampSetting}=LogAppendTime, so copied records lose their timestamps. Remove that setting from the copy, and keep it in config.properties.exclude.`,
+      );
+    return [...this.#settingProblems.values(), ...restamped];
   }
 
   /** Returns the id that a topic of the target had at the last `require`. */
@@ -83,7 +94,7 @@ export class MirrorTargetTopics {
   }
 
   async require(topics: readonly SourceTopic[]): Promise<TargetTopicReadiness> {
-    const { policy, logger } = this.#options;
+    const { policy, logger, config, inheritsRetention } = this.#options;
     const found = await this.#list();
     const ready: SourceTopic[] = [];
     const problems: string[] = [];
@@ -103,7 +114,11 @@ export class MirrorTargetTopics {
     for (const name of this.#settingProblems.keys()) if (!copied.has(name)) this.#settingProblems.delete(name);
     const created = ready.filter(({ name }) => !found.has(policy.remoteTopic(name)));
     if (created.length > 0) await this.#list();
-    if (created.length > 0 && this.#options.inheritsRetention) await this.copySettings(created);
+    // Another task may just have created a topic that is new to this one.
+    const isNew = ({ name }: SourceTopic): boolean => !this.#ready.has(policy.remoteTopic(name));
+    const unchecked = new Set([...created, ...(config["sync.topic.configs.enabled"] ? ready.filter(isNew) : [])]);
+    if (unchecked.size > 0 && inheritsRetention) await this.copySettings([...unchecked]);
+    this.#ready = copied;
     return { ready, problems };
   }
 
@@ -116,7 +131,7 @@ export class MirrorTargetTopics {
   }
 
   async copySettings(topics: readonly SourceTopic[]): Promise<void> {
-    const { target, policy, logger } = this.#options;
+    const { target, policy, logger, inheritsRetention, sleep } = this.#options;
     const settings = await this.#settingsOf(topics);
     const { configs } = target.admin();
     const names = topics.map(({ name }) => ({ type: "topic", name: policy.remoteTopic(name) }) as const);
@@ -137,8 +152,17 @@ export class MirrorTargetTopics {
         if (inherited !== undefined && value !== null && retentionSettings[name]?.(inherited, value))
           set.push([name, inherited]);
       }
+      const isRestamped =
+        inheritsRetention &&
+        there.configs.some((each) => each.name === timestampSetting && each.value === "LogAppendTime");
+      if (isRestamped && own.has(timestampSetting)) this.#restamping.add(there.name);
+      else this.#restamping.delete(there.name);
+      if (isRestamped && !own.has(timestampSetting) && !(timestampSetting in requested.set))
+        set.push([timestampSetting, "CreateTime"]);
+      const isKept = (name: string): boolean =>
+        name === sizeSetting || (inheritsRetention && name === timestampSetting && !isRestamped);
       const remove = requested.remove.filter(
-        (name) => own.has(name) && name !== sizeSetting && !requested.inherited.has(name),
+        (name) => own.has(name) && !isKept(name) && !requested.inherited.has(name),
       );
       if (set.length === 0 && remove.length === 0) return [];
       return [{ type: "topic", name: policy.remoteTopic(topic), set: Object.fromEntries(set), remove } as const];
@@ -151,7 +175,9 @@ export class MirrorTargetTopics {
       if (error === undefined) continue;
       logger.warn(`The settings of ${name} cannot be changed: ${error.message}`);
       // One setting that the target lacks fails the whole change.
-      const set = Object.entries(changes[index]?.set ?? {}).filter(([setting]) => setting in retentionSettings);
+      const set = Object.entries(changes[index]?.set ?? {}).filter(
+        ([setting]) => setting in retentionSettings || setting === timestampSetting,
+      );
       if (set.length === 0) continue;
       const [retention] = await configs.alter([{ type: "topic", name, set: Object.fromEntries(set) }]);
       if (retention?.error === undefined) continue;
@@ -159,13 +185,14 @@ export class MirrorTargetTopics {
       solved.delete(name);
     }
     for (const name of solved) this.#settingProblems.delete(name);
+    if (changes.some(({ set }) => timestampSetting in set)) await sleep(settingDelayMs);
   }
 
   #reportSettings(name: string, { message }: Error): void {
     if (!this.#options.config["sync.topic.configs.enabled"]) return;
     this.#settingProblems.set(
       name,
-      `The settings of ${name} are not copied, so the copy may delete records that the source keeps: ${message}\nGrant DESCRIBE_CONFIGS in the source and ALTER_CONFIGS in the target, or set sync.topic.configs.enabled=false.`,
+      `The settings of ${name} are not copied, so the copy may delete records that the source keeps, or change their timestamps: ${message}\nGrant DESCRIBE_CONFIGS in the source and ALTER_CONFIGS in the target, or set sync.topic.configs.enabled=false.`,
     );
   }
 
