@@ -22,8 +22,9 @@ import { compileRegex } from "../transforms/patterns.ts";
 import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
 import { readRecordsAhead } from "./read-ahead.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
-import { isRowSink, SinkKeyFormatChecker, type SinkKeyFormatStorage } from "./row-keys/sink-keys.ts";
+import { isRowSink, SinkKeyFormatChecker, type SinkStateStorage } from "./row-keys/sink-keys.ts";
 import type { RoutedRecord } from "./send-records.ts";
+import { createStartOffsetCommitter } from "./sink-start-offsets.ts";
 import {
   createConnectorContext,
   raceWithAbort,
@@ -60,10 +61,12 @@ export const sinkBatchBytesMax = 4 * 1024 * 1024;
 export async function runSinkTask(
   context: TaskContext,
   connector: SinkConnector,
-  storage: SinkKeyFormatStorage,
+  storage: Readonly<Record<"keys" | "own", SinkStateStorage>>,
 ): Promise<void> {
   const { kafka, configuration, connectorName, signal } = context;
   const { framework } = configuration;
+  const group = sinkGroupId(connectorName, framework);
+  const commitStartOffsets = await createStartOffsetCommitter(context, group, storage.own);
   const sink = await openUnlessStopped(connector, context, {
     commitOffsets: (offsets) => commitOffsets(context, consumer, offsets),
     readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
@@ -71,9 +74,8 @@ export async function runSinkTask(
     requireCurrentBatch: () => task.requireCurrentBatch(),
     committedOffsets: () => fetchCommittedOffsets(context),
   });
-  const task: SinkTask = new SinkTask(context, sink, storage);
+  const task: SinkTask = new SinkTask(context, sink, storage.keys);
   const subscription = new Subscription(context);
-  const group = sinkGroupId(connectorName, framework);
   // After a crash the task gets its partitions back at once, not when the session of its former self has expired.
   const instanceId = `connect-${connectorName}-${context.task}`;
   /** The group's offsets of the partitions that continue at an offset of the sink's own. */
@@ -94,6 +96,9 @@ export async function runSinkTask(
         if (stored.some((each) => each.topic === topic && each.partition === partition))
           committed.set(`${topic}-${partition}`, offset);
       for (const each of stored) await consumer.seek(each);
+      const sought = new Set(stored.map(({ topic, partition }) => `${topic}-${partition}`));
+      const others = identified.filter(({ topic, partition }) => !sought.has(`${topic}-${partition}`));
+      await commitStartOffsets(consumer, others);
     },
     onDeleted({ topic, partition, offset, nextOffset }) {
       const name = `${topic}-${partition}`;
@@ -258,7 +263,7 @@ class SinkTask {
   #current: Consumed | undefined;
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
-  constructor(context: TaskContext, sink: OpenSink, storage: SinkKeyFormatStorage) {
+  constructor(context: TaskContext, sink: OpenSink, storage: SinkStateStorage) {
     this.#context = context;
     this.#sink = sink;
     this.#bad = new BadRecordReporter(context);

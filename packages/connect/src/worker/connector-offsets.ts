@@ -12,7 +12,7 @@ import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts"
 import { formatConfigurationErrors } from "./check-configuration.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 import { fetchSinkLag, type SinkLag } from "./sink-lag.ts";
-import { clearStoredProblems } from "./stored-problems.ts";
+import { clearStoredProblems, forgetBegunPartitions } from "./stored-problems.ts";
 
 const resetMsMax = 20_000;
 
@@ -86,6 +86,7 @@ export class ConnectorOffsets {
       ...(moved.length === 0 ? [] : await groups.alterOffsets(groupId, moved)),
     ];
     for (const { error } of outcomes) if (error !== undefined) throw error;
+    await forgetBegunPartitions(this.#setup, name, requested);
     await this.#resetInTarget(connector, requested);
     if (entries === undefined) await clearStoredProblems(this.#setup, name);
   }

@@ -18,7 +18,7 @@ import {
   statusRecord,
 } from "../storage/statuses.ts";
 import { keyFormatsConnectorName } from "../tasks/row-keys/key-formats.ts";
-import type { SinkKeyFormatStorage } from "../tasks/row-keys/sink-keys.ts";
+import type { SinkStateStorage } from "../tasks/row-keys/sink-keys.ts";
 import { RunningTask } from "../tasks/running-task.ts";
 import { runSinkTask } from "../tasks/sink-task.ts";
 import { runSourceTask } from "../tasks/source-task.ts";
@@ -187,7 +187,10 @@ export class ConnectorTasks {
         const own = { connector: this.#name, task, hide };
         if (connector.type === "sink") {
           const ofSink = withStoredProblems(this.#setup, own, progress);
-          return runSinkTask({ ...context, progress: ofSink }, connector, sinkKeyStorage(this.#setup));
+          return runSinkTask({ ...context, progress: ofSink }, connector, {
+            keys: createSinkStorage(this.#setup, keyFormatsConnectorName),
+            own: createSinkStorage(this.#setup, this.#name),
+          });
         }
         const transactionalId = transactionalIdOf(this.#setup, this.#name, task);
         const stillCurrent = async (): Promise<void> => {
@@ -232,13 +235,13 @@ export class ConnectorTasks {
 }
 
 /** A sink does not wait for its writes, since the open transaction of any source would delay it. */
-function sinkKeyStorage({ storage, logger }: WorkerContext): SinkKeyFormatStorage {
+function createSinkStorage({ storage, logger }: WorkerContext, owner: string): SinkStateStorage {
   return {
-    offsetOf: (partition) => storage.offsets.get(keyFormatsConnectorName, partition),
+    offsetOf: (partition) => storage.offsets.get(owner, partition),
     store(partition, offset) {
       storage
-        .storeOffsets(storage.offsets.recordsForAllKeys(keyFormatsConnectorName, partition, offset))
-        .catch((error) => logger.warn(`The format of a sink's keys could not be stored: ${messageWithCauses(error)}`));
+        .storeOffsets(storage.offsets.recordsForAllKeys(owner, partition, offset))
+        .catch((error) => logger.warn(`The state of a sink could not be stored: ${messageWithCauses(error)}`));
     },
   };
 }

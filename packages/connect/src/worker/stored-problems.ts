@@ -2,7 +2,10 @@
  * What the targets of sinks lack, and what transforms have dropped. It is stored in `connect-offsets`, so the status still shows it after a failure, a
  * rebalance or a restart of the worker.
  */
+import type { TopicPartition } from "@samsa/client";
 import { messageWithCauses } from "../connect-error.ts";
+import type { StoredOffset } from "../storage/offsets.ts";
+import { begunPartitionKind } from "../tasks/sink-start-offsets.ts";
 import type { TaskProgressListener } from "../tasks/task-context.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 
@@ -72,16 +75,32 @@ export function withStoredDataLossProblems(
 }
 
 /** `task`: undefined for all tasks. Never rejects. */
-export async function clearStoredProblems(
+export function clearStoredProblems(setup: WorkerContext, connector: string, task?: number): Promise<void> {
+  return deleteStored(setup, connector, storedProblemsOf(setup.storage, connector, task));
+}
+
+/** A sink then does not report that these partitions, or all, have lost their offsets. Never rejects. */
+export function forgetBegunPartitions(
+  setup: WorkerContext,
+  connector: string,
+  partitions?: readonly TopicPartition[],
+): Promise<void> {
+  const isNamed = ({ topic, partition }: StoredOffset["partition"]): boolean =>
+    partitions?.some((each) => each.topic === topic && each.partition === partition) ?? true;
+  const notes = setup.storage.offsets
+    .of(connector)
+    .filter(({ partition }) => partition.samsa === begunPartitionKind && isNamed(partition));
+  return deleteStored(setup, connector, notes);
+}
+
+async function deleteStored(
   { storage, logger }: WorkerContext,
   connector: string,
-  task?: number,
+  stored: readonly StoredOffset[],
 ): Promise<void> {
-  const records = storedProblemsOf(storage, connector, task).flatMap(({ partition }) =>
-    storage.offsets.recordsForAllKeys(connector, partition, undefined),
-  );
+  const records = stored.flatMap(({ partition }) => storage.offsets.recordsForAllKeys(connector, partition, undefined));
   if (records.length === 0) return;
   await storage
     .storeOffsets(records)
-    .catch((error) => logger.warn(`A problem report could not be cleared: ${messageWithCauses(error)}`));
+    .catch((error) => logger.warn(`The state of ${connector} could not be cleared: ${messageWithCauses(error)}`));
 }

@@ -5,7 +5,7 @@ import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
 import { type RunningNode, startNode } from "samsa";
-import { sink, source } from "../connector/index.ts";
+import { type SinkRecord, sink, source } from "../connector/index.ts";
 import { targetStateRecord } from "../storage/configurations.ts";
 import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 
@@ -90,6 +90,63 @@ test("a sink's status reports records that were deleted before the sink read the
   await waitUntil(kafka, () => trace() !== "");
   assert.match(trace(), /offsets 1 to 2 of expired-0 were deleted/);
   await worker.delete("late");
+});
+
+for (const commitsOffsets of [false, true]) {
+  test(`a sink's status reports expired offsets, but not those that were reset (commitsOffsets: ${commitsOffsets})`, async () => {
+    const name = `forgotten-${commitsOffsets}`;
+    const idle = sink({
+      config: {},
+      ...(commitsOffsets ? { commitsOffsets } : {}),
+      open: async () => ({ write: async () => {} }),
+    });
+    await using opened = await openTestWorker(node.bootstrapServers, { connectors: { idle } });
+    const { worker, kafka } = opened;
+    const { topics, groups } = kafka.admin();
+    const trace = (): string => worker.storage.statuses.tasks(name).get(0)?.trace ?? "";
+    const isStarted = (): boolean => worker.storage.offsets.of(name).length > 0;
+    const stop = async (): Promise<void> => {
+      await worker.setTarget(name, "STOPPED");
+      await opened.reaches(name, "STOPPED");
+    };
+    await topics.create([{ name }]);
+    await worker.configure(name, { "connector.class": "idle", topics: name });
+    await waitUntil(kafka, isStarted);
+    await stop();
+    await worker.offsets.change(worker.connector(name), "sink", undefined);
+    assert.equal(isStarted(), false);
+    await worker.setTarget(name, "STARTED");
+    await waitUntil(kafka, isStarted);
+    assert.equal(trace(), "");
+    await stop();
+    await groups.delete([`connect-${name}`]);
+    await worker.setTarget(name, "STARTED");
+    await waitUntil(kafka, () => /no longer has an offset for forgotten-\w+-0/.test(trace()));
+    await worker.delete(name);
+    await waitUntil(kafka, () => !isStarted());
+  });
+}
+
+test("with latest, a sink that has not stored its first records gets them again after a restart", async () => {
+  const written: string[] = [];
+  const write = async (records: readonly SinkRecord[]) =>
+    void written.push(...records.map(({ value }) => String(value.value)));
+  const buffering = sink({ config: {}, commitsOffsets: true, open: async () => ({ write }) });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { buffering } });
+  const { worker, kafka } = opened;
+  await kafka.admin().topics.create([{ name: "buffered" }]);
+  const producer = kafka.producer();
+  await producer.send("buffered", { value: "old" });
+  const latest = { "consumer.override.auto.offset.reset": "latest" };
+  await worker.configure("buffered", { "connector.class": "buffering", topics: "buffered", ...latest });
+  const sendUntilWritten = (value: string): Promise<void> =>
+    waitUntil(kafka, async () => written.includes(value) || !(await producer.send("buffered", { value })));
+  await sendUntilWritten("first");
+  await worker.restartTask("buffered", 0);
+  written.length = 0;
+  await sendUntilWritten("second");
+  assert.equal(written[0], "first");
+  await worker.delete("buffered");
 });
 
 test("a sink that stores its own offsets reports no data loss if retention has deleted only a transaction marker", async () => {

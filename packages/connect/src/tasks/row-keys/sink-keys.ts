@@ -16,7 +16,7 @@ import {
   shortJsonHash,
 } from "./key-formats.ts";
 
-export interface SinkKeyFormatStorage {
+export interface SinkStateStorage {
   readonly offsetOf: SourceOffsetLookup;
   store(partition: SourcePartition, offset: SourceOffset): void;
 }
@@ -41,7 +41,7 @@ export const isRowSink = ({ connector }: ConnectorConfiguration): boolean => "de
 
 export class SinkKeyFormatChecker {
   readonly #configuration: ConnectorConfiguration;
-  readonly #storage: SinkKeyFormatStorage;
+  readonly #storage: SinkStateStorage;
   readonly #report: (problem: string) => void;
   readonly #target: string;
   /** Whether the target of a row depends on the table in its envelope. */
@@ -56,7 +56,7 @@ export class SinkKeyFormatChecker {
     { readonly key: Buffer; readonly table: SourceTable; readonly keyType: Type | undefined }
   >();
 
-  constructor(configuration: ConnectorConfiguration, storage: SinkKeyFormatStorage, report: (problem: string) => void) {
+  constructor(configuration: ConnectorConfiguration, storage: SinkStateStorage, report: (problem: string) => void) {
     this.#configuration = configuration;
     this.#storage = storage;
     this.#report = report;

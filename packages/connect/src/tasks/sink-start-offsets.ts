@@ -1,0 +1,56 @@
+/**
+ * Commits where a sink begins a partition, and notes that in `connect-offsets`. So a noted partition without an offset
+ * has lost it: the offsets of a group without members expire, by default as early as the records after them.
+ */
+import type { Consumer, TopicPartition } from "@samsa/client";
+import type { SinkPartition } from "../connector/index.ts";
+import type { SinkStateStorage } from "./row-keys/sink-keys.ts";
+import type { TaskContext } from "./task-context.ts";
+
+/** The value of the field `samsa` in the source partitions of the notes. */
+export const begunPartitionKind = "begun";
+
+const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
+
+/** Returns the function for assigned partitions. Call it before the consumer is created. */
+export async function createStartOffsetCommitter(
+  { kafka, configuration: { framework }, progress }: TaskContext,
+  group: string,
+  notes: SinkStateStorage,
+): Promise<
+  (consumer: Pick<Consumer<unknown, unknown>, "commitOffsets">, assigned: readonly SinkPartition[]) => Promise<void>
+> {
+  const { groups, records, topics } = kafka.admin();
+  const from = framework["consumer.override.auto.offset.reset"].toLowerCase();
+  const isolation = framework["consumer.override.isolation.level"].toLowerCase() as "read_committed";
+  // All records of a later partition are newer than the task.
+  const earlier = new Map(from === "latest" ? (await topics.list()).map((each) => [each.name, each]) : []);
+  const startOf = ({ topic, partition, topicId }: SinkPartition): "earliest" | "latest" => {
+    const found = earlier.get(topic);
+    return found?.id === topicId && partition < found.partitions.length ? "latest" : "earliest";
+  };
+  const keyOf = ({ topic, partition }: TopicPartition) => ({ samsa: begunPartitionKind, topic, partition });
+  const isNoted = (each: SinkPartition): boolean => {
+    const note = notes.offsetOf(keyOf(each));
+    return note?.group === group && note.topicId === each.topicId;
+  };
+  return async (consumer, assigned) => {
+    if (from === "none" || assigned.length === 0) return;
+    const committed = new Set((await groups.offsets(group)).map(nameOf));
+    const missing = assigned.filter((each) => !committed.has(nameOf(each)));
+    const expired = missing.filter(isNoted).map(nameOf);
+    if (expired.length > 0)
+      progress.problem(
+        `The group ${group} no longer has an offset for ${expired.slice(0, 10).join(", ")}${expired.length > 10 ? " and others" : ""}, so the sink continues at the ${from} record. Its target may lack records or have some twice. Offsets expire if no task runs for offsets.retention.minutes.`,
+      );
+    for (const [at, partitions] of Map.groupBy(missing, startOf)) {
+      const starts = (await records.offsets(partitions, at, { isolation })).flatMap((each) =>
+        each.error === undefined ? [{ topic: each.topic, partition: each.partition, offset: each.offset }] : [],
+      );
+      if (starts.length > 0) await consumer.commitOffsets(starts);
+      for (const each of starts) committed.add(nameOf(each));
+    }
+    for (const each of assigned)
+      if (committed.has(nameOf(each)) && !isNoted(each)) notes.store(keyOf(each), { group, topicId: each.topicId });
+  };
+}
