@@ -46,7 +46,7 @@ test("following the introduction, a user produces a record, consumes it in a gro
   await recordPage.getByText("Grüße").first().waitFor();
   const groupPage = await openPage(group);
   await groupPage.getByText("words").first().waitFor();
-  assert.match((await groupPage.locator("main").textContent()) ?? "", /\b2\b/);
+  await groupPage.locator("main", { hasText: /\b2\b/ }).waitFor();
 
   await readInTerminal(page, "upon");
   await Promise.all([page.close(), recordPage.close(), groupPage.close()]);
