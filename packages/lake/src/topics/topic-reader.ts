@@ -185,8 +185,10 @@ export class TopicReader {
       this.#seen.set(partition, { ...position, isUnchecked: bytes.length === 0 });
       if (bytes.length === 0) return undefined;
     } catch (error) {
-      // Retention has deleted the batch.
-      if (!KafkaError.is(error) || error.code !== "OFFSET_OUT_OF_RANGE") throw error;
+      if (!KafkaError.is(error)) throw error;
+      // The table does not need the records of a batch that is damaged, or that retention has deleted.
+      if (error.code === "CORRUPT_MESSAGE") this.#seen.set(partition, position);
+      else if (error.code !== "OFFSET_OUT_OF_RANGE") throw error;
     }
     return true;
   }

@@ -1,6 +1,6 @@
-/** A node starts with an older copy of its data directory, so its log uses offsets and leader epochs a second time. */
+/** After a start, a table checks its last batch: a restored log uses offsets and leader epochs a second time. */
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -23,11 +23,12 @@ async function start(folder: string, directory: string) {
     versionsOf: (table) => new FileMetadataStore(warehouse, table),
     committed: (_, offsets) => released.push(...offsets.values()),
   });
-  await kafka.admin().topics.create([{ name: "orders", partitions: 1 }]);
+  await kafka.admin().topics.create([{ name: "orders", partitions: 1, configs: { "segment.ms": "1" } }]);
   const producer = kafka.producer();
   return {
     tables,
     released,
+    producer,
     /** Resolves to the table's state after its next commit. */
     async send(...numbers: readonly number[]) {
       for (const n of numbers) await producer.send("orders", { partition: 0, value: JSON.stringify({ n }) });
@@ -66,4 +67,18 @@ test("an Iceberg table stops until it is rebuilt if a restored log has other rec
   assert.deepEqual(restored.released, [], "retention waits");
   await restored.tables.rebuild("orders");
   assert.deepEqual(await restored.send(), { rows: 4, problem: null });
+});
+
+test("an Iceberg table continues after a start if the broker cannot read its last batch", async (context) => {
+  const folder = mkdtempSync(join(tmpdir(), "samsa-tables-"));
+  context.after(() => rmSync(folder, { recursive: true, force: true }));
+  {
+    await using first = await start(folder, "data");
+    await first.send(1);
+    await first.producer.send("orders", { partition: 0, value: "{}", timestamp: Date.now() + 1000 });
+  }
+  const closedSegment = join(folder, "data", "orders-0", "00000000000000000000.log");
+  writeFileSync(closedSegment, readFileSync(closedSegment).fill(0));
+  await using restarted = await start(folder, "data");
+  assert.deepEqual(await restarted.send(3), { rows: 3, problem: null });
 });
