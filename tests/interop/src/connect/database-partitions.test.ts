@@ -242,6 +242,58 @@ cases.set("the status names a table that was unlogged for a moment, but not one 
   assert.doesNotMatch(await shop.status(), /notes/);
 });
 
+for (const [condition, statements, warning] of [
+  [
+    "is changed under another name",
+    "ALTER TABLE items RENAME TO other; DELETE FROM other; ALTER TABLE other RENAME TO items",
+    /public.items was changed while it was named public.other/,
+  ],
+  [
+    "is changed outside of its published schema",
+    "ALTER TABLE items SET SCHEMA other; DELETE FROM other.items; ALTER TABLE other.items SET SCHEMA public",
+    /public.items was replaced, or was not read or published/,
+  ],
+  [
+    "is changed and altered while it is unlogged",
+    "ALTER TABLE items SET UNLOGGED; DELETE FROM items; ALTER TABLE items ADD n int DEFAULT 1, SET LOGGED",
+    /public.items was rewritten/,
+  ],
+] as const) {
+  cases.set(`the status names a table that ${condition} between two surveys`, async (create) => {
+    const shop = await create(`${items}; CREATE SCHEMA other; CREATE PUBLICATION whole FOR TABLES IN SCHEMA public`);
+    await shop.configure({ "publication.name": "whole", "table.include.list": "public.items" });
+    await shop.operations("items", "r2");
+    await shop.sql.unsafe(statements);
+    await shop.untilStatus(warning);
+  });
+}
+
+cases.set("the status names a table whose change is read while it has a name outside of the lists", async (create) => {
+  const shop = await create(`${items}; CREATE TABLE marks (id int PRIMARY KEY); INSERT INTO marks VALUES (0)`);
+  await shop.configure({ "table.include.list": "public.items,public.marks" });
+  await shop.operations("items", "r2");
+  await shop.operations("marks", "r0");
+  await shop.sql.unsafe("ALTER TABLE items RENAME TO other; DELETE FROM other; INSERT INTO marks VALUES (1)");
+  await shop.operations("marks", "c1");
+  await shop.sql.unsafe("ALTER TABLE other RENAME TO items");
+  await shop.untilStatus(/public.items was (replaced|changed while)/);
+});
+
+cases.set(
+  "a table that is filled under another name and then renamed gets a snapshot, and no warning",
+  async (create) => {
+    const shop = await create(`${items}; CREATE PUBLICATION whole FOR ALL TABLES`);
+    await shop.configure({ "publication.name": "whole", "table.include.list": "public.items,public.late" });
+    await shop.operations("items", "r2");
+    await shop.stop();
+    await shop.sql.unsafe("CREATE TABLE staged (id int PRIMARY KEY); INSERT INTO staged VALUES (1)");
+    await shop.sql.unsafe("ALTER TABLE staged RENAME TO late");
+    await shop.request("PUT", "/resume");
+    await shop.operations("late", "r1");
+    assert.doesNotMatch(await shop.status(), /trace/);
+  },
+);
+
 cases.set("a TRUNCATE of whole tables while the connector is stopped leaves no warning", async (create) => {
   const shop = await create(`${oneLevel}; CREATE TABLE plain (id int PRIMARY KEY); INSERT INTO plain VALUES (1);
     CREATE PUBLICATION whole FOR ALL TABLES WITH (publish_via_partition_root)`);

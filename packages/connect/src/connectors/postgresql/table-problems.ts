@@ -102,6 +102,9 @@ export const truncatedPartitionWarning = (table: TableName): string =>
 export const rewrittenTableWarning = (table: TableName): string =>
   `${formatTableName(table)} was rewritten. If it was changed between SET UNLOGGED and SET LOGGED, copies differ until you read it again with samsa connect snapshot.`;
 
+export const temporaryNameWarning = (table: TableName, other: TableName): string =>
+  `${formatTableName(table)} was changed while it was named ${formatTableName(other)}, so copies may differ until you read it again with samsa connect snapshot.`;
+
 export const partitionIdentityWarning = (table: TableName): string =>
   `A partition of ${formatTableName(table)} has a replica identity that is not a key of the whole table, so copies can keep rows that are updated or deleted. Give the partitions REPLICA IDENTITY FULL, and read the table again with samsa connect snapshot.`;
 

@@ -18,6 +18,8 @@ export interface CatalogRelation extends TableName {
   readonly version: string;
   /** The transaction that has made it a partition; null if it is none. */
   readonly attachment: string | null;
+  /** The transaction that has created it in its schema, or moved it there. */
+  readonly placement: string | null;
   /** It was a table of its own before, so it may have brought rows. */
   readonly isAttached: boolean;
 }
@@ -114,6 +116,8 @@ export async function listTables(database: PostgresDatabase): Promise<PostgresTa
             CASE WHEN pg_partition_root(c.oid) <> c.oid THEN h.inhparent::int8::float8 END AS "parentId",
             h.xmin::text AS attachment, ${isAttached} AS "isAttached", c.reltoastrelid::int8::float8 AS "toastId",
             c.xmin::text AS version, c.relkind <> 'f' AND c.relpersistence = 'p' AS "hasWal",
+            (SELECT d.xmin::text FROM pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = c.oid
+                AND d.refclassid = 'pg_namespace'::regclass LIMIT 1) AS placement,
             c.relreplident = 'f' AS "isFull",
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND CASE c.relreplident WHEN 'i' THEN indisreplident
                       WHEN 'n' THEN false WHEN 'f' THEN indisprimary ELSE indisprimary AND indimmediate END) AS "hasKey",

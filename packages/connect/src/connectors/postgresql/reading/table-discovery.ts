@@ -42,6 +42,7 @@ import {
   redefinedPrimaryKeyWarning,
   replicaIdentityProblem,
   rewrittenTableWarning,
+  temporaryNameWarning,
   truncatedPartitionWarning,
   unpublishableTableProblem,
   unpublishedOperationWarnings,
@@ -95,6 +96,8 @@ export class TableDiscovery {
   /** The names of all tables and partitions at the last survey, by their ids. */
   #names = new Map<number, string>();
   #readable: readonly DiscoveredTable[] = [];
+  /** The ids of tables whose changes under an earlier name may still be in the stream. Their snapshot has these. */
+  readonly #newlyNamed = new Set<number>();
   #hasRun = false;
   /** The transaction of the last TRUNCATE that PostgreSQL has sent, by the table's id. */
   readonly #truncations = new Map<number, string>();
@@ -126,8 +129,19 @@ export class TableDiscovery {
     this.#options.status.withdrawDifferences(`${tableId}:${transactionId}`);
   }
 
+  /** A table can lose its name and get it back between two surveys. `isNew` has caused the second one. */
+  reportTemporaryName(relation: PgoutputRelation): void {
+    const { loading, status } = this.#options;
+    const current = this.#remembered.get(relation.id) ?? relation;
+    const name = formatTableName(current);
+    if (name === formatTableName(relation) || this.#known.tables?.get(name)?.id !== relation.id) return;
+    if (!this.#newlyNamed.has(relation.id) || !loading.has(current))
+      status.addDifference(temporaryNameWarning(current, relation));
+  }
+
   isNew(relation: PgoutputRelation): boolean {
-    return this.#isRead(relation) && this.#names.get(relation.id) !== formatTableName(relation);
+    const isRelevant = this.#isRead(relation) || this.#remembered.get(relation.id)?.id === relation.id;
+    return isRelevant && this.#names.get(relation.id) !== formatTableName(relation);
   }
 
   /** `position` returns a batch with the current position. `isFirst`: there was no position before. */
@@ -164,7 +178,9 @@ export class TableDiscovery {
       if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
       problems.push(...partlyPublishedKeyWarnings(table, state.columns, published?.columns));
       problems.push(...partitionWarnings(table, published));
-      if (earlier?.id === table.id && earlier.entry !== null) this.#reportNewFiles(table, earlier, found !== undefined);
+      if (earlier?.id === table.id && earlier.entry !== null) this.#reportNewFiles(table, earlier);
+      if (earlier?.id !== table.id) this.#newlyNamed.add(table.id);
+      else if (!loading.has(table)) this.#newlyNamed.delete(table.id);
       if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
         if (unreadable !== unpublishable) problems.push(`Rows are not read: ${unreadable}`);
         continue;
@@ -237,7 +253,7 @@ export class TableDiscovery {
   }
 
   /** The catalogue does not always show which statement has replaced a file. A TRUNCATE may still be in the stream. */
-  #reportNewFiles(table: DiscoveredTable, earlier: TableFingerprint, isAltered: boolean): void {
+  #reportNewFiles(table: DiscoveredTable, earlier: TableFingerprint): void {
     const { status } = this.#options;
     const { hiddenPartitions = [], unlisted = [] } = table.published ?? {};
     const reportUnlessTruncated = (relations: readonly CatalogRelation[], text: string): void => {
@@ -245,7 +261,7 @@ export class TableDiscovery {
         if (version !== this.#truncations.get(table.id)) status.addDifference(text, `${table.id}:${version}`);
     };
     reportUnlessTruncated(partitionsWithNewFiles(earlier, hiddenPartitions), truncatedPartitionWarning(table));
-    const rewritten = isAltered ? [] : relationsRewrittenByAlter(earlier, unlisted);
+    const rewritten = relationsRewrittenByAlter(earlier, unlisted);
     if (rewritten.some(({ toastId }) => toastId !== 0)) status.addDifference(rewrittenTableWarning(table));
     else if (hiddenPartitions.length === 0) reportUnlessTruncated(rewritten, rewrittenTableWarning(table));
   }

@@ -15,6 +15,8 @@ export interface TableFingerprint {
   readonly fileId: number;
   /** The id of its entry in the publication; null if it has none. */
   readonly entry: string | null;
+  /** Changes when the table leaves its schema and returns. */
+  readonly placement?: string | null;
   /** Also those that were dropped, since a sink keeps their values. */
   readonly columns: readonly ColumnMark[];
   /** The positions of the key's columns. */
@@ -59,6 +61,7 @@ export function tableFingerprintOf(
     id: table.id,
     fileId: table.fileId,
     entry,
+    placement: table.placement,
     columns: [...columns.map(columnMark), ...(earlier?.id === table.id ? earlier.columns.filter(isDropped) : [])],
     key: key.map(({ position }) => position),
     partitions: table.partitions.map(({ id, fileId }) => {
@@ -80,7 +83,7 @@ function newLevelFinder(earlier: TableFingerprint): (partition: TablePartition) 
     ancestors.filter(({ id, attachment }) => attachment !== null && attachments.get(id) !== attachment);
 }
 
-/** Whether the table or a partition has left the publication and returned, or has another filter. */
+/** Whether the table or a partition has left the publication or its schema and returned, or has another filter. */
 export function isRepublished(
   earlier: TableFingerprint,
   { table, entry, partitionEntries }: CurrentTableDefinition,
@@ -89,6 +92,7 @@ export function isRepublished(
   const current = new Map(table.partitions.map((partition) => [partition.id, partition]));
   return (
     earlier.entry !== entry ||
+    (earlier.placement ?? table.placement) !== table.placement ||
     earlier.partitions.some(([id, , own]) => {
       const partition = current.get(id);
       if (partition === undefined) return false;

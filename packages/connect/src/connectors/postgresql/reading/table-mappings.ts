@@ -28,7 +28,7 @@ import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 export interface TableMappingsOptions {
   readonly database: PostgresDatabase;
   readonly settings: TableMappingSettings;
-  readonly survey: Pick<TableDiscovery, "remembered">;
+  readonly survey: Pick<TableDiscovery, "remembered" | "reportTemporaryName">;
   isRead(table: TableName): boolean;
   addDifference(text: string): void;
 }
@@ -83,6 +83,7 @@ export class TableMappings {
     if (isLostPartition && isRead(parent)) this.#formerRoot = parent;
     else if (found === undefined && remembered === undefined && isRead(relation))
       addDifference(droppedTableWarning(formatTableName(relation)));
+    survey.reportTemporaryName(relation);
     const root = found ?? remembered;
     const table = root !== undefined && root.id !== relation.id && isRead(root) ? root : relation;
     if (!isRead(table)) {
