@@ -323,7 +323,9 @@ test("an S3 write that ends after its partition has moved does not set the next 
   await writing.promise;
   // The first instance id in the alphabet gets the partition.
   await using next = kafka.consumer({ group: "connect-two", instanceId: "a", topics: "moves", autoCommit: false });
-  void Array.fromAsync(next);
+  void (async () => {
+    for await (const _ of next);
+  })();
   await waitUntil(kafka, () => next.assignment.length === 1);
   await next.commitOffsets([{ topic: "moves", partition: 0, offset: 5 }]);
   await kafka.producer().send("stays", { value: "2" });
