@@ -190,7 +190,7 @@ export class PostgresRecordBuilder {
   ): unknown {
     // The row is gone, so a later change deletes it.
     if (text === undefined && isReselected) return null;
-    if (text === undefined) return codec && this.#placeholderOf(codec.schema, `${formatTableName(shape)}.${name}`);
+    if (text === undefined) return codec && this.#placeholderOf(codec.schema, shape, name);
     if (text === null) return null;
     const value = codec?.read(text);
     const loss = codec?.lossOf?.(text);
@@ -198,7 +198,7 @@ export class PostgresRecordBuilder {
     return value;
   }
 
-  #placeholderOf(schema: PostgresTableMapping["envelope"], column: string): unknown {
+  #placeholderOf(schema: PostgresTableMapping["envelope"], shape: PostgresTableMapping, column: string): unknown {
     const { placeholder } = this.#settings;
     if (schema.type === "bytes") return Buffer.from(placeholder);
     if (schema.type === "map") return { [placeholder]: placeholder };
@@ -207,7 +207,7 @@ export class PostgresRecordBuilder {
     // Converters encode each byte as a decimal or a time, and readers recognize only the default placeholder then.
     if (!isText && schema.items?.name !== undefined && placeholder !== defaultUnavailablePlaceholder)
       this.#settings.addDifference(
-        `An update has left a large list in ${column} unchanged, and readers can take its placeholder for the list. Remove unavailable.value.placeholder, or set REPLICA IDENTITY FULL.`,
+        `An update has left a large list in ${formatTableName(shape)}.${column} unchanged, and readers can take its placeholder for the list. Remove unavailable.value.placeholder, or set REPLICA IDENTITY FULL.`,
       );
     // Debezium's form for arrays of numbers: the bytes of the text.
     return isText ? [placeholder] : [...Buffer.from(placeholder)];
