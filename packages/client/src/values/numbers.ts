@@ -19,13 +19,28 @@ function fixed<T>(
   };
 }
 
+/** `Buffer` would write 0 or NaN for a value that is not a number. The text of a number is converted. */
+function toNumber(value: number): number {
+  if (typeof value === "number") return value;
+  const [number, text] = [+value, String(value).trim()];
+  if (text === "" || (Number.isNaN(number) && text !== "NaN")) throw new Error(`"${text}" is not a number`);
+  return number;
+}
+
+/** `Buffer` checks the range, but would cut a fraction. */
+function toInteger(value: number): number {
+  const number = toNumber(value);
+  if (!Number.isInteger(number)) throw new Error(`${number} is not a whole number`);
+  return number;
+}
+
 export const int16: ValueType<number> = fixed<number>("an int16", 2, {
-  write: (bytes, value) => bytes.writeInt16BE(value),
+  write: (bytes, value) => bytes.writeInt16BE(toInteger(value)),
   read: (bytes) => bytes.readInt16BE(),
 });
 
 export const int32: ValueType<number> = fixed<number>("an int32", 4, {
-  write: (bytes, value) => bytes.writeInt32BE(value),
+  write: (bytes, value) => bytes.writeInt32BE(toInteger(value)),
   read: (bytes) => bytes.readInt32BE(),
 });
 
@@ -55,12 +70,17 @@ export const bigint64: ValueType<bigint> = fixed<bigint>("an int64", 8, {
 });
 
 export const float32: ValueType<number> = fixed<number>("a float", 4, {
-  write: (bytes, value) => bytes.writeFloatBE(value),
+  write(bytes, value) {
+    const number = toNumber(value);
+    if (Number.isFinite(number) && !Number.isFinite(Math.fround(number)))
+      throw new Error(`${number} is beyond the range of a float`);
+    bytes.writeFloatBE(number);
+  },
   read: (bytes) => bytes.readFloatBE(),
 });
 
 export const float64: ValueType<number> = fixed<number>("a double", 8, {
-  write: (bytes, value) => bytes.writeDoubleBE(value),
+  write: (bytes, value) => bytes.writeDoubleBE(toNumber(value)),
   read: (bytes) => bytes.readDoubleBE(),
 });
 
