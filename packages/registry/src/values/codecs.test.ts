@@ -47,6 +47,13 @@ test("an Avro long keeps its sign and digits around each power of two", () => {
   assert.deepEqual(write(avro("long"), { a: -5_000_000_000_000_001 }), hex("818084fea6dee111"));
 });
 
+test("the Avro decoder refuses an integer with more bits than it can read exactly", () => {
+  for (const bytes of ["ffffffffffffffffff02", "ffffffffffffffffff8100", `${"80".repeat(200)}01`])
+    assert.throws(() => read(avro("long"), hex(bytes)), /invalid long/);
+  assert.throws(() => read(avro(["int", "long"]), hex("00ffffffffffffffffff01")), /invalid int/);
+  assert.equal(read(avro(["int", "long"]), hex("00ffffffff0f")), '{"a":{"int":-2147483648}}');
+});
+
 test("the Avro codec fills a missing field with its default, for each kind of default that the registry accepts", () => {
   const empty = sourceOf("AVRO", record("R"));
   const defaults: readonly (readonly [unknown, string, string?])[] = [
@@ -158,6 +165,7 @@ test("the schema codecs reject a value that they cannot encode exactly, and name
     [proto("E a = 1; enum E { A = 0; }"), { a: 2 ** 32 }, /a is 4294967296/],
     [proto("map<int32, bool> a = 1;"), { a: { x: true } }, /a key of a is "x"/],
     [proto("map<uint32, bool> a = 1;"), { a: { "-1": true } }, /a key of a is "-1"/],
+    [proto("map<int64, int32> a = 1;"), { a: new Map<unknown, number>().set(1, 1).set(1n, 2) }, /a\.1 is given twice/],
     [
       proto("oneof way { string mail = 1; string phone_no = 2; }"),
       { mail: "", phone_no: "" },

@@ -46,6 +46,7 @@ export function toAvscType(root: AvroType): AvscType {
       return branches;
     }
     if (type.kind === "string") return checkedString;
+    if (type.kind === "int") return checkedInt;
     if (!isAvroNamedType(type)) return type.kind === "long" ? exactLong : type.kind;
     // The dot keeps the enclosing namespace from a name without one.
     const name = `.${nameOf(avroFullName(type))}`;
@@ -192,11 +193,22 @@ const slowLong = avsc.types.LongType.__with({
 /** The library doubles a long in floating point, which loses the sign from this magnitude on. */
 const fastLongMax = 2 ** 52;
 
+/** Some writers do not check the range of an int, so only what the library would misread is refused. */
+const checkedInt: unknown = Object.assign(Object.create(avsc.Type.forSchema("int")), {
+  _read(tap: Tap): number {
+    const value = tap.readLong();
+    if (Math.abs(value) < fastLongMax) return value;
+    throw new Error("the Avro data has an invalid int");
+  },
+});
+
 const exactLong: unknown = Object.assign(Object.create(slowLong), {
   _read(tap: Tap): unknown {
     const start = tap.pos;
     const value = tap.readLong();
     if (Math.abs(value) < fastLongMax) return value;
+    // The tenth byte has only the 64th bit.
+    if (tap.pos - start >= 10 && (tap.buf[start + 9] ?? 0) > 1) throw new Error("the Avro data has an invalid long");
     tap.pos = start;
     return slowLong._read(tap);
   },

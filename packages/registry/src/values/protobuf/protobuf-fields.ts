@@ -3,6 +3,7 @@
  * beyond 2^53. Fields without presence have their defaults if they are missing, as in all languages.
  */
 
+import { setOwnField } from "@samsa/values";
 import protobuf from "protobufjs";
 import { isMapEntry, protoFieldNameOf } from "../../schemas/protobuf/index.ts";
 import {
@@ -111,12 +112,14 @@ function mapOf(field: protobuf.Field, value: unknown, path: string, toMessage: F
   const entries = mapOrObjectEntries(value);
   if (entries === undefined) throw wrong(path, value, "a map");
   const { keyType } = field as unknown as protobuf.MapField;
-  return Object.fromEntries(
-    Array.from(entries, ([key, item]) => {
-      if (!isKey(keyType, key)) throw wrong(`a key of ${path}`, key, keyType);
-      return [String(key), toMessage(item, `${path}.${key}`)];
-    }),
-  );
+  const map = {};
+  for (const [key, item] of entries) {
+    if (!isKey(keyType, key)) throw wrong(`a key of ${path}`, key, keyType);
+    // A Map can have both 1 and 1n.
+    if (Object.hasOwn(map, String(key))) throw new Error(`${path}.${key} is given twice`);
+    setOwnField(map, String(key), toMessage(item, `${path}.${key}`));
+  }
+  return map;
 }
 
 /** Keys of objects are text. The library would write 0 or false for an invalid one. */
