@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { listSnapshotManifests } from "../table/live-files.ts";
-import { currentSnapshot } from "../table/table-metadata.ts";
+import { currentSnapshot, type TableMetadata } from "../table/table-metadata.ts";
 import { MemoryTable } from "../testing/memory-table.ts";
 import { writeManifestList } from "./manifest.ts";
 
@@ -29,18 +29,34 @@ for (const [kind, suffix] of [
     );
   });
 
-test("a manifest list with fewer files than its snapshot's totals is truncated, unless another engine wrote it and it has some", async () => {
+/** Returns a function that reads the table's third manifest list as another engine's, cut after `count` manifests. */
+async function otherEngineList() {
   const table = new MemoryTable();
-  await table.send('{"n":1}');
-  await table.send('{"n":2}');
-  const own = currentSnapshot(await table.metadata()) ?? assert.fail();
-  const foreign = { ...own, "manifest-list": "s3://lake/orders/metadata/snap-1.avro" };
-  const manifests = await listSnapshotManifests(table.store.warehouse, own);
-  const firstOf = (count: number) => ({
-    read: () => writeManifestList(manifests.slice(0, count), { id: 1, parentId: undefined, sequenceNumber: 1 }),
-  });
-  await assert.rejects(listSnapshotManifests(firstOf(1), own), /truncated/);
-  await assert.rejects(listSnapshotManifests(firstOf(0), foreign), /truncated/);
-  assert.equal((await listSnapshotManifests(firstOf(1), foreign)).length, 1);
-  assert.deepEqual(await listSnapshotManifests(firstOf(0), { ...foreign, summary: {} }), []);
+  for (const n of [1, 2, 3]) await table.send(`{"n":${n}}`);
+  const [{ warehouse }, metadata] = [table.store, await table.metadata()];
+  const own = currentSnapshot(metadata) ?? assert.fail();
+  const manifests = await listSnapshotManifests(warehouse, metadata, own);
+  return async (count: number, summary = {}, changes: Partial<TableMetadata> = {}, name = "snap-1.avro") => {
+    const url = `s3://lake/orders/metadata/${name}`;
+    const identity = { id: 1, parentId: undefined, sequenceNumber: 1 };
+    const cut = await writeManifestList(manifests.slice(0, count), identity);
+    const files = { read: async (each: string) => (each === url ? cut : warehouse.read(each)) };
+    const snapshot = { ...own, "manifest-list": url, summary: { ...own.summary, ...summary } };
+    return (await listSnapshotManifests(files, { ...metadata, ...changes }, snapshot)).length;
+  };
+}
+
+test("another engine's manifest list is truncated if it lacks files that its snapshot and the parent have", async () => {
+  const read = await otherEngineList();
+  for (const count of [0, 1, 2]) await assert.rejects(read(count), /snap-1.avro cannot be read: it is truncated/);
+  await assert.rejects(read(2, {}, { snapshots: [] }), /truncated/, "the parent has expired");
+});
+
+test("a manifest list is complete if only the totals of another engine are too high", async () => {
+  const read = await otherEngineList();
+  const tooHigh = { "total-data-files": "9" };
+  assert.equal(await read(3, tooHigh), 3);
+  assert.equal(await read(2, { ...tooHigh, "deleted-data-files": "1" }), 2);
+  assert.equal(await read(3, tooHigh, { snapshots: [], "current-snapshot-id": 1 }), 3);
+  await assert.rejects(read(3, tooHigh, {}, `${"0".repeat(12)}-${"0".repeat(20)}-snap.avro`), /truncated/);
 });

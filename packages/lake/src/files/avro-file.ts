@@ -75,7 +75,7 @@ export interface FileReader {
 export async function readAvroFile<Item>(
   files: FileReader,
   url: string,
-  isShort: (items: readonly Item[], sizeInBytes: number) => boolean,
+  isShort: (items: readonly Item[], sizeInBytes: number) => boolean | Promise<boolean>,
 ): Promise<Item[]> {
   const bytes = await files.read(url);
   const decoder = new avro.streams.BlockDecoder({ parseHook: typeOf } as never);
@@ -84,11 +84,12 @@ export async function readAvroFile<Item>(
   decoder.on("metadata", (_type, _codec, { sync }: { readonly sync: Buffer }) => {
     isComplete = sync.equals(bytes.subarray(-sync.length));
   });
+  let items: Item[];
   try {
-    const items = await decoder.end(bytes).toArray();
-    if (!isComplete || isShort(items, bytes.length)) throw new Error("it is truncated");
-    return items;
+    items = await decoder.end(bytes).toArray();
   } catch (cause) {
     throw new Error(`${url} cannot be read: ${messageOf(cause)}`, { cause });
   }
+  if (!isComplete || (await isShort(items, bytes.length))) throw new Error(`${url} cannot be read: it is truncated`);
+  return items;
 }

@@ -172,18 +172,20 @@ type OlderCounts = Readonly<Record<`${"added" | "existing" | "deleted"}_data_fil
 export async function readManifestList(
   files: FileReader,
   url: string,
-  isShort: (manifests: readonly ManifestFile[]) => boolean = () => false,
+  isShort: (manifests: readonly ManifestFile[]) => boolean | Promise<boolean> = () => false,
 ): Promise<ManifestFile[]> {
-  return (await readAvroFile<ManifestFile & OlderCounts>(files, url, isShort)).map((each) =>
-    each.added_files_count !== undefined
-      ? each
-      : {
-          ...each,
-          added_files_count: each.added_data_files_count,
-          existing_files_count: each.existing_data_files_count,
-          deleted_files_count: each.deleted_data_files_count,
-        },
-  );
+  const stored = await readAvroFile<ManifestFile & OlderCounts>(files, url, (all) => isShort(all.map(withFileCounts)));
+  return stored.map(withFileCounts);
+}
+
+function withFileCounts(manifest: ManifestFile & OlderCounts): ManifestFile {
+  if (manifest.added_files_count !== undefined) return manifest;
+  return {
+    ...manifest,
+    added_files_count: manifest.added_data_files_count,
+    existing_files_count: manifest.existing_data_files_count,
+    deleted_files_count: manifest.deleted_data_files_count,
+  };
 }
 
 export function countLiveFiles(manifests: readonly ManifestFile[]): number {

@@ -28,7 +28,7 @@ export async function removeOrphanFiles(
   const [needed, read] = [new Set<string>(), new Set<string>()];
   for (const snapshot of snapshots) {
     needed.add(nameOf(snapshot["manifest-list"]));
-    for (const manifest of await listSnapshotManifests(warehouse, snapshot)) {
+    for (const manifest of await listSnapshotManifests(warehouse, version.metadata, snapshot)) {
       const { manifest_path } = manifest;
       if (read.has(manifest_path)) continue;
       read.add(manifest_path);

@@ -16,6 +16,8 @@ import { type DeletedRows, readPositionDeletes } from "./row-deletes.ts";
 import {
   currentSchema,
   currentSnapshot,
+  findSnapshot,
+  isSameSnapshotId,
   nameMappingProperty,
   type Snapshot,
   type TableMetadata,
@@ -32,37 +34,40 @@ export interface ListedManifest {
  * Returns the manifests of the current snapshot. `known`: earlier ones, which are not read again, since manifests never
  * change. Rejects with `ObjectStoreError`.
  */
-export function readCurrentManifests(
+export async function readCurrentManifests(
   warehouse: Warehouse,
   metadata: TableMetadata,
   known: readonly ListedManifest[] = [],
 ): Promise<readonly ListedManifest[]> {
   const snapshot = currentSnapshot(metadata);
-  return snapshot === undefined ? Promise.resolve([]) : manifestsOf(warehouse, snapshot, known);
+  if (snapshot === undefined) return [];
+  const byPath = new Map(known.map((each) => [each.manifest.manifest_path, each]));
+  const listed: ListedManifest[] = [];
+  for (const manifest of await listSnapshotManifests(warehouse, metadata, snapshot))
+    listed.push(byPath.get(manifest.manifest_path) ?? { manifest, entries: await liveEntries(warehouse, manifest) });
+  return listed;
 }
 
 /** Rejects with `ObjectStoreError`, or if the manifest list is corrupt or lacks files that the snapshot counts. */
 export function listSnapshotManifests(
   warehouse: Pick<Warehouse, "read">,
-  { "manifest-list": url, summary }: Snapshot,
-): Promise<readonly ManifestFile[]> {
-  const total = Number(summary?.["total-data-files"] ?? 0) + Number(summary?.["total-delete-files"] ?? 0);
-  // Samsa counts its totals from the list. Other engines add to those of the parent, so theirs can be too high.
-  const isShort = (manifests: readonly ManifestFile[]) =>
-    (manifests.length === 0 || fileCreationMs(url) !== undefined) && countLiveFiles(manifests) < total;
-  return readManifestList(warehouse, url, isShort);
-}
-
-async function manifestsOf(
-  warehouse: Warehouse,
+  metadata: TableMetadata,
   snapshot: Snapshot,
-  known: readonly ListedManifest[],
-): Promise<readonly ListedManifest[]> {
-  const byPath = new Map(known.map((each) => [each.manifest.manifest_path, each]));
-  const listed: ListedManifest[] = [];
-  for (const manifest of await listSnapshotManifests(warehouse, snapshot))
-    listed.push(byPath.get(manifest.manifest_path) ?? { manifest, entries: await liveEntries(warehouse, manifest) });
-  return listed;
+): Promise<readonly ManifestFile[]> {
+  const { "manifest-list": url, summary } = snapshot;
+  const sum = (...names: string[]) => names.reduce((files, name) => files + Number(summary?.[name] ?? 0), 0);
+  return readManifestList(warehouse, url, async (manifests) => {
+    const listed = countLiveFiles(manifests);
+    if (listed >= sum("total-data-files", "total-delete-files")) return false;
+    // Samsa counts its totals from the list. Other engines add to those of the parent, so they can inherit an error.
+    if (manifests.length === 0 || fileCreationMs(url) !== undefined) return true;
+    const parent = findSnapshot(metadata, snapshot["parent-snapshot-id"]);
+    // Old snapshots often have no parent, and no commit builds on them.
+    if (parent === undefined) return isSameSnapshotId(snapshot["snapshot-id"], metadata["current-snapshot-id"]);
+    const before = countLiveFiles(await readManifestList(warehouse, parent["manifest-list"]));
+    const added = sum("added-data-files", "added-delete-files");
+    return listed < before + added - sum("deleted-data-files", "removed-delete-files");
+  });
 }
 
 /** Entries that inherit the ids and numbers of their manifest get them here, because they may move to another one. */

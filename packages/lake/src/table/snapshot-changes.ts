@@ -46,7 +46,7 @@ export async function prepareSnapshotCommit(
   const parent = currentSnapshot(metadata);
   const parentId = parent?.["snapshot-id"];
   const sequenceNumber = metadata["last-sequence-number"] + 1;
-  const earlier = parent === undefined ? [] : await listSnapshotManifests(warehouse, parent);
+  const earlier = parent === undefined ? [] : await listSnapshotManifests(warehouse, metadata, parent);
   const folder = `${metadata.location}/metadata`;
   const added: ManifestFile[] = [];
   for (const [content, files] of [entries, deletes].entries()) {

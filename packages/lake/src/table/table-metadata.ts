@@ -144,7 +144,11 @@ export function isSameSnapshotId(one: AvroLong | undefined, other: AvroLong | un
 
 /** Undefined for a table without rows. */
 export function currentSnapshot(metadata: TableMetadata): Snapshot | undefined {
-  return metadata.snapshots.find((each) => isSameSnapshotId(each["snapshot-id"], metadata["current-snapshot-id"]));
+  return findSnapshot(metadata, metadata["current-snapshot-id"]);
+}
+
+export function findSnapshot({ snapshots }: TableMetadata, id: AvroLong | undefined): Snapshot | undefined {
+  return snapshots.find((each) => isSameSnapshotId(each["snapshot-id"], id));
 }
 
 /** Returns the snapshot with this id and its ancestors, until one has expired. */
