@@ -79,6 +79,7 @@ export class MemoryTable {
         maxTimestamps: async () => new Map(),
         partitions: async () => [],
         deleteRetentionMs: async () => 0,
+        timestampAheadMsMax: async () => 0,
         brokerCount: async () => 1,
       },
       values: createRegistryValueReader({ get, load: () => undefined }),

@@ -3,6 +3,7 @@ import { partitionerNames, resolvePartitioner } from "@samsa/client/internals";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { withoutEncodingPrefix } from "../latest/key-encodings.ts";
 import { keepsOnlyLatestRows, type TableMetadata } from "../table/table-metadata.ts";
+import { earlierReleaseProperties } from "./forgotten-deletions.ts";
 import { partitionPositionsOf } from "./positions.ts";
 import type { TopicReader } from "./topic-reader.ts";
 
@@ -81,7 +82,7 @@ export function appliedDeletionProperties(
  */
 export async function earlierReleaseDeletionProperties(
   metadata: TableMetadata,
-  reader: Pick<TopicReader, "offsetsAt" | "maxTimestamps">,
+  reader: Pick<TopicReader, "offsetsAt" | "maxTimestamps" | "timestampAheadMsMax">,
 ): Promise<Record<string, string>> {
   const applied = [...partitionPositionsOf(metadata)].filter(([, each]) => each.leaderEpoch < 0 && each.offset > 0);
   if (applied.length === 0 || !keepsOnlyLatestRows(metadata)) return {};
@@ -94,5 +95,9 @@ export async function earlierReleaseDeletionProperties(
     return [partition, Math.max(futureMs ?? commitMs, latestMs[partition] ?? -1)];
   });
   const deletions: AppliedDeletions = { latestMs: { ...latestMs, ...Object.fromEntries(raised) }, disorderMs };
-  return { [deletionsProperty]: JSON.stringify(deletions) };
+  const [partitions, aheadMs] = [applied.map(([partition]) => partition), await reader.timestampAheadMsMax()];
+  return {
+    [deletionsProperty]: JSON.stringify(deletions),
+    ...earlierReleaseProperties(metadata, { partitions, lastCommitMs: commitMs, aheadMs }),
+  };
 }

@@ -11,6 +11,7 @@ import { rollbackWarning } from "../table/rollbacks.ts";
 import { ignoredFeatureWarnings } from "../table/supported-features.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 import { compactionLossWarning } from "./compacted-records.ts";
+import { forgottenDeletionWarning } from "./forgotten-deletions.ts";
 import { misorderedRecordsWarning } from "./late-records.ts";
 import { recreatedTableWarning } from "./recreated-tables.ts";
 
@@ -80,7 +81,7 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
     recreatedTableWarning(metadata),
     compactionLossWarning(metadata),
     binaryKeyCollisionWarning(metadata),
-    misorderedRecordsWarning(metadata),
+    misorderedRecordsWarning(metadata) ?? forgottenDeletionWarning(metadata),
     ...outdatedBranchProblems(metadata),
     relaxedRequiredColumnsWarning(metadata),
     ...ignoredFeatureWarnings(metadata),

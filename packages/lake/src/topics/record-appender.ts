@@ -31,6 +31,7 @@ import { earlierReleaseDeletionProperties } from "./applied-deletions.ts";
 import { commitWarningProperties } from "./commit-warnings.ts";
 import { compactionLossProperties } from "./compacted-records.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
+import { forgottenDeletionProperties } from "./forgotten-deletions.ts";
 import { withoutLateRecordsOfDeletedKeys } from "./late-records.ts";
 import { partitionPositionProperties, type TableProgress } from "./positions.ts";
 import { recreatedTableProperties } from "./recreated-tables.ts";
@@ -43,10 +44,7 @@ export interface RecordAppenderOptions {
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
   readonly versions: TableMetadataStore;
-  readonly reader: Pick<
-    TopicReader,
-    "read" | "offsetsAt" | "startOffsets" | "maxTimestamps" | "partitions" | "deleteRetentionMs" | "brokerCount"
-  >;
+  readonly reader: Omit<TopicReader, "ranges" | "availableStartOffsets" | "epochEnds" | "matchesLog">;
   readonly values: ValueReader;
   readonly keysMax: () => number;
   readonly clock: Clock;
@@ -150,7 +148,7 @@ export class RecordAppender {
 
   async #read(metadata: TableMetadata, progress: TableProgress, listed: FieldTypes): Promise<NextRecords> {
     const { behind, ends } = progress;
-    const { name, topic, versions, reader } = this.#options;
+    const { name, topic, versions, reader, clock } = this.#options;
     const values = valueReaderForTable(name, metadata, this.#options.values);
     const [mapping, isLatest] = [typeMappingVersionOf(metadata), keepsOnlyLatestRows(metadata)];
     const decoder = new RecordDecoder({ topic, values, mapping, isLatest, listed });
@@ -173,7 +171,8 @@ export class RecordAppender {
       const records = await fillUnchangedValues(table, current.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
         this.#rowsMax *= 2;
-        return { ...all, ...read, records, properties: { ...keyed.properties, ...current.properties } };
+        const forgotten = await forgottenDeletionProperties(table, records, { reader, nowMs: clock.nowMs() });
+        return { ...all, ...read, records, properties: { ...keyed.properties, ...current.properties, ...forgotten } };
       }
       this.#rowsMax = Math.ceil(all.records.length / 4);
     }

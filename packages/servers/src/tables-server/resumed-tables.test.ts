@@ -240,6 +240,24 @@ for (const [time, aheadMs] of [
     assert(!(await hasKey(topic, "a")));
   });
 
+for (const [cause, ageMs, lateAgeMs, warns] of [
+  ["retention", 5000, 6000, true],
+  ["retention", -600_000, -300_000, true],
+  ["compaction", 5000, 6000, true],
+  ["nothing", 5000, 6000, false],
+] as const)
+  test(`an Iceberg table of an earlier release ${warns ? "warns" : "does not warn"} of deleted keys if ${cause} removed a tombstone from the ${ageMs > 0 ? "past" : "future"} before an older record`, async () => {
+    const [topic, nowMs] = [`forgotten-${cause}-${ageMs}`, Date.now()];
+    await admin.topics.create([{ name: topic, partitions: 2 }]);
+    await producer.send(topic, { partition: 0, key: "a", value: null, timestamp: nowMs - ageMs });
+    await producer.send(topic, { partition: 0, key: "b", value: "{}", timestamp: nowMs - 9000 });
+    await writeTable(topic, { versions: new EarlierReleaseVersions(warehouse, topic) });
+    if (cause !== "nothing") await tombstoneRemovals[cause](topic);
+    await producer.send(topic, { partition: 1, key: "a", value: "{}", timestamp: nowMs - lateAgeMs });
+    assert.equal(/deleted keys/.test((await writeTable(topic)).warnings.join()), warns);
+    assert.equal(await hasKey(topic, "a"), warns);
+  });
+
 test("an Iceberg table accepts an old record without a warning if no removed record can have been its key's tombstone", async () => {
   await admin.topics.create([{ name: "quiet", partitions: 1 }]);
   await writeTable("quiet");
