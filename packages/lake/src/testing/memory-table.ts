@@ -80,6 +80,7 @@ export class MemoryTable {
         partitions: async () => [],
         deleteRetentionMs: async () => 0,
         timestampAheadMsMax: async () => 0,
+        withBatchCrc: async (_, position) => position,
         brokerCount: async () => 1,
       },
       values: createRegistryValueReader({ get, load: () => undefined }),

@@ -167,5 +167,5 @@ export function otherLogProblem(
   partition: number,
   { offset }: PartitionPosition,
 ): string {
-  return `The table ${name} does not match ${topic}-${partition}: it continues at offset ${offset}, which is from another log. If the node's data was restored from a backup, samsa tables rebuild ${name} fills the table again, with only the records that the topic has. samsa topics alter ${topic} --table --table-name NAME starts a second table instead.`;
+  return `The table ${name} does not match ${topic}-${partition}: it continues at offset ${offset}, which is from another log. That happens after a restore from a backup, or after several unclean elections. samsa tables rebuild ${name} fills the table again, with only the records that the topic has. samsa topics alter ${topic} --table --table-name NAME starts a second table instead.`;
 }

@@ -33,7 +33,7 @@ import { compactionLossProperties } from "./compacted-records.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
 import { forgottenDeletionProperties } from "./forgotten-deletions.ts";
 import { withoutLateRecordsOfDeletedKeys } from "./late-records.ts";
-import { partitionPositionProperties, type TableProgress } from "./positions.ts";
+import { type PartitionPositions, partitionPositionProperties, type TableProgress } from "./positions.ts";
 import { recreatedTableProperties } from "./recreated-tables.ts";
 import type { TopicReader, TopicReadResult } from "./topic-reader.ts";
 
@@ -100,14 +100,8 @@ export class RecordAppender {
     const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
     const readStartMs = clock.nowMs();
     const read = await this.#read(withHistory, progress, listed);
-    const { records: all, offsets, gapEnds, scanned, properties } = read;
-    const positions = new Map(progress.moved);
-    for (const [partition, { offset: from, leaderEpoch }] of progress.behind) {
-      const offset = offsets.get(partition) ?? from;
-      // The last records that were read can wait for a later commit.
-      const reached = read.positions?.get(partition);
-      if (offset > from) positions.set(partition, reached?.offset === offset ? reached : { offset, leaderEpoch });
-    }
+    const { records: all, gapEnds, scanned, properties } = read;
+    const positions = await this.#positionsAfter(progress, read);
     if (positions.size === 0) return undefined;
     const { missed, truncated } = progress;
     // Offsets are requested by the topic's name, so they could be those of its successor.
@@ -144,6 +138,19 @@ export class RecordAppender {
       });
     if (truncated > 0) logger.warn(`The topic of the table ${name} has lost records`, { offsets: truncated });
     return committed;
+  }
+
+  /** The positions that the commit changes. */
+  async #positionsAfter({ moved, behind }: TableProgress, read: TopicReadResult): Promise<PartitionPositions> {
+    const advanced = Array.from(behind, async ([partition, { offset: from, leaderEpoch }]) => {
+      const offset = read.offsets.get(partition) ?? from;
+      if (offset <= from) return [];
+      // The last records that were read can wait for a later commit.
+      const reached = read.positions?.get(partition);
+      if (reached?.offset === offset) return [[partition, reached] as const];
+      return [[partition, await this.#options.reader.withBatchCrc(partition, { offset, leaderEpoch })] as const];
+    });
+    return new Map([...moved, ...(await Promise.all(advanced)).flat()]);
   }
 
   async #read(metadata: TableMetadata, progress: TableProgress, listed: FieldTypes): Promise<NextRecords> {

@@ -125,7 +125,7 @@ function warningsOf(metadata: TableMetadata): readonly string[] {
     );
   if (truncated > 0)
     warnings.push(
-      `The topic has lost up to ${truncated} records that the table has, for example in a recovery or an unclean election. Their rows remain, and new records have the same offsets.`,
+      `The topic has lost up to ${truncated} records that the table has, for example in a recovery or an unclean election. Their rows remain, and new records have the same offsets. If another unclean election brings them back, the table can have them twice.`,
     );
   if (currentSchema(metadata).fields.length >= tableColumnsMax)
     warnings.push(

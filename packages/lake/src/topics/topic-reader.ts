@@ -184,22 +184,33 @@ export class TopicReader {
     const isSeen = seen?.offset === offset && seen.leaderEpoch === leaderEpoch && seen.crc === crc;
     if (crc === undefined || (isSeen && seen.isUnchecked !== true)) return true;
     if (isSeen && !retries) return undefined;
+    const bytes = await this.#batchBefore(partition, position);
+    if (bytes !== undefined && (findOriginalBatchCrc(bytes, offset - 1) ?? crc) !== crc) return false;
+    const isUnchecked = bytes?.length === 0;
+    this.#seen.set(partition, { ...position, isUnchecked });
+    return isUnchecked ? undefined : true;
+  }
+
+  /** Adds the CRC to a position among the records that were just read. Rejects like `epochEnds`. */
+  async withBatchCrc(partition: number, position: PartitionPosition): Promise<PartitionPosition> {
+    const bytes = await this.#batchBefore(partition, position);
+    const found = { ...position, crc: bytes && findOriginalBatchCrc(bytes, position.offset - 1) };
+    this.#seen.set(partition, found);
+    return found;
+  }
+
+  /** Resolves to undefined if the batch is damaged, or deleted by retention. The table does not need its records. */
+  async #batchBefore(partition: number, { offset, leaderEpoch }: PartitionPosition): Promise<Buffer | undefined> {
     const { cluster } = this.#kafka;
     const { topic, topicId } = this.#topic;
     const request = { topicId, currentLeaderEpoch: leaderEpoch, isReadCommitted: false, bytesMax: 1 };
     const deadline = new Deadline(cluster.world.clock, responseMsMax);
     try {
-      const { bytes } = await fetchOnce(cluster, { topic, partition, offset: offset - 1 }, { ...request, deadline });
-      if ((findOriginalBatchCrc(bytes, offset - 1) ?? crc) !== crc) return false;
-      this.#seen.set(partition, { ...position, isUnchecked: bytes.length === 0 });
-      if (bytes.length === 0) return undefined;
+      return (await fetchOnce(cluster, { topic, partition, offset: offset - 1 }, { ...request, deadline })).bytes;
     } catch (error) {
-      if (!KafkaError.is(error)) throw error;
-      // The table does not need the records of a batch that is damaged, or that retention has deleted.
-      if (error.code === "CORRUPT_MESSAGE") this.#seen.set(partition, position);
-      else if (error.code !== "OFFSET_OUT_OF_RANGE") throw error;
+      if (KafkaError.is(error) && ["CORRUPT_MESSAGE", "OFFSET_OUT_OF_RANGE"].includes(error.code)) return undefined;
+      throw error;
     }
-    return true;
   }
 
   /** Reads from the leaders of the positions' epochs. Rejects like `epochEnds`, or with the error of `decoder`. */

@@ -61,7 +61,7 @@ test("an Iceberg table stops until it is rebuilt if a restored log has other rec
   await using restored = await start(folder, "copy");
   for (const numbers of [[4, 5], [6]]) {
     const { rows, problem } = await restored.send(...numbers);
-    assert.match(String(problem), /offset 3, which is from another log.*samsa tables rebuild/);
+    assert.match(String(problem), /offset 3, which is from another log.*unclean elections.*samsa tables rebuild/);
     assert.equal(rows, 3);
   }
   assert.deepEqual(restored.released, [], "retention waits");

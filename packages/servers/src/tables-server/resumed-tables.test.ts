@@ -130,6 +130,19 @@ for (const [deleteRetentionMs, warns] of [
     assert.equal(compactionWarning.test((await writeTable(topic)).warnings.join()), warns);
   });
 
+test("an Iceberg table stores the CRC of a partition's last batch if the next deletion waits for another partition", async () => {
+  const topic = "waiting";
+  await admin.topics.create([{ name: topic, partitions: 40 }]);
+  for (const value of [JSON.stringify({ text: "x".repeat(900_000) }), "{}"])
+    await producer.send(topic, { partition: 1, key: "b", value, timestamp: 1 });
+  for (const value of ["{}", null]) await producer.send(topic, { partition: 0, key: "a", value });
+  const fillers = Array.from({ length: 38 }, (_, index) => ({ partition: index + 2, key: "filler", value: "{}" }));
+  await Promise.all(fillers.map((filler) => producer.send(topic, filler)));
+  const versions = new InterruptedVersions(warehouse, topic);
+  await writeTable(topic, { versions });
+  assert.match((await versions.load())?.metadata.properties["samsa.leader.epoch.0"] ?? "", /^0@1@-?\d+$/);
+});
+
 test("an Iceberg table counts the records that it missed in a partition that was added while its writer was stopped", async () => {
   await admin.topics.create([{ name: "grown", partitions: 1 }]);
   await writeTable("grown");
