@@ -50,6 +50,8 @@ export interface OperatorContext {
   forward(record: StreamRecord): void;
   /** Forwards a record that was buffered. Its results are attributed to its own origin, not to the current record. */
   forwardFrom(origin: Origin, record: StreamRecord): void;
+  /** The same object for all steps of a task, as a key for what they share in memory. */
+  readonly task: object;
   /** Forwards the record to one child step. */
   forwardTo(step: string, record: StreamRecord): void;
   /** Writes the record through a sink of the task that is no child step, so the topology's description stays the same. */

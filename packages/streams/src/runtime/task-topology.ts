@@ -204,6 +204,7 @@ export class TaskTopology {
         if (process === undefined) throw new KafkaError("BAD_OPTION", `${step} has no child step ${child}`);
         process(record);
       },
+      task,
       forwardToSink: (sink, record) => this.#processNamed(sink)(record),
       store: (name) => this.#stores.get(name),
       print: (text, label = step) => logger.info(`[${label}]: ${text}`),

@@ -6,6 +6,7 @@ import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import {
   type ForeignKeyResponse,
   foreignTableJoinOperator,
+  NewLeftRows,
   responseJoinOperator,
   subscriptionJoinOperator,
   subscriptionReceiveOperator,
@@ -44,6 +45,7 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   const valueBytes = (row: Value): Buffer => serializeWithoutWrappingError(own.value, row);
   const isSameKey = (one: ForeignKey, other: ForeignKey): boolean =>
     serializeWithoutWrappingError(foreign.key, one).equals(serializeWithoutWrappingError(foreign.key, other));
+  const newRows = new NewLeftRows((rowKey: Key) => serializeWithoutWrappingError(own.key, rowKey));
   right.enableSendingOldValues(true);
   left.enableSendingOldValues(true);
 
@@ -53,7 +55,11 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   const subscriptionSource = named("KTABLE-SOURCE-", "-subscription-registration-source");
   const subscriptionTypes = { key: foreign.key, value: subscriptionValueType(own.key) };
   topology.repartitionTopics.add(subscriptions);
-  topology.addProcessor(subscriber, [left.name], subscriptionSendOperator({ on, isSameKey, valueBytes, isLeft }));
+  topology.addProcessor(
+    subscriber,
+    [left.name],
+    subscriptionSendOperator({ on, isSameKey, valueBytes, isLeft, newRows }),
+  );
   const partitionOf = partitionWithoutWindow<ForeignKey, LeftRowSubscription<Key>>(foreign.key);
   topology.addSink(subscriptionSink, subscriber, subscriptions, subscriptionTypes, partitionOf);
   topology.addSource(subscriptionSource, [subscriptions], subscriptionTypes);
@@ -85,7 +91,7 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   topology.addSource(responseSource, [responseTopic], responseTypes);
   const leftRows = left.rows();
   topology.meet(resolver, left.name, responseSource);
-  const resolving = { on, subscriptionSink, rows: leftRows, joiner, valueBytes, isLeft };
+  const resolving = { on, subscriptionSink, rows: leftRows, joiner, valueBytes, isLeft, newRows };
   topology.addProcessor(resolver, [responseSource], responseJoinOperator(resolving), ...leftRows.stores);
 
   const name = named("KTABLE-FK-JOIN-OUTPUT-", "-result");

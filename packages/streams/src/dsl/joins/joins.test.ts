@@ -253,8 +253,31 @@ function joinWithDelayedResponses(options: { readonly store?: string }) {
   send("customers", "alice", "Berlin");
   send("orders", "1", "alice");
   assert.equal(respond(), "alice+Berlin");
-  return { send, respond };
+  return { send, respond, responses, results };
 }
+
+test("an inner foreign-key join deletes the result of a delayed response if the left row returns to the same bytes", () => {
+  for (const withoutKey of ["1", null]) {
+    const { send, respond, responses } = joinWithDelayedResponses({});
+    send("orders", "1", "alice 2");
+    const delayed = responses.splice(0);
+    send("orders", "1", "bob");
+    send("orders", "1", withoutKey);
+    respond();
+    responses.push(...delayed);
+    send("customers", "alice", null);
+    send("orders", "1", "alice 2");
+    assert.equal(respond(), null);
+  }
+});
+
+test("an inner foreign-key join emits nothing for a new row without a match", () => {
+  const { send, respond, results } = joinWithDelayedResponses({});
+  send("orders", "2", "bob");
+  send("orders", "2", "bob 2");
+  respond();
+  assert.deepEqual(results, ["alice+Berlin"]);
+});
 
 test("an inner foreign-key join deletes its result if the left row changes again before the response arrives", () => {
   for (const options of [{}, { store: "bills" }]) {

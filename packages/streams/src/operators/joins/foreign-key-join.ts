@@ -3,6 +3,7 @@
  * left side subscribes to it through one topic and receives responses through another.
  */
 
+import { BoundedMap } from "@samsa/env";
 import { requireSynchronous } from "../../checks/synchronous.ts";
 import { murmur3, type SubscriptionInstruction } from "../../formats/index.ts";
 import type { RowChange, StreamRecord } from "../../records/stream-record.ts";
@@ -18,6 +19,36 @@ export interface SubscriptionSendOptions<Key, Value, ForeignKey> {
   readonly valueBytes: (value: Value) => Buffer;
   /** Whether left rows without a matching right row have a result too. */
   readonly isLeft: boolean;
+  readonly newRows: NewLeftRows<Key>;
+}
+
+/** Rows beyond this may get a needless tombstone. */
+const newRowsMax = 100_000;
+
+/**
+ * The left rows of an inner join that wait for the response to their first subscription. It comes even without a
+ * match, because it may follow a delayed response to an earlier row with the same bytes. Otherwise it need not delete
+ * anything. A row that is forgotten here, as in a restart, only gets a needless tombstone.
+ */
+export class NewLeftRows<Key> {
+  /** By the object that identifies a task. */
+  readonly #keys = new WeakMap<object, BoundedMap<string, true>>();
+  readonly #keyBytes: (key: Key) => Buffer;
+
+  constructor(keyBytes: (key: Key) => Buffer) {
+    this.#keyBytes = keyBytes;
+  }
+
+  add(task: object, key: Key): void {
+    const keys = this.#keys.get(task) ?? new BoundedMap(newRowsMax);
+    this.#keys.set(task, keys.set(this.#keyBytes(key).toString("latin1"), true));
+  }
+
+  /** Returns whether the row was new. */
+  delete(task: object, key: Key): boolean {
+    const keys = this.#keys.get(task);
+    return keys !== undefined && keys.size > 0 && keys.delete(this.#keyBytes(key).toString("latin1"));
+  }
 }
 
 /** The response of the right side to a subscription. */
@@ -33,8 +64,8 @@ export interface ForeignKeyResponse<Other> {
 export function subscriptionSendOperator<Key, Value, ForeignKey>(
   subscribing: SubscriptionSendOptions<Key, Value, ForeignKey>,
 ): OperatorFactory<Key, RowChange<Value>> {
-  const { on, isLeft, valueBytes } = subscribing;
-  return ({ partition, forward, skip }) => ({
+  const { on, isLeft, valueBytes, newRows } = subscribing;
+  return ({ partition, forward, skip, task }) => ({
     process(record) {
       const { key, value: change } = record;
       if (change.isLate === true) return;
@@ -43,6 +74,7 @@ export function subscriptionSendOperator<Key, Value, ForeignKey>(
       const now = change.value === null ? null : (requireSynchronous(on(change.value, key)) ?? null);
       if (!isLeft && change.value !== null && now === null) skip("a row without a foreign key cannot be joined");
       const hash = change.value === null ? null : murmur3(valueBytes(change.value));
+      if (!isLeft && before === null && now !== null) newRows.add(task, key);
       for (const [foreignKey, instruction] of instructions(subscribing, before, now)) {
         const value: LeftRowSubscription<Key> = { instruction, hash, primaryKey: key, primaryPartition: partition };
         forward({ ...record, key: foreignKey, value });
@@ -61,7 +93,8 @@ function instructions<Key, Value, ForeignKey>(
   // The new row has the result, so the old subscription is only removed.
   const gone = isMoved ? [[before, "DELETE_KEY_NO_PROPAGATE"] as const] : [];
   // A left join always needs a response, even if the row has no foreign key or is deleted.
-  if (isLeft || isMoved) return [...gone, [now, "PROPAGATE_NULL_IF_NO_FK_VAL_AVAILABLE"]];
+  if (isLeft || isMoved || (before === null && now !== null))
+    return [...gone, [now, "PROPAGATE_NULL_IF_NO_FK_VAL_AVAILABLE"]];
   return now === null ? [] : [[now, "PROPAGATE_ONLY_IF_FK_VAL_AVAILABLE"]];
 }
 
@@ -141,6 +174,7 @@ export interface ResponseJoinOptions<Key, Value, Other, Result> {
   readonly joiner: (value: Value | null, other: Other | null) => Result;
   readonly valueBytes: (value: Value) => Buffer;
   readonly isLeft: boolean;
+  readonly newRows: NewLeftRows<Key>;
 }
 
 /**
@@ -155,6 +189,7 @@ export function responseJoinOperator<Key, Value, Other, Result>({
   joiner,
   valueBytes,
   isLeft,
+  newRows,
 }: ResponseJoinOptions<Key, Value, Other, Result>): OperatorFactory<Key, ForeignKeyResponse<Other>> {
   return (context) => {
     const find = rows.open(context);
@@ -177,6 +212,7 @@ export function responseJoinOperator<Key, Value, Other, Result>({
     return {
       process(record) {
         const { hash, foreignValue } = record.value;
+        if (newRows.delete(context.task, record.key) && foreignValue === null) return;
         const row = find(record.key);
         const isCurrent = row === null || hash === null ? row === hash : murmur3(valueBytes(row.value)).equals(hash);
         if (!isCurrent && (isLeft || foreignValue !== null)) return;
