@@ -26,7 +26,7 @@ const formats = ["kafka", "json", "delimited", "none", "avro", "json_sr", "proto
 
 const typesHeader = "samsa.types.header";
 const tableScans = "ksql.query.pull.table.scan.enabled";
-const variables = "ksql.variable.substitution.enable";
+export const variableSubstitutionSetting = "ksql.variable.substitution.enable";
 
 export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["auto.offset.reset", { default: "latest", ...oneOf("earliest", "latest") }],
@@ -38,7 +38,7 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
   ["ksql.output.topic.name.prefix", { default: "", allowed: "a text", isValid: () => true }],
   [tableScans, { default: "true", ...oneOf("true", "false") }],
   [typesHeader, { default: "true", ...oneOf("true", "false") }],
-  [variables, { default: "true", ...oneOf("true", "false") }],
+  [variableSubstitutionSetting, { default: "true", ...oneOf("true", "false") }],
 ]);
 
 /** Prefix of the settings of user-defined functions; any function name may follow. */
@@ -99,7 +99,7 @@ export function isTypesHeaderEnabled(properties: ReadonlyMap<string, string>): b
 
 /** Whether `${name}` in statements is replaced by a variable. */
 export function isVariableSubstitutionEnabled(properties: ReadonlyMap<string, string>): boolean {
-  return settingValueOf(properties, variables) === "true";
+  return settingValueOf(properties, variableSubstitutionSetting) === "true";
 }
 
 /** The formats of statements that name none. */

@@ -16,6 +16,7 @@ import {
 } from "@samsa/values";
 import { parseDecimal, rescaleDecimal } from "../values/decimals.ts";
 import { droppedFieldWarning, lossyTextWarnings } from "../values/insert-losses.ts";
+import { findEqualMapKey } from "../values/maps.ts";
 import { formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isDate, isTimeOfDay } from "../values/time-text.ts";
@@ -288,6 +289,7 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
     }
     case "MAP": {
       const readValue = jsonValueReader(type.values, `${path}[]`, ofItems);
+      const readKey = mapKeyReader(type.keys, `A key of ${path}`, options);
       const properties = options.written?.kind === "struct" ? options.written.fields : [];
       const readers = new Map(
         properties
@@ -298,7 +300,11 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
         if (!isPlainObject(json)) throw wrong(path, type, json);
         const map = new Map<SqlValue, SqlValue>();
         const entries = options.isInserted === true ? withHiddenProperties(json, []) : json;
-        for (const key in entries) map.set(key, (readers.get(key) ?? readValue)(entries[key]));
+        for (const name in entries) {
+          const key = readKey === undefined ? name : findEqualMapKey(map, readKey(name));
+          if (readKey !== undefined && map.has(key)) throw new Error(`${path} has the key ${name} twice.`);
+          map.set(key, (readers.get(name) ?? readValue)(entries[name]));
+        }
         return map;
       };
     }
@@ -312,6 +318,15 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
       };
     }
   }
+}
+
+/** The names of an object are texts, but AVRO and PROTOBUF have maps with other keys. Undefined for VARCHAR. */
+function mapKeyReader(type: SqlType, path: string, options: JsonReaderOptions): Reader | undefined {
+  if (type.kind === "VARCHAR") return undefined;
+  if (type.kind !== "ARRAY" && type.kind !== "MAP" && type.kind !== "STRUCT") return otherReader(type, path, options);
+  return (name) => {
+    throw wrong(path, type, name);
+  };
 }
 
 /** Below this, a double has all digits that the number has in the text. */

@@ -47,7 +47,17 @@ function writeValue(value: SqlValue): void {
   else if (typeof value === "bigint") writeBigint(value);
   else if (Array.isArray(value)) writeArray(value);
   else if (value instanceof Map) writeMap(value);
-  else writeBytes(rowBytesTypeTags.bytes, value as Uint8Array);
+  else writeBytes(rowBytesTypeTags.bytes, requireBytes(value as Uint8Array));
+}
+
+/** Only the state of a user-defined function is unchecked. Other typed arrays can be stored if their items are bytes. */
+function requireBytes(value: Uint8Array): Uint8Array {
+  const isView = ArrayBuffer.isView(value as unknown);
+  if (isView && (value[Symbol.toStringTag] === "Uint8Array" || value.every?.((item) => item === (item & 255))))
+    return value;
+  throw new Error(
+    "The state of an aggregate function can only consist of null, booleans, numbers, bigints, strings, Uint8Arrays, arrays and Maps.",
+  );
 }
 
 function writeArray(items: readonly SqlValue[]): void {

@@ -1,10 +1,14 @@
 /** Checks the results of user-defined functions, since TypeScript cannot compare them with the text of their types. */
-import { isMap, normalizeInteger } from "@samsa/values";
+import { isMap, normalizeInteger, toBufferView } from "@samsa/values";
+import { createSqlMap } from "../values/maps.ts";
 import { formatSqlType, type SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { SqlFunction } from "./sql-function.ts";
 
-/** The returned function throws if a result is not of its type, which formats would change silently. */
+/**
+ * The returned function throws if a result is not of its type, which formats would change silently.
+ * Arguments and results are copied, because other columns share the former, and the function may reuse the latter.
+ */
 export function withResultTypeCheck(definition: SqlFunction): SqlFunction {
   if (definition.kind === "aggregate")
     return {
@@ -14,10 +18,12 @@ export function withResultTypeCheck(definition: SqlFunction): SqlFunction {
         // The aggregator may be an instance of a class with private fields, so its methods need it as `this`.
         return {
           initial: aggregator.initial.bind(aggregator),
-          add: aggregator.add.bind(aggregator),
+          add: (state, ...values) => aggregator.add(state, ...values.map(copyOf)),
           merge: (one, other) => aggregator.merge(one, other),
           result: (state) => checkedValue(aggregator.result(state), types.result),
-          ...(aggregator.subtract && { subtract: aggregator.subtract.bind(aggregator) }),
+          ...(aggregator.subtract && {
+            subtract: (state, ...values) => aggregator.subtract?.(state, ...values.map(copyOf)) as never,
+          }),
           ...(aggregator.misfit && { misfit: aggregator.misfit.bind(aggregator) }),
         };
       },
@@ -25,9 +31,16 @@ export function withResultTypeCheck(definition: SqlFunction): SqlFunction {
   const create: typeof definition.create = (types) => {
     const call = definition.create(types);
     const type: SqlType = definition.kind === "table" ? { kind: "ARRAY", items: types.result } : types.result;
-    return (...values) => checkedValue(call(...values), type) as never;
+    return (...values) => checkedValue(call(...values.map(copyOf)), type) as never;
   };
   return { ...definition, create } as SqlFunction;
+}
+
+function copyOf<Value>(value: Value): Value {
+  if (typeof value !== "object") return value;
+  if (Array.isArray(value)) return value.map(copyOf) as Value;
+  if (value instanceof Map) return new Map(Array.from(value, copyOf)) as Value;
+  return ArrayBuffer.isView(value) ? (Buffer.from(toBufferView(value)) as Value) : value;
 }
 
 /** Equal integers get one representation, and undefined is NULL. */
@@ -51,12 +64,12 @@ function valueOfType(value: unknown, type: SqlType): SqlValue | undefined {
     case "DECIMAL":
       return typeof value === "bigint" ? value : undefined;
     case "BYTES":
-      return ArrayBuffer.isView(value) ? (value as Uint8Array) : undefined;
+      return ArrayBuffer.isView(value) ? (copyOf(value) as Uint8Array) : undefined;
     case "ARRAY":
       return Array.isArray(value) ? Array.from(value, (item) => checkedValue(item, type.items)) : undefined;
     case "MAP":
       if (!isMap(value)) return undefined;
-      return new Map(
+      return createSqlMap(
         Array.from(value, ([key, item]) => [checkedValue(key, type.keys), checkedValue(item, type.values)]),
       );
     case "STRUCT":

@@ -1,6 +1,6 @@
 /** Serializes keys, and converts them between formats. */
 import { toBufferView } from "@samsa/values";
-import { createRowFormat } from "../formats/create-format.ts";
+import { createRowFormat, formatHasSchema } from "../formats/create-format.ts";
 import type { FormatReadOptions, FormatSettings } from "../formats/row-format.ts";
 import { identityConversion } from "../values/casts.ts";
 import { lossyInsertWarnings } from "../values/insert-losses.ts";
@@ -28,7 +28,12 @@ export function createKeyReader(
   { format, columns }: KeyFormatAndColumns,
   options?: FormatReadOptions,
 ): (key: Uint8Array) => SqlValue[] {
-  const reader = createRowFormat(format, columns, "key", options);
+  // CEIL and ROUND can exceed their precision. Readers of the result report that.
+  const wide = columns.map(({ name, type }) => ({
+    name,
+    type: type.kind === "DECIMAL" && !formatHasSchema(format.name) ? { ...type, precision: type.precision + 1 } : type,
+  }));
+  const reader = createRowFormat(format, wide, "key", options);
   return (key) => {
     const values = new Array<SqlValue>(columns.length).fill(null);
     reader.decode(toBufferView(key), values, 0);

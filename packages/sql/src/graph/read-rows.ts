@@ -10,7 +10,7 @@ import { type RowStreamOrTable, type SerializedKey, tombstoneRow } from "./flow.
 import type { TopologyContext } from "./graph-context.ts";
 import { createRowReader, type RecordHeader, rawBytesValueType, serializedKeyType } from "./row-reader.ts";
 import { isRowDeletedByTruncate, SourceChangeDecoder, type SourceRecord } from "./source-changes.ts";
-import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns, sourceKeyValueType } from "./source-keys.ts";
+import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "./source-keys.ts";
 import { storedRowType } from "./stored-row-type.ts";
 
 type Records = Stream<SerializedKey, Uint8Array>;
@@ -19,7 +19,7 @@ type ChangeOf = SourceChangeDecoder["changeOf"];
 export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrTable {
   const { source, time } = step;
   const { builder, from, log, nameOf } = context;
-  const changes = new SourceChangeDecoder(step, log);
+  const changes = new SourceChangeDecoder(step, log, context.hasRawKeys);
   const timeOf = (record: SourceRecord): number => {
     const timeMs = changes.timeOf(record);
     if (timeMs <= Number.MAX_SAFE_INTEGER) return timeMs;
@@ -28,17 +28,22 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
     return -1;
   };
   const records = builder.stream<SerializedKey, Uint8Array>(source.topic, {
-    key: context.hasRawKeys ? serializedKeyType(source.window) : sourceKeyValueType(source, log),
+    key: serializedKeyType(
+      source.window,
+      columnsWithRole(source, "key").length === 0 ? undefined : rawBytesValueType(source.keyFormat),
+    ),
     value: rawBytesValueType(source.valueFormat),
     from: source.kind === "TABLE" ? "earliest" : from(source.topic),
     ...(time === undefined ? {} : { timestamp: timeOf }),
   });
   const hasOwnKeys = hasIrreproducibleKeyBytes(source);
   const firstOffsets = source.kind === "STREAM" ? context.firstOffsets?.get(source.topic) : undefined;
-  const changeOf: ChangeOf = (record, origin, previous) =>
-    (origin?.offset ?? 0) < (firstOffsets?.[origin?.partition ?? 0] ?? 0)
-      ? undefined
-      : changes.changeOf(record, origin, previous);
+  const changeOf: ChangeOf = (record, origin, previous) => {
+    if ((origin?.offset ?? 0) < (firstOffsets?.[origin?.partition ?? 0] ?? 0)) return undefined;
+    if (record.timestamp < 0)
+      log({ doing: `reading a record of ${source.topic}`, reason: "The record has no timestamp, so its time is 0." });
+    return changes.changeOf(record, origin, previous);
+  };
   const rowType = storedRowType(step, context);
   const stream = hasOwnKeys
     ? rekeyedRows(records, source, changeOf, rowType, context)
@@ -58,8 +63,14 @@ function rowsOf(records: Records, changeOf: ChangeOf, rowType: ValueType<Row>): 
     () => ({
       process(record, { forward, origin }) {
         const change = changeOf(record, origin);
-        if (typeof change === "object")
-          forward({ value: change.row ?? tombstoneRow, headers: passedOn(record.headers) });
+        if (typeof change !== "object") return;
+        // A normalized key is equal to the given one, so the row needs no other partition.
+        const result = {
+          key: change.key as never,
+          value: change.row ?? tombstoneRow,
+          headers: passedOn(record.headers),
+        };
+        forward(record.timestamp < 0 ? { ...result, timestamp: 0 } : result);
       },
     }),
     { value: rowType },
@@ -97,7 +108,7 @@ function rekeyedRows(
             row && [position.partition, ...areLarge.map((isLarge, index) => (isLarge ? (row[index] ?? null) : null))],
             record.timestamp,
           );
-          context.forward({ key, value: row ?? tombstoneRow, headers });
+          context.forward({ key, value: row ?? tombstoneRow, headers, timestamp: Math.max(record.timestamp, 0) });
         };
         // The key is null for records without one, although the type does not show it.
         if (typeof change === "object") emit(change.key as SerializedKey, change.row);

@@ -4,6 +4,7 @@ import { bytes, sessionWindowed, timeWindowed, type ValueType } from "@samsa/str
 import {
   debeziumEnvelopeType,
   type RecordTypes,
+  type Type,
   TypesHeaderReader,
   toBufferView,
   typesHeaderName,
@@ -45,7 +46,7 @@ export interface RowReader {
 export function createRowReader(source: DataSource): RowReader {
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
   const notes: ChangeEventMetadata = { operation: undefined, unchanged: [], losses: new Set() };
-  const decodersFor = decodersByHeader(source, notes);
+  const decodersFor = memoizeByTypesHeader(source, (types) => decodersOf(source, types, notes));
   const headersAt = columnsWithRole(source, "value").length;
   const timeAt = headersAt + headerColumns.length;
   const keysAt = timeAt + 3;
@@ -87,24 +88,32 @@ interface Decoders {
   readonly value: RowFormat["decode"];
 }
 
-/** Compiles the decoders once for each header `samsa.types`. */
-function decodersByHeader(
-  source: DataSource,
-  notes: ChangeEventMetadata,
-): (headers: readonly RecordHeader[]) => Decoders {
-  const untyped = decodersOf(source, undefined, notes);
-  const typed = new WeakMap<RecordTypes, Decoders>();
+/** Compiles once for each header `samsa.types`, and once for records without one. */
+export function memoizeByTypesHeader<Compiled>(
+  { topic }: DataSource,
+  compile: (types: RecordTypes | undefined) => Compiled,
+): (headers: readonly RecordHeader[]) => Compiled {
+  const untyped = compile(undefined);
+  const typed = new WeakMap<RecordTypes, Compiled>();
   const reader = new TypesHeaderReader();
   return (headers) => {
-    const types =
-      headers.length === 0 ? undefined : reader.read(lastHeaderValue(headers, typesHeaderName), source.topic);
+    const types = headers.length === 0 ? undefined : reader.read(lastHeaderValue(headers, typesHeaderName), topic);
     if (types === undefined) return untyped;
     const known = typed.get(types);
     if (known !== undefined) return known;
-    const decoders = decodersOf(source, types, notes);
-    typed.set(types, decoders);
-    return decoders;
+    const compiled = compile(types);
+    typed.set(types, compiled);
+    return compiled;
   };
+}
+
+/** The header has a struct for the key, also if that is a bare value. */
+export function declaredKeyType(source: DataSource, types: RecordTypes | undefined): Type | undefined {
+  const keys = columnsWithRole(source, "key");
+  const [field, other] = types?.key?.kind === "struct" ? types.key.fields : [];
+  const isBare =
+    !hasWrappedColumns(source.keyFormat, keys, "key") && keys[0]?.type.kind !== "STRUCT" && other === undefined;
+  return isBare ? (field?.type ?? types?.key) : types?.key;
 }
 
 function decodersOf(source: DataSource, types: RecordTypes | undefined, notes: ChangeEventMetadata): Decoders {
@@ -119,14 +128,10 @@ function decodersOf(source: DataSource, types: RecordTypes | undefined, notes: C
       value: changeEventValueReader(valueFormat, { keys, columns: values }, envelope, { types, notes }),
     };
   const report = (loss: string): void => void notes.losses.add(loss);
-  // The header has a struct for the key, also if that is a bare value.
-  const [field, other] = types?.key?.kind === "struct" ? types.key.fields : [];
-  const isBare = !hasWrappedColumns(keyFormat, keys, "key") && keys[0]?.type.kind !== "STRUCT" && other === undefined;
-  const ofKey = isBare ? (field?.type ?? types?.key) : types?.key;
   const ofValue = types?.envelope !== undefined && types.value ? debeziumEnvelopeType(types.value) : types?.value;
-  // `sourceKeyValueType` checks keys without a schema, before it normalizes them.
+  // `createKeyNormalizer` checks keys without a schema.
   const keyOptions: FormatReadOptions = {
-    written: ofKey,
+    written: declaredKeyType(source, types),
     report,
     check: formatHasSchema(keyFormat.name) ? { part: source.kind === "TABLE" ? "primaryKey" : "key" } : undefined,
   };

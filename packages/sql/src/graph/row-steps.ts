@@ -78,7 +78,7 @@ export function expandTableFunctionRows({ calls }: ExplodeStep, row: Row, log: P
   const lists = calls.map((call): readonly SqlValue[] => {
     takeValueLosses();
     try {
-      return call.call(...(call.arguments.map(({ evaluate }) => evaluate(row)) as never[]));
+      return call.call(...(call.arguments.map(({ evaluate }) => evaluate(row)) as never[])) ?? [];
     } catch (error) {
       log({ doing: `evaluating ${call.text}`, reason: messageOf(error) });
       return [];

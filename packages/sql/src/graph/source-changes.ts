@@ -13,7 +13,12 @@ import type { SerializedKey } from "./flow.ts";
 import { logValueLosses, type ProcessingLog } from "./graph-context.ts";
 import { createKeyWriter } from "./key-writer.ts";
 import { createRowReader, type RecordHeader, type RecordPosition, type RowReader } from "./row-reader.ts";
-import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "./source-keys.ts";
+import {
+  createKeyNormalizer,
+  hasIrreproducibleKeyBytes,
+  type KeyNormalizer,
+  sourceKeyFormatAndColumns,
+} from "./source-keys.ts";
 
 /** The transform `unwrap` marks a truncate record with this header. */
 const truncateHeader = "__samsa.truncate";
@@ -63,8 +68,12 @@ export class SourceChangeDecoder {
   readonly #keyCount: number;
   /** Undefined if records keep their keys. */
   readonly #writeKey: ((values: Row) => Uint8Array | null) | undefined;
+  readonly #normalizeKey: KeyNormalizer | undefined;
+  readonly #addLoss = (loss: string): void => void this.#reader.notes.losses.add(loss);
 
-  constructor({ source, time }: Pick<ReadStep, "source" | "time">, log: ProcessingLog) {
+  /** With `hasRawKeys`, keys are not normalized. */
+  constructor({ source, time }: Pick<ReadStep, "source" | "time">, log: ProcessingLog, hasRawKeys = false) {
+    this.#normalizeKey = hasRawKeys ? undefined : createKeyNormalizer(source);
     this.#source = source;
     this.#time = time;
     this.#log = log;
@@ -78,13 +87,14 @@ export class SourceChangeDecoder {
 
   /** The time of the record's row; negative if the record is skipped. */
   timeOf({ key, value, timestamp, headers }: SourceRecord): number {
-    if (this.#time === undefined || value === null) return timestamp;
+    const recordTimeMs = Math.max(timestamp, 0);
+    if (this.#time === undefined || value === null) return recordTimeMs;
     const doing = `reading the time of a record of ${this.#source.topic}`;
     try {
       const row = this.#timeReader.read(key, value, headers);
       const { operation } = this.#timeReader.notes;
       // These changes usually have no columns but the key.
-      if (operation === "d" || operation === "t") return timestamp;
+      if (operation === "d" || operation === "t") return recordTimeMs;
       takeValueLosses();
       const timeMs = Number(this.#time.evaluate(row));
       logValueLosses(this.#time.text, this.#log);
@@ -106,13 +116,14 @@ export class SourceChangeDecoder {
     previous?: (key: SerializedKey) => Row | undefined,
   ): RowChange | undefined {
     const { key, value, timestamp, headers } = record;
-    if (value === null && this.#writeKey === undefined) return { key, row: null };
+    if (value === null && this.#writeKey === undefined)
+      return { key: key && (this.#normalizeKey?.(key, headers, (loss) => this.#report(loss)) ?? key), row: null };
     try {
       const row = this.#reader.read(key, value ?? undefined, headers);
       this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
       if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
+      const ownKey = key && (this.#normalizeKey?.(key, headers, this.#addLoss) ?? this.#keyOf(key, row));
       this.#reportLosses();
-      const ownKey = this.#keyOf(key, row);
       if (ownKey === null && value !== null && this.#source.kind === "TABLE") this.#report(keylessRowWarning);
       return { key: ownKey, row: value === null ? null : row };
     } catch (error) {

@@ -2,14 +2,12 @@
  * Normalizes the keys of a topic to the bytes that Samsa writes. Other programs may write the same key differently, for
  * example as `"caf\u00e9"` or `1.50`, while groups, joins and stores compare keys by their bytes.
  */
-import { bytes, type ValueType } from "@samsa/streams";
 import { toBufferView } from "@samsa/values";
 import { formatHasSchema } from "../formats/create-format.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { KeyFormatAndColumns, SerializedKey } from "./flow.ts";
-import type { ProcessingLog } from "./graph-context.ts";
 import { createKeyReader, createKeyWriter } from "./key-writer.ts";
-import { rawBytesValueType, serializedKeyType } from "./row-reader.ts";
+import { declaredKeyType, keyWithoutWindow, memoizeByTypesHeader, type RecordHeader } from "./row-reader.ts";
 
 /**
  * Whether SQL cannot reproduce the bytes of the keys, and so their partitions: they depend on a schema id, or on a
@@ -30,35 +28,40 @@ export function sourceKeyFormatAndColumns(source: DataSource): KeyFormatAndColum
   };
 }
 
-export function sourceKeyValueType(source: DataSource, log: ProcessingLog): ValueType<SerializedKey> {
-  const { keyFormat: format, window } = source;
+/** `report` gets what the key loses. An invalid key stays as it is, because the reader of its row reports the reason. */
+export type KeyNormalizer = (
+  key: SerializedKey,
+  headers: readonly RecordHeader[],
+  report: (loss: string) => void,
+) => SerializedKey;
+
+/** Undefined if equal keys have equal bytes, or if they are converted with their rows. */
+export function createKeyNormalizer(source: DataSource): KeyNormalizer | undefined {
+  const { keyFormat: format } = source;
   const columns = columnsWithRole(source, "key");
-  if (columns.length === 0 || format.name === "KAFKA") return serializedKeyType(window);
-  if (hasIrreproducibleKeyBytes(source)) return serializedKeyType(window, rawBytesValueType(format));
-  const read = createKeyReader({ format, columns });
+  if (columns.length === 0 || format.name === "KAFKA" || hasIrreproducibleKeyBytes(source)) return undefined;
   const write = createKeyWriter({ format, columns });
   const losses = new Set<string>();
-  const readChecked = createKeyReader(
-    { format, columns },
-    {
-      report: (loss) => void losses.add(loss),
-      check: { part: source.kind === "TABLE" ? "primaryKey" : "key" },
-    },
-  );
-  return serializedKeyType(window, {
-    encode: bytes.encode,
-    decode(key) {
-      try {
-        const normalized = write(read(key)) ?? key;
-        if (toBufferView(key).equals(normalized)) return normalized;
-        losses.clear();
-        readChecked(key);
-        for (const reason of losses) log({ doing: `reading a record of ${source.topic}`, reason });
-        return normalized;
-      } catch {
-        // The row is unreadable too, and its reader reports the reason.
-        return key;
-      }
-    },
+  const check = { part: source.kind === "TABLE" ? "primaryKey" : "key" } as const;
+  const readersFor = memoizeByTypesHeader(source, (types) => {
+    const written = declaredKeyType(source, types);
+    return {
+      read: createKeyReader({ format, columns }, { written }),
+      readChecked: createKeyReader({ format, columns }, { written, check, report: (loss) => void losses.add(loss) }),
+    };
   });
+  return (key, headers, report) => {
+    try {
+      const { read, readChecked } = readersFor(headers);
+      const given = keyWithoutWindow(key);
+      const normalized = write(read(given));
+      if (normalized === null || toBufferView(given).equals(normalized)) return key;
+      losses.clear();
+      readChecked(given);
+      for (const loss of losses) report(loss);
+      return "startMs" in key ? { ...key, key: normalized } : normalized;
+    } catch {
+      return key;
+    }
+  };
 }

@@ -9,7 +9,7 @@ export type RoundingMode = "half up" | "half towards positive" | "down" | "floor
 
 /** Parses `-12.50` and `1.25e3`, with a scale of at least 0; returns undefined if the text is not a number. */
 export function parseDecimal(text: string): Decimal | undefined {
-  const decimal = text.length > decimalPrecisionMax ? undefined : parseAnyDecimal(text);
+  const decimal = text.length > decimalPrecisionMax + "-0.".length ? undefined : parseAnyDecimal(text);
   if (decimal === undefined || Math.abs(decimal.scale) > 2 * decimalPrecisionMax) return undefined;
   return decimal.scale >= 0 ? decimal : { digits: decimal.digits * powerOfTen(-decimal.scale), scale: 0 };
 }

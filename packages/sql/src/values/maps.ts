@@ -1,5 +1,5 @@
 /** Builds and searches MAP values. A JavaScript Map compares BYTES, ARRAY and STRUCT keys by identity. */
-import { isSameValue } from "./comparing.ts";
+import { compareValues, isSameValue } from "./comparing.ts";
 import type { SqlValue } from "./sql-value.ts";
 import { reportValueLoss } from "./value-losses.ts";
 
@@ -28,4 +28,11 @@ export function createSqlMap(entries: Iterable<readonly [SqlValue, SqlValue]>): 
 export function findEqualMapKey(map: ReadonlyMap<SqlValue, SqlValue>, key: SqlValue): SqlValue {
   if (typeof key !== "object" || key === null) return key;
   return [...map.keys()].find((own) => isSameValue(own, key)) ?? key;
+}
+
+/** Sorts the entries of maps at any depth, so that equal values have equal bytes. */
+export function withSortedMaps(value: SqlValue): SqlValue {
+  if (Array.isArray(value)) return value.map(withSortedMaps);
+  if (!(value instanceof Map)) return value;
+  return new Map((withSortedMaps([...value]) as [SqlValue, SqlValue][]).sort(compareValues));
 }

@@ -7,6 +7,7 @@
 
 import { hash } from "node:crypto";
 import { rowValueType } from "../../formats/row-bytes.ts";
+import { withSortedMaps } from "../../values/maps.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { reportValueLoss } from "../../values/value-losses.ts";
 import { type AggregateFunction, aggregate } from "../sql-function.ts";
@@ -20,10 +21,19 @@ function hashOf(value: SqlValue): Buffer {
   return hash("sha1", rowValueType.encode([value]), "buffer").subarray(0, hashSize);
 }
 
+/** A stored state can have the hash of a map whose entries were not sorted. */
+function withValue(state: Uint8Array, value: SqlValue): Uint8Array {
+  const sorted = withSortedMaps(value);
+  const isCounted = sorted !== value && state.length !== registerCount && hasHash(state, hashOf(value));
+  return isCounted ? state : withHash(state, hashOf(sorted));
+}
+
+const hasHash = (state: Uint8Array, one: Buffer): boolean => hashesOf(state).some((other) => other.equals(one));
+
 /** Hashes and registers differ in length. */
 function withHash(state: Uint8Array, one: Buffer): Uint8Array {
   if (state.length === registerCount) return withRegister(state, one);
-  if (hashesOf(state).some((other) => other.equals(one))) return state;
+  if (hasHash(state, one)) return state;
   const hashes = Buffer.concat([state, one]);
   if (hashes.length <= hashesMax * hashSize) return hashes;
   reportValueLoss(`A group has more than ${hashesMax} values, so its count is an estimate with an error of about 2 %.`);
@@ -66,7 +76,7 @@ export const countDistinct: AggregateFunction = aggregate(
   "BIGINT",
   {
     initial: (): Uint8Array => new Uint8Array(0),
-    add: (state: Uint8Array, value: SqlValue) => (value === null ? state : withHash(state, hashOf(value))),
+    add: (state: Uint8Array, value: SqlValue) => (value === null ? state : withValue(state, value)),
     merge: merged,
     result: countOf,
   },

@@ -5,9 +5,9 @@ import { type SqlFunction, scalar } from "../sql-function.ts";
 const dayMs = 86_400_000;
 
 export const timeUnitFunctions: readonly SqlFunction[] = [
-  ...addAndSubtract("DATE", (days, ms) => Math.floor((days * dayMs + ms) / dayMs)),
+  ...addAndSubtract("DATE", (days, ms) => days + Math.floor(ms / dayMs)),
   // Wraps around at midnight.
-  ...addAndSubtract("TIME", (time, ms) => (((time + ms) % dayMs) + dayMs) % dayMs),
+  ...addAndSubtract("TIME", (time, ms) => (time + (ms % dayMs) + dayMs) % dayMs),
   ...addAndSubtract("TIMESTAMP", (timestamp, ms) => {
     const sum = timestamp + ms;
     if (!Number.isSafeInteger(sum)) reportValueLoss(`${sum} milliseconds do not fit TIMESTAMP, so they are rounded.`);

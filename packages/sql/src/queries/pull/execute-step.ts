@@ -7,6 +7,7 @@ import { evaluateOrLog, type ProcessingLog } from "../../graph/graph-context.ts"
 import { createGroupAggregator, nullGroupKeyReason } from "../../graph/group-aggregator.ts";
 import { expandTableFunctionRows } from "../../graph/row-steps.ts";
 import type { AggregateStep, JoinSide, JoinStep, PlanStep, ReadStep } from "../../plan/steps.ts";
+import { withSortedMaps } from "../../values/maps.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 
 /** Rows come in batches, since each await costs far more than a row. */
@@ -92,7 +93,7 @@ function* inBatches<Item>(items: Iterable<Item>, rowOf: (item: Item) => Row): Ge
 
 /** Equal values have equal texts. */
 function textOf(values: Row): string {
-  const written = rowValueType.encode(values);
+  const written = rowValueType.encode(values.map(withSortedMaps));
   return typeof written === "string" ? written : Buffer.from(written).toString("latin1");
 }
 

@@ -3,6 +3,7 @@
  * client: the caller passes the function that sends the request.
  */
 
+import { variableSubstitutionSetting } from "../../catalogue/settings.ts";
 import { readJsonWithExactRetry } from "../../formats/json-digits.ts";
 import { jsonValueReader } from "../../formats/json-readers.ts";
 import { printIdentifier } from "../../parser/names.ts";
@@ -38,7 +39,10 @@ export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal)
     const written = (name: string): string => printIdentifier({ name });
     const names = selected.map(({ name }) => written(name)).join(", ");
     const sql = `SELECT ${names} FROM ${written(source.name)} WHERE ${condition};`;
-    const body = JSON.stringify({ sql, properties: { [skipForwarding]: "true" } });
+    const body = JSON.stringify({
+      sql,
+      properties: { [skipForwarding]: "true", [variableSubstitutionSetting]: "false" },
+    });
     const readers = new Map(selected.map(({ name, type }) => [name, jsonValueReader(type, name)]));
     const rows: Row[] = [];
     for await (const line of send({ endpoint, body, signal })) {

@@ -11,7 +11,7 @@ import {
   type RowChange,
   SourceChangeDecoder,
 } from "../../graph/source-changes.ts";
-import { hasIrreproducibleKeyBytes, sourceKeyValueType } from "../../graph/source-keys.ts";
+import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../../graph/source-keys.ts";
 import type { ReadStep } from "../../plan/steps.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
@@ -57,10 +57,9 @@ function changeReader(
   batch: readonly StoredRecord[],
   apply: (change: RowChange, position: PartitionAndTimestamp) => void,
 ) => Promise<void> {
-  const changes = new SourceChangeDecoder(step, log);
   // `latestRecords` has checked the keys of a table.
-  const keys =
-    step.source.kind === "TABLE" ? serializedKeyType(step.source.window) : sourceKeyValueType(step.source, log);
+  const changes = new SourceChangeDecoder(step, log, step.source.kind === "TABLE");
+  const keys = serializedKeyType(step.source.window);
   return async (batch, apply) => {
     for (const stored of batch) {
       const { value, timestamp } = stored;
@@ -76,7 +75,9 @@ function changeReader(
       }
       const timeMs = changes.timeOf({ key, value, timestamp, headers });
       const change =
-        timeMs < 0 ? undefined : changes.changeOf({ key, value, timestamp: timeMs, headers }, stored, previous);
+        timeMs < 0
+          ? undefined
+          : changes.changeOf({ key, value, timestamp: step.time ? timeMs : timestamp, headers }, stored, previous);
       if (change !== undefined) apply(change, stored);
     }
   };
@@ -106,12 +107,17 @@ async function latestRows(step: ReadStep, records: Batches, log: ProcessingLog):
 async function latestRecords(source: DataSource, records: Batches, log: ProcessingLog): Promise<StoredRecord[]> {
   const latest = new Map<string, StoredRecord>();
   // Equal keys get the same bytes, however they were serialized.
-  const keys = sourceKeyValueType(source, log);
+  const [keys, normalize] = [serializedKeyType(source.window), createKeyNormalizer(source)];
+  const report = (reason: string): void => log({ doing: `reading a record of ${source.topic}`, reason });
+  const textOf = (bytes: Buffer, { headers }: StoredRecord): string => {
+    const key = keys.decode(bytes);
+    return latin1(keys.encode(normalize?.(key, headers?.headers ?? [], report) ?? key));
+  };
   for await (const batch of records)
     for (const record of batch)
       if (record.key !== null)
-        update(latest, latin1(keys.encode(keys.decode(record.key))), record.value === null ? null : record, source);
-      else if (record.value !== null) log({ doing: `reading a record of ${source.topic}`, reason: keylessRowWarning });
+        update(latest, textOf(record.key, record), record.value === null ? null : record, source);
+      else if (record.value !== null) report(keylessRowWarning);
   return [...latest.values()];
 }
 
