@@ -23,6 +23,8 @@ export function inferIndexFieldMapping(
   // The server gives dots and some names with an underscore a meaning.
   if (/^_|^$|\./.test(name)) return undefined;
   if (type !== undefined) return mappingOf(type, value, sourceType);
+  // The server refuses a new field whose list has both integers and fractions.
+  if (Array.isArray(value) && value.some(Number.isInteger) && value.some(isFraction)) return double;
   return sourceType !== undefined && !sourceType.startsWith("json") && typeof firstOf(value) === "string"
     ? text
     : undefined;
@@ -69,6 +71,8 @@ function mappingOf(type: Type, value: unknown, sourceType: string | undefined): 
       return undefined;
   }
 }
+
+const isFraction = (value: unknown): boolean => typeof value === "number" && !Number.isInteger(value);
 
 const firstOf = (value: unknown): unknown =>
   Array.isArray(value) ? value.flat(Number.POSITIVE_INFINITY).find((item) => item !== null) : value;
