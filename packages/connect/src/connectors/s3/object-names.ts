@@ -43,6 +43,11 @@ export class S3ObjectKeys {
     return this.#join([folder, `partition=${partition}`, file]);
   }
 
+  /** Returns the key for the former content of an object. Query engines skip names that begin with `_`. */
+  replacedKeyOf(key: string, nowMs: number): string {
+    return this.#join(["_replaced", String(nowMs), key.slice(this.#join([]).length).replace(/^\//, "")]);
+  }
+
   #join(parts: readonly string[]): string {
     const { config } = this.#context;
     const all = [config["topics.dir"], ...parts].filter((part) => part !== "");

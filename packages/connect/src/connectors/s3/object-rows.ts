@@ -19,10 +19,11 @@ export interface S3ObjectFormat {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-export function createS3ObjectFormat(config: S3Settings): S3ObjectFormat {
+/** The suffix of `key` takes precedence over the settings. */
+export function createS3ObjectFormat(config: S3Settings, key?: string): S3ObjectFormat {
   const requested = config["format.output.fields"].map((name) => name.toLowerCase());
-  const isCompressed = config["s3.compression.type"].toLowerCase() === "gzip";
-  const isTable = isCsvFormat(config);
+  const isCompressed = key?.endsWith(".gz") ?? config["s3.compression.type"].toLowerCase() === "gzip";
+  const isTable = key === undefined ? isCsvFormat(config) : /\.csv(?:\.gz)?$/.test(key);
   const written = (record: SinkRecord): unknown => {
     const value = jsonOf(record.value);
     if (requested.join() === "value") return value;

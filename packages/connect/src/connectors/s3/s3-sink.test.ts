@@ -30,7 +30,7 @@ class MemoryStore implements ObjectStore {
     this.disturb("after");
   }
   putNew = () => Promise.reject(new Error("nobody calls it"));
-  get = async (key: string) => this.objects.get(key) ?? Buffer.alloc(0);
+  get = async (key: string) => this.objects.get(key) ?? Promise.reject(new ObjectStoreError("missing", key));
   delete = async () => {};
   async *list(prefix: string) {
     for (const key of [...this.#markers, ...this.objects.keys()])
@@ -224,7 +224,7 @@ test("S3 settings with .. as a path segment are rejected", async () => {
   }
 });
 
-test("an S3 object that a former task still writes has the same records as the object that it replaces", async () => {
+test("an S3 object that a former task still writes keeps its records, name and format under new settings", async () => {
   const store = new MemoryStore();
   const put = store.put.bind(store);
   let lateWrite: (() => Promise<void>) | undefined;
@@ -240,11 +240,13 @@ test("an S3 object that a former task still writes has the same records as the o
   await worker.worker.setTarget("slow", "PAUSED");
   await worker.reaches("slow", "PAUSED", 0);
   await write(worker, "slow", [2, 3]);
-  await worker.worker.configure("slow", { ...config, topics: "slow", "flush.size": "1" });
+  const changed = { "flush.size": "1", "s3.compression.type": "gzip", "file.delim": "-" };
+  await worker.worker.configure("slow", { ...config, topics: "slow", ...changed });
   await worker.worker.setTarget("slow", "STARTED");
   await waitUntil(worker.kafka, () => store.lines.length === 4);
   await lateWrite?.();
   assert.equal(store.lines.length, 4);
+  assert.match([...store.objects.keys()].join(), /slow\+0\+0+\.json,.*slow-0-0+2\.json\.gz/);
 });
 
 for (const [condition, failure, logStart, changed, expected] of [

@@ -5,9 +5,10 @@
  * committed when the object is complete, and before the partition's next one is written. So every record is there once.
  *
  * A write can arrive late, for example from a frozen worker. So the object's end is committed with its first offset before
- * it is written, and each repetition has the same records. A repetition that cannot replace a stored object is skipped.
+ * it is written, and each repetition has the same records, key and format. A repetition that cannot replace a stored
+ * object is skipped.
  */
-import { hasParentSegment, type ObjectStore, objectContentFromBytes } from "@samsa/env";
+import { hasParentSegment, type ObjectStore, ObjectStoreError, objectContentFromBytes } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
 import {
   type PartitionOffset,
@@ -42,6 +43,8 @@ interface OpenObject extends ObjectSourcePartition {
   nextOffset: number;
   /** The `nextOffset` of an earlier write of this object. */
   endOffset: number | undefined;
+  /** The key of an earlier write of this object. */
+  readonly repeatedKey: string | undefined;
 }
 
 /** The metadata of the offset that is committed before an object is written. */
@@ -55,6 +58,8 @@ interface BegunWrite {
 }
 
 const lacksRecords = ({ nextOffset, endOffset = 0 }: OpenObject): boolean => nextOffset < endOffset;
+
+const folderOf = (key: string): string => key.slice(0, key.lastIndexOf("/") + 1);
 
 export const s3Sink: SinkConnector = sink({
   config: s3SettingDefinitions,
@@ -156,7 +161,8 @@ class S3Objects {
     let object = this.#objects.get(name);
     if (object !== undefined && object.topicId !== topicId) {
       // The topic was created again, so the offsets of the old one must not be committed.
-      await this.#store.put(await this.#keyOf(object), objectContentFromBytes(this.#format.contentOf(object.rows)));
+      const content = this.#formatOf(object.repeatedKey).contentOf(object.rows);
+      await this.#store.put(object.repeatedKey ?? (await this.#keyOf(object)), objectContentFromBytes(content));
       this.#forget(name);
       object = undefined;
     }
@@ -173,7 +179,6 @@ class S3Objects {
         record,
         'A transform has put the path segment ".." into the topic name, which is not allowed in an object name.',
       );
-    const row = this.#format.rowOf(record);
     if (object !== undefined && this.#endsBefore(object, record)) {
       await this.#finish(object);
       object = undefined;
@@ -183,6 +188,8 @@ class S3Objects {
       begun?.topicId === topicId && offset >= begun.firstOffset && offset < begun.endOffset ? begun : undefined;
     const source = { folder, topic, topicId, partition, firstOffset: repeated?.firstOffset ?? offset };
     const isKept = repeated !== undefined && (await this.#isIrreplaceable(repeated, source, offset));
+    const repeatedKey = object === undefined ? await this.#keyToRepeat(repeated, source) : object.repeatedKey;
+    const row = this.#formatOf(repeatedKey).rowOf(record);
     // An object that began with a record of an outdated batch would skip those since the last commit.
     this.#context.requireCurrentBatch();
     this.#begun.delete(name);
@@ -192,7 +199,7 @@ class S3Objects {
     }
     object ??= {
       ...{ ...source, firstTimestampMs: timestampMs, sinceMs: clock.monotonicMs() },
-      ...{ rows: [], sizeInBytes: 0, nextOffset: offset, endOffset: repeated?.endOffset },
+      ...{ rows: [], sizeInBytes: 0, nextOffset: offset, endOffset: repeated?.endOffset, repeatedKey },
     };
     this.#objects.set(name, object);
     this.#added.set(name, { topicId, offset });
@@ -215,9 +222,41 @@ class S3Objects {
   /** Whether the write has arrived, and has records that the topic no longer has, or a key of former settings. */
   async #isIrreplaceable(write: BegunWrite, source: ObjectSourcePartition, offset: number): Promise<boolean> {
     if (offset === write.firstOffset && write.key === (await this.#keyOf(source))) return false;
-    for await (const { key, sizeInBytes } of this.#store.list(write.key))
-      if (key === write.key) return sizeInBytes === write.sizeInBytes;
-    return false;
+    return (await this.#sizeOf(write.key)) === write.sizeInBytes;
+  }
+
+  /** Needs no permission to read objects. */
+  async #sizeOf(key: string): Promise<number | undefined> {
+    for await (const stored of this.#store.list(key)) if (stored.key === key) return stored.sizeInBytes;
+    return undefined;
+  }
+
+  /** Returns undefined if the settings name another folder, for example because the store has refused the former one. */
+  async #keyToRepeat(write: BegunWrite | undefined, source: ObjectSourcePartition): Promise<string | undefined> {
+    return write && folderOf(write.key) === folderOf(await this.#keyOf(source)) ? write.key : undefined;
+  }
+
+  #formatOf(repeatedKey: string | undefined): S3ObjectFormat {
+    return repeatedKey === undefined ? this.#format : createS3ObjectFormat(this.#context.config, repeatedKey);
+  }
+
+  /** After the broker was restored from an older copy, an object can have records that exist nowhere else. */
+  async #keepReplaced(key: string, content: Buffer): Promise<void> {
+    let fate = "Their former content is in the folder _replaced.";
+    try {
+      const stored = await this.#store.get(key);
+      if (stored.equals(content)) return;
+      await this.#context.confirmOwnership();
+      const kept = this.#names.replacedKeyOf(key, this.#context.clock.nowMs());
+      await this.#store.put(kept, objectContentFromBytes(stored));
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError) || error.problem === "unavailable") throw error;
+      if (error.problem === "missing" || (await this.#sizeOf(key)) === undefined) return;
+      fate = "The store has refused to copy their former content.";
+    }
+    this.#context.reportProblem(
+      `Existing objects in ${folderOf(key)} are replaced, because the offsets were reset or the topic has lost records. ${fate} Other earlier objects can have the same records.`,
+    );
   }
 
   async #finishLargest(): Promise<void> {
@@ -229,10 +268,11 @@ class S3Objects {
 
   async #finish(object: OpenObject): Promise<void> {
     const { topic, topicId, partition, firstOffset, nextOffset } = object;
-    const key = await this.#keyOf(object);
+    const key = object.repeatedKey ?? (await this.#keyOf(object));
+    const content = this.#formatOf(object.repeatedKey).contentOf(object.rows);
+    if (object.endOffset === undefined && this.#isOpen(object)) await this.#keepReplaced(key, content);
     if (!this.#isOpen(object)) return;
     object.endOffset = nextOffset;
-    const content = this.#format.contentOf(object.rows);
     const write: BegunWrite = { topicId, firstOffset, endOffset: nextOffset, key, sizeInBytes: content.length };
     const begun = { topic, topicId, partition, offset: firstOffset, metadata: metadataPrefix + JSON.stringify(write) };
     // Rejects if the partition belongs to another task by now, which may have written a longer object.
