@@ -1,4 +1,4 @@
-/** Finds values that PostgreSQL stores with fewer digits, without their time zone or as other words, and without an error. */
+/** Finds values that PostgreSQL stores with fewer digits or without their time zone, and without an error. */
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import {
   formatTypedValue,
@@ -26,51 +26,7 @@ const zonedTime = /:\d\d(?:\.\d+)? ?(?:[AP]M ?)?(?:(?:GMT|UTC)?[+-][0:]*[1-9]|(?
 /** `written`: the result of `toPostgresValue`. */
 export function isTimeZoneIgnored(written: unknown, column: TargetColumn): boolean {
   if (Array.isArray(written)) return written.some((item) => isTimeZoneIgnored(item, column));
-  return typeof written === "string" && /^_?time(?:stamp)?$/.test(column.name) && zonedTime.test(written);
-}
-
-/** Texts that PostgreSQL reads as numbers, such as 0x1F, -007, 01.10, 12E4 and 1_000. */
-const numericCode = /^(?:-?0[box]|-0\d|0\d+\.|\d+e\d+$|\d+_|inf$)/i;
-
-export const replacedTextsWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
-  `The column ${name} of ${table} has the type ${typeText}, so it reads some texts as other values, such as y as true, today as a date, or 12E4 as a number. If they are texts, give it the type text, and reset the offsets.`;
-
-/** `written`: the result of `toPostgresValue`. */
-export function isTextReplaced(given: TypedColumnValue | undefined, written: unknown, column: TargetColumn): boolean {
-  if (given === undefined) return false;
-  const { value, schema, type, sourceType, isFromDebezium } = given;
-  const isString = (type?.kind === "list" ? type.items : type)?.kind === "string";
-  const { name, typeText } = column;
-  if (Array.isArray(written) && Array.isArray(value))
-    return written.some((item, at) => isTextReplaced({ ...given, value: value[at] }, item, column));
-  // Milliseconds such as 120000 are read as 12:00:00.
-  if (typeof written === "number") return /^_?time(?:tz)?$/.test(name);
-  if (typeof written !== "string") return false;
-  if (/^_?time(?:tz)?$/.test(name) && /^\d{4}-\d\d-/.test(written)) return true;
-  if (/^_?(?:name|char)$/.test(name)) return Buffer.byteLength(written) > (name.endsWith("name") ? 63 : 1);
-  // Without the source's type, a string can be a padded character(n).
-  const isText = sourceType
-    ? /^(?:text|character varying|varchar)/.test(sourceType)
-    : isString && !name.endsWith("bpchar");
-  if (isText && !isTextKept(written, column)) return true;
-  if (/^_?bool$/.test(name)) return !/^(?:t|f|true|false|0|1|\{.*)$/i.test(written);
-  if (/^_?(?:date|time)/.test(name)) return /\b(?:now|today|tomorrow|yesterday)\b/i.test(written);
-  // Spaces beyond the limit are cut.
-  if (/^_?varchar$/.test(name)) return written.endsWith(" ") && !fitsColumnType(written, typeText);
-  if (written !== value) return false;
-  if (/^_?(?:int[248]|float[48]|numeric)$/.test(name)) return numericCode.test(written);
-  const isUntyped = !isFromDebezium && schema?.name === undefined && (type === undefined || type.kind === "union");
-  return isUntyped && /^_?jsonb?$/.test(name) && !/^\s*[[{]/.test(written);
-}
-
-/** Whether a column of numbers or of padded texts returns a text as it was written. */
-function isTextKept(text: string, { name, typeText }: TargetColumn): boolean {
-  const [, size, scale] = /\((\d+)(?:,(\d+))?/.exec(typeText) ?? [];
-  if (/^_?bpchar$/.test(name)) return !text.endsWith(" ") && (size === undefined || [...text].length === Number(size));
-  if (/^_?float[48]$/.test(name)) return String(Number(text)) === text;
-  if (!/^_?(?:int[248]|numeric)$/.test(name) || /^(?:NaN|-?Infinity)$/i.test(text)) return true;
-  const [isPlain, fraction = ""] = /^(?!-[0.]+$)-?(?:0|[1-9]\d*)(?:\.(\d+))?$/.exec(text) ?? [];
-  return isPlain !== undefined && (scale === undefined || fraction.length === Number(scale));
+  return typeof written === "string" && /^_?(?:date|time|timestamp)$/.test(column.name) && zonedTime.test(written);
 }
 
 export const uncheckedFieldsWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
@@ -94,22 +50,15 @@ export function isRoundedByColumn(given: TypedColumnValue, written: unknown, col
     const length = bitLengthOf(given.schema?.items ?? given.schema) ?? 0;
     return [written].flat(Infinity).some((bits) => typeof bits === "string" && bits.length < length);
   }
-  // An array can be written as PostgreSQL's literal.
-  if (column.name.startsWith("_") && typeof written === "string")
-    return isRoundedByColumn(
-      given,
-      written.match(/[^\s{},"][^{},"]*/g)?.filter((item) => /\d/.test(item)) ?? [],
-      column,
-    );
+  // The literal of an array is read back.
+  if (column.name.startsWith("_") && typeof written === "string") return false;
   if (/int|float|numeric|money/.test(column.name)) return isNumberRounded(written, column);
-  return (column.name.includes("time") && hasNanoseconds(given)) || !fitsColumnType(written, column.typeText);
+  return (/date|time/.test(column.name) && hasNanoseconds(given)) || !fitsColumnType(written, column.typeText);
 }
 
 function isNumberRounded(written: unknown, column: TargetColumn): boolean {
   if (Array.isArray(written)) return written.some((item) => isNumberRounded(item, column));
   const { name, typeText } = column;
-  // Such a text is a code, whose zeros or sign a number loses.
-  if (typeof written === "string" && /^(?:0|\+)\d+$/.test(written)) return true;
   if (name.includes("int")) return false;
   // The locale decides, and most have two decimal places.
   if (name.endsWith("money")) return significantDigitsOf(String(written)).scale > 2;

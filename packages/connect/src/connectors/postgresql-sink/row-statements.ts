@@ -1,17 +1,16 @@
 /** The statements that store and delete rows. Each gets its rows as one JSON parameter. */
-import { printJson } from "@samsa/values";
+import { printJson, printUnquotedJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
-import type { Row } from "../row-changes/row-change.ts";
+import type { Row, TypedColumnValue } from "../row-changes/row-change.ts";
 import { ambiguousDecimalsWarning } from "../row-changes/typed-text.ts";
+import { isValueReplaced, replacedValuesWarning } from "./coercions.ts";
 import {
   canColumnRoundValues,
   ignoredTimeZonesWarning,
   isDecimalGuessed,
   isRoundedByColumn,
-  isTextReplaced,
   isTimeZoneIgnored,
-  replacedTextsWarning,
   roundedValuesWarning,
   uncheckedFieldsWarning,
 } from "./rounding.ts";
@@ -166,6 +165,53 @@ export class RowWriteStatements {
     return cut.length > 0;
   }
 
+  /** Whether the column returns one of the values in another form. `written`: the results of `toPostgresValue`. */
+  async #replacesValues(
+    column: TargetColumn,
+    given: readonly (TypedColumnValue | undefined)[],
+    written: readonly unknown[],
+  ): Promise<boolean> {
+    const unlisted = { items: [], wholes: [] };
+    if (given.some((value, at) => value && isValueReplaced(value, written[at], column, unlisted))) return true;
+    const { typeText } = column;
+    for (const [type, values] of [
+      [typeText, unlisted.wholes],
+      [typeText.replace(/(?:\[\])+$/, ""), unlisted.items],
+    ] as const) {
+      if (values.length === 0) continue;
+      const differing = await this.#sql.unsafe(
+        `SELECT FROM jsonb_to_recordset($1::text::jsonb) AS r (v ${type}, t text) WHERE format('%s', v) <> t LIMIT 1`,
+        [printJson(values.map((v) => ({ v, t: printUnquotedJson(v) })))],
+      );
+      if (differing.length > 0) return true;
+    }
+    return false;
+  }
+
+  /** Reports what the column does not store as it was written. */
+  async #checkColumn(
+    name: string,
+    own: TargetColumn,
+    given: readonly (TypedColumnValue | undefined)[],
+    written: readonly unknown[],
+  ): Promise<void> {
+    const column = { ...own, typeText: own.baseTypeText };
+    if (given.some((value) => isDecimalGuessed(value, column)))
+      this.#report(ambiguousDecimalsWarning(name, this.#table));
+    if (column.isComposite) {
+      if (given.some((value, at) => written[at] !== null && (!value?.sourceType || typeof written[at] !== "string")))
+        return this.#report(uncheckedFieldsWarning(this.#table, name, column));
+    } else if (canColumnRoundValues(column)) {
+      const isRounded = given.some((value, at) => value && isRoundedByColumn(value, written[at], column));
+      if (isRounded || (await this.#cutsIntervals(column, written)))
+        return this.#report(roundedValuesWarning(this.#table, name, column));
+      if (written.some((value) => isTimeZoneIgnored(value, column)))
+        return this.#report(ignoredTimeZonesWarning(this.#table, name, column));
+    }
+    if (await this.#replacesValues(column, given, written))
+      this.#report(replacedValuesWarning(this.#table, name, column));
+  }
+
   /** `statement` gets the SQL of a table `k` with the rows. Returns the number of affected rows. */
   async #run(names: readonly string[], rows: readonly Row[], statement: (given: string) => string): Promise<number> {
     if (rows.length === 0) return 0;
@@ -186,29 +232,14 @@ export class RowWriteStatements {
       ),
     );
     const { count } = await this.#sql.unsafe(statement(given), [printJson(objects)]);
-    for (const { name, column: own } of columns) {
-      const column = { ...own, typeText: own.baseTypeText };
-      if (rows.some((row, at) => isTextReplaced(row.get(name), objects[at]?.[name], column)))
-        this.#report(replacedTextsWarning(this.#table, name, column));
-      if (rows.some((row) => isDecimalGuessed(row.get(name), column)))
-        this.#report(ambiguousDecimalsWarning(name, this.#table));
-      if (column.isComposite && rows.some((row, at) => objects[at]?.[name] !== null && !row.get(name)?.sourceType))
-        this.#report(uncheckedFieldsWarning(this.#table, name, column));
-      if (!canColumnRoundValues(column)) continue;
-      const isLossy = rows.some((row, at) => {
-        const value = row.get(name);
-        return value !== undefined && isRoundedByColumn(value, objects[at]?.[name], column);
-      });
-      if (
-        isLossy ||
-        (await this.#cutsIntervals(
-          column,
-          objects.map((object) => object[name]),
-        ))
-      )
-        this.#report(roundedValuesWarning(this.#table, name, column));
-      if (objects.some((object) => isTimeZoneIgnored(object[name], column)))
-        this.#report(ignoredTimeZonesWarning(this.#table, name, column));
+    for (const { name, column } of columns) {
+      const written = objects.map((object) => object[name]);
+      await this.#checkColumn(
+        name,
+        column,
+        rows.map((row) => row.get(name)),
+        written,
+      );
     }
     return count;
   }
