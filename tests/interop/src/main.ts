@@ -133,6 +133,8 @@ const suites: readonly Suite[] = [
   { name: "faulty-connectors", needs: [], brokers: ["samsa"] },
   { name: "built-in-connectors", needs: everyDatabase, brokers: ["samsa"] },
   { name: "postgresql-targets", needs: ["postgres-server"], brokers: ["samsa"] },
+  { name: "postgresql-column-types", needs: ["postgres-server"], brokers: ["samsa"] },
+  { name: "restored-directory", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
   {
     name: "long-unknown-responses",

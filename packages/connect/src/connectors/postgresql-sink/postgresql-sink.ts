@@ -10,8 +10,9 @@ import { type RowChange, sinkRecordToRowChange } from "../row-changes/row-change
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
 import { createWarnOnce } from "../warn-once.ts";
+import type { SinkTopicAccess } from "./lost-records.ts";
 import { truncatePostgresIdentifier, withTruncatedColumnNames } from "./stored-names.ts";
-import { SinkOffsetsTable } from "./stored-offsets.ts";
+import { deleteSinkOffsets, SinkOffsetsTable } from "./stored-offsets.ts";
 import { TableWriters } from "./table-writers.ts";
 import type { TargetTableOptions } from "./target-columns.ts";
 import { TargetTable } from "./target-table.ts";
@@ -50,6 +51,8 @@ const definitions = {
 
 /** Classes of PostgreSQL's errors that speak of the data: two rows with equal keys, data exception, constraint violation. */
 const dataErrors = /^2[123]/;
+/** The parsers of these types report a wrong value as an error of the statement, or as an internal one. */
+const valueParserFiles = /^(?:hstore_io|ltree_io|tsquery|tsvector(?:_parser)?|jsonpath_(?:scan|gram))\./;
 const uniqueViolation = "23505";
 const foreignKeyViolation = "23503";
 const foreignKeyHint =
@@ -95,17 +98,17 @@ export const postgresqlSink = sink({
   doc: "Stores and deletes the rows of a PostgreSQL database, each record exactly once.",
   async resetOffsets(context, partitions) {
     const sql = await connect(context);
-    await new SinkOffsetsTable(context.name).delete(sql, partitions).finally(() => sql.end({ timeout: 0 }));
+    await deleteSinkOffsets(sql, context.name, partitions).finally(() => sql.end({ timeout: 0 }));
   },
   async open(context) {
     const { config, name, logger } = context;
     const sql = await connect(context);
-    const offsets = new SinkOffsetsTable(name);
     const warn = createWarnOnce(logger);
     const report = (problem: string): void => {
       warn(problem);
       context.reportProblem(problem);
     };
+    const offsets = new SinkOffsetsTable(name, context as typeof context & SinkTopicAccess, report);
     const format = config["table.name.format"] || "${schema}.${table}";
     const writers = new TableWriters(context.kafka, { format, isMerged: config["tables.merge"], report });
     try {
@@ -153,9 +156,14 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
     writers.forget();
     if (isConcurrentCreation(error) && !isRetry) return write(sql, records, target, true);
     if (error instanceof RecordRefused || isConcurrentCreation(error)) throw error;
-    const { code, message } = error as { readonly code?: unknown; readonly message?: string };
+    const { code, message, file } = error as {
+      readonly code?: unknown;
+      readonly message?: string;
+      readonly file?: string;
+    };
     if (code === lockNotAvailable) throw new Error(`${lockHint} PostgreSQL reports`, { cause: error });
-    if (typeof code !== "string" || !dataErrors.test(code)) throw error;
+    const isOfParser = /^(?:42601|XX000)$/.test(String(code)) && valueParserFiles.test(file ?? "");
+    if (typeof code !== "string" || !(isOfParser || dataErrors.test(code))) throw error;
     const reason = code === foreignKeyViolation ? `${message}. ${foreignKeyHint}` : (message ?? code);
     throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason, { cause: error });
   }

@@ -4,48 +4,102 @@
  */
 import type { ISql } from "postgres";
 import type { PartitionOffset, SinkPartition, SinkRecord } from "../../connector/index.ts";
+import {
+  fingerprintOfRecord,
+  isLastRecordLost,
+  lostRecordWarning,
+  type SinkTopicAccess,
+  type StoredSinkOffset,
+} from "./lost-records.ts";
 
-const offsetsTable = "samsa_connect_offsets";
-const table = offsetsTable;
+const table = "samsa_connect_offsets";
+/** The table of the first release lacks `last_record`. */
+const storedColumns = `topic, partition, next_offset::float8 AS offset, to_jsonb(${table}) ->> 'last_record' AS "lastRecord"`;
 
 const nameOf = ({ originalTopic, partition }: SinkRecord): string => `${partition} ${originalTopic}`;
 
 const exists = async (sql: ISql): Promise<boolean> =>
   (await sql.unsafe("SELECT WHERE to_regclass($1) IS NOT NULL", [table])).length > 0;
 
+/** `partitions`: undefined for all. */
+export async function deleteSinkOffsets(
+  sql: ISql,
+  connector: string,
+  partitions: readonly Omit<PartitionOffset, "offset">[] | undefined,
+): Promise<void> {
+  if (!(await exists(sql))) return;
+  await sql.unsafe(
+    `DELETE FROM ${table} WHERE connector = $1 AND ($2::text::jsonb = 'null' OR $2::text::jsonb ? (partition || ' ' || topic))`,
+    [connector, JSON.stringify(partitions?.map(({ topic, partition }) => `${partition} ${topic}`) ?? null)],
+  );
+}
+
 export class SinkOffsetsTable {
   readonly #connector: string;
+  readonly #topics: SinkTopicAccess;
+  readonly #report: (problem: string) => void;
+  #hasLastRecord = false;
 
-  constructor(connector: string) {
+  constructor(connector: string, topics: SinkTopicAccess, report: (problem: string) => void) {
     this.#connector = connector;
+    this.#topics = topics;
+    this.#report = report;
   }
 
   async create(sql: ISql): Promise<void> {
     // CREATE TABLE IF NOT EXISTS needs a privilege also if the table exists.
-    if (await exists(sql)) return;
-    await sql.unsafe(
-      `CREATE TABLE IF NOT EXISTS ${table}
-         (connector text, topic text, partition int, topic_id text NOT NULL, next_offset bigint NOT NULL,
+    if (!(await exists(sql)))
+      await sql.unsafe(
+        `CREATE TABLE IF NOT EXISTS ${table}
+         (connector text, topic text, partition int, topic_id text NOT NULL, next_offset bigint NOT NULL, last_record text,
           PRIMARY KEY (connector, topic, partition))`,
-    );
-  }
-
-  /** `partitions`: undefined for all. */
-  async delete(sql: ISql, partitions: readonly Omit<PartitionOffset, "offset">[] | undefined): Promise<void> {
-    if (!(await exists(sql))) return;
-    await sql.unsafe(
-      `DELETE FROM ${table} WHERE connector = $1 AND ($2::text::jsonb = 'null' OR $2::text::jsonb ? (partition || ' ' || topic))`,
-      [this.#connector, JSON.stringify(partitions?.map(({ topic, partition }) => `${partition} ${topic}`) ?? null)],
-    );
+      );
+    const hasColumn = `SELECT WHERE has_column_privilege('${table}', 'last_record', 'UPDATE')`;
+    const isUsable = () =>
+      sql.unsafe(hasColumn).then(
+        ({ length }) => length > 0,
+        () => false,
+      );
+    // The sink works without the column, so it neither needs to own the table nor waits for other tasks.
+    if (!(await isUsable()))
+      await sql
+        .unsafe(
+          `DO $$BEGIN SET LOCAL lock_timeout = '2s'; ALTER TABLE ${table} ADD IF NOT EXISTS last_record text; END$$`,
+        )
+        .catch(() => {});
+    this.#hasLastRecord = await isUsable();
   }
 
   async read(sql: ISql, partitions: readonly SinkPartition[]): Promise<PartitionOffset[]> {
     const idOf = new Map(partitions.map(({ topic, partition, topicId }) => [`${partition} ${topic}`, topicId]));
-    const stored = await sql.unsafe<(PartitionOffset & { readonly topicId: string })[]>(
-      `SELECT topic, partition, topic_id AS "topicId", next_offset::float8 AS offset FROM ${table} WHERE connector = $1`,
+    const stored = await sql.unsafe<StoredSinkOffset[]>(
+      `SELECT ${storedColumns}, topic_id AS "topicId" FROM ${table} WHERE connector = $1`,
       [this.#connector],
     );
-    return stored.filter(({ topic, partition, topicId }) => idOf.get(`${partition} ${topic}`) === topicId);
+    const own = stored
+      .filter(({ topic, partition, topicId }) => idOf.get(`${partition} ${topic}`) === topicId)
+      .filter(({ offset }) => offset > 0);
+    const committed = own.length === 0 ? [] : await this.#topics.committedOffsets();
+    const valid: PartitionOffset[] = [];
+    for (const each of own) {
+      // The group's offset is lost together with the records.
+      const isCommitted = committed.some(
+        ({ topic, partition, offset }) => topic === each.topic && partition === each.partition && offset >= each.offset,
+      );
+      if (isCommitted || !(await this.#resetIfLost(sql, each))) valid.push(each);
+    }
+    return valid;
+  }
+
+  async #resetIfLost(sql: ISql, stored: StoredSinkOffset): Promise<boolean> {
+    if (!(await isLastRecordLost(this.#topics, stored))) return false;
+    await this.#topics.confirmOwnership();
+    this.#report(lostRecordWarning(stored));
+    await sql.unsafe(
+      `UPDATE ${table} SET next_offset = 0 WHERE connector = $1 AND topic = $2 AND partition = $3 AND next_offset = $4`,
+      [this.#connector, stored.topic, stored.partition, stored.offset],
+    );
+    return true;
   }
 
   /**
@@ -59,13 +113,14 @@ export class SinkOffsetsTable {
     for (const [name, { originalTopic, partition, topicId }] of [...partitions].toSorted(([a], [b]) =>
       a < b ? -1 : 1,
     )) {
-      const [row] = await sql.unsafe<{ offset: number }[]>(
+      const [row] = await sql.unsafe<StoredSinkOffset[]>(
         `INSERT INTO ${table} VALUES ($1, $2, $3, $4, 0) ON CONFLICT (connector, topic, partition)
            DO UPDATE SET next_offset = CASE ${table}.topic_id WHEN $4 THEN ${table}.next_offset ELSE 0 END, topic_id = $4
-           RETURNING next_offset::float8 AS offset`,
+           RETURNING ${storedColumns}`,
         [this.#connector, originalTopic, partition, topicId],
       );
-      next.set(name, row?.offset ?? 0);
+      if (row === undefined || !records.some((each) => each.offset < row.offset && nameOf(each) === name)) continue;
+      if (!(await this.#resetIfLost(sql, row))) next.set(name, row.offset);
     }
     return records.filter((record) => record.offset >= (next.get(nameOf(record)) ?? 0));
   }
@@ -73,10 +128,12 @@ export class SinkOffsetsTable {
   /** A task whose worker was frozen may store earlier offsets than its successor. */
   async store(sql: ISql, records: readonly SinkRecord[]): Promise<void> {
     const ends = new Map(records.map((record) => [nameOf(record), record]));
-    for (const { originalTopic, partition, offset } of ends.values()) {
+    const lastRecord = this.#hasLastRecord ? ", last_record = $5" : "";
+    for (const record of ends.values()) {
+      const { originalTopic, partition, offset } = record;
       await sql.unsafe(
-        `UPDATE ${table} SET next_offset = greatest(next_offset, $4) WHERE connector = $1 AND topic = $2 AND partition = $3`,
-        [this.#connector, originalTopic, partition, offset + 1],
+        `UPDATE ${table} SET next_offset = $4${lastRecord} WHERE connector = $1 AND topic = $2 AND partition = $3 AND next_offset < $4`,
+        [this.#connector, originalTopic, partition, offset + 1, ...(lastRecord ? [fingerprintOfRecord(record)] : [])],
       );
     }
   }
