@@ -199,7 +199,7 @@ export class RowWriteStatements {
     if (given.some((value) => isDecimalGuessed(value, column)))
       this.#report(ambiguousDecimalsWarning(name, this.#table));
     if (column.isComposite) {
-      if (given.some((value, at) => written[at] !== null && (!value?.sourceType || typeof written[at] !== "string")))
+      if (given.some((value, at) => written[at] !== null && !value?.sourceType))
         return this.#report(uncheckedFieldsWarning(this.#table, name, column));
     } else if (canColumnRoundValues(column)) {
       const isRounded = given.some((value, at) => value && isRoundedByColumn(value, written[at], column));
