@@ -50,6 +50,7 @@ export { copyHeaderBytes, type RawRecord } from "./consumer/reading/batches/raw-
 export { type FetchOnceResult, fetchOnce } from "./consumer/reading/fetch-once.ts";
 export type { PartitionReader, PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
 export type { ConsumedPartitionState } from "./consumer/reading/partition-state.ts";
+export { ReplacedLogDetector } from "./consumer/reading/replaced-logs.ts";
 export { processTracingChannel } from "./diagnostics/tracing.ts";
 export { pickKafkaOptions } from "./kafka-options.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";

@@ -256,7 +256,7 @@ export class Kafka {
    */
   partitionReader(
     options: Pick<ConsumerOptions<never, never>, "isolation" | "bufferBytes" | "partitionBytes" | "maxWaitMs" | "rack">,
-    owner: Pick<PartitionReaderOptions, "arrived" | "outOfRange" | "truncated" | "failed">,
+    owner: Pick<PartitionReaderOptions, "arrived" | "outOfRange" | "truncated" | "replacedLogs" | "failed">,
   ): PartitionReader {
     const settings = resolveConsumerSettings(options, ++this.#numbers, this.#cluster.isBehindGateway);
     const closed = () => this.#connections.endOf(`consumer ${settings.number}`);

@@ -115,6 +115,7 @@ const suites: readonly Suite[] = [
     environment: { SAMSA_SETUPS: "40" },
     soak: true,
   },
+  { name: "restored-logs", needs: [], brokers: ["samsa"] },
   { name: "worker-kills", needs: [], brokers: ["samsa"], core: true },
   {
     name: "long-worker-kills",

@@ -25,7 +25,7 @@ import {
 } from "../offsets/group-identity.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
 import { isRetriablePartitionError } from "../offsets/retriable-errors.ts";
-import type { LogPosition, TopicPartition } from "../offsets/topic-partition.ts";
+import type { LogPosition, TopicPartition, TopicPartitionOffset } from "../offsets/topic-partition.ts";
 import { createRecordOrigin, prepareDeserialization, waitUntilDeserializable } from "../values/prepare-record.ts";
 import { decodeValue, type ValueType } from "../values/value-type.ts";
 import { ConsumedRecord } from "./consumed-record.ts";
@@ -57,6 +57,7 @@ import { Fetcher } from "./reading/fetcher.ts";
 import { NewPartitionDetector } from "./reading/new-partitions.ts";
 import type { ConsumedPartitionState } from "./reading/partition-state.ts";
 import { StartPositionResolver } from "./reading/positions.ts";
+import type { ReplacedLogDetector } from "./reading/replaced-logs.ts";
 import { ReceivedRecord } from "./received-record.ts";
 
 export interface ConsumerContext {
@@ -104,6 +105,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   #isStarted = false;
   readonly #ending = new AbortController();
   #closing: Promise<void> | undefined;
+  #onReplaced: ((position: TopicPartitionOffset, nextOffset?: number) => void) | undefined;
 
   /** @internal */
   constructor(
@@ -169,6 +171,19 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       });
     const { clock } = context.cluster.world;
     this.#limit = new HandlerTimeout(clock, context.settings.handlerTimeoutMs, () => this.#leaveForNow());
+  }
+
+  /**
+   * The listener is called if a log no longer has the records before a position, and retention is not the reason.
+   * `nextOffset` is where a truncated log is read on; without it, `from` applies.
+   * @internal
+   */
+  detectReplacedLogs(
+    detector: ReplacedLogDetector,
+    listener: (position: TopicPartitionOffset, nextOffset?: number) => void,
+  ): void {
+    this.#fetcher.replacedLogs = detector;
+    this.#onReplaced = listener;
   }
 
   /** The partitions that are currently assigned to the consumer. */
@@ -578,7 +593,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const { onDeleted } = this.#options;
     const { topic, partition, fetchOffset: offset, seeks } = state;
     const from = startPositionForTopic(settings, topic);
-    if (offset === undefined || (onDeleted === undefined && !cluster.isBehindGateway) || from === "none") {
+    const needsReason = from !== "none" && (onDeleted !== undefined || cluster.isBehindGateway);
+    if (offset === undefined || !(needsReason || this.#onReplaced)) {
       this.#startOver(state);
       return;
     }
@@ -590,7 +606,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       const [first] = await listOffsetsForTimestamp(cluster, [state], listOffsetsTimestamps.earliest, options);
       // It may have moved to another position, or to another member.
       if (state.isGone || state.seeks !== seeks) return;
-      if (first === undefined || first.offset <= offset) this.#startOver(state);
+      if (first !== undefined && first.offset < offset) this.#onReplaced?.({ topic, partition, offset });
+      if (first === undefined || first.offset <= offset || !needsReason) this.#startOver(state);
       else {
         const deleted = { topic, partition, offset, nextOffset: first.offset };
         if (onDeleted === undefined)
@@ -623,7 +640,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 
   /** Unfinished records before the new position are delivered again. */
   #goBack(state: ConsumedPartitionState, { offset, leaderEpoch }: LogPosition): void {
-    const { name, fetchOffset, progress } = state;
+    const { name, topic, partition, fetchOffset = offset, progress } = state;
+    this.#onReplaced?.({ topic, partition, offset: fetchOffset }, offset);
     const message = `the log of ${name} was truncated: the records from offset ${offset} on differ from those that were read`;
     if (startPositionForTopic(this.#context.settings, state.topic) === "none") {
       this.#failPartition(state, new KafkaError("OFFSET_OUT_OF_RANGE", message));

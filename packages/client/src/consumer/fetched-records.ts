@@ -23,6 +23,7 @@ import {
 import { KafkaError } from "../kafka-error.ts";
 import {
   batchEndPosition,
+  findOriginalBatchCrc,
   isCompleteBatch,
   isLegacyMessage,
   lastOffsetOfBatch,
@@ -84,6 +85,10 @@ export class FetchedRecords {
 
   get sizeInBytes(): number {
     return this.#records.length;
+  }
+
+  findBatchCrc(offset: number): number | undefined {
+    return findOriginalBatchCrc(this.#records, offset);
   }
 
   /**

@@ -4,6 +4,7 @@
  * Invariant: an offset is committed only when all records before it are written or left out on purpose.
  */
 import type { ConsumedRecord, Consumer, KafkaError, OffsetToCommit, Producer, TopicPartition } from "@samsa/client";
+import { ReplacedLogDetector } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import { typesHeaderName } from "@samsa/values";
 import type {
@@ -117,6 +118,13 @@ export async function runSinkTask(
       task.onRevoked(partitions);
       return (sink.onRevoked ?? sink.left)?.call(sink, partitions);
     },
+  });
+  consumer.detectReplacedLogs(new ReplacedLogDetector(kafka.cluster), ({ topic, partition, offset }, nextOffset) => {
+    const from = framework["consumer.override.auto.offset.reset"];
+    const next = nextOffset === undefined ? `as auto.offset.reset=${from} says` : `at offset ${nextOffset}`;
+    context.progress.problem(
+      `${topic}-${partition} has fewer or other records before offset ${offset} than the sink has read, as after a restore of its data directory. The sink continues ${next}. Its target may lack records, have some twice, or have some that the topic has lost.`,
+    );
   });
   // After this time the consumer leaves its group, even if the sink does not end.
   const closed = Promise.withResolvers<void>();

@@ -40,6 +40,8 @@ export class FetchSession {
   #id = noSession;
   /** The epoch of the next request. */
   epoch = openingEpoch;
+  /** Another object for each session that is opened. */
+  identity: object = {};
   #hasIds = false;
   readonly #byName = new Map<string, RequestedTopic>();
   /** The same partitions by topic id, because brokers from Kafka 3.1 on respond with ids. */
@@ -71,6 +73,7 @@ export class FetchSession {
 
   /** Starts a new session with all partitions. */
   #begin(requested: readonly ConsumedPartitionState[]): void {
+    this.identity = {};
     this.#forgetOthers(new Set());
     this.#hasIds = requested.every(hasId);
   }

@@ -27,6 +27,7 @@ import { type FetchRequestPartitions, sendFetchRequest } from "./fetch-request.t
 import { FetchSession, type FetchSessionPartition } from "./fetch-session.ts";
 import type { ConsumedPartitionState } from "./partition-state.ts";
 import { currentPartitionLeaderId, PartitionsInBackoff } from "./partitions-in-backoff.ts";
+import type { ReplacedLogDetector } from "./replaced-logs.ts";
 
 /** A response uses at most this part of the memory, so that the next ones can arrive while it is being processed. */
 const responsesInBuffer = 4;
@@ -74,6 +75,8 @@ export interface FetcherOptions {
 }
 
 export class Fetcher {
+  /** With it, a position in a replaced log is out of range. */
+  replacedLogs: ReplacedLogDetector | undefined;
   readonly #options: FetcherOptions;
   /** The fetches in flight, by broker. */
   readonly #inFlight = new Map<number, FetchInFlight>();
@@ -251,7 +254,8 @@ export class Fetcher {
       fetched?.();
       const codecs = loadCodecs(response);
       if (codecs !== undefined) await importClientModule(() => codecs);
-      if (session.handleResponse(response)) this.#takeAll(response, session);
+      if (session.handleResponse(response))
+        this.#takeAll(response, session, this.replacedLogs && (await this.replacedLogs.findErrors(response, session)));
     } catch (error) {
       session.lost();
       if (signal?.aborted === true) logger.debug("A fetch was cut for another partition");
@@ -290,13 +294,15 @@ export class Fetcher {
     });
   }
 
-  /** Partitions without news are missing in the response. */
-  #takeAll(response: FetchResponse, session: FetchSession): void {
+  /** Partitions without news are missing in the response. `errors` replace the broker's error codes. */
+  #takeAll(response: FetchResponse, session: FetchSession, errors?: ReadonlyMap<object, number>): void {
     const hold = this.#holder(response);
     for (const { topic, topicId, partitions } of response.responses) {
       for (const data of partitions) {
         const requested = session.find(topic, topicId, data.partitionIndex);
-        if (requested !== undefined) this.#take(requested, data, hold);
+        const code = errors?.get(data);
+        if (requested !== undefined)
+          this.#take(requested, code === undefined ? data : { ...data, errorCode: code }, hold);
       }
     }
   }
@@ -364,6 +370,7 @@ export class Fetcher {
     partition.fetchOffset = next.offset;
     partition.fetchEpoch = next.leaderEpoch;
     partition.servedAt = ++this.#served;
+    this.replacedLogs?.fetched(partition, next.offset, records);
     const { isReadCommitted } = this.#options.settings;
     partition.add(
       new FetchedRecords(partition.name, records, offset, {

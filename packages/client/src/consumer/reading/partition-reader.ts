@@ -8,6 +8,7 @@ import type { LogPosition, TopicPartitionOffset } from "../../offsets/topic-part
 import type { ConsumerSettings } from "../consumer-options.ts";
 import { Fetcher } from "./fetcher.ts";
 import { ConsumedPartitionState } from "./partition-state.ts";
+import type { ReplacedLogDetector } from "./replaced-logs.ts";
 
 export interface PartitionReaderOptions {
   readonly cluster: Cluster;
@@ -21,7 +22,9 @@ export interface PartitionReaderOptions {
    * Called when the last records that were read have been replaced by others in the log. Without this function the
    * reader continues with the others.
    */
-  readonly truncated?: (partition: ConsumedPartitionState) => void;
+  readonly truncated?: (partition: ConsumedPartitionState, position: LogPosition) => void;
+  /** With it, `outOfRange` is also called for a position in a replaced log. */
+  readonly replacedLogs?: ReplacedLogDetector;
   readonly failed: (error: unknown) => void;
   readonly closed: () => void;
 }
@@ -43,6 +46,7 @@ export class PartitionReader {
       ((partition: ConsumedPartitionState, { offset, leaderEpoch }: LogPosition) =>
         partition.seek(offset, leaderEpoch));
     this.#fetcher = new Fetcher({ ...options, truncated, recreated, partitions: () => this.#partitions, failed });
+    this.#fetcher.replacedLogs = options.replacedLogs;
   }
 
   /**

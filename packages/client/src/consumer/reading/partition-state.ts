@@ -133,6 +133,11 @@ export class ConsumedPartitionState implements TopicPartition {
     return this.#next[this.#nextIndex++];
   }
 
+  /** Like `findOriginalBatchCrc`, in the response whose records are being taken. */
+  findCurrentBatchCrc(offset: number): number | undefined {
+    return this.#fetched[0]?.findBatchCrc(offset);
+  }
+
   #read(fetched: FetchedRecords): RawRecord[] {
     try {
       return fetched.take();

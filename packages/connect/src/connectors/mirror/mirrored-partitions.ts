@@ -2,10 +2,16 @@
  * The partitions that a task copies, and their positions. Offsets are those of MirrorMaker 2, so each can continue where
  * the other has stopped.
  *
- * Invariant: a position is stored with its topic's id, and is never used in a topic with another id.
+ * Invariant: a position is stored with its topic's id, and is never used in a topic with another id. It also has the CRC of
+ * its last batch, because a restored data directory has other records under the same id.
  */
 import type { Kafka } from "@samsa/client";
-import type { ConsumedPartitionState, PartitionReader, RawRecord } from "@samsa/client/internals";
+import {
+  type ConsumedPartitionState,
+  type PartitionReader,
+  type RawRecord,
+  ReplacedLogDetector,
+} from "@samsa/client/internals";
 import type { SourceContext, SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { isAssignedToTask } from "../task-split.ts";
 import { nonZeroTopicId } from "./internal-topics.ts";
@@ -20,6 +26,8 @@ interface Position {
   readonly next: number;
   /** Undefined in offsets of MirrorMaker 2, and if the broker is too old to have topic ids. */
   readonly topicId: string | undefined;
+  /** That of the batch before `next`, if it is known. */
+  readonly crc?: number | undefined;
 }
 
 export interface MirroredPartition {
@@ -50,6 +58,7 @@ export interface MirroredPartitionsOptions {
 export class MirroredPartitions {
   readonly #options: MirroredPartitionsOptions;
   readonly #reader: PartitionReader;
+  readonly #replacedLogs: ReplacedLogDetector;
   readonly #copied = new Map<string, MirroredPartition>();
   /** The last positions of removed partitions. The committed offsets may still be older. */
   readonly #removed = new Map<string, Position | undefined>();
@@ -59,9 +68,16 @@ export class MirroredPartitions {
     this.#options = options;
     const { config } = options.context;
     const isolation = config["source.consumer.isolation.level"] ?? config["consumer.isolation.level"];
+    this.#replacedLogs = new ReplacedLogDetector(options.source.cluster);
     this.#reader = options.source.partitionReader(
       { isolation: isolation.toLowerCase() as "read_committed" },
-      { arrived: options.changed, outOfRange: (state) => this.#rejected(state), failed: options.failed },
+      {
+        arrived: options.changed,
+        outOfRange: (state) => this.#rejected(state),
+        truncated: (state, { offset, leaderEpoch }) => this.#truncated(state, offset, leaderEpoch),
+        replacedLogs: this.#replacedLogs,
+        failed: options.failed,
+      },
     );
   }
 
@@ -118,9 +134,13 @@ export class MirroredPartitions {
     const next = state.isEmpty ? (state.fetchOffset ?? afterLast) : afterLast;
     const { topicId } = copied.position;
     if (records.length === 0 && stored?.next === next && stored.topicId === topicId) return undefined;
-    copied.position = { next, topicId };
+    const crc = this.#replacedLogs.crcBefore(state, next);
+    copied.position = { next, topicId, crc };
     copied.stored = copied.position;
-    return { records, offset: { offset: next - 1, ...(topicId === undefined ? {} : { topic_id: topicId }) } };
+    const offset = next - 1;
+    // The CRC names its offset, because users and MirrorMaker 2 change only `offset`.
+    const batch = crc === undefined ? {} : { batch_crc: `${crc}@${offset}` };
+    return { records, offset: { offset, ...(topicId === undefined ? {} : { topic_id: topicId }), ...batch } };
   }
 
   /** Moves the partitions whose positions are not in their logs to the start, and fetches more records. */
@@ -139,9 +159,9 @@ export class MirroredPartitions {
       this.#options.lost(
         start.offset > position.next
           ? `The offsets ${position.next} to ${start.offset - 1} of ${state.name} were deleted in the source before they were copied.`
-          : `The source's ${state.name} ends before offset ${position.next}, so it is copied again from its start.`,
+          : `The source's ${state.name} has fewer or other records before offset ${position.next} than were copied, as after a restore of its data directory. It is copied again from its start, so the copy may have records twice.`,
       );
-      this.#seek(copied, { ...position, next: start.offset });
+      this.#seek(copied, { next: start.offset, topicId: position.topicId });
     }
     this.#reader.wake();
   }
@@ -158,11 +178,17 @@ export class MirroredPartitions {
   #storedOf(named: Named): Position | undefined {
     const removed = this.#removed.get(formatTopicPartition(named));
     if (removed !== undefined) return removed;
-    const { offset, topic_id: id } = this.#options.context.offsetOf(this.#sourcePartitionOf(named)) ?? {};
+    const {
+      offset,
+      topic_id: id,
+      batch_crc: batch,
+    } = this.#options.context.offsetOf(this.#sourcePartitionOf(named)) ?? {};
     const topicId = typeof id === "string" ? id : undefined;
     // For MirrorMaker 2, -1 means that there is no offset.
     const isValid = typeof offset === "number" && offset >= (topicId === undefined ? 0 : -1);
-    return isValid ? { next: offset + 1, topicId } : undefined;
+    if (!isValid) return undefined;
+    const [crc, ofOffset] = String(batch).split("@");
+    return { next: offset + 1, topicId, crc: Number(ofOffset) === offset ? Number(crc) : undefined };
   }
 
   #resume(named: Named, topicId: string | undefined): void {
@@ -173,6 +199,7 @@ export class MirroredPartitions {
   #add(named: Named, position: Position, stored: Position | undefined): MirroredPartition {
     const state = this.#reader.add({ topic: named.topic, partition: named.partition, offset: position.next });
     state.topicId = position.topicId;
+    this.#replacedLogs.expect(state, position.next, position.crc);
     const copied = { state, sourcePartition: this.#sourcePartitionOf(named), position, stored, previous: undefined };
     this.#copied.set(formatTopicPartition(named), copied);
     this.#removed.delete(formatTopicPartition(named));
@@ -192,6 +219,17 @@ export class MirroredPartitions {
     this.#options.changed();
   }
 
+  /** The epochs show where an unclean election has cut the log, but a restored log can differ before that. */
+  #truncated(state: ConsumedPartitionState, offset: number, leaderEpoch: number): void {
+    const copied = this.#copied.get(formatTopicPartition(state));
+    if (copied === undefined) return;
+    this.#options.lost(
+      `The source's ${state.name} has lost records from offset ${offset} on, which remain in the copy. Copying continues there. If its data directory was restored, the copy may also lack earlier records; reset the partition's offset to copy all again.`,
+    );
+    this.#seek(copied, { next: offset, topicId: copied.position.topicId }, leaderEpoch);
+    this.#options.changed();
+  }
+
   /** A position without an id is assumed to belong to the current topic. */
   #identify(copied: MirroredPartition, topicId: string | undefined): void {
     const { position, previous, state } = copied;
@@ -208,10 +246,11 @@ export class MirroredPartitions {
     this.#seek(copied, previous?.topicId === topicId ? previous : { next: 0, topicId });
   }
 
-  #seek(copied: MirroredPartition, position: Position): void {
+  #seek(copied: MirroredPartition, position: Position, leaderEpoch?: number): void {
     copied.position = position;
     copied.state.highWatermark = -1;
-    copied.state.seek(position.next);
+    copied.state.seek(position.next, leaderEpoch);
+    this.#replacedLogs.expect(copied.state, position.next, position.crc);
   }
 }
 

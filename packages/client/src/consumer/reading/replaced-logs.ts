@@ -1,0 +1,107 @@
+/**
+ * Notices a log that has other records before a position than those that were read. A data directory that is restored
+ * from a copy uses its topic ids, offsets and leader epochs again, so only the records show it.
+ *
+ * Invariant: records of a new fetch session are taken only after the last batch before them was read again and compared.
+ * No session outlives its broker's process.
+ */
+import { errorCode } from "@samsa/protocol";
+import type { FetchResponse, FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
+import type { Cluster } from "../../cluster/cluster.ts";
+import { Deadline } from "../../cluster/deadline.ts";
+import { KafkaError } from "../../kafka-error.ts";
+import { findOriginalBatchCrc } from "./batches/batch-bounds.ts";
+import { fetchOnce } from "./fetch-once.ts";
+import type { FetchSession, FetchSessionPartition } from "./fetch-session.ts";
+import type { ConsumedPartitionState } from "./partition-state.ts";
+
+const responseMsMax = 30_000;
+/** Other requests share the connection. */
+const readsAtOnce = 16;
+
+interface LastBatch {
+  /** The offset after the last record that was read. */
+  readonly offset: number;
+  readonly crc: number | undefined;
+}
+
+export class ReplacedLogDetector {
+  readonly #cluster: Cluster;
+  readonly #lastBatches = new WeakMap<ConsumedPartitionState, LastBatch>();
+  /** The `identity` of the session in which each partition was compared. */
+  readonly #compared = new WeakMap<ConsumedPartitionState, object>();
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Sets the CRC of the batch before the offset, as `crcBefore` has returned it in an earlier run. */
+  expect(state: ConsumedPartitionState, offset: number, crc: number | undefined): void {
+    this.#lastBatches.set(state, { offset, crc });
+  }
+
+  /** `offset` follows the last record that was taken. Returns undefined if the CRC of its batch is unknown. */
+  crcBefore(state: ConsumedPartitionState, offset: number): number | undefined {
+    const last = this.#lastBatches.get(state);
+    return last?.offset === offset ? last.crc : state.findCurrentBatchCrc(offset - 1);
+  }
+
+  /** Called with the records that have moved the partition's fetch offset. */
+  fetched(state: ConsumedPartitionState, offset: number, records: Buffer): void {
+    try {
+      this.expect(state, offset, findOriginalBatchCrc(records, offset - 1));
+    } catch {
+      // The reader of the records reports that they are corrupted.
+      this.#lastBatches.delete(state);
+    }
+  }
+
+  /**
+   * Returns the partitions of the response that must not be taken, each with an error code: OFFSET_OUT_OF_RANGE if its
+   * log is replaced, and a retriable one if that is still unknown. Never rejects.
+   */
+  async findErrors(response: FetchResponse, session: FetchSession): Promise<Map<FetchResponsePartitionData, number>> {
+    const due: [FetchResponsePartitionData, FetchSessionPartition][] = [];
+    for (const { topic, topicId, partitions } of response.responses) {
+      for (const data of partitions) {
+        const requested = session.find(topic, topicId, data.partitionIndex);
+        if (requested === undefined || this.#compared.get(requested.state) === session.identity) continue;
+        // Without a session, each response has all partitions.
+        if (response.sessionId === 0 && !data.records?.length) continue;
+        if (data.errorCode === errorCode.NONE && data.divergingEpoch.endOffset < 0) due.push([data, requested]);
+      }
+    }
+    const errors = new Map<FetchResponsePartitionData, number>();
+    const compareNext = async (): Promise<void> => {
+      for (let next = due.pop(); next !== undefined; next = due.pop()) {
+        const [data, requested] = next;
+        const matches = await this.#matchesLog(requested);
+        if (matches === true) this.#compared.set(requested.state, session.identity);
+        else if (matches === false) {
+          errors.set(data, errorCode.OFFSET_OUT_OF_RANGE);
+          // The fetcher asks twice, and the next response of this session would leave out an idle partition.
+          session.lost();
+        } else if (data.records?.length) errors.set(data, errorCode.OFFSET_NOT_AVAILABLE);
+      }
+    };
+    await Promise.all(Array.from({ length: Math.min(due.length, readsAtOnce) }, compareNext));
+    return errors;
+  }
+
+  /** Resolves to undefined if the batch cannot be read now, as while it is loaded from remote storage. */
+  async #matchesLog({ state, offset, topicId }: FetchSessionPartition): Promise<boolean | undefined> {
+    const last = this.#lastBatches.get(state);
+    if (last?.offset !== offset || last.crc === undefined) return true;
+    const from = { topic: state.topic, partition: state.partition, offset: offset - 1 };
+    const deadline = new Deadline(this.#cluster.world.clock, responseMsMax);
+    const options = { deadline, isReadCommitted: false, bytesMax: 1, ...(topicId !== undefined && { topicId }) };
+    try {
+      const { bytes } = await fetchOnce(this.#cluster, from, options);
+      return bytes.length === 0 ? undefined : (findOriginalBatchCrc(bytes, from.offset) ?? last.crc) === last.crc;
+    } catch (error) {
+      // A batch that is deleted or damaged must not hold up the records after it.
+      const isLost = !KafkaError.is(error) || error.code === "OFFSET_OUT_OF_RANGE" || error.code === "CORRUPT_MESSAGE";
+      return isLost ? true : undefined;
+    }
+  }
+}

@@ -1,0 +1,138 @@
+/** A node starts with an older copy of its data directory, so its log uses offsets and leader epochs a second time. */
+import assert from "node:assert/strict";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Kafka, silentLogger } from "@samsa/client";
+import { openTestWorker, type TestWorker } from "@samsa/connect/testing";
+import { type RunningNode, startNode } from "samsa";
+import { freePorts } from "../targets.ts";
+
+const root = mkdtempSync(join(tmpdir(), "samsa-restored-"));
+after(() => rmSync(root, { recursive: true, force: true }));
+
+/** A node with the topic `orders`. */
+class RestorableNode implements AsyncDisposable {
+  readonly folder = mkdtempSync(join(root, "node-"));
+  readonly #port: number;
+  #node: RunningNode | undefined;
+
+  constructor(port: number) {
+    this.#port = port;
+  }
+
+  get address(): string {
+    return `127.0.0.1:${this.#port}`;
+  }
+
+  async start(directory: "data" | "copy", port = this.#port): Promise<void> {
+    await this.#node?.stop();
+    const options = { port, directory: join(this.folder, directory), topics: { orders: 1 }, logger: silentLogger };
+    this.#node = await startNode(options);
+  }
+
+  async copy(): Promise<void> {
+    await this.#node?.stop();
+    cpSync(join(this.folder, "data"), join(this.folder, "copy"), { recursive: true });
+    await this.start("data");
+  }
+
+  /** The copy gets the values at another address, so that no reader sees its log grow. */
+  async restore(...values: readonly string[]): Promise<void> {
+    await this.start("copy", 0);
+    await this.send(...values);
+    await this.start("copy");
+  }
+
+  async send(...values: readonly string[]): Promise<void> {
+    await using kafka = new Kafka({ ...this.#node?.clientOptions, logger: silentLogger });
+    const producer = kafka.producer();
+    for (const value of values) await producer.send("orders", { value });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#node?.stop();
+  }
+}
+
+async function startRestorableNode(): Promise<RestorableNode> {
+  const [port = 0] = await freePorts(1);
+  const node = new RestorableNode(port);
+  await node.start("data");
+  return node;
+}
+
+const traceOf = ({ worker }: TestWorker): string => worker.storage.statuses.tasks("orders").get(0)?.trace ?? "";
+
+async function eventually(check: () => void | Promise<void>): Promise<void> {
+  for (const endMs = Date.now() + 30_000; ; await sleep(50)) {
+    try {
+      return await check();
+    } catch (error) {
+      if (Date.now() > endMs) throw error;
+    }
+  }
+}
+
+/** The connector has delivered a, and after the copy also b and c. */
+const restores = [
+  { log: "longer", values: [..."xyz"], expected: "abcaxyz", problem: /orders-0 .* other records before offset 3/ },
+  { log: "equally long", values: [..."xy"], expected: "abcaxy", problem: /orders-0 .* other records before offset 3/ },
+  { log: "shorter", values: ["x"], expected: "abc", problem: /orders-0 .* offset [23]/ },
+] as const;
+
+describe("connectors after a restore", { concurrency: 3 }, () => {
+  for (const { log, values, expected, problem } of restores) {
+    for (const state of ["running", "stopped"]) {
+      test(`a ${state} mirror reports a source whose restored log is ${log}, but not one that has restarted`, async () => {
+        await using source = await startRestorableNode();
+        await using node = await startNode({ logger: silentLogger });
+        await using target = await openTestWorker(node.bootstrapServers);
+        const hasCopied = (text: string): Promise<void> =>
+          eventually(async () => {
+            await using consumer = target.kafka.consumer({ topics: "orders", from: "earliest", until: "end" });
+            let copied = "";
+            for await (const { value } of consumer) copied += value;
+            assert.equal(copied.slice(0, text.length), text);
+          });
+        const during = async (change: () => Promise<void>): Promise<void> => {
+          if (state === "running") return change();
+          await target.worker.setTarget("orders", "STOPPED");
+          await target.reaches("orders", "STOPPED");
+          await change();
+          await target.worker.setTarget("orders", "STARTED");
+        };
+        await source.send("a");
+        const config = { "connector.class": "mirror", "source.cluster.bootstrap.servers": source.address };
+        await target.worker.configure("orders", config);
+        await target.read("orders", 1);
+        await during(() => source.copy());
+        await source.send("b", "c");
+        await hasCopied("abc");
+        assert.doesNotMatch(traceOf(target), /offset/);
+        await during(() => source.restore(...values));
+        await hasCopied(expected);
+        await eventually(() => assert.match(traceOf(target), problem));
+      });
+    }
+
+    test(`a file sink whose worker keeps running reports a restored log that is ${log}`, async () => {
+      await using node = await startRestorableNode();
+      await using opened = await openTestWorker(node.address);
+      const file = join(node.folder, "orders.txt");
+      const written = (): string => (existsSync(file) ? readFileSync(file, "utf8").replaceAll("\n", "") : "");
+      await node.send("a");
+      await opened.worker.configure("orders", { "connector.class": "file-sink", topics: "orders", file });
+      await eventually(() => assert.equal(written(), "a"));
+      await node.copy();
+      await node.send("b", "c");
+      await eventually(() => assert.equal(written(), "abc"));
+      assert.equal(traceOf(opened), "");
+      await node.restore(...values);
+      await eventually(() => assert.equal(written().slice(0, expected.length), expected));
+      await eventually(() => assert.match(traceOf(opened), problem));
+    });
+  }
+});
