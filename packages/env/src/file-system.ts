@@ -122,6 +122,11 @@ export interface FileSystem {
   listNow(path: string): string[];
   /** Returns the names of the subdirectories, sorted. */
   listDirectories(path: string): Promise<string[]>;
+  /**
+   * Calls the listener with the name of an entry that was written to, or with `isRenamed` one that has appeared or
+   * disappeared. Changes can be missed, such as those of other machines. Never throws. Returns the function that stops it.
+   */
+  watchDirectory?(path: string, listener: (name: string, isRenamed: boolean) => void): () => void;
   /** Creates missing parents, too. Does nothing if the directory exists. */
   makeDirectory(path: string): Promise<void>;
   /** Atomic. Replaces an existing file at `to`. */

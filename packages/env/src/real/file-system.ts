@@ -55,6 +55,19 @@ export const realFileSystem: FileSystem = {
 
   listDirectories: (path) => attempt("list", path, () => directoriesIn(path)),
 
+  watchDirectory(path, listener) {
+    try {
+      const watcher = fs.watch(path, { persistent: false }, (event, name) => {
+        if (name !== null) listener(name, event === "rename");
+      });
+      watcher.on("error", () => watcher.close());
+      return () => watcher.close();
+    } catch {
+      // The directory cannot be read, or the platform has no free watches.
+      return () => {};
+    }
+  },
+
   makeDirectory: (path) => attempt("makeDirectory", path, () => makeDirectories(path)),
 
   rename: (from, to) => attempt("rename", from, () => fs.promises.rename(from, to)),

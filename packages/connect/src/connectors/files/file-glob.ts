@@ -20,22 +20,23 @@ export function fileIdOf({ inode, createdMs }: FileStatus): string | undefined {
 
 /** Only the name in the setting can have asterisks, not its folder. */
 export class FileGlob {
+  /** As the setting has it, with its last slash. */
+  readonly folder: string;
   readonly #setting: string;
-  readonly #folder: string;
   readonly #allowedPath: (path: string) => Promise<string>;
   readonly #files: FileSystem;
 
   /** `allowedPath` rejects if connectors may not read there. */
   constructor(setting: string, allowedPath: (path: string) => Promise<string>, files: FileSystem) {
     this.#setting = setting;
-    this.#folder = /^.*[/\\]/s.exec(setting)?.[0] ?? "";
+    this.folder = /^.*[/\\]/s.exec(setting)?.[0] ?? "";
     this.#allowedPath = allowedPath;
     this.#files = files;
   }
 
   includes(filename: string): boolean {
     if (!isGlobPattern(this.#setting)) return filename === this.#setting;
-    return !/[/\\]/.test(filename.slice(this.#folder.length)) && matches(filename, this.#setting.split("*"));
+    return !/[/\\]/.test(filename.slice(this.folder.length)) && matches(filename, this.#setting.split("*"));
   }
 
   /** Returns the names that the setting includes. A single file need not exist. */
@@ -44,11 +45,15 @@ export class FileGlob {
     return (await this.namesInFolder()).filter((filename) => this.includes(filename));
   }
 
-  async namesInFolder(): Promise<readonly string[]> {
+  async folderPath(): Promise<string> {
     const whole = await this.#allowedPath(this.#setting);
-    const folder = whole.slice(0, whole.length - (this.#setting.length - this.#folder.length));
+    return whole.slice(0, whole.length - (this.#setting.length - this.folder.length));
+  }
+
+  async namesInFolder(): Promise<readonly string[]> {
+    const folder = await this.folderPath();
     const names = (await this.#files.status(folder)) === undefined ? [] : await this.#files.list(folder);
-    return names.map((name) => this.#folder + name);
+    return names.map((name) => this.folder + name);
   }
 
   /** Returns those of the files that exist, by their names. */

@@ -15,6 +15,7 @@ import { findRotatedFiles, type RotatedFileMatch } from "./find-moves.ts";
 import {
   duplicateCopyWarning,
   duplicateLinesWarning,
+  halfWrittenFileWarning,
   isRotationOf,
   linkedFileWarning,
   lostLinesWarning,
@@ -22,9 +23,11 @@ import {
   unfinishedFileWarning,
   unreadFileCopyWarning,
   unreadRestWarning,
+  unseenFilesWarning,
   unwatchedRotationWarning,
 } from "./lost-lines.ts";
 import { isRotatedFileName, renameCopyNameOf, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
+import { UnseenFileWatcher } from "./unseen-files.ts";
 
 /** So many files stay open between polls, so that their rest can be read after they are deleted. */
 const openFilesMax = 100;
@@ -47,6 +50,9 @@ export class RotatingFileReaders {
   readonly #readings = new Map<string, FileReader>();
   /** Open files that were deleted or moved out of the folder, and whose names other files have now. */
   readonly #nameless = new Set<FileReader>();
+  /** The readings whose files were replaced by shorter ones, which may not be complete yet. */
+  readonly #replaced = new Map<string, FileReader>();
+  readonly #unseen: UnseenFileWatcher;
   readonly #status: SourceProblemReporter;
   #noMatch: string | undefined;
   /** When the files were last listed and followed. */
@@ -57,6 +63,15 @@ export class RotatingFileReaders {
     this.#pattern = new FileGlob(setting, context.allowedPath, context.files);
     this.#options = options;
     this.#context = context;
+    this.#unseen = new UnseenFileWatcher({
+      ...context,
+      prefix: this.#pattern.folder,
+      // logrotate's renamecopy deletes its temporary file when the copy is complete.
+      isOwn: (filename) =>
+        this.#isOwn(filename) && !(filename.endsWith(".tmp") && this.#readings.has(filename.slice(0, -4))),
+      isFollowed: (from, to) =>
+        this.#pattern.includes(to) || (this.#readings.has(from) && stripRotationSuffix(to) === from),
+    });
     const owner = { task: context.task.part ?? "0" };
     this.#status = new SourceProblemReporter(context, { owner, warn: createWarnOnce(context.logger), isFirst: false });
     for (const { partition, offset } of context.offsets ?? []) {
@@ -90,6 +105,7 @@ export class RotatingFileReaders {
   }
 
   async close(): Promise<void> {
+    this.#unseen.close();
     for (const reading of this.#all) await reading.close();
   }
 
@@ -106,6 +122,7 @@ export class RotatingFileReaders {
       this.#followedMs = nowMs;
       await this.#addNew(files);
       await this.#findUnreadCopies(files);
+      await this.#findHalfWrittenFiles(files);
       yield* this.#read(files);
     } catch (error) {
       if (!(error instanceof FileChanged)) throw error;
@@ -132,6 +149,7 @@ export class RotatingFileReaders {
   }
 
   async #list(): Promise<Files> {
+    await this.#unseen.watch(await this.#pattern.folderPath());
     const names = await this.#pattern.names();
     const own = names.filter((filename) => this.#isOwn(filename));
     for (const filename of own) {
@@ -143,7 +161,16 @@ export class RotatingFileReaders {
     const isFound = isGlobPattern(this.#setting) ? names.length > 0 : files.has(this.#setting);
     const path = await this.#context.allowedPath(this.#setting);
     this.#noMatch = isFound ? undefined : `No file matches ${this.#setting} yet, which is ${path} on the worker.`;
+    this.#reportUnseenFiles(isGlobPattern(this.#setting) ? own : files.keys());
     return files;
+  }
+
+  #reportUnseenFiles(listed: Iterable<string>): void {
+    const open = this.#all.filter(({ isOpen }) => isOpen).map(({ filename }) => filename);
+    for (const filename of this.#unseen.takeUnseen(new Set([...listed, ...open]))) {
+      this.#context.logger.warn(`${filename} has changed, but no poll has found it`);
+      this.#status.addDifference(unseenFilesWarning);
+    }
   }
 
   /** Returns the readings whose files have changed their names or their contents. */
@@ -288,8 +315,12 @@ export class RotatingFileReaders {
       reading.setGone();
     }
     if (!files.has(filename)) return;
-    if (position > 0 && !reading.isRotated)
+    if (position > 0 && !reading.isRotated) {
       this.#context.logger.warn(`${filename} was replaced, and is read from the start`);
+      const { size = 0, id: nextId } = files.get(filename) ?? {};
+      if (size < position && nextId !== id && reading.unreadSinceMs === undefined)
+        this.#replaced.set(filename, reading);
+    }
     this.#release(filename);
     this.#add(filename, undefined);
   }
@@ -315,6 +346,17 @@ export class RotatingFileReaders {
         this.#status.addDifference(unreadFileCopyWarning(filename, copy.filename));
       }
       reading.unreadSinceMs = file.modifiedMs;
+    }
+  }
+
+  /** A replacement that begins with all that was read would have been continued, had it been complete at first. */
+  async #findHalfWrittenFiles(files: Files): Promise<void> {
+    for (const [filename, former] of this.#replaced) {
+      const file = files.get(filename);
+      if (file !== undefined && file.size < former.position) continue;
+      if (file !== undefined && file.id !== former.id && (await former.positionIn(file)) !== undefined)
+        this.#status.addDifference(halfWrittenFileWarning(former));
+      this.#replaced.delete(filename);
     }
   }
 

@@ -754,3 +754,57 @@ test("the file source keeps a line whole that a buffered writer finishes just af
     assert.doesNotMatch(folder.problem, /split/);
   }
 });
+
+test("the file source reports duplicate lines if a file is created again and found half written", async () => {
+  for (const [rest, expected] of [
+    ["two\nthree\n", /export\.txt was created again .* first 8 bytes are read twice/],
+    ["other\n", /^$/],
+  ] as const) {
+    await using folder = new Folder("export.txt");
+    folder.write("export.txt", "one\ntwo\n");
+    await folder.poll();
+    fs.rmSync(folder.pathOf("export.txt"));
+    for (const text of ["one\n", rest]) {
+      folder.write("export.txt", text);
+      await folder.poll();
+    }
+    assert.match(folder.problem, expected);
+  }
+});
+
+const onLinux = { skip: process.platform !== "linux" };
+
+test(
+  "the file source reports a file that comes and goes between two polls, unless it is renamed",
+  onLinux,
+  async () => {
+    for (const setting of ["*.txt", "a.txt"]) {
+      await using folder = new Folder(setting);
+      await folder.poll();
+      folder.write("temporary.txt", "one\n");
+      folder.rename("temporary.txt", "b.txt");
+      for (const _ of [1, 2]) await folder.pause();
+      assert.doesNotMatch(folder.problem, /came and went/);
+      folder.write("a.txt", "two\n");
+      fs.rmSync(folder.pathOf("a.txt"));
+      for (const _ of [1, 2]) await folder.pause();
+      assert.match(folder.problem, /came and went/);
+    }
+  },
+);
+
+test("the file source reports a write to a deleted file only after it has closed the file", onLinux, async () => {
+  await using folder = new Folder("*.log");
+  await using writer = await fs.promises.open(folder.pathOf("app.log"), "a");
+  await folder.poll();
+  fs.rmSync(folder.pathOf("app.log"));
+  for (const expected of [/^No file matches[^\n]*$/, /after they were deleted/]) {
+    await folder.pause();
+    await writer.write("one\n");
+    for (const _ of [1, 2]) await folder.pause();
+    assert.match(folder.problem, expected);
+    await folder.poll({ afterMs: 300_000 });
+    await folder.pause();
+  }
+  assert.deepEqual(folder.values, ["one"]);
+});

@@ -72,6 +72,13 @@ export const duplicateCopyWarning = ({ filename, position }: FileReader, copy: s
 export const duplicateLinesWarning = ({ filename, position }: FileReader, renamed: string): string =>
   `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
 
+export const halfWrittenFileWarning = ({ filename, position }: FileReader): string =>
+  `${filename} was created again and found half written, so its first ${position} bytes are read twice. Write to another name, and then rename the file.`;
+
+/** One text covers all files, so that they do not displace other reports. */
+export const unseenFilesWarning =
+  "Files came and went between two polls, or were written to after they were deleted and closed. Those lines are not read. The worker's log names the files. Delete files only after they are read and their writers have ended, and choose a pattern that leaves temporary files out.";
+
 export const linkedFileWarning = (filename: string, other: string): string =>
   `${filename} and ${other} are the same file and belong to different tasks, so its lines are read twice. Use tasks.max=1, or a pattern that leaves links out.`;
 
