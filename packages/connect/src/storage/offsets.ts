@@ -29,6 +29,7 @@ export class SourceOffsetStore {
   /** Gets the records during a second replay. */
   #next: SourceOffsetStore | undefined;
   readonly #listeners = new Map<string, () => void>();
+  readonly #rollbackListeners = new Set<() => void>();
 
   replay(key: string, text: string | undefined, topicPartition = 0, timestampMs = 0): void {
     if (this.#next === undefined) this.#apply(key, text, topicPartition, timestampMs);
@@ -71,8 +72,23 @@ export class SourceOffsetStore {
     void replayed.then(() => {
       if (this.#next !== next) return;
       this.#next = undefined;
+      // A topic that was deleted has only newer records.
+      const newestMs = this.#timestamps().reduce((a, b) => Math.max(a, b), 0);
+      const isRolledBack = next.#timestamps().some((timestampMs) => timestampMs <= newestMs);
       this.#connectors = next.#connectors;
+      if (isRolledBack) for (const listener of this.#rollbackListeners) listener();
     });
+  }
+
+  /** The listener is called when the topic has lost its last records. Returns the function that removes it. */
+  onRollback(listener: () => void): () => void {
+    this.#rollbackListeners.add(listener);
+    return () => this.#rollbackListeners.delete(listener);
+  }
+
+  #timestamps(): number[] {
+    const kept = [...this.#connectors.values()].flatMap((offsets) => [...offsets.values()].flat());
+    return kept.map(({ timestampMs }) => timestampMs);
   }
 
   /** Forgets the source partitions that were deleted before this time. Call it only when the whole topic is replayed. */

@@ -146,9 +146,17 @@ class SourceTask {
     };
     signal.addEventListener("abort", stop, { once: true });
     const reading = this.#read(ending.signal);
+    // The records of the lost offsets are probably lost, too, as after a restore of the brokers' data.
+    const { offsets, topic } = this.#options.storage;
+    const rollback = Promise.withResolvers<never>();
+    const removeListener = offsets.onRollback(() =>
+      rollback.reject(new Error(`${topic} has lost its last records, so the source continues at its stored offsets.`)),
+    );
     try {
-      await Promise.race([this.#commitAll(ending.signal), reading.then(() => whenAborted(ending.signal))]);
+      const committing = this.#commitAll(ending.signal);
+      await Promise.race([committing, reading.then(() => whenAborted(ending.signal)), rollback.promise]);
     } finally {
+      removeListener();
       signal.removeEventListener("abort", stop);
       this.#lag.end();
       ending.abort();

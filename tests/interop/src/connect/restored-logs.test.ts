@@ -1,6 +1,6 @@
 /** A node starts with an older copy of its data directory, so its log uses offsets and leader epochs a second time. */
 import assert from "node:assert/strict";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, describe, test } from "node:test";
@@ -47,7 +47,7 @@ class RestorableNode implements AsyncDisposable {
   }
 
   async send(...values: readonly string[]): Promise<void> {
-    await using kafka = new Kafka({ ...this.#node?.clientOptions, logger: silentLogger });
+    await using kafka = new Kafka({ brokers: this.#node?.bootstrapServers ?? this.address, logger: silentLogger });
     const producer = kafka.producer();
     for (const value of values) await producer.send("orders", { value });
   }
@@ -65,6 +65,13 @@ async function startRestorableNode(): Promise<RestorableNode> {
 }
 
 const traceOf = ({ worker }: TestWorker): string => worker.storage.statuses.tasks("orders").get(0)?.trace ?? "";
+
+async function readOrders({ kafka }: TestWorker): Promise<string> {
+  await using consumer = kafka.consumer({ topics: "orders", from: "earliest", until: "end" });
+  let values = "";
+  for await (const { value } of consumer) values += value;
+  return values;
+}
 
 async function eventually(check: () => void | Promise<void>): Promise<void> {
   for (const endMs = Date.now() + 30_000; ; await sleep(50)) {
@@ -84,6 +91,21 @@ const restores = [
 ] as const;
 
 describe("connectors after a restore", { concurrency: 3 }, () => {
+  test("an idle source whose worker keeps running writes the records again that a restore has removed", async () => {
+    await using node = await startRestorableNode();
+    await using opened = await openTestWorker(node.address);
+    const file = join(node.folder, "orders.txt");
+    const has = (text: string) => eventually(async () => assert.equal(await readOrders(opened), text));
+    appendFileSync(file, "a\n");
+    await opened.worker.configure("orders", { "connector.class": "file-source", topic: "orders", file });
+    await has("a");
+    await node.copy();
+    appendFileSync(file, "b\nc\n");
+    await has("abc");
+    await node.restore();
+    await has("abc");
+  });
+
   for (const { log, values, expected, problem } of restores) {
     for (const state of ["running", "stopped"]) {
       test(`a ${state} mirror reports a source whose restored log is ${log}, but not one that has restarted`, async () => {
@@ -91,12 +113,7 @@ describe("connectors after a restore", { concurrency: 3 }, () => {
         await using node = await startNode({ logger: silentLogger });
         await using target = await openTestWorker(node.bootstrapServers);
         const hasCopied = (text: string): Promise<void> =>
-          eventually(async () => {
-            await using consumer = target.kafka.consumer({ topics: "orders", from: "earliest", until: "end" });
-            let copied = "";
-            for await (const { value } of consumer) copied += value;
-            assert.equal(copied.slice(0, text.length), text);
-          });
+          eventually(async () => assert.equal((await readOrders(target)).slice(0, text.length), text));
         const during = async (change: () => Promise<void>): Promise<void> => {
           if (state === "running") return change();
           await target.worker.setTarget("orders", "STOPPED");
