@@ -141,16 +141,25 @@ export class RecordAppender {
   }
 
   /** The positions that the commit changes. */
-  async #positionsAfter({ moved, behind }: TableProgress, read: TopicReadResult): Promise<PartitionPositions> {
-    const advanced = Array.from(behind, async ([partition, { offset: from, leaderEpoch }]) => {
+  async #positionsAfter(progress: TableProgress, read: TopicReadResult): Promise<PartitionPositions> {
+    const positions = new Map(progress.moved);
+    const withoutCrc = new Map(
+      [...positions].filter(([, { offset, crc }]) => progress.truncated > 0 && offset > 0 && crc === undefined),
+    );
+    for (const [partition, { offset: from, leaderEpoch }] of progress.behind) {
       const offset = read.offsets.get(partition) ?? from;
-      if (offset <= from) return [];
+      if (offset <= from) continue;
+      withoutCrc.delete(partition);
       // The last records that were read can wait for a later commit.
       const reached = read.positions?.get(partition);
-      if (reached?.offset === offset) return [[partition, reached] as const];
-      return [[partition, await this.#options.reader.withBatchCrc(partition, { offset, leaderEpoch })] as const];
+      if (reached?.offset === offset) positions.set(partition, reached);
+      else withoutCrc.set(partition, { offset, leaderEpoch });
+    }
+    const completed = Array.from(withoutCrc, async ([partition, position]) => {
+      positions.set(partition, await this.#options.reader.withBatchCrc(partition, position));
     });
-    return new Map([...moved, ...(await Promise.all(advanced)).flat()]);
+    await Promise.all(completed);
+    return positions;
   }
 
   async #read(metadata: TableMetadata, progress: TableProgress, listed: FieldTypes): Promise<NextRecords> {

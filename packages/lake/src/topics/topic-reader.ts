@@ -191,7 +191,7 @@ export class TopicReader {
     return isUnchecked ? undefined : true;
   }
 
-  /** Adds the CRC to a position among the records that were just read. Rejects like `epochEnds`. */
+  /** Adds the CRC to a position that no read has ended at. Rejects like `epochEnds`. */
   async withBatchCrc(partition: number, position: PartitionPosition): Promise<PartitionPosition> {
     const bytes = await this.#batchBefore(partition, position);
     const found = { ...position, crc: bytes && findOriginalBatchCrc(bytes, position.offset - 1) };

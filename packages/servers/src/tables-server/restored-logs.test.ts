@@ -82,3 +82,22 @@ test("an Iceberg table continues after a start if the broker cannot read its las
   await using restarted = await start(folder, "data");
   assert.deepEqual(await restarted.send(3), { rows: 3, problem: null });
 });
+
+test("an Iceberg table stores the CRC of the last batch that a truncated log has kept", async (context) => {
+  const folder = mkdtempSync(join(tmpdir(), "samsa-tables-"));
+  context.after(() => rmSync(folder, { recursive: true, force: true }));
+  {
+    await using first = await start(folder, "data");
+    await first.send(1);
+    // The table has read records that the log loses.
+    const updates = [
+      { action: "set-properties", updates: { "samsa.offset.0": "5", "samsa.leader.epoch.0": "0@5" } },
+    ] as const;
+    const version = await first.tables.loadForReader("orders");
+    await first.tables.writerOf("orders").versions.commit(version, { updates, nowMs: 0 });
+  }
+  await using restarted = await start(folder, "data");
+  await restarted.send();
+  const { properties } = (await restarted.tables.loadForReader("orders")).metadata;
+  assert.match(properties["samsa.leader.epoch.0"] ?? "", /^\d+@1@\d+$/);
+});
