@@ -242,6 +242,7 @@ class S3Objects {
 
   /** After the broker was restored from an older copy, an object can have records that exist nowhere else. */
   async #keepReplaced(key: string, content: Buffer): Promise<void> {
+    if ((await this.#sizeOf(key)) === undefined) return;
     let fate = "Their former content is in the folder _replaced.";
     try {
       const stored = await this.#store.get(key);
@@ -251,7 +252,7 @@ class S3Objects {
       await this.#store.put(kept, objectContentFromBytes(stored));
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || error.problem === "unavailable") throw error;
-      if (error.problem === "missing" || (await this.#sizeOf(key)) === undefined) return;
+      if (error.problem === "missing") return;
       fate = "The store has refused to copy their former content.";
     }
     this.#context.reportProblem(
