@@ -5,7 +5,9 @@
 
 import assert from "node:assert";
 import { test } from "node:test";
-import { sleep } from "@samsa/env";
+import { silentLogger, sleep } from "@samsa/env";
+import { createSimulation } from "@samsa/env/simulated";
+import { errorCode } from "@samsa/protocol";
 import { findCoordinatorRequest } from "@samsa/protocol/messages/find-coordinator-request";
 import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinator-response";
 import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
@@ -14,6 +16,7 @@ import {
   streamsGroupHeartbeatResponse,
 } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { type TestNode, withTestNode } from "../node/test-node.ts";
+import { StreamsInternalTopicCreator } from "./streams-internal-topic-creator.ts";
 
 const partitions = 3;
 /** The heartbeat interval that the broker sets. */
@@ -74,4 +77,18 @@ test("a streams group reports why an internal topic cannot be created", async ()
     assert.match(detailOf(await member.beat()) ?? "", /; Creation failed: counting-changelog \(.*replicat.*\)\.$/);
     member.leave();
   });
+});
+
+test("an internal topic that exists already is neither a warning nor a failed creation", async () => {
+  const response = Promise.resolve({ topics: [{ name: "a", errorCode: errorCode.TOPIC_ALREADY_EXISTS }] });
+  const warnings: string[] = [];
+  const creator = new StreamsInternalTopicCreator({
+    clock: createSimulation({ seed: 1 }).world("broker").clock,
+    logger: { ...silentLogger, warn: (text) => void warnings.push(text) },
+    controller: { createTopics: () => response } as never,
+    requestTimeoutMs: heartbeatMs,
+  });
+  creator.create([{ name: "a" } as never], heartbeatMs);
+  await response;
+  assert.deepStrictEqual([warnings, creator.errorOf("a")], [[], undefined]);
 });

@@ -59,13 +59,12 @@ export class StreamsInternalTopicCreator {
     const request = { topics: [...topics], timeoutMs: this.#requestTimeoutMs, validateOnly: false };
     const response = await this.#controller.createTopics(request, { apiVersion: createTopicsVersion });
     for (const { name, errorCode: code, errorMessage } of response.topics) {
-      if (code === errorCode.NONE) continue;
-      const error = errorByCode(code).name;
       // The metadata of a topic that was just created may not have arrived yet.
-      if (code !== errorCode.TOPIC_ALREADY_EXISTS)
-        this.#logger.warn(`The internal topic ${name} of a streams application could not be created: ${error}`, {
-          errorMessage,
-        });
+      if (code === errorCode.NONE || code === errorCode.TOPIC_ALREADY_EXISTS) continue;
+      const error = errorByCode(code).name;
+      this.#logger.warn(`The internal topic ${name} of a streams application could not be created: ${error}`, {
+        errorMessage,
+      });
       this.#remember(name, { reason: errorMessage || error, untilMs: this.#clock.monotonicMs() + retryMs });
     }
   }
