@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { printTypesHeader, type Type } from "@samsa/values";
 import { aggregate, type SqlFunction, scalar, tableFunction } from "../functions/sql-function.ts";
+import { parseStatements } from "../parser/read-statements.ts";
 import { createRemoteKeyLookup } from "../queries/pull/forward-query.ts";
+import { lookupKeysOf } from "../queries/pull/key-lookup.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { queryRowsAsJson } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
@@ -132,4 +134,11 @@ test("the largest intervals and DECIMALs keep their digits, and a group whose ke
   ]);
   await queryRowsAsJson(service, "SELECT * FROM t;");
   assert.match(takeReasons(service), /JSON has 100\.00/);
+});
+
+test("a lookup ignores a number that is too large for the type of the key", async (context) => {
+  const table = "CREATE TABLE t (k DECIMAL(4, 2) PRIMARY KEY, n INT) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON');";
+  const [select] = parseStatements("SELECT * FROM t WHERE k IN (1.5, 100000);");
+  const keys = lookupKeysOf(select as never, (await open(context, table)).context);
+  assert.deepEqual(keys, [{ values: [150n], condition: "K = 1.5" }]);
 });

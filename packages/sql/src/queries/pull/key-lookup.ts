@@ -105,7 +105,13 @@ function namedValues(
     const convert = findCast(from, type);
     // A number matches several texts: 5 equals '5' and '05'.
     if (convert === undefined || (type.kind === "VARCHAR" && from.kind !== "VARCHAR")) return undefined;
-    const value = convert(evaluate([]));
+    let value: SqlValue;
+    try {
+      value = convert(evaluate([]));
+    } catch {
+      // No key can have a value that does not fit its type.
+      continue;
+    }
     const row = relation.columns.map((_, index) => (index === column ? value : null));
     // The conversion rounds: 5.5 becomes 6, which does not satisfy the condition.
     if (check.evaluate(row) !== true) continue;
