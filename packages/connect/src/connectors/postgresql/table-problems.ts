@@ -102,6 +102,9 @@ export const truncatedPartitionWarning = (table: TableName): string =>
 export const rewrittenTableWarning = (table: TableName): string =>
   `${formatTableName(table)} was rewritten. If it was changed between SET UNLOGGED and SET LOGGED, copies differ until you read it again with samsa connect snapshot.`;
 
+export const changedAfterTruncateWarning = (table: TableName): string =>
+  `${formatTableName(table)} may have changed after its TRUNCATE. If that transaction has also truncated a partition or used SET UNLOGGED, copies differ until you read the table again with samsa connect snapshot.`;
+
 export const temporaryNameWarning = (table: TableName, other: TableName): string =>
   `${formatTableName(table)} was changed while it was named ${formatTableName(other)}, so copies may differ until you read it again with samsa connect snapshot.`;
 

@@ -12,10 +12,12 @@ import type { PartialTransaction, PostgresSourcePosition } from "../position.ts"
 import type { ChangeOrigin } from "../records/change-records.ts";
 import type { PendingChangeBuffer } from "./pending-changes.ts";
 import type { TableMappings } from "./table-mappings.ts";
+import type { TruncateChecks } from "./truncate-checks.ts";
 
 export interface WalChangeReaderOptions {
   readonly shapes: TableMappings;
   readonly pending: PendingChangeBuffer;
+  readonly truncateChecks: TruncateChecks;
   readonly writesTruncates: boolean;
   unfinished(): readonly string[];
   untilVisible(transactionId: number): Promise<void>;
@@ -56,12 +58,14 @@ export class WalChangeReader {
   }
 
   async *read(received: readonly ReplicationMessage[]): AsyncGenerator<ChangeBatch> {
-    const { pending, shapes, untilVisible } = this.#options;
+    const { pending, shapes, truncateChecks, untilVisible } = this.#options;
     for (const { message, lsn } of received) {
       if (message === undefined) {
         if (this.#transaction === undefined) this.#passed(lsn);
         continue;
       }
+      if (message.type === "commit" && !truncateChecks.isEmpty)
+        await truncateChecks.noteCommit(this.#current().transactionId);
       if (message.type === "relation") {
         if (this.#transaction !== undefined) await untilVisible(this.#transaction.transactionId);
         await shapes.announce(message.relation);
@@ -107,6 +111,7 @@ export class WalChangeReader {
 
   #passed(lsn: bigint): void {
     if (lsn > this.#lsn) this.#lsn = lsn;
+    this.#options.truncateChecks.notePosition(lsn);
   }
 
   #current(): Transaction {
@@ -125,13 +130,14 @@ export class WalChangeReader {
     const shape = this.#options.shapes.ofRelation(change.relationId, "change");
     const isWritten = this.#isResumed(transaction, lsn);
     if (shape === undefined) return;
+    this.#options.truncateChecks.noteChange(shape.tableId, change, transaction.transactionId);
     if (isWritten) this.#options.pending.skip(shape, change, transaction.transactionId);
     else this.#options.pending.add(shape, change, this.#origin(transaction, lsn));
   }
 
   /** Positions do not count it. It is written again unless a later change was written, which does no harm. */
   #truncate(relationId: number, lsn: bigint): void {
-    const { shapes, pending, writesTruncates, noteTruncate, addDifference } = this.#options;
+    const { shapes, pending, truncateChecks, writesTruncates, noteTruncate, addDifference } = this.#options;
     const transaction = this.#current();
     const shape = shapes.ofRelation(relationId, "truncate");
     const resumed = this.#resumed;
@@ -140,8 +146,10 @@ export class WalChangeReader {
       ("commitLsn" in resumed
         ? resumed.commitLsn === transaction.commitLsn && transaction.changes < resumed.changes
         : lsn < resumed.lsn);
-    if (shape === undefined || isWritten) return;
+    if (shape === undefined) return;
     noteTruncate(shape.tableId, transaction.transactionId);
+    if (writesTruncates && shape.tableId === relationId) truncateChecks.begin(relationId);
+    if (isWritten) return;
     const name = formatTableName(shape);
     if (!writesTruncates)
       addDifference(

@@ -23,6 +23,7 @@ import { reselectMissingColumns } from "./reselect.ts";
 import { TableDiscovery } from "./table-discovery.ts";
 import { TableMappings } from "./table-mappings.ts";
 import { TablesInSnapshot } from "./tables-in-snapshot.ts";
+import { TruncateChecks } from "./truncate-checks.ts";
 
 /** An ALTER TABLE that waits for the snapshot blocks queries of its table, and the snapshot waits for those queries. */
 const lockTimeoutInSnapshotMs = 10_000;
@@ -89,14 +90,16 @@ export function createPostgresReaderComponents(
       return reselectMissingColumns(database, rows, { user, lockTimeoutMs, filter });
     },
   });
+  const untilVisible = (transactionId: number) => waitUntilTransactionsVisible(database, [transactionId], sleep);
   const changes = new WalChangeReader(position, {
     shapes,
     pending,
     addDifference,
+    truncateChecks: new TruncateChecks({ database, survey, status, untilVisible }),
     writesTruncates: !skipped.has("t"),
     noteTruncate: (tableId, transactionId) => survey.noteTruncate(tableId, transactionId),
     unfinished: () => loading.unfinished,
-    untilVisible: (transactionId) => waitUntilTransactionsVisible(database, [transactionId], sleep),
+    untilVisible,
   });
   return { loading, survey, status, shapes, records, changes };
 }

@@ -1,0 +1,80 @@
+/** A TRUNCATE that PostgreSQL sends must not hide what else its transaction does without sending it. */
+import assert from "node:assert/strict";
+import { type CopiedDatabase, eventually } from "./copied-database.ts";
+import { type DatabaseCase, testDatabaseCases } from "./database-cases.ts";
+
+const cases = new Map<string, DatabaseCase>();
+
+const tables = `CREATE TABLE parted (id int PRIMARY KEY, v int) PARTITION BY RANGE (id);
+  CREATE TABLE low PARTITION OF parted FOR VALUES FROM (0) TO (100); CREATE TABLE plain (LIKE parted INCLUDING ALL);
+  CREATE TABLE marks (id int PRIMARY KEY); INSERT INTO marks VALUES (0);
+  CREATE PUBLICATION whole FOR ALL TABLES WITH (publish_via_partition_root)`;
+
+async function start(create: Parameters<DatabaseCase>[0]): Promise<CopiedDatabase> {
+  const shop = await create(tables);
+  await shop.configure({ "publication.name": "whole", "skipped.operations": "none" });
+  await shop.operations("marks", "r0");
+  await shop.sql.unsafe("INSERT INTO marks VALUES (1)");
+  await shop.operations("marks", "c1");
+  return shop;
+}
+
+/** Runs the transactions while the connector is stopped, and resolves when it has read them. */
+async function runWhileStopped(shop: CopiedDatabase, transactions: readonly string[]): Promise<void> {
+  await shop.stop();
+  for (const statements of transactions) await shop.sql.unsafe(statements);
+  await shop.sql.unsafe("INSERT INTO marks VALUES (2)");
+  await shop.request("PUT", "/resume");
+  await shop.operations("marks", "c2");
+  await shop.sql.unsafe("INSERT INTO marks VALUES (3)");
+  await shop.operations("marks", "c3");
+}
+
+const whileUnlogged = (statement: string): string =>
+  `ALTER TABLE plain SET UNLOGGED; ${statement}; ALTER TABLE plain SET LOGGED`;
+const reloadParted = "TRUNCATE parted; INSERT INTO parted VALUES (1), (2)";
+const reloadPlain = "TRUNCATE plain; INSERT INTO plain VALUES (1), (2)";
+
+for (const [event, transactions] of Object.entries({
+  "a partition is truncated": [`${reloadParted}; TRUNCATE low`],
+  "a partition is truncated and partly filled again": [`${reloadParted}; TRUNCATE low; INSERT INTO parted VALUES (1)`],
+  "a partition is truncated, although as many rows follow": [
+    `${reloadParted}; TRUNCATE low`,
+    "INSERT INTO parted VALUES (3), (4)",
+  ],
+  "rows are inserted without the WAL": [`TRUNCATE plain; ${whileUnlogged("INSERT INTO plain VALUES (1)")}`],
+  "rows are updated without the WAL": [`${reloadPlain}; ${whileUnlogged("UPDATE plain SET v = 1")}`],
+  "rows are deleted without the WAL": [`${reloadPlain}; ${whileUnlogged("DELETE FROM plain")}`],
+})) {
+  cases.set(`the status names a table in whose truncating transaction ${event}`, async (create) => {
+    const shop = await start(create);
+    await runWhileStopped(shop, transactions);
+    assert.match(await shop.status(), /public.(parted|plain) may have changed after its TRUNCATE/);
+  });
+}
+
+const reload = `${reloadParted}; ${reloadPlain}`;
+const inBoth = (statement: string): string =>
+  ["parted", "plain"].map((table) => statement.replaceAll("$", table)).join(";");
+
+for (const [condition, transactions] of Object.entries({
+  "its transaction fills the table": [`${reload}; ${inBoth("UPDATE $ SET v = 1; DELETE FROM $ WHERE id = 1")}`],
+  "a subtransaction fills the table": [
+    `BEGIN; ${inBoth("TRUNCATE $; SAVEPOINT s; INSERT INTO $ VALUES (1); RELEASE s")}; COMMIT`,
+  ],
+  "later transactions change the rows": [
+    reload,
+    inBoth("UPDATE $ SET v = 1 WHERE id = 1; INSERT INTO $ VALUES (3), (4)"),
+    inBoth("DELETE FROM $ WHERE id = 4"),
+    `BEGIN; ${inBoth("DELETE FROM $")}; ROLLBACK`,
+  ],
+  "another one follows": [`${reload}; TRUNCATE low`, reload],
+})) {
+  cases.set(`a TRUNCATE leaves no warning if ${condition}`, async (create) => {
+    const shop = await start(create);
+    await runWhileStopped(shop, transactions);
+    await eventually(async () => assert.doesNotMatch(await shop.status(), /trace/));
+  });
+}
+
+testDatabaseCases("the PostgreSQL source reports changes that a TRUNCATE in the same transaction hides", cases);
