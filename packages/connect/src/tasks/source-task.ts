@@ -180,9 +180,10 @@ class SourceTask {
     const { connectorName, progress } = this.#context;
     const { connector, storage, reportLoss } = this.#options;
     const offsetOf = (partition: SourcePartition) => storage.offsets.get(connectorName, partition);
+    const hasTypesHeader = this.#types !== undefined;
     const batches = connector.read({
       ...createConnectorContext({ ...this.#context, signal }),
-      ...({ storageTopics: storage.topics, reportLoss } satisfies InternalSourceContext),
+      ...({ storageTopics: storage.topics, reportLoss, hasTypesHeader } satisfies InternalSourceContext),
       task: this.#context.settings,
       offset: offsetOf({}),
       offsetOf,

@@ -402,6 +402,16 @@ cases.set(
   },
 );
 
+cases.set("the status reports a custom placeholder in a record without the types header", async (create) => {
+  const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, n int, body text);
+    ALTER TABLE items ALTER body SET STORAGE EXTERNAL; INSERT INTO items VALUES (1, 1, repeat('x', 9000))`);
+  await shop.configure({ "unavailable.value.placeholder": "same", "types.header": "false" });
+  await shop.operations("items", "r1");
+  assert.doesNotMatch(await shop.status(), /trace/);
+  await shop.sql.unsafe("UPDATE items SET n = 2");
+  await shop.untilStatus(/public.items.body unchanged, and SQL and tables take its placeholder/);
+});
+
 testDatabaseCases(
   "with unusual keys, DDL and snapshots, the PostgreSQL source either captures each change or reports why it cannot",
   cases,

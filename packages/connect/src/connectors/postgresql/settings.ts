@@ -216,7 +216,7 @@ export const postgresSettingDefinitions = {
     type: "string",
     default: "__debezium_unavailable_value",
     group: "Values",
-    doc: "The placeholder for unchanged TOAST values, which PostgreSQL does not send. SQL and tables know another one only with types.header=true.",
+    doc: "The placeholder for unchanged TOAST values, which PostgreSQL does not send. SQL and tables know another one only with types.header=true; otherwise the status warns. Sinks need the same setting.",
   },
   "column.propagate.source.type": propagateSourceTypeSetting,
   "tombstones.on.delete": tombstonesOnDeleteSetting,

@@ -1,5 +1,6 @@
 /** Builds the parts that turn rows and changes into records from the connector's settings. */
 import type { SourceContext } from "../../../connector/index.ts";
+import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
 import { SourceProblemReporter } from "../../source-status.ts";
 import { createWarnOnce } from "../../warn-once.ts";
@@ -46,7 +47,7 @@ interface PartsOptions {
 }
 
 export function createPostgresReaderComponents(
-  context: SourceContext<typeof postgresSettingDefinitions>,
+  context: SourceContext<typeof postgresSettingDefinitions> & InternalSourceContext,
   { database, publication, user }: ReplicationContext,
   { position, isFirst, address, version }: PartsOptions,
 ): PostgresReaderComponents {
@@ -71,6 +72,7 @@ export function createPostgresReaderComponents(
       database: address.database,
       hasTombstones: config["tombstones.on.delete"],
       placeholder: config["unavailable.value.placeholder"],
+      hasTypesHeader: context.hasTypesHeader === true,
       addDifference,
     },
     () => clock.nowMs(),

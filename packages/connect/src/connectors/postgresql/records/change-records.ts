@@ -15,6 +15,8 @@ export interface PostgresRecordSettings {
   readonly hasTombstones: boolean;
   /** Stands for large values that PostgreSQL leaves out, since the statement did not change them. */
   readonly placeholder: string;
+  /** SQL and tables learn a custom placeholder from that header, unless it is empty. */
+  readonly hasTypesHeader: boolean;
   /** Called when copies of a table will differ from it. */
   addDifference(text: string): void;
 }
@@ -199,7 +201,11 @@ export class PostgresRecordBuilder {
   }
 
   #placeholderOf(schema: PostgresTableMapping["envelope"], shape: PostgresTableMapping, column: string): unknown {
-    const { placeholder } = this.#settings;
+    const { placeholder, hasTypesHeader } = this.#settings;
+    if (placeholder !== defaultUnavailablePlaceholder && (!hasTypesHeader || placeholder === ""))
+      this.#settings.addDifference(
+        `An update has left a large value in ${formatTableName(shape)}.${column} unchanged, and SQL and tables take its placeholder for the value. Remove unavailable.value.placeholder, or use one that is not empty with types.header=true.`,
+      );
     if (schema.type === "bytes") return Buffer.from(placeholder);
     if (schema.type === "map") return { [placeholder]: placeholder };
     if (schema.type !== "array") return placeholder;
