@@ -107,6 +107,7 @@ const suites: readonly Suite[] = [
   { name: "database-setups", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"], core: true },
   { name: "database-events", needs: ["postgres-server"], brokers: ["samsa"], core: true },
   { name: "database-partitions", needs: ["postgres-server"], brokers: ["samsa"] },
+  { name: "database-names", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "database-truncates", needs: ["postgres-server"], brokers: ["samsa"] },
   {
     name: "long-database-setups",

@@ -77,4 +77,26 @@ for (const [condition, transactions] of Object.entries({
   });
 }
 
+const newPartition = "CREATE TABLE high PARTITION OF parted DEFAULT";
+const fillAndTruncate = "INSERT INTO parted VALUES (100); TRUNCATE high";
+
+for (const [event, statements] of Object.entries({
+  "filled and truncated": `${newPartition}; ${fillAndTruncate}`,
+  "filled, truncated and filled again": `${newPartition}; ${fillAndTruncate}; INSERT INTO parted VALUES (101)`,
+  "without an index, and truncated between two inserts": `ALTER TABLE parted DROP CONSTRAINT parted_pkey;
+    BEGIN; SAVEPOINT s; ${newPartition}; ${fillAndTruncate}; INSERT INTO parted VALUES (101); COMMIT`,
+})) {
+  cases.set(`the status names a partition that one transaction has created, ${event}`, async (create) => {
+    const shop = await start(create);
+    await runWhileStopped(shop, [statements]);
+    assert.match(await shop.status(), /public.high was created and filled in one transaction/);
+  });
+}
+
+cases.set("a partition that is created, truncated and then filled leaves no warning", async (create) => {
+  const shop = await start(create);
+  await runWhileStopped(shop, [`${newPartition}; TRUNCATE high; INSERT INTO parted VALUES (100), (1), (101)`]);
+  assert.doesNotMatch(await shop.status(), /trace/);
+});
+
 testDatabaseCases("the PostgreSQL source reports changes that a TRUNCATE in the same transaction hides", cases);

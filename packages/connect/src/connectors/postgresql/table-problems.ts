@@ -105,6 +105,9 @@ export const rewrittenTableWarning = (table: TableName): string =>
 export const changedAfterTruncateWarning = (table: TableName): string =>
   `${formatTableName(table)} may have changed after its TRUNCATE. If that transaction has also truncated a partition or used SET UNLOGGED, copies differ until you read the table again with samsa connect snapshot.`;
 
+export const truncatedNewPartitionWarning = (table: TableName, partition: TableName): string =>
+  `${formatTableName(partition)} was created and filled in one transaction. If that has also truncated it, copies differ until you read ${formatTableName(table)} again with samsa connect snapshot.`;
+
 export const temporaryNameWarning = (table: TableName, other: TableName): string =>
   `${formatTableName(table)} was changed while it was named ${formatTableName(other)}, so copies may differ until you read it again with samsa connect snapshot.`;
 

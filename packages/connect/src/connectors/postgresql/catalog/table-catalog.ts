@@ -20,6 +20,8 @@ export interface CatalogRelation extends TableName {
   readonly attachment: string | null;
   /** The transaction that has created it in its schema, or moved it there. */
   readonly placement: string | null;
+  /** A TRUNCATE that keeps its file rebuilds its indexes. From PostgreSQL 14 on, it is then announced again. */
+  readonly isAnnouncedAfterTruncate: boolean;
   /** It was a table of its own before, so it may have brought rows. */
   readonly isAttached: boolean;
 }
@@ -119,6 +121,7 @@ export async function listTables(database: PostgresDatabase): Promise<PostgresTa
             (SELECT d.xmin::text FROM pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = c.oid
                 AND d.refclassid = 'pg_namespace'::regclass LIMIT 1) AS placement,
             c.relreplident = 'f' AS "isFull",
+            c.relhasindex AND current_setting('server_version_num')::int >= 140000 AS "isAnnouncedAfterTruncate",
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND CASE c.relreplident WHEN 'i' THEN indisreplident
                       WHEN 'n' THEN false WHEN 'f' THEN indisprimary ELSE indisprimary AND indimmediate END) AS "hasKey",
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary) AND c.relreplident = 'd' AS "hasPrimaryKey",

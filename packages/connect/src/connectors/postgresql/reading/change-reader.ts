@@ -64,11 +64,13 @@ export class WalChangeReader {
         if (this.#transaction === undefined) this.#passed(lsn);
         continue;
       }
+      if (message.type === "begin" && shapes.hasRenamed) await shapes.applyNames(message.commitLsn);
       if (message.type === "commit" && !truncateChecks.isEmpty)
         await truncateChecks.noteCommit(this.#current().transactionId);
       if (message.type === "relation") {
         if (this.#transaction !== undefined) await untilVisible(this.#transaction.transactionId);
         await shapes.announce(message.relation);
+        truncateChecks.noteAnnouncement(message.relation.id, this.#transaction?.transactionId ?? 0);
       } else this.#take(message, lsn);
       if (pending.isFull) yield await this.#batch();
     }

@@ -134,11 +134,14 @@ export class PostgresSourceRun {
   }
 
   async *#take(item: Item, running: Running): AsyncGenerator<SourceBatch> {
-    const { stream, changes, survey, status } = running;
+    const { stream, changes, survey, shapes, status } = running;
     const hasNewTable =
       item.type === "changes" &&
       item.received.some(({ message }) => message?.type === "relation" && survey.isNew(message.relation));
-    if (item.type === "survey" || hasNewTable) yield* survey.run(() => this.#batch([], changes.position));
+    if (item.type === "survey" || hasNewTable) {
+      yield* survey.run(() => this.#batch([], changes.position));
+      await shapes.findRenamed();
+    }
     if (item.type === "rows") {
       const records = item.entries.flatMap((entry) => recordsOf(entry, running));
       yield* status.store();

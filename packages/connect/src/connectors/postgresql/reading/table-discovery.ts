@@ -77,6 +77,11 @@ interface RememberedTable extends TableName {
   readonly publishedColumns: readonly string[] | undefined;
 }
 
+interface SurveyedRelation {
+  readonly relation: CatalogRelation;
+  readonly root: PostgresTableInfo;
+}
+
 export interface TableDiscoveryOptions {
   readonly database: PostgresDatabase;
   readonly publication: Publication;
@@ -93,8 +98,8 @@ export class TableDiscovery {
   readonly #customKeyOf: (table: string) => readonly string[] | undefined;
   readonly #known: SnapshottedTables<TableFingerprint>;
   readonly #remembered = new Map<number, RememberedTable>();
-  /** The names of all tables and partitions at the last survey, by their ids. */
-  #names = new Map<number, string>();
+  /** All tables and partitions at the last survey, by their ids. A table is its own root. */
+  #relations = new Map<number, SurveyedRelation>();
   #readable: readonly DiscoveredTable[] = [];
   /** The ids of tables whose changes under an earlier name may still be in the stream. Their snapshot has these. */
   readonly #newlyNamed = new Set<number>();
@@ -124,6 +129,10 @@ export class TableDiscovery {
     return this.#remembered.get(relationId);
   }
 
+  surveyed(relationId: number): SurveyedRelation | undefined {
+    return this.#relations.get(relationId);
+  }
+
   noteTruncate(tableId: number, transactionId: number): void {
     this.#truncations.set(tableId, String(transactionId));
     this.#options.status.withdrawDifferences(`${tableId}:${transactionId}`);
@@ -141,7 +150,8 @@ export class TableDiscovery {
 
   isNew(relation: PgoutputRelation): boolean {
     const isRelevant = this.#isRead(relation) || this.#remembered.get(relation.id)?.id === relation.id;
-    return isRelevant && this.#names.get(relation.id) !== formatTableName(relation);
+    const surveyed = this.surveyed(relation.id)?.relation;
+    return isRelevant && (surveyed === undefined || formatTableName(surveyed) !== formatTableName(relation));
   }
 
   /** `position` returns a batch with the current position. `isFirst`: there was no position before. */
@@ -286,8 +296,8 @@ export class TableDiscovery {
         `the publication ${settings["publication.name"]} was dropped, and changes were lost. ${resnapshotHint}`,
       );
     }
-    this.#names = new Map(
-      all.flatMap((table) => [table, ...table.partitions]).map((each) => [each.id, formatTableName(each)]),
+    this.#relations = new Map(
+      all.flatMap((root) => [root, ...root.partitions].map((relation) => [relation.id, { relation, root }] as const)),
     );
     const tables = all.filter(this.#isRead);
     const columns = Map.groupBy(catalog, ({ tableId }) => tableId);

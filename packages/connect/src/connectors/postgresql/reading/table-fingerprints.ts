@@ -21,7 +21,7 @@ export interface TableFingerprint {
   readonly columns: readonly ColumnMark[];
   /** The positions of the key's columns. */
   readonly key: readonly number[];
-  readonly partitions: readonly (readonly [id: number, fileId: number, entry?: number])[];
+  readonly partitions: readonly (readonly [id: number, fileId: number, entry?: string])[];
   /** The table and its partitions of all levels. */
   readonly relations?: readonly (readonly [id: number, attachment: string | null, toastId: number])[];
   /** Its columns in `message.key.columns`. Earlier versions did not store them. */
@@ -45,7 +45,7 @@ export interface CurrentTableDefinition {
   readonly columns: readonly CatalogColumn[];
   readonly entry: string | null;
   /** The entries of partitions that are not published like the table, by the partitions' ids. */
-  readonly partitionEntries: ReadonlyMap<number, number> | undefined;
+  readonly partitionEntries: ReadonlyMap<number, string> | undefined;
 }
 
 export function tableFingerprintOf(

@@ -9,6 +9,7 @@ import {
 } from "../catalog/table-catalog.ts";
 import { TypeCatalog } from "../catalog/type-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
+import { parseLsn } from "../lsn.ts";
 import type { PgoutputRelation } from "../pgoutput.ts";
 import {
   fitsPartitionedTable,
@@ -28,7 +29,7 @@ import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 export interface TableMappingsOptions {
   readonly database: PostgresDatabase;
   readonly settings: TableMappingSettings;
-  readonly survey: Pick<TableDiscovery, "remembered" | "reportTemporaryName">;
+  readonly survey: Pick<TableDiscovery, "remembered" | "surveyed" | "reportTemporaryName">;
   isRead(table: TableName): boolean;
   addDifference(text: string): void;
 }
@@ -36,6 +37,10 @@ export interface TableMappingsOptions {
 export class TableMappings {
   readonly #options: TableMappingsOptions;
   readonly #ofRelations = new Map<number, PostgresTableMapping>();
+  /** The last announcement of each relation, and the table to which its changes go. */
+  readonly #announcements = new Map<number, { readonly relation: PgoutputRelation; readonly root: TableName }>();
+  /** The relations whose table has another name from this position on. */
+  readonly #renamed = new Map<number, bigint>();
   /** With `publish_via_partition_root`, the announcement of a partition follows that of its root. */
   #announcedRoot: CatalogTableState | undefined;
   /** The announcement of a relation that is not its partition has followed that of this root. */
@@ -74,7 +79,7 @@ export class TableMappings {
    * `publish_via_partition_root` it announces partitions, whose changes belong to their root.
    */
   async announce(relation: PgoutputRelation): Promise<void> {
-    const { database, survey, settings, isRead, addDifference } = this.#options;
+    const { database, survey, isRead, addDifference } = this.#options;
     const remembered = survey.remembered(relation.id);
     const found = await findRootTable(database, relation.id);
     const parent = this.#announcedRoot;
@@ -84,8 +89,48 @@ export class TableMappings {
     else if (found === undefined && remembered === undefined && isRead(relation))
       addDifference(droppedTableWarning(formatTableName(relation)));
     survey.reportTemporaryName(relation);
-    const root = found ?? remembered;
-    const table = root !== undefined && root.id !== relation.id && isRead(root) ? root : relation;
+    // Only a name that a survey has seen gets its snapshot.
+    const surveyed = survey.surveyed(relation.id)?.root;
+    const root = (surveyed?.id === found?.id ? surveyed : found) ?? remembered;
+    await this.#map(relation, root === undefined || root.id === relation.id ? relation : root);
+  }
+
+  /**
+   * Called after each survey. PostgreSQL does not announce a partition again when its root is renamed, and old versions
+   * do not announce a table when its schema is renamed.
+   */
+  async findRenamed(): Promise<void> {
+    const { database, survey } = this.#options;
+    const renamed = [...this.#announcements].filter(
+      ([id, { root }]) =>
+        !this.#renamed.has(id) && formatTableName(survey.surveyed(id)?.root ?? root) !== formatTableName(root),
+    );
+    if (renamed.length === 0) return;
+    const [now] = await database.query<{ lsn: string }>("SELECT pg_current_wal_insert_lsn()::text AS lsn");
+    for (const [id] of renamed) this.#renamed.set(id, parseLsn(now?.lsn ?? "0/0"));
+  }
+
+  get hasRenamed(): boolean {
+    return this.#renamed.size > 0;
+  }
+
+  /** Called before each transaction. The snapshot under the new name has the earlier ones. */
+  async applyNames(commitLsn: bigint): Promise<void> {
+    for (const [id, fromLsn] of this.#renamed) {
+      if (commitLsn < fromLsn) continue;
+      this.#renamed.delete(id);
+      const relation = this.#announcements.get(id)?.relation;
+      const current = this.#options.survey.surveyed(id);
+      if (relation === undefined || current === undefined) continue;
+      await this.#map({ ...relation, schema: current.relation.schema, table: current.relation.table }, current.root);
+    }
+  }
+
+  async #map(relation: PgoutputRelation, root: TableName & { readonly id: number }): Promise<void> {
+    const { database, survey, settings, isRead, addDifference } = this.#options;
+    const remembered = survey.remembered(relation.id);
+    this.#announcements.set(relation.id, { relation, root });
+    const table = root.id !== relation.id && isRead(root) ? root : relation;
     if (!isRead(table)) {
       this.#ofRelations.delete(relation.id);
       return;

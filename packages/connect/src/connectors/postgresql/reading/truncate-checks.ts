@@ -3,6 +3,7 @@
  *
  * Surveys find changes that PostgreSQL does not send by the table's new files. A TRUNCATE explains the new files of its
  * transaction, which can also truncate a partition or change the table while it is unlogged. Only the rows show that.
+ * A partition that is truncated by the transaction that has created it gets no new file at all.
  */
 import type { SourceProblemReporter } from "../../source-status.ts";
 import { findRootTable, isTableEmpty, quoteTableName } from "../catalog/table-catalog.ts";
@@ -11,13 +12,15 @@ import { parseLsn } from "../lsn.ts";
 import type { PgoutputChange } from "../pgoutput.ts";
 import { readPublicationRowFilter } from "../replication/publication.ts";
 import { SnapshotVisibility } from "../snapshot-visibility.ts";
-import { changedAfterTruncateWarning } from "../table-problems.ts";
+import { changedAfterTruncateWarning, truncatedNewPartitionWarning } from "../table-problems.ts";
 import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 
 /** The stream waits meanwhile. */
 const lockTimeoutMs = 10_000;
 /** PostgreSQL's errors for a lock timeout, a missing privilege, and a table or schema that does not exist. */
 const unreadableCodes: ReadonlySet<unknown> = new Set(["55P03", "42501", "42P01", "3F000"]);
+/** Subtransactions have later ids than their transaction. Ids wrap around, so very old ones look later, too. */
+const subtransactionDistanceMax = 1_000_000;
 const addedRows = { insert: 1, update: 0, delete: -1 } as const;
 
 interface RowCounts {
@@ -40,7 +43,7 @@ interface Check {
 
 export interface TruncateChecksOptions {
   readonly database: PostgresDatabase;
-  readonly survey: Pick<TableDiscovery, "readable">;
+  readonly survey: Pick<TableDiscovery, "readable" | "surveyed">;
   readonly status: SourceProblemReporter;
   untilVisible(transactionId: number): Promise<void>;
 }
@@ -49,19 +52,27 @@ export class TruncateChecks {
   readonly #options: TruncateChecksOptions;
   /** By the table's id. */
   readonly #checks = new Map<number, Check>();
+  /** The partitions that the current transaction may have created, and how often it has announced each. */
+  readonly #newPartitions = new Map<number, number>();
 
   constructor(options: TruncateChecksOptions) {
     this.#options = options;
   }
 
   get isEmpty(): boolean {
-    return this.#checks.size === 0;
+    return this.#checks.size + this.#newPartitions.size === 0;
   }
 
   /** The truncate record also corrects what an earlier check has found. */
   begin(tableId: number): void {
     this.#options.status.withdrawDifferences(String(tableId));
     this.#checks.set(tableId, { rows: 0 });
+  }
+
+  noteAnnouncement(relationId: number, transactionId: number): void {
+    const attachment = this.#options.survey.surveyed(relationId)?.relation.attachment ?? null;
+    if (attachment !== null && (Number(attachment) - transactionId) >>> 0 < subtransactionDistanceMax)
+      this.#newPartitions.set(relationId, (this.#newPartitions.get(relationId) ?? 0) + 1);
   }
 
   noteChange(tableId: number, { type }: PgoutputChange, transactionId: number): void {
@@ -73,6 +84,7 @@ export class TruncateChecks {
   /** A difference is reported at once, so that a restart does not forget it. Later changes can still explain it. */
   async noteCommit(transactionId: number): Promise<void> {
     const { database, survey, status, untilVisible } = this.#options;
+    await this.#checkNewPartitions();
     for (const [tableId, { rows, counted }] of [...this.#checks]) {
       if (counted !== undefined) continue;
       this.#checks.delete(tableId);
@@ -94,6 +106,20 @@ export class TruncateChecks {
       this.#checks.delete(tableId);
       if (rows === counted.all) this.#options.status.withdrawDifferences(String(tableId));
     }
+  }
+
+  /** A partition is announced before its first row, so a TRUNCATE leaves it empty or is followed by more rows. */
+  async #checkNewPartitions(): Promise<void> {
+    const { database, survey, status } = this.#options;
+    for (const [id, announcements] of this.#newPartitions) {
+      const rootId = survey.surveyed(id)?.root.id;
+      const table = survey.readable.find((each) => each.id === rootId);
+      const partition = table?.published?.hiddenPartitions.find((each) => each.id === id);
+      if (table === undefined || partition === undefined) continue;
+      if (announcements > 1 || !partition.isAnnouncedAfterTruncate || (await isTableEmpty(database, id)))
+        status.addDifference(truncatedNewPartitionWarning(table, partition), String(table.id));
+    }
+    this.#newPartitions.clear();
   }
 
   async #isEmpty(table: DiscoveredTable): Promise<boolean> {

@@ -18,7 +18,7 @@ export interface PublicationEntry {
   /** Its partitions have different column lists. `columns` are those that all of them have. */
   readonly hasUnequalLists: boolean;
   /** Like `id`, for the partitions that depend on another entry than the table's. */
-  readonly partitionEntries: ReadonlyMap<number, number>;
+  readonly partitionEntries: ReadonlyMap<number, string>;
   /** The partitions that are published as a table above them. PostgreSQL does not send their TRUNCATE. */
   readonly hiddenPartitions: readonly TablePartition[];
   /** The table or its partitions, if they have no entry of their own. PostgreSQL lets them become unlogged. */
@@ -149,7 +149,7 @@ function publishedOf(
   const own = entryOf(table);
   if (own === undefined && table.partitions.length === 0) return undefined;
   const used = new Set(own !== undefined && table.partitions.length === 0 ? [own] : []);
-  const partitionEntries = new Map<number, number>();
+  const partitionEntries = new Map<number, string>();
   const hiddenPartitions: TablePartition[] = [];
   for (const partition of table.partitions) {
     const entries = partition.ancestors.map(entryOf);
@@ -159,7 +159,9 @@ function publishedOf(
     const applied = publication.isViaRoot ? topmost : entries[0];
     const entry = applied !== undefined && isRestricted(applied) ? applied : { id: topmost.id, targetId: partition.id };
     used.add(entry);
-    if (entry.id !== own?.id) partitionEntries.set(partition.id, entry.id);
+    // A partition can leave a published schema and return.
+    const placement = schemas.get(topmost.targetId) === topmost ? `:${partition.ancestors[level]?.placement}` : "";
+    if (entry.id !== own?.id) partitionEntries.set(partition.id, `${entry.id}${placement}`);
     if (publication.isViaRoot && level > 0) hiddenPartitions.push(partition);
   }
   const lists = [...used].flatMap(({ columns }) => (columns ? [columns] : []));

@@ -1,0 +1,64 @@
+/** PostgreSQL announces a partition under its own name, and not again when its root gets another name. */
+import assert from "node:assert/strict";
+import { type DatabaseCase, testDatabaseCases } from "./database-cases.ts";
+
+const cases = new Map<string, DatabaseCase>();
+
+const partitioned = (name: string): string => `CREATE TABLE ${name} (id int PRIMARY KEY) PARTITION BY RANGE (id);
+  CREATE TABLE ${name}_rest PARTITION OF ${name} DEFAULT; INSERT INTO ${name} VALUES (1);`;
+const marks = "CREATE TABLE marks (id int PRIMARY KEY); INSERT INTO marks VALUES (0);";
+const whole = "CREATE PUBLICATION whole FOR ALL TABLES";
+const settings = { "publication.name": "whole", "table.include.list": "public.items,public.marks" };
+
+cases.set("changes of partitions follow their root when it is renamed to a table that is read", async (create) => {
+  const shop = await create(`${partitioned("staged")} ${marks} ${whole}`);
+  await shop.configure(settings);
+  await shop.operations("marks", "r0");
+  await shop.sql.unsafe("INSERT INTO staged VALUES (2); INSERT INTO marks VALUES (1)");
+  await shop.operations("marks", "c1");
+  await shop.sql.unsafe("ALTER TABLE staged RENAME TO items");
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  await shop.sql.unsafe("INSERT INTO items VALUES (3)");
+  await shop.untilCopied("items");
+});
+
+cases.set("changes of partitions reach the copy after their root had another name for a moment", async (create) => {
+  const shop = await create(`${partitioned("items")} ${marks} ${whole}`);
+  await shop.configure(settings);
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  await shop.sql.unsafe(
+    "ALTER TABLE items RENAME TO other; INSERT INTO other VALUES (2); INSERT INTO marks VALUES (1)",
+  );
+  await shop.operations("marks", "c1");
+  await shop.sql.unsafe("ALTER TABLE other RENAME TO items; INSERT INTO items VALUES (3)");
+  await shop.untilCopied("items");
+});
+
+cases.set("changes of a table follow its schema when that is renamed to one that is read", async (create) => {
+  const shop = await create(`CREATE SCHEMA staged; CREATE TABLE staged.items (id int PRIMARY KEY); ${marks} ${whole}`);
+  await shop.configure(settings);
+  await shop.operations("marks", "r0");
+  await shop.sql.unsafe("INSERT INTO staged.items VALUES (1); INSERT INTO marks VALUES (1)");
+  await shop.operations("marks", "c1");
+  await shop.sql.unsafe("ALTER SCHEMA public RENAME TO former; ALTER SCHEMA staged RENAME TO public");
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  await shop.sql.unsafe("INSERT INTO items VALUES (2)");
+  await shop.untilCopied("items");
+});
+
+cases.set("the status names a table whose partition has left its published schema for a moment", async (create) => {
+  const shop = await create(`${partitioned("items")} CREATE SCHEMA parts; ALTER TABLE items_rest SET SCHEMA parts;
+    CREATE PUBLICATION whole FOR TABLES IN SCHEMA parts`);
+  await shop.configure({ ...settings, "table.include.list": "public.items" });
+  await shop.operations("items", "r1");
+  assert.doesNotMatch(await shop.status(), /trace/);
+  await shop.sql.unsafe(
+    "ALTER TABLE parts.items_rest SET SCHEMA public; DELETE FROM items; ALTER TABLE items_rest SET SCHEMA parts",
+  );
+  await shop.untilStatus(/public.items was replaced, or was not read or published/);
+});
+
+testDatabaseCases("the PostgreSQL source follows partitions whose root or schema changes", cases);
