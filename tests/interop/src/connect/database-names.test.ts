@@ -1,4 +1,4 @@
-/** PostgreSQL announces a partition under its own name, and not again when its root gets another name. */
+/** Names and publications can change without an announcement, and change back between two surveys. */
 import assert from "node:assert/strict";
 import { type DatabaseCase, testDatabaseCases } from "./database-cases.ts";
 
@@ -61,4 +61,48 @@ cases.set("the status names a table whose partition has left its published schem
   await shop.untilStatus(/public.items was replaced, or was not read or published/);
 });
 
-testDatabaseCases("the PostgreSQL source follows partitions whose root or schema changes", cases);
+for (const [event, statements, warning] of [
+  [
+    "a column has another name",
+    "ALTER TABLE items RENAME v TO other; UPDATE items SET other = 2; ALTER TABLE items RENAME other TO v",
+    /public.items was changed while a column was named other/,
+  ],
+  [
+    "the publication leaves out deletions",
+    `ALTER PUBLICATION whole SET (publish = 'insert'); DELETE FROM items;
+    ALTER PUBLICATION whole SET (publish = 'insert, update, delete, truncate')`,
+    /The publication whole was altered/,
+  ],
+] as const) {
+  cases.set(`the status reports a change while ${event} between two surveys`, async (create) => {
+    const shop = await create(
+      `CREATE TABLE items (id int PRIMARY KEY, v int); INSERT INTO items VALUES (1, 1); ${whole}`,
+    );
+    await shop.configure(settings);
+    await shop.operations("items", "r1");
+    await shop.sql.unsafe("INSERT INTO items VALUES (2)");
+    await shop.operations("items", "c2");
+    assert.doesNotMatch(await shop.status(), /trace/);
+    await shop.sql.unsafe(`${statements}; INSERT INTO items VALUES (3)`);
+    await shop.operations("items", "c3");
+    await shop.untilStatus(warning);
+  });
+}
+
+cases.set(
+  "columns that are renamed, dropped and added while the connector is stopped leave no warning",
+  async (create) => {
+    const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v int); INSERT INTO items VALUES (1, 1);
+    CREATE TABLE marks (LIKE items INCLUDING ALL); INSERT INTO marks VALUES (1, 1)`);
+    await shop.configure();
+    await shop.operations("marks", "r1");
+    await shop.stop();
+    await shop.sql.unsafe(`UPDATE items SET v = 2; ALTER TABLE items RENAME v TO w;
+    UPDATE marks SET v = 2; ALTER TABLE marks DROP v, ADD w int; INSERT INTO marks VALUES (2)`);
+    await shop.request("PUT", "/resume");
+    await shop.operations("marks", "c2");
+    assert.doesNotMatch(await shop.status(), /trace/);
+  },
+);
+
+testDatabaseCases("the PostgreSQL source follows or reports changes of names and of the publication", cases);

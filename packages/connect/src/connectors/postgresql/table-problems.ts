@@ -111,6 +111,12 @@ export const truncatedNewPartitionWarning = (table: TableName, partition: TableN
 export const temporaryNameWarning = (table: TableName, other: TableName): string =>
   `${formatTableName(table)} was changed while it was named ${formatTableName(other)}, so copies may differ until you read it again with samsa connect snapshot.`;
 
+export const temporaryColumnWarning = (table: TableName, column: string): string =>
+  `${formatTableName(table)} was changed while a column was named ${column}, so copies may differ until you read it again with samsa connect snapshot.`;
+
+export const alteredPublicationWarning = (name: string): string =>
+  `The publication ${name} was altered. If it has left out operations for some time, copies differ until you read their tables again with samsa connect snapshot.`;
+
 export const partitionIdentityWarning = (table: TableName): string =>
   `A partition of ${formatTableName(table)} has a replica identity that is not a key of the whole table, so copies can keep rows that are updated or deleted. Give the partitions REPLICA IDENTITY FULL, and read the table again with samsa connect snapshot.`;
 

@@ -17,6 +17,7 @@ import { droppedSnapshotRequestWarning, planTruncateRecord } from "../../debeziu
 import { parseMessageKeyColumns, sharedTopicWarnings, tableNameMatcher } from "../../debezium/table-names.ts";
 import type { SourceProblemReporter } from "../../source-status.ts";
 import {
+  type CatalogColumn,
   type CatalogRelation,
   formatTableName,
   isTableEmpty,
@@ -31,6 +32,7 @@ import type { Publication, PublicationEntry } from "../replication/publication.t
 import { resnapshotHint } from "../replication/start-position.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import {
+  alteredPublicationWarning,
   droppedPrimaryKeyWarning,
   droppedTablePartitionWarning,
   droppedTableWarning,
@@ -42,6 +44,7 @@ import {
   redefinedPrimaryKeyWarning,
   replicaIdentityProblem,
   rewrittenTableWarning,
+  temporaryColumnWarning,
   temporaryNameWarning,
   truncatedPartitionWarning,
   unpublishableTableProblem,
@@ -148,7 +151,24 @@ export class TableDiscovery {
       status.addDifference(temporaryNameWarning(current, relation));
   }
 
+  /** A column can lose its name and get it back, too. Otherwise its table has got a snapshot, or a report. */
+  reportTemporaryColumn(table: TableName, relation: PgoutputRelation, catalog: readonly CatalogColumn[]): void {
+    const other = this.#unknownColumnsOf(relation).find((name) => !catalog.some((each) => each.name === name));
+    if (other === undefined || this.#options.loading.has(table)) return;
+    if (catalog.some(({ name, isGenerated }) => !isGenerated && !relation.columns.some((each) => each.name === name)))
+      this.#options.status.addDifference(temporaryColumnWarning(table, other));
+  }
+
+  #unknownColumnsOf({ id, columns }: PgoutputRelation): string[] {
+    const root = this.surveyed(id)?.root;
+    const mark = root && this.#known.tables?.get(formatTableName(root));
+    if (mark === undefined || mark.id !== root?.id) return [];
+    const known = new Set(mark.columns.map(([, name]) => name));
+    return columns.map(({ name }) => name).filter((name) => !known.has(name));
+  }
+
   isNew(relation: PgoutputRelation): boolean {
+    if (this.#unknownColumnsOf(relation).length > 0) return true;
     const isRelevant = this.#isRead(relation) || this.#remembered.get(relation.id)?.id === relation.id;
     const surveyed = this.surveyed(relation.id)?.relation;
     return isRelevant && (surveyed === undefined || formatTableName(surveyed) !== formatTableName(relation));
@@ -160,6 +180,7 @@ export class TableDiscovery {
     const requests = new Map(this.#context.takeSnapshotRequests?.().map((request) => [request.table, request]));
     const { states, publisher, existing } = await this.#read();
     if (!isFirst) this.#reportRemovedRows(states, existing);
+    if (!isFirst) this.#reportAlteredPublication(publisher);
     const unfinished = loading.unfinished.join();
     const marks = new Map<string, TableFingerprint>();
     const problems = unpublishedOperationWarnings(publisher);
@@ -179,7 +200,11 @@ export class TableDiscovery {
       const customKey = (this.#customKeyOf(name) ?? []).filter((each) =>
         state.columns.some((column) => column.name === each),
       );
-      const mark = { ...tableFingerprintOf(state, earlier), customKey };
+      const mark = {
+        ...tableFingerprintOf(state, earlier),
+        customKey,
+        publicationVersion: publisher.publication?.version,
+      };
       this.#remember(table, mark, published);
       const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
       const request = requests.get(name);
@@ -260,6 +285,14 @@ export class TableDiscovery {
       if (table?.id === id && partitions.some(([each]) => !remaining.has(each)))
         status.addDifference(droppedTablePartitionWarning(table));
     }
+  }
+
+  /** Its options can change and change back between two surveys. */
+  #reportAlteredPublication({ settings, publication }: PublicationContext): void {
+    const version = publication?.version;
+    const marks = [...(this.#known.tables?.values() ?? [])];
+    if (marks.some(({ publicationVersion = version }) => publicationVersion !== version))
+      this.#options.status.addDifference(alteredPublicationWarning(settings["publication.name"]));
   }
 
   /** The catalogue does not always show which statement has replaced a file. A TRUNCATE may still be in the stream. */

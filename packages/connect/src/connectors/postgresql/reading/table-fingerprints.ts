@@ -15,6 +15,8 @@ export interface TableFingerprint {
   readonly fileId: number;
   /** The id of its entry in the publication; null if it has none. */
   readonly entry: string | null;
+  /** Changes when the publication leaves out operations for a moment. */
+  readonly publicationVersion?: string | undefined;
   /** Changes when the table leaves its schema and returns. */
   readonly placement?: string | null;
   /** Also those that were dropped, since a sink keeps their values. */

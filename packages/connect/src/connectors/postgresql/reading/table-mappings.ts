@@ -29,7 +29,7 @@ import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 export interface TableMappingsOptions {
   readonly database: PostgresDatabase;
   readonly settings: TableMappingSettings;
-  readonly survey: Pick<TableDiscovery, "remembered" | "surveyed" | "reportTemporaryName">;
+  readonly survey: Pick<TableDiscovery, "remembered" | "surveyed" | "reportTemporaryName" | "reportTemporaryColumn">;
   isRead(table: TableName): boolean;
   addDifference(text: string): void;
 }
@@ -136,6 +136,7 @@ export class TableMappings {
       return;
     }
     const catalog = await listColumns(database, [table.id]);
+    survey.reportTemporaryColumn(table, relation, catalog);
     const listed = remembered?.publishedColumns;
     const layout = rowLayoutOfRelation(relation, {
       catalog: catalog.filter(({ name, isGenerated }) => !isGenerated || (listed?.includes(name) ?? true)),

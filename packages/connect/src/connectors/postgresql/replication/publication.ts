@@ -28,6 +28,8 @@ export interface PublicationEntry {
 }
 
 export interface PublicationState {
+  /** The transaction that has last changed its options, its name or its owner. */
+  readonly version: string;
   /** Operations that it leaves out, such as `delete`. */
   readonly omitted: readonly string[];
   readonly isOwned: boolean;
@@ -40,6 +42,7 @@ export interface PublicationState {
 
 interface PublicationRow {
   readonly id: number;
+  readonly version: string;
   readonly isForAllTables: boolean;
   readonly isViaRoot: boolean;
   readonly isOwned: boolean;
@@ -73,7 +76,7 @@ export class Publication {
   /** Undefined if it does not exist. The view `pg_publication_tables` is not used, because it locks the tables. */
   async state(): Promise<PublicationState | undefined> {
     const [row] = await this.#database.query<PublicationRow>(
-      `SELECT oid::int8::float8 AS id, puballtables AS "isForAllTables", pubviaroot AS "isViaRoot",
+      `SELECT oid::int8::float8 AS id, xmin::text AS version, puballtables AS "isForAllTables", pubviaroot AS "isViaRoot",
               pg_has_role(pubowner, 'USAGE') AS "isOwned", pubinsert AS insert, pubupdate AS update, pubdelete AS delete,
               pubtruncate AS truncate, to_regclass('pg_catalog.pg_publication_namespace') IS NOT NULL AS "hasFilters"
          FROM pg_publication WHERE pubname = $1`,
@@ -96,6 +99,7 @@ export class Publication {
       : new Map<number, Entry>();
     return {
       omitted: (["insert", "update", "delete", "truncate"] as const).filter((operation) => !row[operation]),
+      version: row.version,
       isOwned: row.isOwned,
       isViaRoot: row.isViaRoot,
       of: (table) => publishedOf(table, row, tables, schemas),
