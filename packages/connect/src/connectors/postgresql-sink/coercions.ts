@@ -86,6 +86,8 @@ function verdictOf(given: TypedColumnValue, written: unknown, name: string): "ke
       const isBits =
         schema?.name === "io.debezium.data.Bits" || sourceType?.startsWith("bit") || (isFromDebezium && !isText);
       if (written === value) return "unlisted";
+      // After `unwrap` they are plain bytes, whose leading zeros only a fixed length restores.
+      if (name === "bit" && isBinary && String(value) !== "") return "kept";
       return isBits || typeof value === "boolean" ? "kept" : "replaced";
     }
     case "point":
