@@ -250,7 +250,8 @@ function fieldText(
   entries: ReadonlyMap<string | undefined, Message>,
 ): string {
   const { name, number, label = "LABEL_OPTIONAL", typeName } = field;
-  const entry = field.type === "TYPE_MESSAGE" ? entries.get(lastPart(typeName)) : undefined;
+  const isNested = !typeName?.startsWith(".") || typeName.endsWith(`.${message.name}.${lastPart(typeName)}`);
+  const entry = field.type === "TYPE_MESSAGE" && isNested ? entries.get(lastPart(typeName)) : undefined;
   const options = [
     ...(field.defaultValue ? [`default = ${defaultText(field)}`] : []),
     ...(field.jsonName && field.jsonName !== protobuf.util.jsonName(name ?? "")
@@ -267,7 +268,8 @@ function fieldText(
   const isExplicit = label !== "LABEL_OPTIONAL" || field.proto3Optional === true || (syntax === "proto2" && !isInOneof);
   const rule = isExplicit ? `${label.replace("LABEL_", "").toLowerCase()} ` : "";
   const declared = message.nestedType?.find((each) => each.name === lastPart(typeName));
-  if (label === "LABEL_REPEATED" && declared?.options?.mapEntry === true) return `repeated ${declared.name} ${end}`;
+  if (label === "LABEL_REPEATED" && isNested && declared?.options?.mapEntry === true)
+    return `repeated ${declared.name} ${end}`;
   if (!isGroup(field, syntax)) return `${rule}${typeText(field)} ${end}`;
   return `${rule}group ${declared?.name} = ${number} {\n${messageBody(declared ?? {}, syntax)}}`;
 }

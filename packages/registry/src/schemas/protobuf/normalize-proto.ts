@@ -5,6 +5,7 @@
 import protobuf from "protobufjs";
 import { isMapEntry } from "./map-entries.ts";
 import { type ProtoStatement, protoKeywordOf } from "./proto-statements.ts";
+import { findTypeInScope } from "./type-names.ts";
 
 export function normalizeProto(
   statements: readonly ProtoStatement[],
@@ -30,7 +31,9 @@ function within(statements: readonly ProtoStatement[], scope: protobuf.Namespace
 }
 
 function scopeOf(statement: ProtoStatement, scope: protobuf.NamespaceBase): protobuf.NamespaceBase {
-  const found = protoKeywordOf(statement) === "message" ? scope.get(statement.tokens.at(-1) ?? "") : null;
+  const { tokens } = statement;
+  const name = protoKeywordOf(statement) === "message" ? tokens.at(-1) : tokens[1] === "group" ? tokens[2] : undefined;
+  const found = name === undefined ? null : scope.get(name);
   return found instanceof protobuf.Type ? found : scope;
 }
 
@@ -40,7 +43,7 @@ function inFull(tokens: readonly string[], scope: protobuf.NamespaceBase): reado
   return tokens.map((token, index) => {
     const isType = end === -1 ? tokens[index + 1] === ")" || tokens[index - 1] === "extend" : index < end - 1;
     if (!isType || !/^\.?[A-Za-z_]/.test(token)) return token;
-    const found = scope.lookup(token, [protobuf.Type, protobuf.Enum]);
+    const found = findTypeInScope(scope, token) ?? scope.lookup(token, [protobuf.Type, protobuf.Enum]);
     return found === null || isMapEntry(found) ? token : (found as protobuf.ReflectionObject).fullName;
   });
 }

@@ -314,3 +314,36 @@ test("an extension with a group stays in the section of extensions if no message
   const text = 'syntax = "proto2"; message M { extensions 1 to 9; } extend M { optional group G = 1 {} }';
   assert.match(parse(text).canonicalText, /}\n\nextend M/);
 });
+
+test("the name of a Protobuf type means that of the innermost enclosing scope, as in protoc", () => {
+  const cases = [
+    ["message A { message B { enum S { X = 0; } } S s = 1; } enum S { Y = 0; }", [0], ".S"],
+    ["package p; message A { message B { message S {} } map<int32, S> s = 1; } message S {}", [0], ".p.S"],
+    ["message A { message B { S s = 1; } enum S { X = 0; } } enum S { Y = 0; }", [0, 0], ".A.S"],
+    ["package p; message A { message B { S s = 1; } message C { message S {} } } message S {}", [0, 0], ".p.S"],
+    // Only protobufjs accepts this schema.
+    ["message A { S s = 1; } message B { message S {} }", [0], ".B.S"],
+  ] as const;
+  for (const [text, indexes, name] of cases) {
+    const schema = parse(`syntax = "proto3"; ${text}`);
+    for (const each of [schema, parse(schema.normalizedText()), parse(schema.textAs?.("serialized") ?? "")]) {
+      const { s } = messageTypeAtIndexes(each as ProtobufSchema, indexes).fields;
+      assert.equal(s?.resolvedType?.fullName, name, text);
+    }
+  }
+});
+
+test("a type of a Protobuf schema does not hide one that its reference uses", () => {
+  const schema = parse('syntax = "proto3"; package a.b; import "d"; message M { D d = 1; } message S {}', {
+    s: 'syntax = "proto3"; package a; message S {}',
+    d: 'syntax = "proto3"; package a.b; import "s"; message D { S s = 1; }',
+  });
+  const { root } = messageTypeByName(schema as ProtobufSchema, "M");
+  assert.equal(root.lookupType(".a.b.D").fields.s?.resolvedType?.fullName, ".a.S");
+});
+
+test("a field of a compiled Protobuf schema is no map if its type only has the name of a map's entry type", () => {
+  const text = 'syntax = "proto3"; message M { map<string, int32> tags = 1; .TagsEntry s = 2; } message TagsEntry {}';
+  const { s } = messageTypeByName(parse(parse(text).textAs?.("serialized") ?? "") as ProtobufSchema, "M").fields;
+  assert.equal(s?.resolvedType?.fullName, ".TagsEntry");
+});

@@ -9,6 +9,7 @@ import { withProtoMapSyntax } from "./map-entries.ts";
 import { checkMessageSizes } from "./message-sizes.ts";
 import { normalizeProto } from "./normalize-proto.ts";
 import { parseProtoStatements, printProtoStatements, protoMessageNamesOf } from "./proto-statements.ts";
+import { qualifyFieldTypes } from "./type-names.ts";
 
 export interface ProtobufSchema extends ParsedSchema {
   readonly schemaType: "PROTOBUF";
@@ -100,6 +101,8 @@ function readFile(root: protobuf.Root, text: string, imported: Set<string>, pref
       imported.add(name);
       needed.push(...further);
     }
+    // The types of later files must not hide those that this one uses.
+    qualifyFieldTypes(root);
     return file;
   } catch (error) {
     throw new InvalidSchema(`${prefix}${messageOf(error)}`);
