@@ -10,6 +10,7 @@ import {
   protobufMessageNameForEdit,
   requireEditPreservesStrings,
   requireEditPreservesStructs,
+  requireEditPreservesUnits,
   requireLosslessJson,
 } from "./values/edited-value.ts";
 import { createSchemaWriter } from "./values/schema-writer.ts";
@@ -70,7 +71,13 @@ export async function encodeEditedValue(
   const edit = { text, value: parse(text), source: latest.source };
   requireEditPreservesStrings(source, rest, edit);
   requireEditPreservesStructs(source, rest, edit);
-  return encoder.encode(edit.value, prefix, new SlabAllocator());
+  const encoded = encoder.encode(edit.value, prefix, new SlabAllocator());
+  if (key !== latest.id)
+    requireEditPreservesUnits(source, rest, {
+      source: latest.source,
+      bytes: readSchemaPrefix(encoded, undefined).rest,
+    });
+  return encoded;
 }
 
 function createStore(options: RegistryOptions): SchemaStore {

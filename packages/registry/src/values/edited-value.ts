@@ -1,8 +1,11 @@
 /** Keeps what the JSON of a stored value does not show, when that JSON is edited and encoded again. */
-import { isPlainObject, isUtf8, parseJson, printJson, toBufferView } from "@samsa/values";
+import { isPlainObject, isRawJsonNumber, isUtf8, parseJson, printJson, toBufferView } from "@samsa/values";
 import protobuf from "protobufjs";
 import { messageTypeAtIndexes, messageTypeByName, parseProtobuf } from "../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
+import { type AnnotatedType, mapTypeToEntryStruct } from "../types/annotated-type.ts";
+import { schemaToAnnotatedType } from "../types/index.ts";
+import { storedUnitOf } from "../types/stored-unit.ts";
 import { avroDecoder, avroEncoder } from "./avro/avro-codec.ts";
 import { isBytes } from "./codec.ts";
 import { lastInvalidUtf8Text } from "./invalid-utf8.ts";
@@ -108,9 +111,10 @@ export function requireEditPreservesStrings(source: SchemaSource, bytes: Buffer,
   forEachText(original, "", (path, text, isBase64) => wasBase64.set(`${path} ${text}`, isBase64));
   forEachText(edit.value, "", (path, text, isBase64) => {
     if (text === "" || wasBase64.get(`${path} ${text}`) !== !isBase64) return;
-    const name = path === "" ? "the value" : `the field ${path.slice(1)}`;
     const change = isBase64 ? "was a string and is bytes" : "was bytes and is a string";
-    throw new Error(`${name} ${change} in the latest schema. Bytes are written in base64, so convert its text.`);
+    throw new Error(
+      `${nameAt(path)} ${change} in the latest schema. Bytes are written in base64, so convert its text.`,
+    );
   });
 }
 
@@ -130,6 +134,57 @@ function fieldPathsOf(value: unknown, path = ""): string[] {
   if (!isPlainObject(value)) return [];
   return Object.entries(value).flatMap(([name, item]) => [`${path}.${name}`, ...fieldPathsOf(item, `${path}.${name}`)]);
 }
+
+/** Throws if a decimal or a time is stored as before, but the schema of the edited value has another scale or unit. */
+export function requireEditPreservesUnits(
+  source: SchemaSource,
+  bytes: Buffer,
+  edited: { readonly source: SchemaSource; readonly bytes: Buffer },
+): void {
+  const units = new Map<string, string>();
+  forEachUnit(source, bytes, (path, text, unit) => units.set(`${path} ${text}`, unit));
+  forEachUnit(edited.source, edited.bytes, (path, text, unit) => {
+    const before = units.get(`${path} ${text}`) ?? unit;
+    // Zero is the same in all units, also as a decimal in base64.
+    if (before === unit || /^(0|"A*=*")$/.test(text)) return;
+    throw new Error(`${nameAt(path)} was in ${before} and is in ${unit} in the latest schema, so convert it.`);
+  });
+}
+
+/** Paths have only the names of fields, because an edit can move items, and a schema can get a union. */
+function forEachUnit(
+  source: SchemaSource,
+  bytes: Buffer,
+  visit: (path: string, text: string, unit: string) => void,
+): void {
+  const expanded = new Map<AnnotatedType, AnnotatedType>();
+  function walk(given: AnnotatedType, value: unknown, path: string): void {
+    if (value === null || value === undefined) return;
+    const type = expanded.get(given) ?? given.expand?.() ?? given;
+    expanded.set(given, type);
+    const unit = storedUnitOf(type);
+    const isNested = typeof value === "object" && !isBytes(value) && !isRawJsonNumber(value);
+    const members = new Map(isNested ? Object.entries(value) : []);
+    if (unit !== undefined && !isNested) visit(path, printJson(value), unit);
+    else if (type.kind === "struct")
+      for (const { name, property = name, type: field } of type.fields)
+        walk(field, members.get(property), `${path}.${name}`);
+    else if (type.kind === "union")
+      for (const { name, property = name, type: branch } of type.branches)
+        walk(branch, type.encoding === "named" ? members.get(property) : value, path);
+    else if ((type.kind === "list" || type.kind === "map") && Array.isArray(value) === isList(type)) {
+      const item = type.kind === "list" ? type.items : isList(type) ? mapTypeToEntryStruct(type) : type.values;
+      for (const each of members.values()) walk(item, each, path);
+    }
+  }
+  const message = source.schemaType === "PROTOBUF" ? decodeMessageIndexes(bytes).indexes : undefined;
+  walk(schemaToAnnotatedType(source, message), decodedValue(source, bytes), "");
+}
+
+const isList = (type: AnnotatedType): boolean =>
+  type.kind === "list" || (type.kind === "map" && type.encoding === "entries");
+
+const nameAt = (path: string): string => (path === "" ? "the value" : `the field ${path.slice(1)}`);
 
 function decodedValue(source: SchemaSource, bytes: Buffer): unknown {
   if (source.schemaType === "JSON") return exactJsonDecoder.decode(bytes, 0);

@@ -9,6 +9,7 @@ import {
   unionBranchName,
 } from "../../schemas/avro/plain-values.ts";
 import { avroToAnnotatedType } from "../../types/avro-types.ts";
+import { storedUnitOf } from "../../types/stored-unit.ts";
 import { recordInvalidUtf8Text } from "../invalid-utf8.ts";
 import { avscBranchName, toAvscName } from "./library-types.ts";
 import { javaScriptKindOf } from "./written-values.ts";
@@ -53,16 +54,11 @@ function textOfBytes(bytes: unknown): string {
   return text;
 }
 
-/** Compatibility ignores logical types, but with another unit the same number is another value. */
 function unitOf(avro: Exclude<AvroType, AvroUnionType>): string | undefined {
   const { logicalType, scale } = avro.properties;
-  // Debezium's times, and some decimals, have only a Connect name.
-  const type = avroToAnnotatedType(avro);
   if (logicalType === "decimal") return `decimals with the scale ${JSON.stringify(scale ?? 0)}`;
-  if (type.kind === "decimal") return `decimals with the scale ${type.scale}`;
-  if ("encoding" in type && type.encoding === "text") return undefined;
-  if ("digits" in type) return ["seconds", "millis", "micros", "nanos"][type.digits / 3];
-  return type.kind === "date" ? "days" : undefined;
+  // Debezium's times, and some decimals, have only a Connect name.
+  return storedUnitOf(avroToAnnotatedType(avro));
 }
 
 function fromUnion(reader: AvroType, writer: AvroUnionType): Resolve {

@@ -197,3 +197,34 @@ test("a value edited in the console is encoded with its subject's latest schema 
     },
   );
 });
+
+test("the console refuses an edit that leaves a decimal or a time unchanged if the latest schema has another unit", async (context) => {
+  const registry = new FakeRegistry();
+  const port = await registry.listen(createRealWorld({ logger: silentLogger }));
+  context.after(() => registry.close());
+  const schemas = createConsoleSchemaReader({ url: `http://127.0.0.1:${port}` }, false).schemas ?? assert.fail();
+  const avro = (type: unknown) => JSON.stringify({ type: "record", name: "R", fields: [{ name: "a", type }] });
+  const decimal = (scale: number) => avro(["null", { type: "bytes", logicalType: "decimal", precision: 9, scale }]);
+  const times = (logicalType: string) => avro({ type: "map", values: ["double", { type: "long", logicalType }] });
+  const json = (name: string) =>
+    JSON.stringify({ type: "array", items: { type: "integer", title: `io.debezium.time.${name}` } });
+  const cases = [
+    ["AVRO", decimal(2), decimal(4), '{"a":"BM4="}', '{"a":"AeB4"}'],
+    [
+      "AVRO",
+      times("timestamp-millis"),
+      times("timestamp-micros"),
+      '{"a":{"k":{"long":5}}}',
+      '{"a":{"k":{"long":5000}}}',
+    ],
+    ["JSON", json("Timestamp"), json("MicroTimestamp"), "[0,5]", "[0,5000]"],
+  ] as const;
+  for (const [index, [schemaType, old, latest, shown, converted]] of cases.entries()) {
+    const subject = `units${index}-value`;
+    registry.add(subject, old, { schemaType });
+    const original = await schemas.write(subject, shown);
+    registry.add(subject, latest, { schemaType });
+    await assert.rejects(schemas.write(subject, `${shown} `, original), /was in .* and is in .* in the latest schema/);
+    await schemas.write(subject, converted, original);
+  }
+});
