@@ -30,15 +30,18 @@ export function deleteSubject(
       throw new RegistryError(40405, `Subject '${subject}' was not deleted first before being permanently deleted`);
     return { records: permanentDeletion(state, versions), result: versions.map(({ version }) => version) };
   }
-  const last = valid.at(-1);
-  if (last === undefined)
+  if (valid.length === 0)
     throw new RegistryError(40404, `Subject '${subject}' was soft deleted.Set permanent=true to delete permanently`);
   requireNoReferrers(state, valid, { areDeletedCounted: false });
   const settings = [
     ...(state.config(subject) === undefined ? [] : state.deletionsOf({ keytype: "CONFIG", subject })),
     ...(state.mode(subject) === undefined ? [] : state.deletionsOf({ keytype: "MODE", subject })),
   ];
-  const deletion = createStoredRecord({ keytype: "DELETE_SUBJECT", subject }, { subject, version: last.version });
+  // Compaction replaces an earlier deletion by this one, so it includes the versions that are deleted already.
+  const deletion = createStoredRecord(
+    { keytype: "DELETE_SUBJECT", subject },
+    { subject, version: versions.at(-1)?.version },
+  );
   return { records: [deletion, ...settings], result: valid.map(({ version }) => version) };
 }
 

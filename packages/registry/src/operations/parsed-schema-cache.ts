@@ -27,7 +27,7 @@ export class ParsedSchemaCache {
   ): ParsedSchema {
     const dependencies = collectReferencedSchemaTexts(this.#state, context, references);
     const isLimited =
-      this.#state.schemaOfContent(context, computeSchemaGuid({ schemaType, schema, references })) === undefined;
+      this.#state.schemasOfContent(context, computeSchemaGuid({ schemaType, schema, references })).length === 0;
     try {
       return parseSchema({ schemaType, schema, references, dependencies }, { isStored, isLimited });
     } catch (error) {
@@ -56,13 +56,17 @@ export class ParsedSchemaCache {
     return parsed;
   }
 
-  /** Returns the schema with this content in the context; undefined if there is none. */
-  find(context: string, content: SchemaContent): SchemaWithId | undefined {
+  /** Returns a schema with this content in the context; undefined if there is none. `isWanted` chooses among its ids. */
+  find(
+    context: string,
+    content: SchemaContent,
+    isWanted: (schema: SchemaWithId) => boolean = () => true,
+  ): SchemaWithId | undefined {
     const contentId = computeSchemaGuid(content);
-    const found = this.#state.schemaOfContent(context, contentId);
+    const found = this.#state.schemasOfContent(context, contentId).find(isWanted);
     if (found !== undefined) return found;
     this.#readForeign(context, content);
-    return this.#state.schemaOfContent(context, contentId);
+    return this.#state.schemasOfContent(context, contentId).find(isWanted);
   }
 
   /** Other registries store the same schema with a different text. Parsing all of them would take seconds. */

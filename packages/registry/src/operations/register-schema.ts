@@ -10,7 +10,7 @@ import { parseQualifiedSubject } from "../state/subject-name.ts";
 import { findIncompatibilities, incompatibleSchemaError } from "./check-compatibility.ts";
 import type { RegistryOperationResult } from "./operation-result.ts";
 import type { ParsedSchemaCache } from "./parsed-schema-cache.ts";
-import { resolveReferences } from "./references.ts";
+import { findReferencingSchemas, resolveReferences } from "./references.ts";
 import { effectiveSubjectConfig, requireWritableSubject } from "./settings.ts";
 
 export interface SchemaRequest extends SchemaContent {
@@ -124,8 +124,8 @@ function versionWith(
 ): SchemaVersion | undefined {
   const [first] = versions;
   if (first === undefined) return undefined;
-  const schema = known.find(first.identified.context, content);
-  return versions.findLast(({ identified }) => identified === schema);
+  const versionOf = (schema: SchemaWithId | undefined) => versions.findLast(({ identified }) => identified === schema);
+  return versionOf(known.find(first.identified.context, content, (schema) => versionOf(schema) !== undefined));
 }
 
 function importSchema(
@@ -139,14 +139,27 @@ function importSchema(
   const content = { schemaType, schema, references, metadata, ruleSet };
   const { context } = parseQualifiedSubject(subject);
   const identified = state.schema(context, id);
-  if (identified !== undefined && known.find(context, content) !== identified)
+  if (identified !== undefined && known.find(context, content, (each) => each === identified) === undefined)
     throw new RegistryError(42207, `Overwrite new schema with id ${id} is not permitted.`);
   const versions = state.versionsOf(subject);
   const same = versions.find((each) => each.identified === identified && !each.isDeleted);
   if (same !== undefined && (request.version ?? same.version) === same.version)
     return { records: [], result: registered(same) };
   const version = request.version ?? (versions.at(-1)?.version ?? 0) + 1;
+  const replaced = state.version(subject, version);
+  if (replaced !== undefined && replaced.identified !== identified && isNeeded(state, replaced))
+    throw new RegistryError(
+      42205,
+      `Version ${version} of ${subject} has the id ${replaced.identified.id}, whose records could no longer be read. Import another version, or delete this one first.`,
+    );
   return store(state, { subject, version, id, content, identified });
+}
+
+/** Whether the version is the last one with its id, or others refer to it. */
+function isNeeded(state: RegistryState, version: SchemaVersion): boolean {
+  if (version.isDeleted) return false;
+  const referrers = findReferencingSchemas(state, [version], { areDeletedCounted: true });
+  return version.identified.versions.size === 1 || referrers.length > 0;
 }
 
 interface NewVersion {

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { deleteSubject, deleteVersion } from "../operations/delete-schemas.ts";
 import { lookUpSchema, registerSchema, type SchemaRequest } from "../operations/register-schema.ts";
 import { restoreSchemas } from "../operations/restore-schemas.ts";
-import { deleteConfig, setConfig } from "../operations/settings.ts";
+import { deleteConfig, setConfig, setMode } from "../operations/settings.ts";
 import type { SchemasTopicRecord } from "../records/stored-record.ts";
 import { FakeSchemasTopic } from "../testing/fake-schemas-topic.ts";
 import { openTestRegistry, singleNodeElection } from "../testing/open-test-registry.ts";
@@ -290,3 +290,44 @@ for (const { shape, given, stored } of legacyTexts)
       assert.deepEqual([await lookUp(given), await lookUp(stored)], [2, 1]);
     }
   });
+
+function setImportMode(registry: RegistryService, isImporting: boolean) {
+  const mode = isImporting ? "IMPORT" : "READWRITE";
+  return registry.change(({ state }) => setMode(state, undefined, { mode, isForced: true }));
+}
+
+test("an import is refused if it would replace the last version that has an id, unless that is deleted", async () => {
+  await using registry = await openTestRegistry(new FakeSchemasTopic());
+  await register(registry, "orders", order("a"));
+  await setImportMode(registry, true);
+  const other = { ...order("b"), id: 7, version: 1 };
+  await assert.rejects(register(registry, "orders", other), /Version 1 of orders has the id 1/);
+  await deleteAll(registry, "orders", false);
+  assert.equal((await register(registry, "orders", other)).id, 7);
+});
+
+test("deleted versions stay deleted after compaction if a lower version was imported and deleted later", async () => {
+  const topic = new FakeSchemasTopic();
+  await using registry = await openTestRegistry(topic);
+  for (const name of ["a", "b"]) await register(registry, "orders", order(name));
+  await deleteAll(registry, "orders", false);
+  await setImportMode(registry, true);
+  await register(registry, "orders", { ...order("c"), id: 7, version: 1 });
+  await deleteAll(registry, "orders", false);
+  topic.compact();
+  await using restarted = await openTestRegistry(topic);
+  assert.equal(restarted.parts.state.version("orders", 2)?.isDeleted, true);
+});
+
+test("a schema that was imported with two ids can be imported again, and each subject finds its own id", async () => {
+  await using registry = await openTestRegistry(new FakeSchemasTopic());
+  await setImportMode(registry, true);
+  for (const [subject, id] of Object.entries({ a: 1, b: 2, c: 2 }))
+    await register(registry, subject, { ...order(), id });
+  await setImportMode(registry, false);
+  const idIn = (subject: string) =>
+    lookUpSchema(registry.parts, subject, order(), { normalize, isDeletedFound: false }).identified.id;
+  assert.deepEqual(["a", "b", "c"].map(idIn), [1, 2, 2]);
+  for (const isPermanent of [false, true]) await deleteAll(registry, "a", isPermanent);
+  assert.equal(idIn("b"), 2);
+});

@@ -22,8 +22,8 @@ interface Version extends SchemaVersion {
 
 interface Context {
   readonly ids: Map<number, Identified>;
-  /** The key is the result of `computeSchemaGuid` for the content. */
-  readonly contents: Map<string, Identified>;
+  /** The key is the result of `computeSchemaGuid` for the content. Imports can give it several ids. */
+  readonly contents: Map<string, readonly Identified[]>;
   highestId: number;
 }
 
@@ -77,16 +77,15 @@ export class RegistryState {
   }
 
   /** `contentId`: the result of `computeSchemaGuid` for the content. */
-  schemaOfContent(context: string, contentId: string): SchemaWithId | undefined {
-    return find(this.#context(context), contentId);
+  schemasOfContent(context: string, contentId: string): readonly SchemaWithId[] {
+    return withContent(this.#context(context), contentId);
   }
 
   /** Registers another text with the same meaning, so that the schema is found by it too. */
   alsoKnownAs({ context, id }: SchemaWithId, contentId: string): void {
     const contextState = this.#context(context);
     const schema = contextState.ids.get(id);
-    if (schema !== undefined && find(contextState, contentId) === undefined)
-      contextState.contents.set(contentId, schema);
+    if (schema !== undefined) addContent(contextState, contentId, schema);
   }
 
   /** Returns all schemas with this GUID, which is the same in all contexts. */
@@ -191,7 +190,7 @@ export class RegistryState {
     if (known === undefined) {
       context.ids.set(id, identified);
       if (contentId !== given) this.foreignSchemas.add(identified);
-      if (find(context, contentId) === undefined) context.contents.set(contentId, identified);
+      addContent(context, contentId, identified);
     }
     this.#put({ subject, version, identified, isDeleted });
     this.#schemaCount++;
@@ -211,12 +210,13 @@ export class RegistryState {
     if (versions.size === 0) this.#subjects.delete(subject);
     this.#schemaCount--;
     const { identified } = schema;
-    const { ids, contents } = this.#context(identified.context);
+    const context = this.#context(identified.context);
+    const { ids, contents } = context;
     identified.versions.delete(schema);
     if (identified.versions.size > 0) return;
     if (ids.get(identified.id) === identified) ids.delete(identified.id);
     const contentId = computeSchemaGuid(identified.content);
-    if (contents.get(contentId) === identified) contents.delete(contentId);
+    if (withContent(context, contentId).length === 0) contents.delete(contentId);
   }
 
   #deleteSoftly(subject: string, upTo: number): void {
@@ -240,9 +240,12 @@ export class RegistryState {
   }
 }
 
-function find({ contents }: Context, contentId: string): Identified | undefined {
-  const schema = contents.get(contentId);
-  return schema?.versions.size === 0 ? undefined : schema;
+function withContent({ contents }: Context, contentId: string): readonly Identified[] {
+  return contents.get(contentId)?.filter(({ versions }) => versions.size > 0) ?? [];
+}
+
+function addContent(context: Context, contentId: string, schema: Identified): void {
+  context.contents.set(contentId, [...new Set(withContent(context, contentId)).add(schema)]);
 }
 
 function newContext(): Context {
