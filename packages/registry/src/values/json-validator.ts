@@ -8,7 +8,12 @@ import { parseDecimal, rescaleDecimalExactly } from "@samsa/values";
 import type { Ajv, KeywordDefinition, Options } from "ajv";
 import formats from "ajv-formats";
 import { compileRe2Pattern, createAjv, formatValidationError, readJsonSchema } from "../schemas/json/index.ts";
-import { isJsonSchemaObject, type JsonSchema, keywordsWithLiteralValues } from "../schemas/json/json-documents.ts";
+import {
+  isJsonSchemaObject,
+  type JsonSchema,
+  keywordsWithLiteralValues,
+  keywordsWithNames,
+} from "../schemas/json/json-documents.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 
 /** For schemas with patterns that need backtracking, such as lookahead. */
@@ -122,9 +127,6 @@ function isMultiple(value: number, divisor: number): boolean {
   return digits !== undefined && digits % unit.digits === 0n;
 }
 
-/** These keywords contain schemas or lists by name. */
-const nameKeywords = /^(properties|patternProperties|definitions|\$defs|dependencies|dependent(Schemas|Required))$/;
-
 /** Counts each reference as a step, and replaces what the library cannot compile. */
 function prepared(schema: unknown, ids = new Set<unknown>()): unknown {
   if (Array.isArray(schema)) return schema.map((each) => prepared(each, ids));
@@ -140,7 +142,7 @@ function prepared(schema: unknown, ids = new Set<unknown>()): unknown {
     if (keyword === "$id" && /^(\/|\w+:)/.test(String(each)) && ids.size === ids.add(each).size) return [];
     if (keyword === "enum" && Array.isArray(each) && each.length === 0) return [["not", {}]];
     if (keywordsWithLiteralValues.has(keyword)) return [[keyword, each]];
-    if (!nameKeywords.test(keyword) || !isJsonSchemaObject(each)) return [[keyword, prepared(each, ids)]];
+    if (!keywordsWithNames.test(keyword) || !isJsonSchemaObject(each)) return [[keyword, prepared(each, ids)]];
     return [[keyword, Object.fromEntries(Object.entries(each).map(([name, inner]) => [name, prepared(inner, ids)]))]];
   });
   return Object.fromEntries(entries);

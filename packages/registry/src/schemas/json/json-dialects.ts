@@ -5,7 +5,7 @@ import { Ajv2019 } from "ajv/dist/2019.js";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import draft06 from "ajv/dist/refs/json-schema-draft-06.json" with { type: "json" };
 import { InvalidSchema } from "../schema.ts";
-import { isJsonSchemaObject, type JsonSchema } from "./json-documents.ts";
+import { isJsonSchemaObject, type JsonSchema, keywordsWithLiteralValues, keywordsWithNames } from "./json-documents.ts";
 
 /** Unknown keywords are allowed, as the standard specifies. */
 const options: Options = { strict: false, allErrors: false, logger: false, validateFormats: false };
@@ -86,10 +86,13 @@ export function upgradeDraft04(schema: unknown): unknown {
   return { $schema: `${draft.startsWith("draft/") ? "https" : "http"}://json-schema.org/${draft}schema`, ...rest };
 }
 
-function fromDraft04(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(fromDraft04);
+function fromDraft04(value: unknown, hasNames = false): unknown {
+  if (Array.isArray(value)) return value.map((each) => fromDraft04(each));
   if (!isJsonSchemaObject(value)) return value;
-  const entries = Object.entries(value).map(([keyword, each]) => [keyword, fromDraft04(each)] as const);
+  const entries = Object.entries(value).map(([keyword, each]) => {
+    const isLiteral = !hasNames && keywordsWithLiteralValues.has(keyword);
+    return [keyword, isLiteral ? each : fromDraft04(each, !hasNames && keywordsWithNames.test(keyword))] as const;
+  });
   const schema: { [keyword: string]: unknown } = Object.fromEntries(entries);
   for (const [exclusive, bound] of [
     ["exclusiveMaximum", "maximum"],

@@ -15,6 +15,9 @@ interface Resource {
 
 /** Their content is a value, not a schema. */
 export const keywordsWithLiteralValues: ReadonlySet<string> = new Set(["const", "default", "enum", "examples"]);
+/** These keywords contain schemas or lists by name. A name may also be that of a keyword. */
+export const keywordsWithNames =
+  /^(properties|patternProperties|definitions|\$defs|dependencies|dependent(Schemas|Required))$/;
 /** The meta-schemas, which every implementation knows. */
 const knownEverywhere = /^https?:\/\/json-schema\.org\//;
 
@@ -57,7 +60,7 @@ export class JsonSchemaRefResolver {
     return resource;
   }
 
-  #index(value: unknown, outer: Resource): void {
+  #index(value: unknown, outer: Resource, hasNames = false): void {
     if (Array.isArray(value)) for (const each of value) this.#index(each, outer);
     if (!isJsonSchemaObject(value)) return;
     const { $id: id, $anchor, $dynamicAnchor } = value;
@@ -71,7 +74,8 @@ export class JsonSchemaRefResolver {
     for (const anchor of [$anchor, $dynamicAnchor]) if (typeof anchor === "string") resource.anchors.set(anchor, value);
     this.#resourceOf.set(value, resource);
     for (const [keyword, each] of Object.entries(value))
-      if (!keywordsWithLiteralValues.has(keyword) && typeof each === "object") this.#index(each, resource);
+      if (hasNames || !keywordsWithLiteralValues.has(keyword))
+        this.#index(each, resource, !hasNames && keywordsWithNames.test(keyword));
   }
 
   #checkReferences(value: unknown, path: string): void {

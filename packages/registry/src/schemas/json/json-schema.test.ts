@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findSchemaIncompatibilities, InvalidSchema, parseSchema } from "../index.ts";
+import { readJsonSchema } from "./json-schema.ts";
 
 function parse(schema: unknown, dependencies: { readonly [name: string]: unknown } = {}) {
   const texts = Object.entries(dependencies).map(([name, text]) => [name, JSON.stringify(text)] as const);
@@ -130,4 +131,16 @@ test("unevaluatedProperties=false makes a JSON Schema object closed, unless subs
   assert.deepEqual(rulesOf(one, empty), []);
   assert.deepEqual(rulesOf(empty, one), ["PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL"]);
   assert.notDeepEqual(rulesOf(one, schemaOf({}, { anyOf: [{ properties: { a: { type: "integer" } } }] })), []);
+});
+
+test("a property that has the name of a keyword, such as default, is compared through its $ref", () => {
+  const schema = (type: string) => ({ properties: { default: { $ref: "#/$defs/a" } }, $defs: { a: { type } } });
+  assert.deepEqual(rulesOf(schema("string"), schema("integer")), [["TYPE_CHANGED", "#/properties/default/type"]]);
+});
+
+test("the values in enum and default of a draft-04 schema keep their property id", () => {
+  const values = { enum: [{ id: "a" }], default: { id: "a" } };
+  const properties = { default: { ...values, maximum: 1, exclusiveMaximum: true } };
+  const root = readJsonSchema(JSON.stringify({ $schema: "http://json-schema.org/draft-04/schema#", properties }));
+  assert.deepEqual(root, { properties: { default: { ...values, exclusiveMaximum: 1 } } });
 });
