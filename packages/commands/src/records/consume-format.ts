@@ -58,7 +58,8 @@ export function createRecordFormatter(
   const ofValues = valueType ?? typeBy("value.deserializer");
   const ofHeaders = typeBy("headers.deserializer");
   const nothing = setting("null.literal");
-  const hasIds = setting("print.schema.ids").toLowerCase() === "true";
+  const isSet = (key: FormatterKey) => setting(key).trim().toLowerCase() === "true";
+  const hasIds = isSet("print.schema.ids");
   const shown = (bytes: DecodedValue, type: ValueTypeName | undefined): Buffer => {
     if (bytes === null) return Buffer.from(nothing);
     if (bytes instanceof SchemaDecodedValue) {
@@ -87,7 +88,7 @@ export function createRecordFormatter(
     ["print.key", ({ key }) => shown(key, ofKeys)],
     ["print.value", ({ value }) => shown(value, ofValues)],
   ];
-  const printed = fields.filter(([key]) => setting(key).toLowerCase() === "true").map(([, field]) => field);
+  const printed = fields.filter(([key]) => isSet(key)).map(([, field]) => field);
   const separator = Buffer.from(setting("key.separator"));
   const end = Buffer.from(setting("line.separator"));
   return (record) =>

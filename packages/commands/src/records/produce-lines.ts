@@ -9,7 +9,9 @@ import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 import type { KeyValueEncoders } from "./registry-values.ts";
 
-type Record = RecordToSend<Buffer | null, Buffer | null>;
+type Record = RecordToSend<Buffer | null, Buffer | null> & {
+  readonly headers?: readonly { readonly key: string; readonly value: Buffer | null }[];
+};
 type LineParser = (line: Buffer, number: number) => Record;
 
 const defaults = {
@@ -33,7 +35,7 @@ export function createLineParser(properties: ReadonlyMap<string, string>): LineP
     if (!readerPropertyKeys.some((known) => known === key))
       throw new StartError(`Unknown reader property ${key}; expected one of: ${readerPropertyKeys.join(", ")}`);
   const setting = (key: ReaderKey) => latin1(properties.get(key) ?? defaults[key] ?? "");
-  const isSet = (key: ReaderKey) => setting(key).toLowerCase() === "true";
+  const isSet = (key: ReaderKey) => setting(key).trim().toLowerCase() === "true";
   const marker = properties.has("null.marker") ? setting("null.marker") : undefined;
   const bytesOf = (text: string) => (text === marker ? null : Buffer.from(text, "latin1"));
 
@@ -47,10 +49,13 @@ export function createLineParser(properties: ReadonlyMap<string, string>): LineP
     if (isSet("ignore.error")) return [undefined, text];
     throw new StartError(`${what} has no separator "${Buffer.from(separator, "latin1")}".`);
   };
+  // In Kafka's reader this separator is a regular expression, so users escape characters such as `|`.
+  const headerSeparator = setting("headers.separator");
+  const unescapedSeparator = headerSeparator.replaceAll(/\\(\W)/g, "$1");
   /** Returns the headers as a list, because names may be repeated and the order matters. */
   const headersOf = (text: string, where: string) =>
     text
-      .split(setting("headers.separator"))
+      .split(text.includes(headerSeparator) ? headerSeparator : unescapedSeparator)
       .filter((header) => header !== "")
       .map((header) => {
         const [key, value] = cut(header, setting("headers.key.separator"), `A header of ${where}`);
@@ -72,7 +77,7 @@ export function createLineParser(properties: ReadonlyMap<string, string>): LineP
     return {
       value: bytesOf(rest),
       ...(key === undefined ? {} : { key: bytesOf(key) }),
-      ...(headers === undefined ? {} : { headers: headersOf(headers, where) }),
+      ...(headers === undefined || headers === marker ? {} : { headers: headersOf(headers, where) }),
     };
   };
 }
@@ -94,7 +99,11 @@ export function withSchemaEncoding(parse: LineParser, writers: KeyValueEncoders)
       }
     };
     const [key, value = null] = [encoded("key"), encoded("value")];
-    return { ...record, value, ...(key === undefined ? {} : { key }) };
+    // Consumers prefer a schema in a header to the one at the start of the bytes.
+    const headers = record.headers?.filter(
+      ({ key: name }) => name !== "__value_schema_id" && (name !== "__key_schema_id" || writers.key === undefined),
+    );
+    return { value, ...(key === undefined ? {} : { key }), ...(headers === undefined ? {} : { headers }) };
   };
 }
 
