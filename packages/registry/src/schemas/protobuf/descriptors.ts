@@ -251,7 +251,8 @@ function fieldText(
 ): string {
   const { name, number, label = "LABEL_OPTIONAL", typeName } = field;
   const isNested = !typeName?.startsWith(".") || typeName.endsWith(`.${message.name}.${lastPart(typeName)}`);
-  const entry = field.type === "TYPE_MESSAGE" && isNested ? entries.get(lastPart(typeName)) : undefined;
+  const mayBeMap = label === "LABEL_REPEATED" && isNested;
+  const entry = field.type === "TYPE_MESSAGE" && mayBeMap ? entries.get(lastPart(typeName)) : undefined;
   const options = [
     ...(field.defaultValue ? [`default = ${defaultText(field)}`] : []),
     ...(field.jsonName && field.jsonName !== protobuf.util.jsonName(name ?? "")
@@ -268,7 +269,7 @@ function fieldText(
   const isExplicit = label !== "LABEL_OPTIONAL" || field.proto3Optional === true || (syntax === "proto2" && !isInOneof);
   const rule = isExplicit ? `${label.replace("LABEL_", "").toLowerCase()} ` : "";
   const declared = message.nestedType?.find((each) => each.name === lastPart(typeName));
-  if (label === "LABEL_REPEATED" && isNested && declared?.options?.mapEntry === true)
+  if (mayBeMap && declared?.options?.mapEntry === true)
     return `repeated ${declared.name} ${end}`;
   if (!isGroup(field, syntax)) return `${rule}${typeText(field)} ${end}`;
   return `${rule}group ${declared?.name} = ${number} {\n${messageBody(declared ?? {}, syntax)}}`;
