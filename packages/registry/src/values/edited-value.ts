@@ -163,9 +163,12 @@ function forEachUnit(
     const type = expanded.get(given) ?? given.expand?.() ?? given;
     expanded.set(given, type);
     const unit = storedUnitOf(type);
-    const isNested = typeof value === "object" && !isBytes(value) && !isRawJsonNumber(value);
-    const members = new Map(isNested ? Object.entries(value) : []);
-    if (unit !== undefined && !isNested) visit(path, printJson(value), unit);
+    const members = new Map(
+      typeof value === "object" && !isBytes(value) && !isNumber(value) ? Object.entries(value) : [],
+    );
+    // The value may belong to another branch of a union.
+    const isOfType = type.kind === "decimal" ? isBytes(value) || typeof value === "string" : isNumber(value);
+    if (unit !== undefined && isOfType) visit(path, printJson(value), unit);
     else if (type.kind === "struct")
       for (const { name, property = name, type: field } of type.fields)
         walk(field, members.get(property), `${path}.${name}`);
@@ -183,6 +186,9 @@ function forEachUnit(
 
 const isList = (type: AnnotatedType): boolean =>
   type.kind === "list" || (type.kind === "map" && type.encoding === "entries");
+
+const isNumber = (value: unknown): boolean =>
+  typeof value === "number" || typeof value === "bigint" || isRawJsonNumber(value);
 
 const nameAt = (path: string): string => (path === "" ? "the value" : `the field ${path.slice(1)}`);
 

@@ -207,7 +207,7 @@ test("the console refuses an edit that leaves a decimal or a time unchanged if t
   const decimal = (scale: number) => avro(["null", { type: "bytes", logicalType: "decimal", precision: 9, scale }]);
   const times = (logicalType: string) => avro({ type: "map", values: ["double", { type: "long", logicalType }] });
   const json = (name: string) =>
-    JSON.stringify({ type: "array", items: { type: "integer", title: `io.debezium.time.${name}` } });
+    JSON.stringify({ type: "array", items: { type: ["integer", "string"], title: `io.debezium.time.${name}` } });
   const cases = [
     ["AVRO", decimal(2), decimal(4), '{"a":"BM4="}', '{"a":"AeB4"}'],
     [
@@ -217,7 +217,7 @@ test("the console refuses an edit that leaves a decimal or a time unchanged if t
       '{"a":{"k":{"long":5}}}',
       '{"a":{"k":{"long":5000}}}',
     ],
-    ["JSON", json("Timestamp"), json("MicroTimestamp"), "[0,5]", "[0,5000]"],
+    ["JSON", json("Timestamp"), json("MicroTimestamp"), '[0,5,"a"]', '[0,5000,"a"]'],
   ] as const;
   for (const [index, [schemaType, old, latest, shown, converted]] of cases.entries()) {
     const subject = `units${index}-value`;
