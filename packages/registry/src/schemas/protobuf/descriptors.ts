@@ -269,8 +269,7 @@ function fieldText(
   const isExplicit = label !== "LABEL_OPTIONAL" || field.proto3Optional === true || (syntax === "proto2" && !isInOneof);
   const rule = isExplicit ? `${label.replace("LABEL_", "").toLowerCase()} ` : "";
   const declared = message.nestedType?.find((each) => each.name === lastPart(typeName));
-  if (mayBeMap && declared?.options?.mapEntry === true)
-    return `repeated ${declared.name} ${end}`;
+  if (mayBeMap && declared?.options?.mapEntry === true) return `repeated ${declared.name} ${end}`;
   if (!isGroup(field, syntax)) return `${rule}${typeText(field)} ${end}`;
   return `${rule}group ${declared?.name} = ${number} {\n${messageBody(declared ?? {}, syntax)}}`;
 }
