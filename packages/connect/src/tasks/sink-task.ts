@@ -392,6 +392,7 @@ class SinkTask {
       for (const { key, value } of consumed.headerList)
         if (key !== typesHeaderName) headers.push({ key, ...(await converters.header.fromBytes(topic, value)) });
       const typed = this.#types.apply(header(typesHeaderName), topic, key, value, consumed.key);
+      this.#reportOtherPlaceholder(topic, header(typesHeaderName));
       stage = "TRANSFORMATION";
       const given = { topic, partition, offset, ...typed, headers, timestampMs: timestamp };
       const transformed = transform(given, (problem) => this.#context.progress.problem(problem));
@@ -408,6 +409,16 @@ class SinkTask {
       if (!isPreview) await this.#refuse(consumed, stage, error);
       return undefined;
     }
+  }
+
+  #reportOtherPlaceholder(topic: string, typesHeader: Uint8Array | null | undefined): void {
+    const own = this.#context.configuration.own["unavailable.value.placeholder"];
+    const written = own === undefined ? undefined : this.#types.placeholderOf(typesHeader, topic);
+    if (written !== undefined && written !== own)
+      this.#reportLoss(
+        topic,
+        `large values that an update leaves unchanged, because their source writes "${written}" for these. Give the sink the same unavailable.value.placeholder`,
+      );
   }
 
   #reportLoss(topic: string, loss: string | undefined): void {

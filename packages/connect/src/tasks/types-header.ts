@@ -108,6 +108,11 @@ export class DeclaredTypesReader {
   readonly #reader = new TypesHeaderReader();
   readonly #declared = new WeakMap<RecordTypes, DeclaredTypes>();
 
+  /** The source's placeholder for unchanged values, if it is not the default. */
+  placeholderOf(header: Uint8Array | null | undefined, topic: string): string | undefined {
+    return this.#reader.read(header, topic)?.placeholder;
+  }
+
   /** `header` is ignored if it is invalid, or if it was written for another topic. */
   apply(
     header: Uint8Array | null | undefined,

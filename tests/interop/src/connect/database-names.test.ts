@@ -1,5 +1,6 @@
 /** Names and publications can change without an announcement, and change back between two surveys. */
 import assert from "node:assert/strict";
+import { eventually } from "./copied-database.ts";
 import { type DatabaseCase, testDatabaseCases } from "./database-cases.ts";
 
 const cases = new Map<string, DatabaseCase>();
@@ -104,5 +105,13 @@ cases.set(
     assert.doesNotMatch(await shop.status(), /trace/);
   },
 );
+
+cases.set("a sink's status reports that its source has another placeholder", async (create) => {
+  const shop = await create(partitioned("items"));
+  await shop.configure({ "unavailable.value.placeholder": "same" });
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  await eventually(async () => assert.match(await shop.sinkStatus(), /the same unavailable.value.placeholder/));
+});
 
 testDatabaseCases("the PostgreSQL source follows or reports changes of names and of the publication", cases);
