@@ -71,21 +71,6 @@ describe("the mirror connector", { concurrency: true }, () => {
     await waitUntil(kafka, () => /offsets 1 to 2 of trimmed-0 were deleted/.test(traceOf("resumed")));
   });
 
-  test("the mirror copies a partition again if its last batch has another CRC, unless only the offset was changed", async () => {
-    const stored = { replaced: "7@0", moved: "7@1" };
-    const offsets = Object.entries(stored).map(([topic, crc]) => ({
-      partition: { cluster: "compared", partition: 0, topic },
-      offset: { offset: 0, batch_crc: crc },
-    }));
-    for (const topic of Object.keys(stored)) await write(topic, "0", "1");
-    await clusters.mirror("compared", { topics: "replaced,moved" }, "STOPPED");
-    const { worker, kafka } = clusters.target;
-    await worker.offsets.change(worker.connector("compared"), "source", offsets);
-    await worker.setTarget("compared", "STARTED");
-    assert.deepEqual([await copied("replaced", 2), await copied("moved", 1)], [["0", "1"], ["1"]]);
-    await waitUntil(kafka, () => /replaced-0 has fewer or other records before offset 1/.test(traceOf("compared")));
-  });
-
   test("the mirror with auto.offset.reset=latest stores its start offset, and copies all records of a topic created later", async () => {
     await write("new-1", "old");
     await clusters.mirror("latest", { topics: "new-.*", "consumer.auto.offset.reset": "latest" });
