@@ -4,15 +4,21 @@ import { join } from "node:path";
 import { root } from "./bundling.mjs";
 
 const packagePath = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
+const copyrightLine = /^[ \t]*Copyright .*\r?\n/gm;
 
 /** @param {readonly string[]} paths of the bundled files, relative to the repository's root */
 export function licencesOf(paths) {
   const packages = new Set(paths.flatMap((path) => packagePath.exec(path) ?? []));
-  // Many libraries have the same text, which follows the list of their names once.
-  const names = new Map();
-  for (const { title, text } of [...packages].sort().map(licenceOf))
-    names.set(text, `${names.get(text) ?? ""}${title}\n`);
-  return Array.from(names, ([text, titles]) => `${titles}\n${text}`).join("\n");
+  // Many libraries have the same terms, which follow the list of their names and copyright notices once.
+  const byTerms = new Map();
+  for (const { title, text } of [...packages].sort().map(licenceOf)) {
+    const notices = (text.match(copyrightLine) ?? []).map((line) => `  ${line.trim()}\n`).join("");
+    const terms = text.replace(copyrightLine, "");
+    const words = terms.replace(/\W+/g, " ").trim();
+    const { owners = "", first = terms } = byTerms.get(words) ?? {};
+    byTerms.set(words, { owners: `${owners}${title}\n${notices}`, first });
+  }
+  return Array.from(byTerms.values(), ({ owners, first }) => `${owners}\n${first.trim()}\n`).join("\n");
 }
 
 /** @param {string} path */
