@@ -5,11 +5,11 @@
 import protobuf from "protobufjs";
 import { isMapEntry } from "./map-entries.ts";
 import { type ProtoStatement, protoKeywordOf } from "./proto-statements.ts";
-import { findTypeInScope } from "./type-names.ts";
+import type { ScopedRoot } from "./type-names.ts";
 
 export function normalizeProto(
   statements: readonly ProtoStatement[],
-  root: protobuf.Root,
+  root: ScopedRoot,
   packageName: string,
 ): readonly ProtoStatement[] {
   const scope = packageName === "" ? root : (root.lookup(packageName) as protobuf.NamespaceBase);
@@ -40,10 +40,11 @@ function scopeOf(statement: ProtoStatement, scope: protobuf.NamespaceBase): prot
 /** The name of a type comes before the name of the field, or is in brackets. */
 function inFull(tokens: readonly string[], scope: protobuf.NamespaceBase): readonly string[] {
   const end = tokens.indexOf("=");
+  const root = scope.root as ScopedRoot;
   return tokens.map((token, index) => {
     const isType = end === -1 ? tokens[index + 1] === ")" || tokens[index - 1] === "extend" : index < end - 1;
     if (!isType || !/^\.?[A-Za-z_]/.test(token)) return token;
-    const found = findTypeInScope(scope, token) ?? scope.lookup(token, [protobuf.Type, protobuf.Enum]);
+    const found = root.findType(scope, token, root.file) ?? scope.lookup(token, [protobuf.Type, protobuf.Enum]);
     return found === null || isMapEntry(found) ? token : (found as protobuf.ReflectionObject).fullName;
   });
 }

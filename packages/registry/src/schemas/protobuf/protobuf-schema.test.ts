@@ -347,3 +347,36 @@ test("a field of a compiled Protobuf schema is no map if its type only has the n
   const { s } = messageTypeByName(parse(parse(text).textAs?.("serialized") ?? "") as ProtobufSchema, "M").fields;
   assert.equal(s?.resolvedType?.fullName, ".TagsEntry");
 });
+
+test("extend and rpc name the type of the innermost enclosing scope, also if it is declared later", () => {
+  const schema = parse(`syntax = "proto2"; package p;
+    message A { message S { optional int32 own = 1; } }
+    extend S { optional string note = 1; }
+    message S { extensions 1 to 9; }`);
+  const fieldsOf = (name: string) => Object.keys(messageTypeByName(schema as ProtobufSchema, name).fields);
+  assert.deepEqual([fieldsOf("A.S"), fieldsOf("S")], [["own"], [".p.note"]]);
+  const service = parse(
+    'syntax = "proto3"; package p; import "s"; message S {} service X { rpc Get (S) returns (S); }',
+    {
+      s: 'syntax = "proto3"; message S {}',
+    },
+  );
+  const compiled = Buffer.from(service.textAs?.("serialized") ?? "", "base64").toString();
+  assert.equal(compiled.match(/\.p\.S/g)?.length, 2);
+});
+
+test("a Protobuf file sees the types of an indirect import only if that is public", () => {
+  const cases = { "": ".a.S", public: ".a.b.S" };
+  for (const [modifier, name] of Object.entries(cases)) {
+    const references = {
+      outer: 'syntax = "proto3"; package a; message S {}',
+      inner: 'syntax = "proto3"; package a.b; message S {}',
+      d: `syntax = "proto3"; import ${modifier} "inner";`,
+    };
+    const text = 'syntax = "proto3"; package a.b; import "outer"; import "d"; message M { S s = 1; }';
+    for (const each of [text, parse(text, references).normalizedText()]) {
+      const { s } = messageTypeByName(parse(each, references) as ProtobufSchema, "M").fields;
+      assert.equal(s?.resolvedType?.fullName, name);
+    }
+  }
+});

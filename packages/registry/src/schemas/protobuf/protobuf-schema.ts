@@ -9,7 +9,7 @@ import { withProtoMapSyntax } from "./map-entries.ts";
 import { checkMessageSizes } from "./message-sizes.ts";
 import { normalizeProto } from "./normalize-proto.ts";
 import { parseProtoStatements, printProtoStatements, protoMessageNamesOf } from "./proto-statements.ts";
-import { qualifyFieldTypes } from "./type-names.ts";
+import { type ProtoFile, ScopedRoot } from "./type-names.ts";
 
 export interface ProtobufSchema extends ParsedSchema {
   readonly schemaType: "PROTOBUF";
@@ -58,18 +58,29 @@ export function parseProtobuf(
   };
 }
 
-function readFiles(text: string, references: ReadonlyMap<string, string>): protobuf.IParserResult {
-  const root = new protobuf.Root();
-  const imported = new Set(references.keys());
-  for (const [name, reference] of references) readFile(root, reference, imported, `in the reference ${name}: `);
-  const file = readFile(root, text, imported, "");
+function readFiles(
+  text: string,
+  references: ReadonlyMap<string, string>,
+): protobuf.IParserResult & { root: ScopedRoot } {
+  const root = new ScopedRoot();
+  // Well-known files are added as undefined.
+  const files = new Map<string, ProtoFile | undefined>(Array.from(references.keys(), (name) => [name, newFile()]));
+  for (const [name, reference] of references) {
+    root.file = files.get(name);
+    readFile(root, reference, files, `in the reference ${name}: `);
+  }
+  root.file = newFile();
+  const file = readFile(root, text, files, "");
   try {
+    root.qualifyTypeNames();
     root.resolveAll();
   } catch (error) {
     throw new InvalidSchema(messageOf(error));
   }
-  return file;
+  return { ...file, root };
 }
+
+const newFile = (): ProtoFile => ({ imports: [], publicImports: [] });
 
 const numberMax = 2 ** 29 - 1;
 
@@ -90,21 +101,37 @@ function textOf(schema: string, { isLegacy = false } = {}): string {
     : stripBom(schema);
 }
 
-function readFile(root: protobuf.Root, text: string, imported: Set<string>, prefix: string): protobuf.IParserResult {
+function readFile(
+  root: ScopedRoot,
+  text: string,
+  files: Map<string, ProtoFile | undefined>,
+  prefix: string,
+): protobuf.IParserResult {
   try {
+    const own = root.file;
     const file = protobuf.parse(text, root);
     const needed = [...(file.imports ?? []), ...(file.weakImports ?? [])];
+    own?.imports.push(...needed.flatMap((name) => files.get(name) ?? []));
+    own?.publicImports.push(...publicImportsOf(text).flatMap((name) => files.get(name) ?? []));
+    root.file = undefined;
     for (const name of needed) {
-      if (imported.has(name)) continue;
+      if (files.has(name)) continue;
       const further = addWellKnownImport(root, name);
       if (further === undefined) throw new Error(`the import ${JSON.stringify(name)} is not among the references`);
-      imported.add(name);
+      files.set(name, undefined);
       needed.push(...further);
     }
-    // The types of later files must not hide those that this one uses.
-    qualifyFieldTypes(root);
+    root.file = own;
     return file;
   } catch (error) {
     throw new InvalidSchema(`${prefix}${messageOf(error)}`);
   }
+}
+
+/** The library does not keep which imports are public. */
+function publicImportsOf(text: string): readonly string[] {
+  return (text.includes("public") ? parseProtoStatements(text) : []).flatMap(
+    ({ tokens: [keyword, modifier, name = ""] }) =>
+      keyword === "import" && modifier === "public" ? name.slice(1, -1) : [],
+  );
 }
