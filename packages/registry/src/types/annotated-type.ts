@@ -8,6 +8,8 @@ interface Annotations {
   readonly connect?: ConnectAnnotations | undefined;
   /** The type without the name that determines it: int64 for `MicroTimestamp`, a list for Protobuf's `…Entry`. */
   readonly base?: AnnotatedType | undefined;
+  /** The scale of an invalid Avro decimal, which is read as its physical type. */
+  readonly declaredScale?: number | undefined;
   /** Only for a type that is JSON because it is recursive, too large or one of several objects. Returns its structure. */
   readonly expand?: (() => AnnotatedType) | undefined;
   /** Only for a whole JSON Schema. Returns the type with the encodings that any keyword has for the members of `listed`. */

@@ -41,11 +41,17 @@ export function avroToAnnotatedType(type: AvroType, cache: Graph = new SchemaTyp
     const connect = readConnectAnnotations(type.properties);
     const recordName =
       type.kind === "record" && !namelessRecord.test(avroFullName(type)) ? avroFullName(type) : undefined;
-    return applyConnectAnnotations(logicalTypeOf(type) ?? physicalTypeOf(type, graph), {
+    const logical = logicalTypeOf(type);
+    const annotated = applyConnectAnnotations(logical ?? physicalTypeOf(type, graph), {
       ...connect,
       name: connect.name ?? recordName,
       type: connect.type ?? (type.kind === "float" ? "float32" : undefined),
     });
+    if (logical !== undefined || type.properties.logicalType !== "decimal") return annotated;
+    return {
+      ...annotated,
+      declaredScale: toSafeInteger(type.properties.scale) ?? ("scale" in annotated ? annotated.scale : 0),
+    };
   });
 }
 

@@ -1,5 +1,5 @@
 /** Finds time units and decimals in the parts of a JSON Schema that its type lacks: patterns, tuples, conditions and alternatives. */
-import { matchFieldIndexes, type Type, typeOfConnectLogicalName } from "@samsa/values";
+import { isPlainObject, isRawJsonNumber, matchFieldIndexes, type Type, typeOfConnectLogicalName } from "@samsa/values";
 import { compileRe2Pattern } from "../schemas/json/index.ts";
 import {
   hasSubschemas,
@@ -38,6 +38,42 @@ export class JsonEncodingFinder {
     const type = own.expand?.() ?? own;
     const result = isTime(listed) ? timeOf(type, candidates, listed) : this.#nested(type, candidates, listed);
     return result === type ? own : result;
+  }
+
+  /** Visits each scalar of a value with each time or decimal that it may be. Paths have no array indexes. */
+  forEachEncoding(
+    schemas: readonly unknown[],
+    value: unknown,
+    path: string,
+    visit: (type: AnnotatedType, value: unknown, path: string) => void,
+  ): void {
+    const candidates = [...this.#withParts(schemas.map((schema) => [schema, false])).keys()];
+    if (candidates.length === 0) return;
+    if (Array.isArray(value))
+      for (const [index, item] of value.entries())
+        this.forEachEncoding(
+          candidates.map((schema) => itemSchemaAt(schema, index)),
+          item,
+          path,
+          visit,
+        );
+    else if (isPlainObject(value) && !isRawJsonNumber(value))
+      for (const [name, item] of Object.entries(value))
+        this.forEachEncoding(
+          candidates.flatMap((schema) => propertySchemas(schema, name)),
+          item,
+          `${path}.${name}`,
+          visit,
+        );
+    else
+      for (const schema of candidates) {
+        const { title } = schema;
+        const type =
+          title === connectDecimalTitle
+            ? decimalTypeOfJsonSchema(schema, "string")
+            : typeOfConnectLogicalName(String(title));
+        if (type !== undefined) visit(type, value, path);
+      }
   }
 
   #withParts(schemas: readonly Candidate[]): Candidates {
@@ -209,6 +245,14 @@ function itemSchemas(schema: JsonSchemaObject): unknown[] {
   const [tuple, rest] = Array.isArray(items) ? [items, additionalItems] : [prefixItems, items];
   const some = [tuple, rest === undefined ? contains : undefined].flat().filter((each) => each !== undefined);
   return withRest(some, restSchemas(schema, rest, unevaluatedItems));
+}
+
+function itemSchemaAt(
+  { prefixItems, items, additionalItems, unevaluatedItems, contains }: JsonSchemaObject,
+  index: number,
+): unknown {
+  const [tuple, rest] = Array.isArray(items) ? [items, additionalItems] : [prefixItems, items];
+  return (Array.isArray(tuple) ? tuple[index] : undefined) ?? rest ?? contains ?? unevaluatedItems;
 }
 
 /** `unevaluated` does not describe the members that a subschema lists. */

@@ -1,10 +1,12 @@
 /** Keeps what the JSON of a stored value does not show, when that JSON is edited and encoded again. */
 import { isPlainObject, isRawJsonNumber, isUtf8, parseJson, printJson, toBufferView } from "@samsa/values";
 import protobuf from "protobufjs";
+import { parseJsonSchema } from "../schemas/json/index.ts";
 import { messageTypeAtIndexes, messageTypeByName, parseProtobuf } from "../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { type AnnotatedType, mapTypeToEntryStruct } from "../types/annotated-type.ts";
 import { schemaToAnnotatedType } from "../types/index.ts";
+import { JsonEncodingFinder } from "../types/json-encodings.ts";
 import { storedUnitOf } from "../types/stored-unit.ts";
 import { avroDecoder, avroEncoder } from "./avro/avro-codec.ts";
 import { isBytes } from "./codec.ts";
@@ -141,35 +143,42 @@ export function requireEditPreservesUnits(
   bytes: Buffer,
   edited: { readonly source: SchemaSource; readonly bytes: Buffer },
 ): void {
-  const units = new Map<string, string>();
-  forEachUnit(source, bytes, (path, text, unit) => units.set(`${path} ${text}`, unit));
-  forEachUnit(edited.source, edited.bytes, (path, text, unit) => {
-    const before = units.get(`${path} ${text}`) ?? unit;
-    // Zero is the same in all units, also as a decimal in base64.
-    if (before === unit || /^(0|"A*=*")$/.test(text)) return;
-    throw new Error(`${nameAt(path)} was in ${before} and is in ${unit} in the latest schema, so convert it.`);
-  });
+  const units = unitsOf(edited.source, edited.bytes);
+  for (const [key, { path, names }] of unitsOf(source, bytes)) {
+    const [before, after] = [names, units.get(key)?.names ?? names].map((each) => [...each].join(" or "));
+    if (before === after) continue;
+    throw new Error(`${nameAt(path)} was in ${before} and is in ${after} in the latest schema, so convert it.`);
+  }
 }
 
-/** Paths have only the names of fields, because an edit can move items, and a schema can get a union. */
-function forEachUnit(
-  source: SchemaSource,
-  bytes: Buffer,
-  visit: (path: string, text: string, unit: string) => void,
-): void {
+type Units = Map<string, { readonly path: string; readonly names: Set<string> }>;
+
+/**
+ * The units that each decimal and time may have, by its path and value. Paths have only the names of fields, because an
+ * edit can move items, and a schema can get a union.
+ */
+function unitsOf(source: SchemaSource, bytes: Buffer): Units {
+  const units: Units = new Map();
+  function add(type: AnnotatedType, value: unknown, path: string): void {
+    const unit = storedUnitOf(type);
+    // The value may belong to another branch of a union.
+    const isDecimal = type.kind === "decimal" || type.kind === "bytes";
+    const isOfType = isDecimal ? isBytes(value) || typeof value === "string" : isNumber(value);
+    // Zero is the same in all units, also as a decimal in base64.
+    if (unit === undefined || !isOfType || /^(0|"A*=*")$/.test(printJson(value))) return;
+    const key = `${path} ${printJson(value)}`;
+    units.set(key, { path, names: new Set(units.get(key)?.names).add(unit) });
+  }
   const expanded = new Map<AnnotatedType, AnnotatedType>();
   function walk(given: AnnotatedType, value: unknown, path: string): void {
     if (value === null || value === undefined) return;
     const type = expanded.get(given) ?? given.expand?.() ?? given;
     expanded.set(given, type);
-    const unit = storedUnitOf(type);
+    add(type, value, path);
     const members = new Map(
       typeof value === "object" && !isBytes(value) && !isNumber(value) ? Object.entries(value) : [],
     );
-    // The value may belong to another branch of a union.
-    const isOfType = type.kind === "decimal" ? isBytes(value) || typeof value === "string" : isNumber(value);
-    if (unit !== undefined && isOfType) visit(path, printJson(value), unit);
-    else if (type.kind === "struct")
+    if (type.kind === "struct")
       for (const { name, property = name, type: field } of type.fields)
         walk(field, members.get(property), `${path}.${name}`);
     else if (type.kind === "union")
@@ -181,7 +190,14 @@ function forEachUnit(
     }
   }
   const message = source.schemaType === "PROTOBUF" ? decodeMessageIndexes(bytes).indexes : undefined;
-  walk(schemaToAnnotatedType(source, message), decodedValue(source, bytes), "");
+  const value = decodedValue(source, bytes);
+  walk(schemaToAnnotatedType(source, message), value, "");
+  if (source.schemaType === "JSON") {
+    // The type lacks patterns, tuples, conditions and alternatives.
+    const { root, documents } = parseJsonSchema(source);
+    new JsonEncodingFinder(documents).forEachEncoding([root], value, "", add);
+  }
+  return units;
 }
 
 const isList = (type: AnnotatedType): boolean =>

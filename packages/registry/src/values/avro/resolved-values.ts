@@ -40,7 +40,7 @@ function compile(reader: AvroType, writer: AvroType): Resolve {
     return (value) =>
       Object.fromEntries(Object.entries(value as Properties).map(([key, item]) => [key, resolve(item)]));
   }
-  const [read, written] = [unitOf(reader), unitOf(writer)];
+  const [read, written] = [reader, writer].map((type) => storedUnitOf(avroToAnnotatedType(type)));
   if (read !== undefined && written !== undefined && read !== written)
     throw new Error(`a value in ${written} cannot be read as one in ${read}`);
   if (reader.kind === writer.kind) return (value) => value;
@@ -52,13 +52,6 @@ function textOfBytes(bytes: unknown): string {
   const text = String(bytes);
   if (text.includes("\ufffd")) recordInvalidUtf8Text(text, bytes as Buffer);
   return text;
-}
-
-function unitOf(avro: Exclude<AvroType, AvroUnionType>): string | undefined {
-  const { logicalType, scale } = avro.properties;
-  if (logicalType === "decimal") return `decimals with the scale ${JSON.stringify(scale ?? 0)}`;
-  // Debezium's times, and some decimals, have only a Connect name.
-  return storedUnitOf(avroToAnnotatedType(avro));
 }
 
 function fromUnion(reader: AvroType, writer: AvroUnionType): Resolve {

@@ -208,8 +208,15 @@ test("the console refuses an edit that leaves a decimal or a time unchanged if t
   const times = (logicalType: string) => avro({ type: "map", values: ["double", { type: "long", logicalType }] });
   const json = (name: string) =>
     JSON.stringify({ type: "array", items: { type: ["integer", "string"], title: `io.debezium.time.${name}` } });
+  const withoutPrecision = (scale: number) => avro({ type: "bytes", logicalType: "decimal", scale });
+  const time = (name: string) => ({ type: "integer", title: `io.debezium.time.${name}` });
+  const patterns = (name: string) => JSON.stringify({ patternProperties: { "^a": time(name), "^b": time("Date") } });
+  const tuple = (...names: string[]) => JSON.stringify({ items: names.map(time) });
   const cases = [
     ["AVRO", decimal(2), decimal(4), '{"a":"BM4="}', '{"a":"AeB4"}'],
+    ["AVRO", withoutPrecision(2), withoutPrecision(4), '{"a":"BM4="}', '{"a":"AeB4"}'],
+    ["JSON", patterns("Time"), patterns("MicroTime"), '{"a":5,"b":5}', '{"a":5000,"b":5}'],
+    ["JSON", tuple("Time", "MicroTime"), tuple("MicroTime", "MicroTime"), "[5,7]", "[5000,7]"],
     [
       "AVRO",
       times("timestamp-millis"),
