@@ -147,19 +147,27 @@ function importSchema(
     return { records: [], result: registered(same) };
   const version = request.version ?? (versions.at(-1)?.version ?? 0) + 1;
   const replaced = state.version(subject, version);
-  if (replaced !== undefined && replaced.identified !== identified && isNeeded(state, replaced))
-    throw new RegistryError(
-      42205,
-      `Version ${version} of ${subject} has the id ${replaced.identified.id}, whose records could no longer be read. Import another version, or delete this one first.`,
-    );
+  if (replaced !== undefined && replaced.identified !== identified) {
+    const isSame = known.find(context, content, (each) => each === replaced.identified) !== undefined;
+    requireReplaceable(state, replaced, isSame);
+  }
   return store(state, { subject, version, id, content, identified });
 }
 
-/** Whether the version is the last one with its id, or others refer to it. */
-function isNeeded(state: RegistryState, version: SchemaVersion): boolean {
-  if (version.isDeleted) return false;
-  const referrers = findReferencingSchemas(state, [version], { areDeletedCounted: true });
-  return version.identified.versions.size === 1 || referrers.length > 0;
+/** Throws if records could no longer be read, or would be read by another schema. `isSame`: only the id changes. */
+function requireReplaceable(state: RegistryState, replaced: SchemaVersion, isSame: boolean): void {
+  const { subject, version, identified, isDeleted } = replaced;
+  const [referrer] = isSame ? [] : findReferencingSchemas(state, [replaced], { areDeletedCounted: true });
+  if (referrer !== undefined)
+    throw new RegistryError(
+      42205,
+      `Version ${version} of ${subject} cannot be replaced, because the schema with the id ${referrer.id} refers to it. Import another version.`,
+    );
+  if (!isDeleted && identified.versions.size === 1)
+    throw new RegistryError(
+      42205,
+      `Version ${version} of ${subject} has the id ${identified.id}, whose records could no longer be read. Import another version, or delete this one first.`,
+    );
 }
 
 interface NewVersion {

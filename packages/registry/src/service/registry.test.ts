@@ -331,3 +331,14 @@ test("a schema that was imported with two ids can be imported again, and each su
   for (const isPermanent of [false, true]) await deleteAll(registry, "a", isPermanent);
   assert.equal(idIn("b"), 2);
 });
+
+test("an import does not give a deleted version another schema while a deleted schema refers to it", async () => {
+  await using registry = await openTestRegistry(new FakeSchemasTopic());
+  await register(registry, "orders", order("a"));
+  const references = [{ name: "Order", subject: "orders", version: 1 }];
+  await register(registry, "lists", { ...order(), schema: '{"type":"array","items":"Order"}', references });
+  for (const subject of ["lists", "orders"]) await deleteAll(registry, subject, false);
+  await setImportMode(registry, true);
+  await assert.rejects(register(registry, "orders", { ...order("b"), id: 7, version: 1 }), /id 2 refers to it/);
+  assert.equal((await register(registry, "orders", { ...order("a"), id: 7, version: 1 })).id, 7);
+});
