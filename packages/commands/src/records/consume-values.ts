@@ -29,9 +29,19 @@ const ofClasses: ReadonlyMap<string, ValueTypeName> = new Map([
 
 const kafkasClasses = "org.apache.kafka.common.serialization.";
 
+function typeOfClass(name: string): ValueTypeName | undefined {
+  return name.startsWith(kafkasClasses) ? ofClasses.get(name.slice(kafkasClasses.length)) : undefined;
+}
+
+/** Undefined for all classes but Kafka's deserializers of numbers. */
+export function numberTypeForDeserializerClass(name: string): ValueTypeName | undefined {
+  const type = typeOfClass(name);
+  return type === "text" || type === "bytes" ? undefined : type;
+}
+
 /** Throws `StartError` if the class is not one of Kafka's own. */
 export function valueTypeForDeserializerClass(name: string): ValueTypeName {
-  const type = name.startsWith(kafkasClasses) ? ofClasses.get(name.slice(kafkasClasses.length)) : undefined;
+  const type = typeOfClass(name);
   if (type === undefined)
     throw new StartError(
       `${name} cannot be loaded because it is a Java class: use --key and --value to set the types.`,

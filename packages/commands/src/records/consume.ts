@@ -4,6 +4,7 @@
  */
 
 import type { ConsumedRecord, Consumer, ConsumerOptions, Kafka, OffsetToCommit } from "@samsa/client";
+import type { Logger } from "@samsa/env";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -25,7 +26,13 @@ import {
   formatterPropertyKeys,
   type RecordFormatter,
 } from "./consume-format.ts";
-import { type ValueTypeName, valueTypeForDeserializerClass, valueTypeNames } from "./consume-values.ts";
+import { type ConsumerSettingOptions, isolationLevels, readConsumerSettings } from "./consume-settings.ts";
+import {
+  numberTypeForDeserializerClass,
+  type ValueTypeName,
+  valueTypeForDeserializerClass,
+  valueTypeNames,
+} from "./consume-values.ts";
 import {
   type DecodedValue,
   registryOptionsFromProperties,
@@ -33,17 +40,14 @@ import {
   splitOffRegistryProperties,
 } from "./registry-values.ts";
 
-interface ConsumeOptions extends ClusterOptions {
+interface ConsumeOptions extends ClusterOptions, ConsumerSettingOptions {
   readonly topic?: string;
   readonly include?: string;
   readonly partition?: number;
   readonly offset?: string;
-  readonly fromBeginning?: true;
-  readonly group?: string;
   readonly maxMessages?: number;
   readonly untilEnd?: true;
   readonly timeoutMs?: number;
-  readonly isolationLevel?: string;
   readonly formatterProperty?: readonly string[];
   readonly property?: readonly string[];
   readonly formatterConfig?: string;
@@ -53,13 +57,10 @@ interface ConsumeOptions extends ClusterOptions {
   readonly registry?: RegistryFlagValue;
   readonly keyDeserializer?: string;
   readonly valueDeserializer?: string;
-  readonly commandProperty?: readonly string[];
-  readonly consumerProperty?: readonly string[];
 }
 
 type Options = ConsumerOptions<DecodedValue, DecodedValue>;
 
-const isolationLevels = ["read_uncommitted", "read_committed"] as const;
 const withoutEffect = ["--skip-message-on-error", "--enable-systest-events"];
 
 export function defineCommand(command: Command, terminal: Terminal): void {
@@ -98,7 +99,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--formatter-config <file>", "a file with formatter properties", (path) => resolveFromCallerDirectory(path))
     .option(
       "--command-property <key=value>",
-      "consumer settings: auto.offset.reset, group.id or isolation.level",
+      "consumer settings: auto.offset.reset, enable.auto.commit, group.id or isolation.level",
       collectRepeatedOption,
     )
     .addOption(new Option("--consumer-property <key=value>").argParser(collectRepeatedOption).hideHelp());
@@ -125,12 +126,17 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         options.formatterConfig,
       ),
     );
+    // A number can begin like the id of a schema, so its type has precedence.
+    const typeOf = (deserializer: string | undefined, property: string) =>
+      deserializer === undefined
+        ? numberTypeForDeserializerClass(properties.get(property) ?? "")
+        : valueTypeForDeserializerClass(deserializer);
     const types = {
       isOutputTty: terminal.isOutputTty,
-      keyType: key ?? (keyDeserializer === undefined ? undefined : valueTypeForDeserializerClass(keyDeserializer)),
-      valueType:
-        value ?? (valueDeserializer === undefined ? undefined : valueTypeForDeserializerClass(valueDeserializer)),
+      keyType: key ?? typeOf(keyDeserializer, "key.deserializer"),
+      valueType: value ?? typeOf(valueDeserializer, "value.deserializer"),
     };
+    const logger = createTerminalWarningLogger(terminal);
     const format = options.json === true ? createJsonRecordFormatter(types) : createRecordFormatter(properties, types);
     await withKafka(
       options,
@@ -139,7 +145,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         const address =
           (await registryOptionsFromProperties(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
         const isJson = options.json === true;
-        const requested = address && (await registryValueType(address, createTerminalWarningLogger(terminal), isJson));
+        const requested = address && (await registryValueType(address, logger, isJson));
         // A program that reads the output gets the stored bytes, whichever schemas exist.
         const isAutomatic = registry !== false && terminal.isOutputTty && !terminal.isForKafkaScripts;
         const type = requested ?? (isAutomatic ? ofCluster.values(isJson) : undefined);
@@ -148,10 +154,10 @@ export function defineCommand(command: Command, terminal: Terminal): void {
           ...(type === undefined || types.keyType !== undefined ? {} : { key: type }),
           ...(type === undefined || types.valueType !== undefined ? {} : { value: type }),
         };
-        const settings = { ...(await consumerOptions(kafka, topic, options)), ...read };
+        const settings = { ...(await consumerOptions(kafka, topic, options, logger)), ...read };
         await printRecords(terminal, kafka, settings, { ...options, format, isHinted });
       },
-      { logger: createTerminalWarningLogger(terminal) },
+      { logger },
     );
   });
 }
@@ -163,35 +169,34 @@ function refuseFormatter({ formatter }: ConsumeOptions): void {
     );
 }
 
-async function consumerOptions(kafka: Kafka, name: string | undefined, options: ConsumeOptions): Promise<Options> {
-  const properties = propertiesFromPairsAndFile([
-    ...(options.commandProperty ?? []),
-    ...(options.consumerProperty ?? []),
-  ]);
-  const group = options.group ?? properties.get("group.id");
-  const isCommitted = (options.isolationLevel ?? properties.get("isolation.level")) === "read_committed";
-  const fromStart = options.fromBeginning === true || properties.get("auto.offset.reset") === "earliest";
+async function consumerOptions(
+  kafka: Kafka,
+  name: string | undefined,
+  options: ConsumeOptions,
+  logger: Logger,
+): Promise<Options> {
   const common: Options = {
-    isolation: isCommitted ? "read_committed" : "read_uncommitted",
-    from: fromStart ? "earliest" : "latest",
+    ...(await readConsumerSettings(options, logger)),
     ...(options.untilEnd === true ? { until: "end" } : {}),
   };
   const { partition, offset, include } = options;
   if ((name === undefined) === (include === undefined))
     throw new StartError("Missing topic. Usage: samsa consume TOPIC, or --include PATTERN.");
   if (include !== undefined) {
+    if ((partition ?? offset) !== undefined)
+      throw new StartError("--partition and --offset require a topic, not --include.");
     const pattern = compileAnchoredPattern(include);
     if (options.untilEnd === true && !(await kafka.admin().topics.list()).some(({ name }) => pattern.test(name)))
       throw new StartError(`No topic matches ${include}.`);
-    return { ...common, topics: pattern, ...(group === undefined ? {} : { group }) };
+    return { ...common, topics: pattern };
   }
   const topics = await kafka.admin().topics.list();
   const topic = selectRequestedTopics(topics, [name ?? ""])[0]?.name ?? "";
   if (partition === undefined) {
     if (offset !== undefined) throw new StartError("--offset requires --partition.");
-    return { ...common, topics: topic, ...(group === undefined ? {} : { group }) };
+    return { ...common, topics: topic };
   }
-  if (group !== undefined) throw new StartError("--partition and --group cannot be combined.");
+  if (common.group !== undefined) throw new StartError("--partition and --group cannot be combined.");
   const existing = topics.find((each) => each.name === topic)?.partitions.length ?? 0;
   if (partition >= existing)
     throw new StartError(`Topic ${topic} has no partition ${partition}: its partitions are 0 to ${existing - 1}.`);
@@ -262,7 +267,7 @@ async function printRecords(
       timer?.refresh();
       if (++count === maxMessages) {
         // Commits the last record explicitly, because the loop ends before it counts as processed.
-        if (group !== undefined) await consumer.commit(record);
+        if (settings.autoCommit === true) await consumer.commit(record);
         break;
       }
     }
