@@ -145,6 +145,14 @@ test("samsa consume reports that the records of partitions without a leader are 
   const consumed = await callCommand({ brokers: first.bootstrapServers }, read);
   assert.deepEqual([consumed.code, consumed.output.toString()], [1, "another book\n"]);
   assert.match(consumed.stderr, /^orders-1 has no leader, so its records are missing from the output\.$/m);
+  const matched = await callCommand({ brokers: first.bootstrapServers }, [
+    "consume",
+    "--include",
+    "ord.*",
+    "--timeout-ms",
+    "50",
+  ]);
+  assert.match(matched.stderr, /^orders-1 has no leader/m);
   const { code, stderr } = await samsa("transactions");
   assert.equal(code, 1);
   assert.match(stderr, /^__transaction_state has no leader for its partitions? \d+.*, so the result is incomplete$/);

@@ -307,6 +307,8 @@ function namesSchema(value: DecodedValue): boolean {
  */
 async function printUnreadable(terminal: Terminal, kafka: Kafka, { topics, partitions }: Options): Promise<void> {
   const names = typeof topics === "string" ? [topics] : (partitions ?? []).map(({ topic }) => topic);
+  if (topics instanceof RegExp)
+    for (const { name } of await kafka.admin().topics.list()) if (topics.test(name)) names.push(name);
   for (const { name, partitions: all = [] } of await kafka.admin().topics.describe(names))
     for (const { partition, leader } of all)
       if (leader < 0 && (partitions?.some((each) => each.partition === partition) ?? true))
