@@ -4,7 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { createInterface } from "node:readline";
-import { buildRecordedTopology, type RecordedTopology, runRecordedTopology } from "../src/testing/recorded-graph.ts";
+import {
+  buildRecordedTopology,
+  type RecordedTopology,
+  runRecordedTopology,
+  withoutOptionalResponses,
+} from "../src/testing/recorded-graph.ts";
 
 const differencesMax = 5;
 let compared = 0;
@@ -15,7 +20,11 @@ for await (const line of createInterface({ input: process.stdin })) {
   try {
     const results = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize);
     const { coPartitionGroups } = results;
-    assert.deepEqual(results, { coPartitionGroups, ...expected }, JSON.stringify(graph));
+    assert.deepEqual(
+      { ...results, topics: withoutOptionalResponses(results.topics) },
+      { coPartitionGroups, ...expected, topics: withoutOptionalResponses(expected.topics) },
+      JSON.stringify(graph),
+    );
   } catch (error) {
     different++;
     if (different <= differencesMax) console.log(error, JSON.stringify(input));

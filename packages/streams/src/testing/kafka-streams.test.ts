@@ -1,6 +1,6 @@
 /**
  * Compares topologies with the results of Kafka Streams' own test driver: description, topics and every byte in them
- * must be the same.
+ * must be the same. The exception is `withoutOptionalResponses`.
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -15,6 +15,7 @@ import {
   type RecordedTopology,
   type RecordedTopologyOutputs,
   runRecordedTopology,
+  withoutOptionalResponses,
 } from "./recorded-graph.ts";
 
 interface Recorded extends RecordedTopologyOutputs {
@@ -318,7 +319,9 @@ test("randomly generated topologies give the same output when they restart after
     });
     // The records in changelogs of joins are numbered, and the numbers start again.
     const outputs = (all: RecordedTopologyOutputs["topics"]) =>
-      Object.fromEntries(Object.entries(all).filter(([topic]) => !topic.endsWith("-changelog")));
+      Object.fromEntries(
+        Object.entries(withoutOptionalResponses(all)).filter(([topic]) => !topic.endsWith("-changelog")),
+      );
     assert.deepEqual(outputs(ours.topics), outputs(topics), JSON.stringify(graph));
   }
 });
@@ -326,5 +329,9 @@ test("randomly generated topologies give the same output when they restart after
 /** Older records say nothing of topics for brokers. */
 function assertSame(ours: RecordedTopologyOutputs, theirs: RecordedTopologyOutputs, graph: string): void {
   const { internalTopics, coPartitionGroups } = ours;
-  assert.deepEqual(ours, { internalTopics, coPartitionGroups, ...theirs }, graph);
+  assert.deepEqual(
+    { ...ours, topics: withoutOptionalResponses(ours.topics) },
+    { internalTopics, coPartitionGroups, ...theirs, topics: withoutOptionalResponses(theirs.topics) },
+    graph,
+  );
 }

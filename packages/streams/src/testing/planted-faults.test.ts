@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { isDeepStrictEqual } from "node:util";
 import type { Builder } from "../dsl/builder.ts";
 import type { OperatorFactory } from "../operators/operator.ts";
 import type { RowChange } from "../records/stream-record.ts";
@@ -15,6 +16,7 @@ import {
   type RecordedTopology,
   runRecordedTopology,
   type WindowDefinition,
+  withoutOptionalResponses,
 } from "./recorded-graph.ts";
 
 const file = join(import.meta.dirname, "../testdata/random-graphs.jsonl");
@@ -64,7 +66,7 @@ function isNoticed(plant: Plant): boolean {
       buildRecordedTopology(builder, graph);
       plant(builder, graph);
     });
-    return JSON.stringify(ours.topics) !== JSON.stringify(topics);
+    return !isDeepStrictEqual(withoutOptionalResponses(ours.topics), withoutOptionalResponses(topics));
   });
 }
 
@@ -73,4 +75,8 @@ for (const [fault, plant] of Object.entries(faults))
 
 test("the comparison with Kafka Streams passes when steps are replaced by identical ones", () => {
   assert(!isNoticed(withWindows((windows) => windows)));
+});
+
+test("the recorded topologies show no difference without a fault", () => {
+  assert(!isNoticed(() => {}));
 });

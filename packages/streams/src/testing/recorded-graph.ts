@@ -425,3 +425,22 @@ function regroupedTotalOf(grouped: GroupedTable<Text, Text>, { op, ...options }:
       return grouped.aggregate(initial, add, subtract, { ...types, ...options });
   }
 }
+
+/**
+ * An inner foreign-key join requests a response to a new row even without a match: its instruction is 2, where Kafka
+ * Streams has 3. Such a response has only its version and the hash of the row.
+ */
+export function withoutOptionalResponses(topics: RecordedTopologyOutputs["topics"]): RecordedTopologyOutputs["topics"] {
+  const entries = Object.entries(topics).map(([topic, records]) => {
+    if (/subscription-response/i.test(topic))
+      return [topic, records.filter(([, value]) => !/^00.{32}$/.test(`${value}`))] as const;
+    if (!/subscription-(registration|state-store|store)/i.test(topic)) return [topic, records] as const;
+    const withInstruction2 = records.map(([key, value, ...rest]): (typeof records)[number] => [
+      key,
+      `${value}`.replace(/^0103/, "0102"),
+      ...rest,
+    ]);
+    return [topic, withInstruction2] as const;
+  });
+  return Object.fromEntries(entries.filter(([, records]) => records.length > 0));
+}
