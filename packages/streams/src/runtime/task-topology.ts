@@ -159,9 +159,21 @@ export class TaskTopology {
         return this.#sinkProcess(step.name, step.topic);
       case "global":
         throw new Error(`${step.name} is a global source, which cannot run in a task`);
-      case "processor":
-        return this.#operatorProcess(step.name, processes);
+      case "processor": {
+        const process = this.#operatorProcess(step.name, processes);
+        const needsTime = step.stores.some((name) => this.#topology.stores.get(name)?.isOrderedByTime);
+        return needsTime ? this.#withDefaultTimestamp(step.name, process) : process;
+      }
     }
+  }
+
+  /** A record without a timestamp has -1. */
+  #withDefaultTimestamp(step: string, process: Process): Process {
+    return (record) => {
+      if (record.timestamp >= 0) return process(record);
+      this.#context.logger.warn(`${step} uses the time 0 for a record without a timestamp`);
+      process({ ...record, timestamp: 0 });
+    };
   }
 
   #operatorProcess(name: string, children: ReadonlyMap<string, Process>): Process {

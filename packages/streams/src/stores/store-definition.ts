@@ -44,6 +44,8 @@ export interface StoreDefinition<Key = unknown, Value = unknown, Store = unknown
   readonly changelog: ChangelogConfig | false;
   /** Where the rows are stored; `disk` by default, if the application has a state directory. */
   readonly kind?: "disk" | "memory";
+  /** Whether the rows are ordered by their times, which must not be negative. */
+  readonly isOrderedByTime?: true;
   readonly groupBytes: KeyPrefixLengthFunction;
   readonly open: (context: StoreContext) => Store;
   /**

@@ -101,6 +101,7 @@ export function versionedStore<Key, Value>(
     value: types.value,
     changelog: { cleanup: "compact", historyMs },
     groupBytes: versionedKeyPrefixLength,
+    isOrderedByTime: true,
     open: (context) => new VersionedStore(types, historyMs, context),
     restore: (rows, { key, value, timestamp }) => void new VersionedRows(rows, historyMs).put(key, value, timestamp),
   };

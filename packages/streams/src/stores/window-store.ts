@@ -144,6 +144,7 @@ export function defineWindowStore<Key, Value>(
     value: types.value,
     changelog: { cleanup: "compact,delete", retentionMs: types.retentionMs },
     groupBytes: (key) => key.length - bytes,
+    isOrderedByTime: true,
     open: (context) => new WindowStore(types, context),
   };
 }

@@ -113,3 +113,40 @@ test("windows that could contain no record, or never emit a result, are rejected
   ];
   for (const [make, message] of refused) assert.throws(make, { code: "BAD_OPTION", message });
 });
+
+test("a record without a timestamp has the time 0 in windows, joins and versioned tables, with a warning", () => {
+  const input = (builder: Builder) => builder.stream("in", texts);
+  const grouped = (builder: Builder) => input(builder).groupByKey();
+  const concat = (one: string, other: string) => one + other;
+  const graphs = [
+    (builder: Builder) =>
+      grouped(builder)
+        .window(tumbling({ sizeMs: 10, graceMs: 0 }))
+        .count()
+        .toStream(),
+    (builder: Builder) =>
+      grouped(builder)
+        .window(session({ gapMs: 10, graceMs: 0 }))
+        .count()
+        .toStream(),
+    (builder: Builder) =>
+      input(builder).join(
+        input(builder).filter(() => true),
+        concat,
+        { withinMs: 10 },
+      ),
+    (builder: Builder) => builder.table("in", { ...texts, historyMs: 10 }).toStream(),
+  ];
+  for (const graph of graphs) {
+    const run = (firstMs: number) => {
+      const [builder, values, warnings] = [new Builder(), [] as unknown[], [] as string[]];
+      graph(builder).forEach((value) => void values.push(value));
+      const driver = drive(builder, { logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
+      for (const timestamp of [firstMs, firstMs, 3]) driver.topic("in").send({ key: "a", value: "x", timestamp });
+      return { values, warnings };
+    };
+    const { values, warnings } = run(-1);
+    assert.deepEqual(values, run(0).values);
+    assert.match(`${warnings}`, /without a timestamp/);
+  }
+});

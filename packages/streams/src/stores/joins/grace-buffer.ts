@@ -118,6 +118,7 @@ export function defineGraceBuffer<Key, Value>(
     changelog: { cleanup: "compact" },
     // All records are one group, ordered by time.
     groupBytes: () => 0,
+    isOrderedByTime: true,
     open: (context) => new GraceBuffer(types, context),
   };
 }

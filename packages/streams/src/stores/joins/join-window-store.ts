@@ -99,6 +99,7 @@ export function defineJoinWindowStore<Key, Value>(
     // Each record has its own key, so none replaces another.
     changelog: { cleanup: "delete", retentionMs: types.retentionMs },
     groupBytes: (key) => key.length - bytesBehindKey,
+    isOrderedByTime: true,
     open: (context) => new JoinWindowStore(types, context),
   };
 }

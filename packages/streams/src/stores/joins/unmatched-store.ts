@@ -123,6 +123,7 @@ export function defineUnmatchedRecordStore<Key, Left, Right>(
     changelog: { cleanup: "compact" },
     // All records are one group, ordered by time.
     groupBytes: () => 0,
+    isOrderedByTime: true,
     open: (context) => new UnmatchedRecordStore(types, context),
   };
 }
