@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { compileTestAggregate } from "../../testing/call-aggregate.ts";
 import { formatSqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { takeValueLosses } from "../../values/value-losses.ts";
 
 function resultOf(call: string, columns: string, rows: readonly Row[]): SqlValue {
   const { add, result } = compileTestAggregate(call, columns);
@@ -153,6 +154,35 @@ test("COUNT_DISTINCT estimates high cardinalities within a few percent", () => {
   const half = (from: number) => add(column(...Array.from({ length: 6000 }, (_, index) => from + index)));
   const count = Number(result(merge(half(0), half(4000))));
   assert(Math.abs(count - 10_000) < 500, `${count} of 10000`);
+});
+
+test("CORRELATION is exact for large values that are close together, also with a stored state without an origin", () => {
+  const { add, merge, result } = compileTestAggregate("CORRELATION(v, w)", "v BIGINT, w INT");
+  const rows = [0, 1, 2, 3].map((index) => [1_700_000_000_000 + index * 1000, index]);
+  assertSimilar(result(add(rows)), 1);
+  assertSimilar(result(merge(merge(add([]), add(rows.slice(2))), add(rows.slice(0, 2)))), 1);
+  const stored = [2, 3, 3, 5, 5, 5];
+  assertSimilar(result(add([[3, 0]], stored)), -0.5);
+  assertSimilar(result(merge(add([[3, 0]]), stored)), -0.5);
+});
+
+test("STDDEV_SAMPLE and CORRELATION report the subtraction of a value that has rounded the others away", () => {
+  for (const call of ["STDDEV_SAMPLE(v)", "CORRELATION(v, v)"])
+    for (const outlier of [1e9, 100])
+      for (const values of [column(1, 2, 3, outlier), column(outlier, 1, 2, 3)]) {
+        const { add, subtract } = compileTestAggregate(call, "v DOUBLE");
+        takeValueLosses();
+        subtract(column(outlier), add(values));
+        assert.equal(takeValueLosses().length, outlier === 100 ? 0 : 1, `${call} of ${values}`);
+      }
+});
+
+test("STDDEV_SAMPLE is near 0 and never NaN if only equal values remain after a subtraction", () => {
+  const { add, subtract, result } = compileTestAggregate("STDDEV_SAMPLE(v)", "v DOUBLE");
+  for (let cents = 1; cents < 50; cents++) {
+    const other = column(cents / 100);
+    assert(Number(result(subtract(other, add(column(19.99, 19.99), add(other))))) < 1e-6, `${cents}`);
+  }
 });
 
 /** The last digits of a sum of doubles depend on the order of its values. */

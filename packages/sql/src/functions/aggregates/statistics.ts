@@ -1,5 +1,6 @@
 /** Standard deviation and correlation. */
 
+import { reportValueLoss } from "../../values/value-losses.ts";
 import { type AggregateFunction, aggregate } from "../sql-function.ts";
 import { reportInexactSubtraction } from "./sums.ts";
 
@@ -19,8 +20,13 @@ function spread(name: string, resultOf: (variance: number) => number, descriptio
           : [count + 1, sum + value, squares + distance(count + 1, sum + value, value)],
       subtract: ([count, sum, squares]: Spread, value: number | null): Spread => {
         if (value === null) return [count, sum, squares];
+        if (count === 1) return [0, 0, 0];
         reportInexactSubtraction(sum, value);
-        return [count - 1, sum - value, squares - distance(count, sum, value)];
+        if (count === 2) return [1, sum - value, 0];
+        // Rounding can make the difference negative.
+        const rest = Math.max(squares - distance(count, sum, value), 0);
+        reportInexactSquares(squares, rest);
+        return [count - 1, sum - value, rest];
       },
       merge: ([count, sum, squares], [otherCount, otherSum, otherSquares]): Spread => {
         const both = count + otherCount;
@@ -39,20 +45,53 @@ function distance(count: number, sum: number, value: number): number {
   return count < 2 ? 0 : (count * value - sum) ** 2 / (count * (count - 1));
 }
 
-type Pairs = readonly [count: number, x: number, y: number, xx: number, yy: number, xy: number];
+/** Squares lose the digits of small values much earlier than sums do. */
+function reportInexactSquares(before: number, after: number): void {
+  if (before > 1e12 && !(after >= before * 1e-9))
+    reportValueLoss(
+      "The result may be inexact: a value far from the others was subtracted, but the digits that it had rounded away are lost.",
+    );
+}
 
-function changedPairs([count, x, y, xx, yy, xy]: Pairs, by: 1 | -1, oneX: number | null, oneY: number | null): Pairs {
-  if (oneX === null || oneY === null) return [count, x, y, xx, yy, xy];
-  if (by < 0) reportInexactSubtraction(x, oneX);
-  if (by < 0) reportInexactSubtraction(y, oneY);
+/**
+ * The sums are of the distances from the first pair, because squares of large values round their differences away.
+ * A stored state without that pair has distances from 0.
+ */
+type Pairs = readonly [count: number, x: number, y: number, xx: number, yy: number, xy: number, ...firstPair: number[]];
+
+const noPairs: Pairs = [0, 0, 0, 0, 0, 0];
+
+/** Adds or subtracts the other pairs. */
+function combinePairs(pairs: Pairs, by: 1 | -1, other: Pairs): Pairs {
+  const [count, x, y, xx, yy, xy, fromX = 0, fromY = 0] = pairs;
+  const [more, moreX, moreY, moreXx, moreYy, moreXy, otherFromX = 0, otherFromY = 0] = other;
+  if (more === 0) return pairs;
+  if (count + by * more <= 0) return noPairs;
+  if (count === 0) return other;
+  const [apartX, apartY] = [otherFromX - fromX, otherFromY - fromY];
   return [
-    count + by,
-    x + by * oneX,
-    y + by * oneY,
-    xx + by * oneX * oneX,
-    yy + by * oneY * oneY,
-    xy + by * oneX * oneY,
+    count + by * more,
+    x + by * (moreX + more * apartX),
+    y + by * (moreY + more * apartY),
+    xx + by * (moreXx + apartX * (2 * moreX + more * apartX)),
+    yy + by * (moreYy + apartY * (2 * moreY + more * apartY)),
+    xy + by * (moreXy + apartX * moreY + apartY * (moreX + more * apartX)),
+    fromX,
+    fromY,
   ];
+}
+
+function changedPairs(pairs: Pairs, by: 1 | -1, oneX: number | null, oneY: number | null): Pairs {
+  if (oneX === null || oneY === null) return pairs;
+  const changed = combinePairs(pairs, by, [1, 0, 0, 0, 0, 0, oneX, oneY]);
+  const [count, x, y, xx, yy, , fromX = 0, fromY = 0] = changed;
+  if (by > 0 || count === 0) return changed;
+  reportInexactSubtraction(pairs[1] + pairs[0] * fromX, oneX);
+  reportInexactSubtraction(pairs[2] + pairs[0] * fromY, oneY);
+  if (count === 1) return [1, 0, 0, 0, 0, 0, fromX + x, fromY + y];
+  reportInexactSquares(pairs[3], xx - (x * x) / count);
+  reportInexactSquares(pairs[4], yy - (y * y) / count);
+  return changed;
 }
 
 export const statisticFunctions: readonly AggregateFunction[] = [
@@ -63,10 +102,10 @@ export const statisticFunctions: readonly AggregateFunction[] = [
     ["DOUBLE", "DOUBLE"],
     "DOUBLE",
     {
-      initial: (): Pairs => [0, 0, 0, 0, 0, 0],
+      initial: () => noPairs,
       add: (pairs: Pairs, x: number | null, y: number | null) => changedPairs(pairs, 1, x, y),
       subtract: (pairs: Pairs, x: number | null, y: number | null) => changedPairs(pairs, -1, x, y),
-      merge: (one, other) => one.map((sum, index) => sum + (other[index] ?? 0)) as unknown as Pairs,
+      merge: (one, other) => combinePairs(one, 1, other),
       result: ([count, x, y, xx, yy, xy]) =>
         (count * xy - x * y) / Math.sqrt((count * xx - x * x) * (count * yy - y * y)),
     },
