@@ -1,9 +1,18 @@
 /** GROUP BY: one row for each group, or for each window of a group. */
+import { messageOf } from "@samsa/env";
 import { bytes, hopping, session, type Table, type ValueType, type Windowed } from "@samsa/streams";
 import { rowValueType } from "../formats/row-bytes.ts";
 import { type AggregateStep, toKeyWindow } from "../plan/steps.ts";
 import type { Row } from "../values/sql-value.ts";
-import type { KeyFormatAndColumns, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "./flow.ts";
+import {
+  type KeyFormatAndColumns,
+  type MaterializedStore,
+  type RowStream,
+  type RowStreamOrTable,
+  type RowTable,
+  type SerializedKey,
+  tombstoneRow,
+} from "./flow.ts";
 import { evaluateOrLog, type ProcessingLog, type TopologyContext } from "./graph-context.ts";
 import { createGroupAggregator, type GroupAggregator, nullGroupKeyReason } from "./group-aggregator.ts";
 import { createKeyReader, createKeyWriter } from "./key-writer.ts";
@@ -16,10 +25,10 @@ export function aggregateRows(step: AggregateStep, flow: RowStreamOrTable, conte
   const totals = createGroupAggregator(step.calls, context.log);
   const stored =
     flow.kind === "stream" ? ofStream(step, flow, key, totals, context) : ofTable(step, flow, key, totals, context);
-  const rowOf = rowMaker(totals, key);
+  const rowOf = rowMaker(totals, key, context.log);
   return {
     kind: "table",
-    table: stored.mapValues((states, recordKey) => rowOf(recordKey, states), { value: rowValueType }),
+    table: stored.mapValues((states, recordKey) => rowOf(recordKey, states) ?? tombstoneRow, { value: rowValueType }),
     key,
     window: toKeyWindow(window),
     // The store also has results that are not final yet, which must not be visible.
@@ -114,12 +123,24 @@ function ofTable(
   return grouped.aggregate(initial, add, subtract, { store, value: rowValueType }) as unknown as StoredTotals;
 }
 
-/** A row has the GROUP BY values, the results of the aggregate functions, and the window. */
-function rowMaker({ results }: GroupAggregator, key: KeyFormatAndColumns): (key: SerializedKey, states: Row) => Row {
+/**
+ * A row has the GROUP BY values, the results of the aggregate functions, and the window. A group whose key does not fit
+ * its type has no row.
+ */
+function rowMaker(
+  { results }: GroupAggregator,
+  key: KeyFormatAndColumns,
+  log: ProcessingLog,
+): MaterializedStore["rowOf"] {
   const read = createKeyReader(key);
   return (recordKey, states) => {
-    const row = [...read(keyWithoutWindow(recordKey)), ...results(states)];
-    return isWindowed(recordKey) ? [...row, recordKey.startMs, recordKey.endMs] : row;
+    try {
+      const row = [...read(keyWithoutWindow(recordKey)), ...results(states)];
+      return isWindowed(recordKey) ? [...row, recordKey.startMs, recordKey.endMs] : row;
+    } catch (error) {
+      log({ doing: "reading the key of a group", reason: messageOf(error) });
+      return null;
+    }
   };
 }
 

@@ -116,8 +116,6 @@ export class SourceChangeDecoder {
     previous?: (key: SerializedKey) => Row | undefined,
   ): RowChange | undefined {
     const { key, value, timestamp, headers } = record;
-    if (value === null && this.#writeKey === undefined)
-      return { key: key && (this.#normalizeKey?.(key, headers, (loss) => this.#report(loss)) ?? key), row: null };
     try {
       const row = this.#reader.read(key, value ?? undefined, headers);
       this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });

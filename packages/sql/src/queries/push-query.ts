@@ -3,6 +3,7 @@
  * starts immediately, and leaves nothing in the cluster.
  */
 import type { Kafka } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import { Builder, bytes, test, type ValueType } from "@samsa/streams";
 import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import { buildTopologyOfStep } from "../graph/build-graph.ts";
@@ -53,12 +54,15 @@ export async function* runPushQuery(
   const keyOf = flow.kind === "table" ? createKeyReader(flow.key) : undefined;
   stream.forEach((row, key) => {
     if (row !== null) results.push({ columns: row });
-    else if (keyOf !== undefined) {
-      const values = keyOf(keyWithoutWindow(key));
-      if ("startMs" in key) values.push(key.startMs, key.endMs);
-      const ofKey = columns.map(({ keyIndex }) => (keyIndex === undefined ? null : (values[keyIndex] ?? null)));
-      results.push({ columns: ofKey, isDeletion: true });
-    }
+    else if (keyOf !== undefined)
+      try {
+        const values = keyOf(keyWithoutWindow(key));
+        if ("startMs" in key) values.push(key.startMs, key.endMs);
+        const ofKey = columns.map(({ keyIndex }) => (keyIndex === undefined ? null : (values[keyIndex] ?? null)));
+        results.push({ columns: ofKey, isDeletion: true });
+      } catch (error) {
+        log({ doing: "reading the key of a deleted row", reason: messageOf(error) });
+      }
   });
   const driver = test(builder, { keepsWritten: false });
   const sources = sourcesReadByStep(step);

@@ -142,3 +142,69 @@ test("a lookup ignores a number that is too large for the type of the key", asyn
   const keys = lookupKeysOf(select as never, (await open(context, table)).context);
   assert.deepEqual(keys, [{ values: [150n], condition: "K = 1.5" }]);
 });
+
+test("a lookup is ambiguous if its literal can be equal to another key than its own", async (context) => {
+  for (const [type, list, isAmbiguous] of [
+    ["DOUBLE", "1, 0", true],
+    ["DOUBLE", "1, 2E0", false],
+    ["BIGINT", "9007199254740993, 1E0", true],
+    ["DECIMAL(30, 20)", "1E0", true],
+    ["DECIMAL(30, 20)", "0, 1.5", false],
+    ["BOOLEAN", "'yes'", true],
+  ] as const) {
+    const columns = `k ${type} PRIMARY KEY, l INT PRIMARY KEY, n INT`;
+    const service = await open(context, `CREATE TABLE t (${columns}) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON');`);
+    const [select] = parseStatements(`SELECT * FROM t WHERE k IN (${list}) AND l = 1;`);
+    const keys = lookupKeysOf(select as never, service.context);
+    assert.equal(
+      keys?.some((key) => key.isAmbiguous),
+      isAmbiguous,
+      `${type} ${list}`,
+    );
+  }
+});
+
+test("a query reports a group whose key does not fit its type, and continues", async (context) => {
+  for (const key of ["STRUCT(a := CEIL(p))", "CAST(FROM_DAYS(days) AS TIMESTAMP)"]) {
+    const service = await open(
+      context,
+      `CREATE STREAM s (p DECIMAL(4, 2), days INT) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON');
+       CREATE TABLE t AS SELECT ${key}, COUNT(*) n FROM s GROUP BY ${key};
+       INSERT INTO s VALUES (99.50, 2147483647);
+       INSERT INTO s VALUES (1, 1);`,
+    );
+    assert.match(takeReasons(service), /100\.00|1855425871/);
+    assert.deepEqual(await queryRowsAsJson(service, "SELECT n FROM t;"), ["[1]"]);
+  }
+});
+
+test("a query reports a tombstone whose key cannot be read, and continues", async (context) => {
+  for (const query of [
+    "STREAM o AS SELECT k + 1, a FROM s PARTITION BY k + 1",
+    "TABLE o AS SELECT * FROM t JOIN u ON t.k = u.k",
+  ]) {
+    const service = await open(
+      context,
+      `${createStream}
+       CREATE TABLE t (k INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON');
+       CREATE TABLE u (k INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON');
+       CREATE ${query};`,
+    );
+    service.write("s", { key: Buffer.from('"one"'), value: null, timestamp: 0 });
+    assert.match(takeReasons(service), /one/, query);
+  }
+});
+
+test("time functions report times that are rounded beyond 2^53 milliseconds", async (context) => {
+  const service = await open(context, `${createStream} INSERT INTO s (k) VALUES (1);`);
+  for (const call of [
+    "TIMESTAMPTOSTRING(9007199254740993, 'SSS', '-01:00')",
+    "FORMAT_TIMESTAMP(FROM_UNIXTIME(9007199254740991), 'SSS', '+01:00')",
+    "STRINGTOTIMESTAMP('+300000 001', 'yyyy SSS')",
+    "CONVERT_TZ(FROM_UNIXTIME(9007199254740991), '-01:00', '-01:00')",
+    "CONVERT_TZ(FROM_UNIXTIME(9007199254740991), 'UTC', '+01:00')",
+  ]) {
+    await queryRowsAsJson(service, `SELECT ${call} FROM s;`);
+    assert.match(takeReasons(service), /do not fit TIMESTAMP/, call);
+  }
+});

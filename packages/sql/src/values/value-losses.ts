@@ -29,3 +29,9 @@ export function reportOverflow<Result extends number | bigint>(
   reportValueLoss(`${exact} does not fit ${type}, so it is ${result}.`);
   return result;
 }
+
+/** Returns the milliseconds, and reports them if they are too many for an exact number. */
+export function reportInexactTimestamp(ms: number): number {
+  if (!Number.isSafeInteger(ms)) reportValueLoss(`${ms} milliseconds do not fit TIMESTAMP, so they are rounded.`);
+  return ms;
+}

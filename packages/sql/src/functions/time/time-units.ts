@@ -1,5 +1,5 @@
 /** Date arithmetic: DATEADD(DAYS, 10, day) and the like. */
-import { reportValueLoss } from "../../values/value-losses.ts";
+import { reportInexactTimestamp } from "../../values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
 const dayMs = 86_400_000;
@@ -8,11 +8,7 @@ export const timeUnitFunctions: readonly SqlFunction[] = [
   ...addAndSubtract("DATE", (days, ms) => days + Math.floor(ms / dayMs)),
   // Wraps around at midnight.
   ...addAndSubtract("TIME", (time, ms) => (time + (ms % dayMs) + dayMs) % dayMs),
-  ...addAndSubtract("TIMESTAMP", (timestamp, ms) => {
-    const sum = timestamp + ms;
-    if (!Number.isSafeInteger(sum)) reportValueLoss(`${sum} milliseconds do not fit TIMESTAMP, so they are rounded.`);
-    return sum;
-  }),
+  ...addAndSubtract("TIMESTAMP", (timestamp, ms) => reportInexactTimestamp(timestamp + ms)),
 ];
 
 function addAndSubtract(type: string, add: (moment: number, ms: number) => number): readonly SqlFunction[] {

@@ -122,3 +122,7 @@ test("time zones have summer time in all future years", () => {
       [`FORMAT_TIMESTAMP('${year}-12-31T10:00:00', 'HH', 'Australia/Sydney') = '21'`]: "true",
     });
 });
+
+test("GMT has the offset 0 in all years", () => {
+  check({ "PARSE_TIMESTAMP('1900-01-01 00:00 GMT', 'yyyy-MM-dd HH:mm z')": "1900-01-01T00:00:00.000" });
+});

@@ -3,7 +3,7 @@
 import type { SqlValue } from "../../values/sql-value.ts";
 import { TimePattern } from "../../values/time-patterns/time-pattern.ts";
 import { parseTimeZone, utcOffsetOfLocalTime, utcOffsetSecondsAt } from "../../values/time-patterns/time-zones.ts";
-import { reportOverflow } from "../../values/value-losses.ts";
+import { reportInexactTimestamp, reportOverflow } from "../../values/value-losses.ts";
 import { memoizeLast } from "../collections/memoize-last.ts";
 import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
 
@@ -126,6 +126,6 @@ function withZone(
 }
 
 function convertZone(timestamp: number, from: string, to: string): number {
-  const ms = timestamp - utcOffsetOfLocalTime(parseTimeZone(from), timestamp) * 1000;
-  return ms + utcOffsetSecondsAt(parseTimeZone(to), ms) * 1000;
+  const ms = reportInexactTimestamp(timestamp - utcOffsetOfLocalTime(parseTimeZone(from), timestamp) * 1000);
+  return reportInexactTimestamp(ms + utcOffsetSecondsAt(parseTimeZone(to), ms) * 1000);
 }

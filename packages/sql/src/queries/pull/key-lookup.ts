@@ -16,6 +16,8 @@ export interface LookupKey {
   readonly values: Row;
   /** An SQL condition that only this key satisfies. */
   readonly condition: string;
+  /** Other keys may satisfy the condition too, so only a scan finds all rows. */
+  readonly isAmbiguous?: true;
 }
 
 /** If WHERE names more keys, all rows are read. */
@@ -67,7 +69,7 @@ function limitsKey(condition: Expression, relation: Relation): boolean {
 
 function joined(one: LookupKey, other: LookupKey): LookupKey {
   const conditions = [one.condition, other.condition].filter((condition) => condition !== "");
-  return { values: [...one.values, ...other.values], condition: conditions.join(" AND ") };
+  return { ...one, ...other, values: [...one.values, ...other.values], condition: conditions.join(" AND ") };
 }
 
 /** The operands of AND: all of them must be true. */
@@ -105,6 +107,11 @@ function namedValues(
     const convert = findCast(from, type);
     // A number matches several texts: 5 equals '5' and '05'.
     if (convert === undefined || (type.kind === "VARCHAR" && from.kind !== "VARCHAR")) return undefined;
+    const written = `${printIdentifier({ name })} = ${printExpression(literal)}`;
+    const ambiguous: [LookupKey[]] = [[{ values: [null], condition: written, isAmbiguous: true }]];
+    // Several exact numbers round to one DOUBLE, and CAST does not know 'yes'.
+    if (from.kind === "DOUBLE" && (type.kind === "BIGINT" || type.kind === "DECIMAL")) return ambiguous;
+    if (from.kind === "VARCHAR" && type.kind === "BOOLEAN") return ambiguous;
     let value: SqlValue;
     try {
       value = convert(evaluate([]));
@@ -115,7 +122,8 @@ function namedValues(
     const row = relation.columns.map((_, index) => (index === column ? value : null));
     // The conversion rounds: 5.5 becomes 6, which does not satisfy the condition.
     if (check.evaluate(row) !== true) continue;
-    const written = `${printIdentifier({ name })} = ${printExpression(literal)}`;
+    // 0.0 and -0.0 are different keys.
+    if (type.kind === "DOUBLE" && value === 0) return ambiguous;
     found.set(value, { values: [value], condition: written });
   }
   return [[...found.values()]];

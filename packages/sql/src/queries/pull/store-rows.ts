@@ -45,7 +45,7 @@ export class TableStore {
   /** Returns undefined if only a full scan finds all rows. Rejects if no server responds for a key. */
   async ofKeys(keys: readonly LookupKey[], lookUp: RemoteKeyLookup | undefined): Promise<readonly Row[] | undefined> {
     const { keyOf, hasWindows } = this.#rows;
-    if (keyOf === undefined) return undefined;
+    if (keyOf === undefined || keys.some(({ isAmbiguous }) => isAmbiguous)) return undefined;
     const found: Row[] = [];
     let forwarded = 0;
     for (const key of keys) {

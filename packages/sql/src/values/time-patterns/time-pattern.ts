@@ -3,6 +3,7 @@
  * have English names. Fields that are not in the pattern have their minimum.
  */
 import { LocalDate } from "@js-joda/core";
+import { reportInexactTimestamp } from "../value-losses.ts";
 import { parseDateWithPattern } from "./read-date.ts";
 import { parseTimePattern } from "./read-pattern.ts";
 import { compileTimePatternParser, type TimeFieldParser } from "./read-text.ts";
@@ -34,8 +35,8 @@ export class TimePattern {
   /** The zone is a name like Europe/London or PST, or an offset like +02:00. */
   writeTimestamp(ms: number, zoneName = "UTC"): string {
     const zone = parseTimeZone(zoneName);
-    const offsetSeconds = utcOffsetSecondsAt(zone, ms);
-    const localMs = ms + offsetSeconds * 1000;
+    const offsetSeconds = utcOffsetSecondsAt(zone, reportInexactTimestamp(ms));
+    const localMs = reportInexactTimestamp(ms + offsetSeconds * 1000);
     const days = Math.floor(localMs / dayMs);
     return formatDateTime(this.#parts, {
       date: LocalDate.ofEpochDay(days),
@@ -60,8 +61,8 @@ export class TimePattern {
   /** The zone applies if the text has none. */
   readTimestamp(text: string, zoneName = "UTC"): number {
     const fields = this.#read(text);
-    const localMs = resolveEpochDay(fields) * dayMs + resolveTimeOfDayMs(fields);
-    return localMs - resolveOffsetSeconds(fields, localMs, zoneName) * 1000;
+    const localMs = reportInexactTimestamp(resolveEpochDay(fields) * dayMs + resolveTimeOfDayMs(fields));
+    return reportInexactTimestamp(localMs - resolveOffsetSeconds(fields, localMs, zoneName) * 1000);
   }
 
   #read(text: string): ReadonlyMap<string, number | string> {

@@ -5,7 +5,7 @@ import "@js-joda/timezone";
 /** Abbreviation, full name, and the zone that they mean. If several zones share an abbreviation, the first one wins. */
 const knownNames = `
 UTC Coordinated Universal Time = UTC
-GMT Greenwich Mean Time = Africa/Abidjan
+GMT Greenwich Mean Time = GMT
 BST British Summer Time = Europe/London
 WET Western European Standard Time = Europe/Lisbon
 WEST Western European Summer Time = Europe/Lisbon
