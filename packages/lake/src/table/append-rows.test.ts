@@ -98,8 +98,11 @@ test("an Iceberg table's latest commit is found even if its version hint file is
   // Old versions are deleted.
   for (let version = 1; version < last; version++)
     store.objects.delete(`shop/orders/metadata/v${version}.metadata.json`);
-  store.objects.set(hint, Buffer.from("2"));
-  assert.equal((await new FileMetadataStore(store.warehouse, "orders").load())?.number, last);
+  for (const text of ["2", "", undefined]) {
+    if (text === undefined) store.objects.delete(hint);
+    else store.objects.set(hint, Buffer.from(text));
+    assert.equal((await new FileMetadataStore(store.warehouse, "orders").load())?.number, last, text);
+  }
 });
 
 test("a table whose files were deleted no longer exists, even for a reader that has already loaded the table", async () => {

@@ -54,7 +54,7 @@ export class FileMetadataStore implements TableMetadataStore {
     const known = this.#last;
     const isCurrent = known !== undefined && known.number >= hint && (await this.#isStored(known));
     let last = isCurrent ? known : await this.#read(hint > 0 ? hint : (known?.number ?? 0));
-    if (last === undefined && (hint > 0 || known !== undefined)) last = await this.#newestByList();
+    last ??= await this.#newestByList();
     for (let next = await this.#read((last?.number ?? 0) + 1); next !== undefined; ) {
       last = next;
       next = await this.#read(last.number + 1);
@@ -139,7 +139,7 @@ export class FileMetadataStore implements TableMetadataStore {
     await this.warehouse.write(this.#hintUrl, Buffer.from(String(number))).catch(() => {});
   }
 
-  /** Old versions are deleted, so the hint can name one that is gone. */
+  /** Old versions are deleted, including the first. So only a list shows that there is no table. */
   async #newestByList(): Promise<TableVersion | undefined> {
     let newest = 0;
     for await (const { key } of this.warehouse.list(`${this.location}/metadata`))
