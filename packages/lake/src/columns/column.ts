@@ -70,7 +70,7 @@ export const kafkaMetadataColumns = [
 const recordColumnIds: ReadonlySet<number> = new Set(kafkaMetadataColumns.map(({ id }) => id));
 
 /** Whether the column is one that every table has. */
-export function isKafkaMetadataColumn({ id }: Column): boolean {
+export function isKafkaMetadataColumn({ id }: Pick<Column, "id">): boolean {
   return recordColumnIds.has(id);
 }
 

@@ -9,7 +9,13 @@ import { toTableRows } from "../columns/table-rows.ts";
 import { LakeError } from "../lake-error.ts";
 import { removeOrphanFiles } from "../maintenance/remove-orphans.ts";
 import { appendRows } from "../table/append-rows.ts";
-import { committedOffsetsOf, createTableMetadata, currentSchema, topicOfTable } from "../table/table-metadata.ts";
+import {
+  committedOffsetsOf,
+  createTableMetadata,
+  currentSchema,
+  type TableMetadata,
+  topicOfTable,
+} from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 import { Warehouse } from "../table/warehouse.ts";
 import { FakeCatalog } from "../testing/fake-catalog.ts";
@@ -32,7 +38,7 @@ class Lake {
   readonly catalog = new FakeCatalog();
   readonly world = createSimulation({ seed: 1 }).world("writer");
   /** What the catalog has reported about the store. */
-  config: ObjectStoreConfig = {};
+  config: () => ObjectStoreConfig = () => ({});
 
   versions(changes: Partial<CatalogSettings & { readonly login: string }> = {}): CatalogMetadataStore {
     const { login = "samsa:secret", ...settings } = changes;
@@ -47,7 +53,7 @@ class Lake {
       table: "orders",
       random: this.world.random,
       openFiles: (_, config) => {
-        this.config = config();
+        this.config = config;
         return new Warehouse({ store: this.store, url: "s3://lake/wh", prefix: "" });
       },
     });
@@ -115,7 +121,6 @@ test("with an external catalog, each record becomes exactly one row despite inje
   assert.equal(rows.length, 2 * recordsMax);
   for (const row of rows) assert.equal(row[`column${Number(row.kafka_offset) >> 4}`], row.kafka_offset);
   assert(seen.conflicts > 5 && seen.faults > 10, JSON.stringify(seen));
-  assert.deepEqual(lake.config, { "s3.access-key-id": "given" });
   assert([...lake.store.objects.keys()].every((key) => /^orders-1\/(data|metadata)\//.test(key)));
 });
 
@@ -167,6 +172,58 @@ test("a table in an external catalog can be reset to no rows and no offsets", as
   assert.deepEqual(currentSchema(metadata).fields, columns);
   while (await writeSome(lake, versions, 0));
   assert.equal((await readSnapshotRows(versions.warehouse, (await loaded(versions)).metadata)).length, recordsMax);
+});
+
+/** Replaces a table with rows after an engine has changed its metadata. */
+async function replaceChanged(change: (metadata: TableMetadata) => Partial<TableMetadata>): Promise<TableMetadata> {
+  const lake = new Lake();
+  const versions = lake.versions();
+  await writeSome(lake, versions, 0);
+  const { metadata } = await loaded(versions);
+  lake.catalog.tables.set("orders", printJson({ ...metadata, ...change(metadata) }));
+  return (await versions.replace(await loaded(versions), empty)).metadata;
+}
+
+function withBranch({ refs, "current-snapshot-id": id }: TableMetadata): Partial<TableMetadata> {
+  return { refs: { ...refs, audit: { type: "branch", "snapshot-id": id } } };
+}
+
+function partitionedAndSorted(columnId: number, transform: string): Partial<TableMetadata> {
+  const fields = [{ "source-id": columnId, transform }];
+  const specs = [...(empty["partition-specs"] ?? []), { "spec-id": 1, fields }];
+  const defaults = { "default-spec-id": 1, "default-sort-order-id": 1 };
+  return { ...defaults, "partition-specs": specs, "sort-orders": [{ "order-id": 1, fields }] };
+}
+
+test("a branch becomes a tag with another name when its table in an external catalog is replaced", async () => {
+  const { refs, snapshots } = await replaceChanged(withBranch);
+  const { main: _, ...others } = refs;
+  const id = snapshots[0]?.["snapshot-id"];
+  assert.deepEqual(others, { [`audit_${id}`]: { type: "tag", "snapshot-id": id } });
+});
+
+test("a replaced table in an external catalog is no longer partitioned or sorted by its earlier columns", async () => {
+  for (const [columnId, transform, expected] of [
+    [7, "identity", [0, 0, 1]],
+    [7, "bucket[4]", [0, 0, 2]],
+    [1, "identity", [1, 1, 2]],
+  ] as const) {
+    const metadata = await replaceChanged(() => partitionedAndSorted(columnId, transform));
+    const { "default-spec-id": spec, "default-sort-order-id": order, "partition-specs": specs } = metadata;
+    assert.deepEqual([spec, order, specs?.length], expected);
+  }
+});
+
+test("a table in an external catalog is not replaced if a branch would lose its partition spec", async () => {
+  const replaced = replaceChanged((metadata) => ({ ...withBranch(metadata), ...partitionedAndSorted(7, "identity") }));
+  await assert.rejects(replaced, { problem: "refused", message: /Drop them first: audit/ });
+});
+
+test("a table keeps the external catalog's storage credentials after a commit", async () => {
+  const lake = new Lake();
+  const versions = lake.versions();
+  await writeSome(lake, versions, 0);
+  assert.deepEqual(lake.config(), { "s3.region": "north", "s3.access-key-id": "given" });
 });
 
 test("a commit conflicts if the table was replaced or its offsets have moved meanwhile, also without rows", async () => {

@@ -20,6 +20,7 @@ import type { TableChange, TableMetadataStore, TableVersion } from "../table/tab
 import type { CommitRequirement, MetadataUpdate } from "../table/updates.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 import type { CatalogClient } from "./catalog-client.ts";
+import { replaceBranchesWithTags, resetPartitioningAndSorting } from "./column-references.ts";
 
 /** The catalog's configuration for the object store, such as `s3.endpoint` and temporary credentials. */
 export type ObjectStoreConfig = Readonly<Record<string, string>>;
@@ -83,7 +84,7 @@ export class CatalogMetadataStore implements TableMetadataStore {
 
   async load(): Promise<TableVersion | undefined> {
     try {
-      return this.#taken(await this.#options.catalog.request("GET", this.#path));
+      return this.#takenWithConfig(await this.#options.catalog.request("GET", this.#path));
     } catch (error) {
       if (!(error instanceof LakeError) || error.problem !== "missing") throw error;
       this.#last = undefined;
@@ -101,11 +102,11 @@ export class CatalogMetadataStore implements TableMetadataStore {
     const body = { name: table, schema: currentSchema(metadata), properties };
     const create = () => catalog.request("POST", `${catalog.namespacePath}/tables`, body);
     try {
-      return this.#taken(await create());
+      return this.#takenWithConfig(await create());
     } catch (error) {
       if (!(error instanceof LakeError) || error.problem !== "missing") throw error;
       await this.#createNamespace();
-      return this.#taken(await create());
+      return this.#takenWithConfig(await create());
     }
   }
 
@@ -148,7 +149,10 @@ export class CatalogMetadataStore implements TableMetadataStore {
       { ...metadata, snapshots: [], schemas: next.schemas, "current-schema-id": next["current-schema-id"] },
       { operation: "append", entries: [], schema: known ?? { ...schema, "schema-id": nextSchemaId(metadata) }, nowMs },
     );
+    const tagged = replaceBranchesWithTags(metadata);
     const updates: readonly MetadataUpdate[] = [
+      ...tagged.updates,
+      ...resetPartitioningAndSorting(metadata),
       ...(known === undefined
         ? [{ action: "add-schema", schema, "last-column-id": metadata["last-column-id"] } as const]
         : []),
@@ -158,7 +162,7 @@ export class CatalogMetadataStore implements TableMetadataStore {
       ...(removals.length === 0 ? [] : [{ action: "remove-properties", removals } as const]),
       { action: "set-properties", updates: next.properties },
     ];
-    return this.commit(version, { updates, nowMs });
+    return this.commit(version, { requirements: tagged.requirements, updates, nowMs });
   }
 
   /** They belong to the catalog. */
@@ -166,9 +170,20 @@ export class CatalogMetadataStore implements TableMetadataStore {
     return [];
   }
 
+  /** The response to a commit has no configuration. */
+  #takenWithConfig(response: unknown): TableVersion {
+    const version = this.#taken(response);
+    const loaded = response as LoadedTable;
+    const [credentials] = (loaded["storage-credentials"] ?? [])
+      .filter(({ prefix }) => `${version.metadata.location}/`.startsWith(prefix))
+      .toSorted((a, b) => b.prefix.length - a.prefix.length);
+    this.#config = { ...loaded.config, ...credentials?.config };
+    return version;
+  }
+
   #taken(response: unknown): TableVersion {
     const loaded = (response ?? {}) as LoadedTable;
-    const { metadata, config } = loaded;
+    const { metadata } = loaded;
     if (typeof metadata?.location !== "string" || !Array.isArray(metadata.schemas))
       throw new LakeError(
         "refused",
@@ -176,11 +191,6 @@ export class CatalogMetadataStore implements TableMetadataStore {
       );
     const location = plainLocation(metadata.location);
     const whole = inCommitOrder({ ...withoutRows, ...metadata, location } as TableMetadata);
-    const [credentials] = (loaded["storage-credentials"] ?? [])
-      .filter(({ prefix }) => location.startsWith(prefix))
-      .toSorted((a, b) => b.prefix.length - a.prefix.length);
-    // The response to a commit has neither.
-    if (config !== undefined || credentials !== undefined) this.#config = { ...config, ...credentials?.config };
     this.#last = {
       number: whole["last-sequence-number"],
       url: loaded["metadata-location"] ?? location,

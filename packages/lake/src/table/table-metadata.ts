@@ -27,9 +27,14 @@ export interface SnapshotReference {
   readonly "max-snapshot-age-ms"?: number;
 }
 
+export interface TransformField {
+  readonly "source-id": number;
+  readonly transform?: string;
+}
+
 /** A partition spec or a sort order. */
 interface Transforms {
-  readonly fields: readonly { readonly "source-id": number }[];
+  readonly fields: readonly TransformField[];
 }
 
 /** Other members, which other engines may add, are kept. */

@@ -33,7 +33,12 @@ export type MetadataUpdate =
   | { readonly action: "remove-snapshot-ref"; readonly "ref-name": string }
   | { readonly action: "remove-snapshots"; readonly "snapshot-ids": readonly AvroLong[] }
   | { readonly action: "set-properties"; readonly updates: Readonly<Record<string, string>> }
-  | { readonly action: "remove-properties"; readonly removals: readonly string[] };
+  | { readonly action: "remove-properties"; readonly removals: readonly string[] }
+  // Only tables in other catalogs have partition specs and sort orders.
+  | { readonly action: "set-default-spec"; readonly "spec-id": number }
+  | { readonly action: "remove-partition-specs"; readonly "spec-ids": readonly number[] }
+  | { readonly action: "add-sort-order"; readonly "sort-order": object }
+  | { readonly action: "set-default-sort-order"; readonly "sort-order-id": number };
 
 /** Engines send them although they change nothing here. */
 const withoutEffect: ReadonlySet<string> = new Set([

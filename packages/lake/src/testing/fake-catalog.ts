@@ -74,9 +74,10 @@ export class FakeCatalog {
     if (body === undefined) return loaded(before);
     const metadata = parseJson(before) as TableMetadata;
     checkCommitRequirements(metadata, body.requirements);
-    const changed = printJson(applyMetadataUpdates(metadata, body.updates, metadata["last-updated-ms"] + 1));
-    this.tables.set(name ?? "", changed);
-    return loaded(changed);
+    const changed = body.updates.reduce(applyUpdate, metadata);
+    this.tables.set(name ?? "", printJson(changed));
+    // Some releases of Lakekeeper have this member.
+    return responded(200, { metadata: changed, config: null });
   }
 
   #create({ name, schema, properties }: TableBody): HttpResponse {
@@ -89,9 +90,23 @@ export class FakeCatalog {
   }
 }
 
+/** Samsa's own catalog has no partition specs and sort orders. */
+function applyUpdate(metadata: TableMetadata, update: MetadataUpdate): TableMetadata {
+  if (update.action === "set-default-spec") return { ...metadata, "default-spec-id": update["spec-id"] };
+  if (update.action === "set-default-sort-order")
+    return { ...metadata, "default-sort-order-id": update["sort-order-id"] };
+  if (update.action === "remove-partition-specs") {
+    const kept = metadata["partition-specs"]?.filter((spec) => !update["spec-ids"].includes(spec["spec-id"]));
+    return { ...metadata, "partition-specs": kept ?? [] };
+  }
+  if (update.action === "add-sort-order") return metadata;
+  return applyMetadataUpdates(metadata, [update], metadata["last-updated-ms"] + 1);
+}
+
 function loaded(metadata: string): HttpResponse {
   const table = { "metadata-location": "s3://lake/metadata.json", metadata: parseJson(metadata) };
-  return responded(200, { ...table, config: { "s3.access-key-id": "given" } });
+  const credentials = [{ prefix: "s3://lake/wh/orders-1/", config: { "s3.access-key-id": "given" } }];
+  return responded(200, { ...table, config: { "s3.region": "north" }, "storage-credentials": credentials });
 }
 
 function failure(status: number, message: string): HttpResponse {

@@ -81,6 +81,18 @@ test("a topic is written as a table in an external catalog, with each record onc
   const byPyiceberg = () => readers.query({ engine: "pyiceberg", catalog, table: "orders", sql });
   assert.deepEqual(await byPyiceberg(), [[sent, sent]]);
 
+  // An engine partitions and sorts the table by a column that the rebuild creates again.
+  const field = { "source-id": 7, transform: "identity" };
+  const sorted = { ...field, direction: "asc", "null-order": "nulls-first" };
+  const updates = [
+    { action: "add-spec", spec: { "spec-id": 1, fields: [{ ...field, name: "n0", "field-id": 1000 }] } },
+    { action: "set-default-spec", "spec-id": -1 },
+    { action: "add-sort-order", "sort-order": { "order-id": 1, fields: [sorted] } },
+    { action: "set-default-sort-order", "sort-order-id": -1 },
+  ];
+  const body = JSON.stringify({ requirements: [], updates });
+  const response = await fetch(`${catalog}/v1/namespaces/kafka/tables/orders`, { method: "POST", body });
+  assert(response.ok, await response.text());
   await samsa("tables", "rebuild", "orders", "--yes", "--url", own);
   while ((await state()).lag !== 0);
   assert.deepEqual(await byPyiceberg(), [[sent, sent]]);
