@@ -101,7 +101,7 @@ test("an Iceberg table's latest commit is found even if its version hint file is
   for (const text of ["2", "", undefined]) {
     if (text === undefined) store.objects.delete(hint);
     else store.objects.set(hint, Buffer.from(text));
-    assert.equal((await new FileMetadataStore(store.warehouse, "orders").load())?.number, last, text);
+    assert.equal((await new FileMetadataStore(store.warehouse, "orders").load())?.number, last, String(text));
   }
 });
 
