@@ -202,6 +202,13 @@ test("a branch becomes a tag with another name when its table in an external cat
   assert.deepEqual(others, { [`audit_${id}`]: { type: "tag", "snapshot-id": id } });
 });
 
+test("a replaced table in an external catalog keeps its name mapping only for tags", async () => {
+  const properties = { "schema.name-mapping.default": "[]" };
+  assert.deepEqual((await replaceChanged(() => ({ properties }))).properties, empty.properties);
+  const tagged = await replaceChanged((metadata) => ({ properties, ...withBranch(metadata) }));
+  assert.deepEqual(tagged.properties, { ...empty.properties, ...properties });
+});
+
 test("a replaced table in an external catalog is no longer partitioned or sorted by its earlier columns", async () => {
   for (const [columnId, transform, expected] of [
     [7, "identity", [0, 0, 1]],

@@ -7,6 +7,7 @@
 import type { Random } from "@samsa/env";
 import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
+import { nameMappingProperty } from "../table/name-mapping.ts";
 import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
 import {
   createdMsProperty,
@@ -143,6 +144,8 @@ export class CatalogMetadataStore implements TableMetadataStore {
     const removals = Object.keys(metadata.properties).filter(
       (name) => name.startsWith(ownPrefix) && name !== createdMsProperty && next.properties[name] === undefined,
     );
+    // The mapping has the ids of the earlier columns, which only tags need.
+    if (named.size === 0 && nameMappingProperty in metadata.properties) removals.push(nameMappingProperty);
     const nowMs = next["last-updated-ms"];
     const emptied = await prepareSnapshotCommit(
       { warehouse: this.warehouse, random: this.#options.random },

@@ -9,14 +9,9 @@ import type { ManifestEntry } from "../files/manifest.ts";
 import { readParquetInRowChunks } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
 import { isDeleteManifest, type ListedManifest, readCurrentManifests } from "../table/live-files.ts";
+import { fieldIdsFromNameMapping } from "../table/name-mapping.ts";
 import { readPositionDeletes } from "../table/row-deletes.ts";
-import {
-  currentSnapshot,
-  fieldIdsFromNameMapping,
-  snapshotAncestorsOf,
-  type TableMetadata,
-  topicOfTable,
-} from "../table/table-metadata.ts";
+import { currentSnapshot, snapshotAncestorsOf, type TableMetadata, topicOfTable } from "../table/table-metadata.ts";
 import type { TableMetadataStore } from "../table/table-versions.ts";
 
 /** For all tables of a node together. A key takes about a hundred bytes. */

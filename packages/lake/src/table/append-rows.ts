@@ -9,6 +9,7 @@ import type { TableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import { ParquetFileWriter } from "../files/parquet-file.ts";
 import { addedManifestEntry, storeDataFile } from "./data-files.ts";
+import { nameMappingProperties } from "./name-mapping.ts";
 import { relaxSchemaForFiles } from "./required-values.ts";
 import { rollbackTrackingProperties } from "./rollbacks.ts";
 import { type DeletedRows, storePositionDeletes } from "./row-deletes.ts";
@@ -84,6 +85,7 @@ export async function appendRows(
   const properties = {
     ...rows.properties,
     ...valid.properties,
+    ...nameMappingProperties(metadata, schema.fields),
     ...(hasSnapshot && rollbackTrackingProperties(metadata)),
     ...committedOffsetProperties(rows.offsets),
     [unfitRowsProperty]: String(unfitBefore + unfitCount - (rows.unfitDeleted ?? 0)),

@@ -12,13 +12,13 @@ import {
 } from "../files/manifest.ts";
 import { readParquetFooter, readParquetInRowChunks } from "../files/read-parquet.ts";
 import { fileCreationMs } from "./file-names.ts";
+import { nameMappingProperty } from "./name-mapping.ts";
 import { type DeletedRows, readPositionDeletes } from "./row-deletes.ts";
 import {
   currentSchema,
   currentSnapshot,
   findSnapshot,
   isSameSnapshotId,
-  nameMappingProperty,
   type Snapshot,
   type TableMetadata,
 } from "./table-metadata.ts";

@@ -16,6 +16,7 @@ import {
 } from "../columns/column.ts";
 import { findIcebergTypePromotion } from "../columns/column-types.ts";
 import { LakeError } from "../lake-error.ts";
+import { findUnmappedColumns, nameMappingProperty } from "./name-mapping.ts";
 import {
   currentSchema,
   currentSnapshot,
@@ -125,6 +126,10 @@ export function ignoredFeatureWarnings(metadata: TableMetadata): readonly string
     about(
       all.filter(({ id }) => !isUnique && identifiers?.includes(id)),
       "Samsa does not replace rows by identifier fields, so several rows can have the same values of",
+    ),
+    about(
+      findUnmappedColumns(metadata),
+      `Correct ${nameMappingProperty} before an engine imports files, because their rows would have NULL in`,
     ),
     !fields.some(({ id }) => id === unfitColumn.id) &&
       "The column kafka_unfit was dropped, so values that do not fit are lost. Their rows are only counted.",

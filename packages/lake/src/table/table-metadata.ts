@@ -77,9 +77,6 @@ export const unfitRowsProperty = "samsa.unfit.rows";
 /** When a table of another catalog was created. Older files in its location belong to another table. */
 export const createdMsProperty = "samsa.created.ms";
 
-/** Engines set it when they import a file, which has no field ids. */
-export const nameMappingProperty = "schema.name-mapping.default";
-
 /** How the types of records become those of columns. A table keeps the mapping with which it was created. */
 export type TypeMappingVersion = 1 | 2;
 
@@ -129,14 +126,6 @@ export function currentSchema(metadata: TableMetadata): TableSchema {
   const schema = metadata.schemas.find((each) => each["schema-id"] === metadata["current-schema-id"]);
   if (schema === undefined) throw new Error(`the table at ${metadata.location} has no current schema`);
   return schema;
-}
-
-/** The ids of the columns in imported files, by their names. */
-export function fieldIdsFromNameMapping({ properties }: TableMetadata): ReadonlyMap<string, number> {
-  const fields: readonly { readonly "field-id"?: number; readonly names?: readonly string[] }[] = JSON.parse(
-    properties[nameMappingProperty] ?? "[]",
-  );
-  return new Map(fields.flatMap(({ "field-id": id = -1, names = [] }) => names.map((name) => [name, id] as const)));
 }
 
 export function nextSchemaId({ schemas }: TableMetadata): number {
