@@ -14,9 +14,10 @@ interface TypeRow {
   readonly id: number;
   readonly name: string;
   readonly kind: string;
-  readonly category: string;
+  readonly isBuiltIn: boolean;
   readonly base: number;
   readonly modifier: number;
+  /** 0 unless it is written as an array. `point` and `int2vector` have elements, too. */
   readonly element: number;
   readonly labels: readonly string[] | null;
 }
@@ -59,14 +60,15 @@ export class TypeCatalog {
     const row = this.#rows.get(id);
     if (row === undefined || row.kind === "e" || row.kind === "c") return { id: textTypeId, modifier: -1, suffix: "" };
     if (row.kind === "d") return this.#plain(row.base, row.modifier);
-    if (row.category === "A") return { ...this.#plain(row.element, modifier), suffix: "[]" };
+    if (row.element !== 0) return { ...this.#plain(row.element, modifier), suffix: "[]" };
     return { id, modifier, suffix: "" };
   }
 
   #fetch(ids: readonly number[]): Promise<TypeRow[]> {
     return this.#database.query<TypeRow>(
-      `SELECT oid::int8::float8 AS id, typname AS name, typtype AS kind, typcategory AS category,
-              typbasetype::int8::float8 AS base, typtypmod AS modifier, typelem::int8::float8 AS element,
+      `SELECT oid::int8::float8 AS id, typname AS name, typtype AS kind, typnamespace = 'pg_catalog'::regnamespace AS "isBuiltIn",
+              typbasetype::int8::float8 AS base, typtypmod AS modifier,
+              CASE WHEN typoutput = 'array_out'::regproc THEN typelem::int8::float8 ELSE 0 END AS element,
               (SELECT array_agg(enumlabel::text ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = pg_type.oid) AS labels
          FROM pg_type WHERE oid = ANY(string_to_array($1, ',')::oid[])`,
       [ids.join()],
@@ -80,8 +82,9 @@ export class TypeCatalog {
       const base = this.#typeOf(row.base);
       return { ...base, domainModifier: base.domainModifier ?? (row.modifier >= 0 ? row.modifier : undefined) };
     }
-    // Only category A has real arrays; `point` and `name` have elements, too.
-    const element = row.category === "A" ? this.#typeOf(row.element) : undefined;
-    return { name: row.name, domainModifier: undefined, labels: row.labels ?? undefined, element };
+    const element = row.element === 0 ? undefined : this.#typeOf(row.element);
+    // A user's composite type or range can have a name such as `money`. Extensions add base types.
+    const name = row.isBuiltIn || row.kind === "b" ? row.name : "unknown";
+    return { name, domainModifier: undefined, labels: row.labels ?? undefined, element };
   }
 }

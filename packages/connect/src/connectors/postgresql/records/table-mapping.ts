@@ -130,13 +130,22 @@ function hasDeferrableKey(columns: readonly MappedColumn[]): boolean {
 
 function fieldOf({ name, typeId, current }: RowColumn, codec: PostgresCodec, isRequired: boolean): SchemaField {
   const constant = current?.defaultText && current.typeId === typeId ? constantOf(current.defaultText) : undefined;
-  const defaultValue = constant === undefined ? undefined : codec.read(constant);
+  const defaultValue = constant === undefined ? undefined : readDefault(codec, constant);
   return {
     ...withLogicalColumnType(codec.schema),
     optional: !isRequired,
     ...(defaultValue === undefined || defaultValue === null ? {} : { default: defaultValue }),
     field: name,
   };
+}
+
+/** PostgreSQL does not show an implicit cast, so the constant can have another type than its column. */
+function readDefault(codec: PostgresCodec, constant: string): unknown {
+  try {
+    return codec.read(constant);
+  } catch {
+    return undefined;
+  }
 }
 
 /** The text of a constant such as `5`, `'-1'::integer` or `'new'::text`; undefined for other expressions. */

@@ -18,7 +18,15 @@ export function arrayCodec(element: PostgresCodec): PostgresCodec {
       .flat(dimensionsMax)
       .find((found) => typeof found === "string");
   const { lossOf, errorOf } = element;
-  return { ...codec, ...(lossOf && { lossOf: firstOf(lossOf) }), ...(errorOf && { errorOf: firstOf(errorOf) }) };
+  const lossOfItems = lossOf && firstOf(lossOf);
+  return {
+    ...codec,
+    lossOf: (text) =>
+      text.startsWith("[")
+        ? "are arrays that do not begin at index 1, and are written without their bounds"
+        : lossOfItems?.(text),
+    ...(errorOf && { errorOf: firstOf(errorOf) }),
+  };
 }
 
 /** Deeper arrays do not exist in PostgreSQL. */

@@ -81,7 +81,10 @@ const utcTimeCodec: PostgresCodec = semanticStringCodec("io.debezium.time.ZonedT
 
 export const zonedTimeCodec: PostgresCodec = {
   ...utcTimeCodec,
-  lossOf: (text) => (text.endsWith("+00") ? undefined : "are written in UTC, without their own time zone"),
+  lossOf(text) {
+    if (!text.endsWith("+00")) return "are written in UTC, without their own time zone";
+    return text.startsWith("24") ? "that are 24:00:00 are written as 00:00:00" : undefined;
+  },
 };
 
 export function timestampCodec(modifier: number, modes: ValueHandlingModes): PostgresCodec {
@@ -106,7 +109,7 @@ export function zonedTimestampCodec(modifier: number): PostgresCodec {
 function isoTimestamp(text: string, fractionDigits: number): string {
   if (text.endsWith("infinity")) return text;
   const { year, month, day } = dateParts(text);
-  const [, clock = "", fraction = ""] = / (\d\d:\d\d:\d\d)(?:\.(\d+))?/.exec(text) ?? [];
+  const [, clock = "00:00:00", fraction = ""] = / (\d\d:\d\d:\d\d)(?:\.(\d+))?/.exec(text) ?? [];
   const digits = fraction.padEnd(fractionDigits, "0");
   return `${yearText(year)}-${month}-${day}T${clock}${digits === "" ? "" : `.${digits}`}Z`;
 }
@@ -121,16 +124,19 @@ function epochCodec(name: string, digits: TimeType["digits"]): PostgresCodec {
     const units = digits === 3 ? Math.floor(us / 1000) : us * 10 ** (digits - 6);
     return multiplyAdd(dateParts(text).epochDay, dayMs * 10 ** (digits - 3), units);
   };
+  const codec = boundedCodec(name, "time.precision.mode=isostring", unitsOf);
+  return withLogicalType(codec, { kind: "timestamp", digits, encoding: "debezium" });
+}
+
+/** An int64 that cannot hold all values. `setting` selects a form that can. */
+function boundedCodec(name: string, setting: string, unitsOf: (text: string) => number | bigint | null): PostgresCodec {
   const read = (text: string): unknown => {
     const units = unitsOf(text);
-    return isInIntegerRange(units, "int64") ? units : null;
+    return units !== null && isInIntegerRange(units, "int64") ? units : null;
   };
   const errorOf = (text: string): string | undefined =>
-    read(text) === null
-      ? `${text}, which is outside the range of ${name}. Set time.precision.mode=isostring`
-      : undefined;
-  const codec = { ...integer("int64", name, read), errorOf };
-  return withLogicalType(codec, { kind: "timestamp", digits, encoding: "debezium" });
+    read(text) === null ? `${text}, which is outside the range of ${name}. Set ${setting}` : undefined;
+  return { ...integer("int64", name, read), errorOf };
 }
 
 /** `HH:MM:SS` with up to six digits behind it. 24:00:00 is allowed. */
@@ -179,14 +185,16 @@ const daysPerMonth = 365.25 / 12;
 export function intervalCodec(modes: ValueHandlingModes): PostgresCodec {
   if (modes["interval.handling.mode"] === "string") {
     return semanticStringCodec("io.debezium.time.Interval", (text) => {
+      if (text.endsWith("infinity")) return text;
       const { years, months, days, hours, minutes, seconds } = readInterval(text);
       return `P${years}Y${months}M${days}DT${hours}H${minutes}M${seconds}S`;
     });
   }
-  return integer("int64", "io.debezium.time.MicroDuration", (text) => {
+  return boundedCodec("io.debezium.time.MicroDuration", "interval.handling.mode=string", (text) => {
+    if (text.endsWith("infinity")) return null;
     const { years, months, days, hours, minutes, seconds } = readInterval(text);
     const wholeDays = (Number(years) * 12 + Number(months)) * daysPerMonth + Number(days);
-    const clockSeconds = (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds);
-    return normalizeInteger(BigInt(Math.round(wholeDays * dayMs)) * 1000n + BigInt(Math.round(clockSeconds * 1e6)));
+    const clockUs = (BigInt(hours) * 60n + BigInt(minutes)) * 60_000_000n + BigInt(Math.round(Number(seconds) * 1e6));
+    return normalizeInteger(BigInt(Math.round(wholeDays * dayMs)) * 1000n + clockUs);
   });
 }

@@ -178,3 +178,17 @@ test("the PostgreSQL source reports a timetz value that is not in UTC, because i
   assert.match(String(codec?.lossOf?.("12:00:00+00:30")), /written in UTC/);
   assert.equal(codec?.lossOf?.("12:00:00+00"), undefined);
 });
+
+test("the PostgreSQL source reports the bounds of an array and a timetz of 24:00, which its records lack", () => {
+  const lossOf = (name: string, text: string) => codecOfType(type(name), -1, debezium)?.lossOf?.(text);
+  assert.match(String(lossOf("int4[]", "[0:1]={7,8}")), /without their bounds/);
+  assert.match(String(lossOf("timetz[]", "{24:00:00+00}")), /written as 00:00:00/);
+  assert.equal(lossOf("text[]", "{[0:1]}"), undefined);
+});
+
+test("an interval is exact in microseconds, or else a bad record, and infinity is kept as text", () => {
+  const codec = codecOfType(type("interval"), -1, debezium);
+  assert.equal(codec?.read("PT-2000000000H-0.000001S"), -7_200_000_000_000_000_001n);
+  for (const text of ["infinity", "P178000000Y"]) assert.match(String(codec?.errorOf?.(text)), /outside the range/);
+  assert.equal(read("interval", "-infinity", readable), "-infinity");
+});
