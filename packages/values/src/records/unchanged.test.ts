@@ -28,3 +28,8 @@ test("a list of other numbers, or one with the length of a short placeholder, is
   assert.equal(placeholderPredicate()(bytes.map((byte) => byte + 1)), false);
   assert.equal(placeholderPredicate("NA")(["a", "b"]), false);
 });
+
+test("a custom placeholder is recognized in the JSON text of a list, unless it is empty", () => {
+  for (const text of ['["NA"]', "[78,65]"]) assert.equal(placeholderPredicate("NA")(text), true);
+  assert.equal(placeholderPredicate("")("[]"), false);
+});

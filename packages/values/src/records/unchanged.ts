@@ -13,6 +13,8 @@ export function placeholderPredicate(placeholder: string = defaultUnavailablePla
   const bytes = Buffer.from(placeholder);
   const encoded = (["base64", "base64url", "hex"] as const).map((encoding) => bytes.toString(encoding));
   const texts = new Set([placeholder, ...encoded, printJson({ [placeholder]: placeholder })]);
+  // The cast transform turns a list into its JSON text.
+  if (placeholder !== "") for (const list of [[placeholder], [...bytes]]) texts.add(printJson(list));
   const lengths = new Set([...texts].map(({ length }) => length));
   const isPlaceholder = (plain: unknown): boolean => {
     if (typeof plain === "string") return lengths.has(plain.length) && texts.has(plain);
