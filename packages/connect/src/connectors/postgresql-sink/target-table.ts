@@ -11,7 +11,7 @@ import {
   type TypedColumnValue,
   withKeyColumns,
 } from "../row-changes/row-change.ts";
-import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
+import { missingToastValuesWarning, supersededHeaderName } from "../row-changes/row-settings.ts";
 import { hasConflictingKeyField, missingPrimaryKeyErrorText, primaryKeyError } from "./key-problem.ts";
 import { isDecimalGuessed } from "./rounding.ts";
 import { RowWriteStatements } from "./row-statements.ts";
@@ -123,6 +123,8 @@ export class TargetTable {
     const deleted = new Map<string, Row | undefined>();
     /** New rows whose placeholders must not stand for the values of the deleted row with their key. */
     const replaced = new Set<string>();
+    /** Rows that a later record deletes. */
+    const superseded = new Set<string>();
     const put = (change: RowChange, candidates: readonly (Row | undefined)[], row: Row | undefined): void => {
       const values = this.#keyValues(change, key, candidates);
       const identity = printJson(
@@ -132,6 +134,8 @@ export class TargetTable {
       );
       const before = newest.get(identity)?.row;
       newest.delete(identity);
+      if (row === undefined) superseded.delete(identity);
+      else if (change.record.headers.some(({ key }) => key === supersededHeaderName)) superseded.add(identity);
       if (change.row === undefined) deleted.set(identity, change.key);
       // If only the source's key has changed, the stored row is still the same one.
       else if (deleted.has(identity) && before === undefined && row !== undefined && this.#hasPlaceholder(row))
@@ -170,12 +174,13 @@ export class TargetTable {
     );
     const rows = [...newest.values()].flatMap(({ row }) => (row === undefined ? [] : [row]));
     const canUpsert = key === this.#primaryKey && !this.#columns.get(key[0] ?? "")?.isKeyDeferrable;
-    for (const [text, group] of Map.groupBy(rows, (row) => JSON.stringify(this.#namesIn(row)))) {
-      const names = JSON.parse(text) as string[];
+    const temporary = new Set([...superseded].map((identity) => newest.get(identity)?.row));
+    for (const [text, group] of Map.groupBy(rows, (row) => JSON.stringify([this.#namesIn(row), temporary.has(row)]))) {
+      const [names, isTemporary] = JSON.parse(text) as [string[], boolean];
       const isPartial = group.some((row) => this.#hasPlaceholder(row));
       const omitsRequired = [...this.#columns].some(([name, { isRequired }]) => isRequired && !names.includes(name));
       if (canUpsert && !isPartial && !omitsRequired) await statements.upsert(key, names, group);
-      else if ((await statements.updateOrInsert(key, names, group)) > 0 && isPartial) {
+      else if ((await statements.updateOrInsert(key, names, group)) > 0 && isPartial && !isTemporary) {
         this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
       }
     }

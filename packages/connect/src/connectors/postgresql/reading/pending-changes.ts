@@ -1,5 +1,6 @@
 /** The changes of the next batch. They become records together, so that one query finds the values that they lack. */
 import type { SourceRecord } from "../../../connector/index.ts";
+import { supersededHeaderName } from "../../row-changes/row-settings.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
 import { type ChangeOrigin, isKeyChanged, type PostgresRecordBuilder } from "../records/change-records.ts";
 import type { PostgresTableMapping } from "../records/table-mapping.ts";
@@ -19,7 +20,10 @@ export interface PendingChangesOptions {
   /** The letters of `skipped.operations`. */
   readonly skipped: ReadonlySet<string>;
   /** `transactionIds`: the query must see them. */
-  reselect(rows: RowsToReselect, transactionIds: readonly number[]): Promise<readonly (PgoutputTuple | undefined)[]>;
+  reselect(
+    rows: RowsToReselect,
+    transactionIds: readonly number[],
+  ): Promise<readonly (PgoutputTuple | undefined)[] | undefined>;
 }
 
 interface Pending {
@@ -29,6 +33,7 @@ interface Pending {
   readonly missing: readonly number[];
   /** No change of the stream, but the row that has a key now. It is dropped if there is none. */
   readonly isKeyHolder?: true;
+  /** Undefined unless the row was queried. */
   isFound?: boolean;
 }
 
@@ -86,7 +91,7 @@ export class PendingChangeBuffer {
   }
 
   async take(): Promise<SourceRecord[]> {
-    const { records, loading } = this.#options;
+    const { records, loading, skipped } = this.#options;
     const pending = this.#pending;
     this.#pending = [];
     this.#largeValues = 0;
@@ -95,12 +100,18 @@ export class PendingChangeBuffer {
       for (const group of Map.groupBy(ofShape, ({ missing, isKeyHolder }) => `${isKeyHolder} ${missing}`).values())
         await this.#complete(shape, group);
     }
-    return pending.flatMap(({ shape, change, origin, isKeyHolder, isFound }) => {
+    return pending.flatMap(({ shape, change, origin, missing, isKeyHolder, isFound }) => {
       if (isKeyHolder && !isFound) return [];
       const made =
         change.type === "truncate" ? [records.ofTruncate(shape, origin)] : records.ofChange(shape, change, origin);
+      const isSuperseded =
+        isFound === false &&
+        !skipped.has("u") &&
+        !skipped.has("d") &&
+        missing.some((index) => !shape.columns[index]?.isReselected);
+      const marked = isSuperseded ? made.with(-1, markSuperseded(made.at(-1) as SourceRecord)) : made;
       const truncateRecord = (): SourceRecord => records.ofTruncate(shape, { ...origin, snapshot: "true" });
-      return loading.admit({ shape, change, transactionId: origin.transactionId }, made, truncateRecord);
+      return loading.admit({ shape, change, transactionId: origin.transactionId }, marked, truncateRecord);
     });
   }
 
@@ -109,12 +120,18 @@ export class PendingChangeBuffer {
     const transactionIds = group.map(({ origin }) => origin.transactionId);
     const rows = { shape, tuples, missing: group[0]?.missing ?? [], isByKey: group[0]?.isKeyHolder === true };
     const completed = await this.#options.reselect(rows, transactionIds);
+    if (completed === undefined) return;
     for (const [at, each] of group.entries()) {
       each.isFound = completed[at] !== undefined;
       if ("after" in each.change) each.change = { ...each.change, after: completed[at] ?? each.change.after };
     }
   }
 }
+
+const markSuperseded = (record: SourceRecord): SourceRecord => ({
+  ...record,
+  headers: [...(record.headers ?? []), { key: supersededHeaderName, value: "true" }],
+});
 
 /** The old row has those large values that belong to the replica identity. It has null for the others. */
 function withOldValues(change: Extract<PgoutputChange, { type: "update" }>): PgoutputChange {

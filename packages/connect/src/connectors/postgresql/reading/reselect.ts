@@ -19,14 +19,17 @@ export interface RowsToReselect {
   readonly isByKey: boolean;
 }
 
-/** Returns the completed tuples in their order, and undefined for rows that were not found. `filter`: an SQL condition. */
+/**
+ * Returns the completed tuples in their order, and undefined for rows that were not found. The whole result is undefined
+ * if the table or its columns have changed. `filter`: an SQL condition.
+ */
 export async function reselectMissingColumns(
   database: PostgresDatabase,
   { shape, missing, tuples, isByKey }: RowsToReselect,
   { user, lockTimeoutMs, filter }: { readonly user: string; readonly lockTimeoutMs: number; readonly filter: string },
-): Promise<readonly (PgoutputTuple | undefined)[]> {
+): Promise<readonly (PgoutputTuple | undefined)[] | undefined> {
   const table = await findRootTable(database, shape.tableId);
-  if (table === undefined) return [];
+  if (table === undefined) return undefined;
   if (table.hidesRows) throw new Error(rowLevelSecurityProblem(table, user));
   const catalog = await listColumns(database, [shape.tableId]);
   const currentOf = (index: number) =>
@@ -35,14 +38,14 @@ export async function reselectMissingColumns(
   const conditions = [filter];
   for (const [at, index] of identity.entries()) {
     const current = currentOf(index);
-    if (current === undefined) return [];
+    if (current === undefined) return undefined;
     const [column, given] = [`t.${quoteIdentifier(current.name)}`, `(k.key->>${at})`];
     const isSameType = current.typeId === shape.columns[index]?.typeId;
     conditions.push(isSameType ? `${column} = ${given}::${current.typeName}` : `${column}::text = ${given}`);
   }
   // The codec could not read a value of another type.
   const requested = missing.filter((index) => currentOf(index)?.typeId === shape.columns[index]?.typeId);
-  if (requested.length === 0) return [];
+  if (requested.length === 0) return undefined;
   const rows = await database.textRows(
     `SELECT k.position, ${requested.map((index) => `t.${quoteIdentifier(currentOf(index)?.name ?? "")}`).join(", ")}
        FROM jsonb_array_elements($1::text::jsonb) WITH ORDINALITY AS k (key, position),
