@@ -27,8 +27,8 @@ export class SourceProblemReporter {
   readonly #warn: (text: string) => void;
   readonly #partition: SourcePartition;
   readonly #differences: Set<string>;
-  /** The differences that an event can still explain, each with that event. */
-  readonly #explanations = new Map<string, string>();
+  /** The differences that can still be explained, each with the events that this needs. */
+  readonly #explanations = new Map<string, Set<string>>();
   #problems: readonly string[] = [];
   #isStored: boolean;
 
@@ -52,8 +52,9 @@ export class SourceProblemReporter {
   /** Records are missing, doubled or outdated, and no later record corrects that. `unless`: see `withdrawDifferences`. */
   addDifference(text: string, unless?: string): void {
     this.#warn(text);
-    if (unless === undefined || this.#differences.has(text)) this.#explanations.delete(text);
-    else this.#explanations.set(text, unless);
+    if (unless === undefined) this.#explanations.delete(text);
+    else if (this.#differences.has(text)) this.#explanations.get(text)?.add(unless);
+    else this.#explanations.set(text, new Set([unless]));
     if (this.#differences.has(text)) return;
     if (this.#differences.size >= storedMax) this.#differences.delete(this.#differences.values().next().value ?? "");
     this.#differences.add(text);
@@ -61,10 +62,11 @@ export class SourceProblemReporter {
     this.#report();
   }
 
-  /** Removes the differences that were reported only once, with this event as `unless`. */
+  /** Removes the differences that have no other `unless` left. The event `a` includes `a:b`. */
   withdrawDifferences(event: string): void {
-    for (const [text, unless] of this.#explanations) {
-      if (unless !== event) continue;
+    for (const [text, events] of this.#explanations) {
+      for (const each of events) if (each === event || each.startsWith(`${event}:`)) events.delete(each);
+      if (events.size > 0) continue;
       this.#explanations.delete(text);
       this.#differences.delete(text);
       this.#isStored = false;

@@ -62,11 +62,61 @@ cases.set("the status names a table whose partition has left its published schem
   await shop.untilStatus(/public.items was replaced, or was not read or published/);
 });
 
+cases.set("without snapshots, the status names a root that is renamed to a table that is read", async (create) => {
+  const shop = await create(`${partitioned("staged")} ${marks} ${whole}`);
+  await shop.configure({ ...settings, "snapshot.mode": "no_data" });
+  await shop.untilStreaming();
+  await shop.sql.unsafe("INSERT INTO staged VALUES (2); INSERT INTO marks VALUES (1)");
+  await shop.operations("marks", "c1");
+  await shop.sql.unsafe("ALTER TABLE staged RENAME TO items; INSERT INTO items VALUES (3)");
+  await shop.untilStatus(/public.items was changed while it was named public.staged/);
+});
+
+cases.set("a publication's new owner leaves no warning, unless its options have changed, too", async (create) => {
+  const shop = await create(`${marks} ${whole}; CREATE ROLE publisher SUPERUSER`);
+  await shop.configure(settings);
+  await shop.operations("marks", "r0");
+  await shop.stop();
+  await shop.sql.unsafe("ALTER PUBLICATION whole OWNER TO publisher; INSERT INTO marks VALUES (1)");
+  await shop.request("PUT", "/resume");
+  await shop.operations("marks", "c1");
+  assert.doesNotMatch(await shop.status(), /trace/);
+  await shop.sql.unsafe(`ALTER PUBLICATION whole SET (publish = 'insert'); DELETE FROM marks;
+    ALTER PUBLICATION whole SET (publish = 'insert, update, delete'); ALTER PUBLICATION whole OWNER TO postgres`);
+  await shop.untilStatus(/The publication whole was altered/);
+});
+
+cases.set("types that only look like known ones, and defaults of another type, reach the copy", async (create) => {
+  const shop = await create(`CREATE TYPE public.money AS (amount numeric, currency text);
+    CREATE TABLE items (id int PRIMARY KEY, price public.money, vector int2vector, pause interval DEFAULT '01:00'::time);
+    INSERT INTO items VALUES (1, '(12.50,USD)', '1 2 3')`);
+  await shop.configure();
+  await shop.addSink("items");
+  await shop.untilCopied("(SELECT price::text, vector::text, pause FROM items)");
+});
+
+cases.set("a sink does not report the large values of a row that the source has deleted since", async (create) => {
+  const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v text);
+    ALTER TABLE items ALTER v SET STORAGE EXTERNAL; INSERT INTO items VALUES (1, repeat('x', 3000))`);
+  await shop.configure();
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  await shop.stop();
+  await shop.sql.unsafe(`UPDATE items SET id = 2; INSERT INTO items SELECT generate_series(10, 6000);
+    DELETE FROM items WHERE id = 2`);
+  await shop.request("PUT", "/resume");
+  await shop.untilCopied("items");
+  assert.doesNotMatch(await shop.sinkStatus(), /trace/);
+});
+
+const swap = "ALTER TABLE items RENAME v TO t; ALTER TABLE items RENAME w TO v; ALTER TABLE items RENAME t TO w";
+
 for (const [event, statements, warning] of [
+  ["two columns have each other's names", `${swap}; UPDATE items SET v = 2; ${swap}`, /another column was named v/],
   [
     "a column has another name",
     "ALTER TABLE items RENAME v TO other; UPDATE items SET other = 2; ALTER TABLE items RENAME other TO v",
-    /public.items was changed while a column was named other/,
+    /public.items was changed while another column was named other/,
   ],
   [
     "the publication leaves out deletions",
@@ -77,7 +127,7 @@ for (const [event, statements, warning] of [
 ] as const) {
   cases.set(`the status reports a change while ${event} between two surveys`, async (create) => {
     const shop = await create(
-      `CREATE TABLE items (id int PRIMARY KEY, v int); INSERT INTO items VALUES (1, 1); ${whole}`,
+      `CREATE TABLE items (id int PRIMARY KEY, v int, w int); INSERT INTO items VALUES (1, 1); ${whole}`,
     );
     await shop.configure(settings);
     await shop.operations("items", "r1");

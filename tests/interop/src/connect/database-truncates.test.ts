@@ -42,11 +42,26 @@ for (const [event, transactions] of Object.entries({
     `${reloadParted}; TRUNCATE low`,
     "INSERT INTO parted VALUES (3), (4)",
   ],
+  "a subtransaction updates rows without the WAL": [
+    `BEGIN; ${reloadPlain}; SAVEPOINT s; ${whileUnlogged("UPDATE plain SET v = 1")}; RELEASE s;
+    GRANT SELECT ON plain TO public; COMMIT`,
+  ],
   "rows are inserted without the WAL": [`TRUNCATE plain; ${whileUnlogged("INSERT INTO plain VALUES (1)")}`],
   "rows are updated without the WAL": [`${reloadPlain}; ${whileUnlogged("UPDATE plain SET v = 1")}`],
   "rows are deleted without the WAL": [`${reloadPlain}; ${whileUnlogged("DELETE FROM plain")}`],
 })) {
   cases.set(`the status names a table in whose truncating transaction ${event}`, async (create) => {
+    const shop = await start(create);
+    await runWhileStopped(shop, transactions);
+    assert.match(await shop.status(), /public.(parted|plain) may have changed after its TRUNCATE/);
+  });
+}
+
+for (const [event, transactions] of Object.entries({
+  "fill and truncate a partition": ["TRUNCATE parted", "INSERT INTO parted VALUES (1)", "TRUNCATE low"],
+  "update rows without the WAL": [reloadPlain, whileUnlogged("UPDATE plain SET v = 1"), "VACUUM FULL plain"],
+})) {
+  cases.set(`the status names a table if transactions after its TRUNCATE ${event}`, async (create) => {
     const shop = await start(create);
     await runWhileStopped(shop, transactions);
     assert.match(await shop.status(), /public.(parted|plain) may have changed after its TRUNCATE/);
@@ -68,6 +83,13 @@ for (const [condition, transactions] of Object.entries({
     inBoth("DELETE FROM $ WHERE id = 4"),
     `BEGIN; ${inBoth("DELETE FROM $")}; ROLLBACK`,
   ],
+  "it is in a subtransaction": [`BEGIN; SAVEPOINT s; ${reload}; COMMIT`],
+  "its transaction alters the filled table": [`${reload}; ${inBoth("ALTER TABLE $ ADD CHECK (id > 0)")}`],
+  "later transactions fill and alter the table": [
+    inBoth("TRUNCATE $"),
+    inBoth("INSERT INTO $ VALUES (1); CREATE INDEX ON $ (v)"),
+    inBoth("ALTER TABLE $ ADD CHECK (id > 0)"),
+  ],
   "another one follows": [`${reload}; TRUNCATE low`, reload],
 })) {
   cases.set(`a TRUNCATE leaves no warning if ${condition}`, async (create) => {
@@ -76,6 +98,25 @@ for (const [condition, transactions] of Object.entries({
     await eventually(async () => assert.doesNotMatch(await shop.status(), /trace/));
   });
 }
+
+cases.set("a TRUNCATE leaves no warning if the connector restarts right after it", async (create) => {
+  const shop = await start(create);
+  await shop.sql.unsafe(`${reload}; COMMIT; DELETE FROM marks`);
+  await shop.operations("marks", "d1");
+  await runWhileStopped(shop, []);
+  assert.doesNotMatch(await shop.status(), /trace/);
+});
+
+cases.set("changes continue while a truncated table is locked, and its rows are counted later", async (create) => {
+  const shop = await start(create);
+  await shop.stop();
+  await shop.sql.unsafe(reload);
+  await shop.sql.begin(async (locking) => {
+    await locking.unsafe("LOCK parted, plain");
+    await runWhileStopped(shop, ["INSERT INTO marks VALUES (9)"]);
+  });
+  await eventually(async () => assert.doesNotMatch(await shop.status(), /trace/));
+});
 
 const newPartition = "CREATE TABLE high PARTITION OF parted DEFAULT";
 const fillAndTruncate = "INSERT INTO parted VALUES (100); TRUNCATE high";
@@ -92,6 +133,28 @@ for (const [event, statements] of Object.entries({
     assert.match(await shop.status(), /public.high was created and filled in one transaction/);
   });
 }
+
+cases.set("the status names a truncated new partition that a later transaction has filled", async (create) => {
+  const shop = await start(create);
+  await runWhileStopped(shop, [`${newPartition}; ${fillAndTruncate}`, "INSERT INTO parted VALUES (101)"]);
+  assert.match(await shop.status(), /public.high was created and filled in one transaction/);
+});
+
+cases.set("the status names a truncated new partition that is locked, and that no list names", async (create) => {
+  const shop = await create(tables);
+  await shop.configure({ "table.include.list": "public.parted,public.marks" });
+  await shop.operations("marks", "r0");
+  await shop.sql.unsafe(`${newPartition}; ${fillAndTruncate}; COMMIT; LOCK high; SELECT pg_sleep(3)`);
+  await shop.untilStatus(/public.high was created and filled in one transaction/);
+});
+
+cases.set("a new partition that is altered between two inserts leaves no warning", async (create) => {
+  const shop = await start(create);
+  await runWhileStopped(shop, [
+    `${newPartition}; INSERT INTO parted VALUES (100); CREATE INDEX ON high (v); INSERT INTO parted VALUES (101)`,
+  ]);
+  assert.doesNotMatch(await shop.status(), /trace/);
+});
 
 cases.set("a partition that is created, truncated and then filled leaves no warning", async (create) => {
   const shop = await start(create);

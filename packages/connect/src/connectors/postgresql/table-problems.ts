@@ -112,7 +112,7 @@ export const temporaryNameWarning = (table: TableName, other: TableName): string
   `${formatTableName(table)} was changed while it was named ${formatTableName(other)}, so copies may differ until you read it again with samsa connect snapshot.`;
 
 export const temporaryColumnWarning = (table: TableName, column: string): string =>
-  `${formatTableName(table)} was changed while a column was named ${column}, so copies may differ until you read it again with samsa connect snapshot.`;
+  `${formatTableName(table)} was changed while another column was named ${column}, so copies may differ until you read it again with samsa connect snapshot.`;
 
 export const alteredPublicationWarning = (name: string): string =>
   `The publication ${name} was altered. If it has left out operations for some time, copies differ until you read their tables again with samsa connect snapshot.`;

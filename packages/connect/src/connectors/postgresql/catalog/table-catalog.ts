@@ -1,4 +1,5 @@
 /** Tables and their columns, as PostgreSQL's catalogue has them now. */
+import type { CopyTextRow } from "../connections/copy-rows.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 
 export interface TableName {
@@ -78,7 +79,7 @@ const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 export const quoteTableName = ({ schema, table }: TableName): string => `${quoted(schema)}.${quoted(table)}`;
 export const quoteIdentifier = quoted;
 
-// No query of this file but `isTableEmpty` locks a table, so none waits for an ALTER TABLE that itself waits for a snapshot.
+// No query of this file but `isTableEmpty` and `queryRowIfReadable` locks a table, so none waits for an ALTER TABLE that itself waits for a snapshot.
 
 /** The columns of an index `i`, without those of INCLUDE. */
 const indexKey = "(i.indkey::int2[])[0:i.indnkeyatts - 1]";
@@ -194,16 +195,30 @@ export function listColumns(database: PostgresDatabase, tableIds: readonly numbe
   );
 }
 
-const emptyLockTimeoutMs = 1000;
+/** The stream waits meanwhile. */
+const lockTimeoutMs = 1000;
 const lockNotAvailable = "55P03";
+/** PostgreSQL's errors for a missing privilege, and for a table or schema that does not exist. */
+const unreadableCodes: ReadonlySet<unknown> = new Set(["42501", "42P01", "3F000"]);
+
+/** Returns the first row of a query, or undefined if its table cannot be read. */
+export async function queryRowIfReadable(
+  database: PostgresDatabase,
+  query: string,
+  parameters: readonly string[],
+): Promise<CopyTextRow | "locked" | undefined> {
+  try {
+    return (await database.textRows(query, parameters, lockTimeoutMs))[0];
+  } catch (error) {
+    const { code } = error as { readonly code?: unknown };
+    if (code === lockNotAvailable) return "locked";
+    if (unreadableCodes.has(code)) return undefined;
+    throw error;
+  }
+}
 
 /** False if the table may have rows, or is locked. It needs no privilege. */
 export async function isTableEmpty(database: PostgresDatabase, id: number): Promise<boolean> {
-  try {
-    const [row] = await database.textRows("SELECT pg_relation_size($1::text::oid)", [String(id)], emptyLockTimeoutMs);
-    return row?.[0] === "0";
-  } catch (error) {
-    if ((error as { readonly code?: unknown }).code === lockNotAvailable) return false;
-    throw error;
-  }
+  const row = await queryRowIfReadable(database, "SELECT pg_relation_size($1::text::oid)", [String(id)]);
+  return row !== "locked" && row?.[0] === "0";
 }

@@ -10,6 +10,7 @@ import type { ReplicationMessage } from "../connections/replication-stream.ts";
 import type { PgoutputChange, PgoutputMessage } from "../pgoutput.ts";
 import type { PartialTransaction, PostgresSourcePosition } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
+import type { NewPartitionChecks } from "./new-partition-checks.ts";
 import type { PendingChangeBuffer } from "./pending-changes.ts";
 import type { TableMappings } from "./table-mappings.ts";
 import type { TruncateChecks } from "./truncate-checks.ts";
@@ -18,6 +19,7 @@ export interface WalChangeReaderOptions {
   readonly shapes: TableMappings;
   readonly pending: PendingChangeBuffer;
   readonly truncateChecks: TruncateChecks;
+  readonly newPartitionChecks: NewPartitionChecks;
   readonly writesTruncates: boolean;
   unfinished(): readonly string[];
   untilVisible(transactionId: number): Promise<void>;
@@ -38,6 +40,8 @@ export interface ChangeBatch {
   readonly position: PostgresSourcePosition;
   /** When the newest transaction was committed; undefined if there is none. */
   readonly newestChangeMs: number | undefined;
+  /** A survey must run before the next batch is taken. */
+  readonly needsSurvey?: true;
 }
 
 export class WalChangeReader {
@@ -58,23 +62,32 @@ export class WalChangeReader {
   }
 
   async *read(received: readonly ReplicationMessage[]): AsyncGenerator<ChangeBatch> {
-    const { pending, shapes, truncateChecks, untilVisible } = this.#options;
+    const { pending, shapes, truncateChecks, newPartitionChecks, untilVisible } = this.#options;
     for (const { message, lsn } of received) {
       if (message === undefined) {
         if (this.#transaction === undefined) this.#passed(lsn);
         continue;
       }
       if (message.type === "begin" && shapes.hasRenamed) await shapes.applyNames(message.commitLsn);
-      if (message.type === "commit" && !truncateChecks.isEmpty)
-        await truncateChecks.noteCommit(this.#current().transactionId);
+      if (message.type === "commit" && truncateChecks.isDue) {
+        if (truncateChecks.needsSurvey) yield { ...(await this.#batch()), needsSurvey: true };
+        await truncateChecks.noteCommit();
+      }
+      if (message.type === "commit" && newPartitionChecks.isDue) await newPartitionChecks.noteCommit();
       if (message.type === "relation") {
         if (this.#transaction !== undefined) await untilVisible(this.#transaction.transactionId);
         await shapes.announce(message.relation);
-        truncateChecks.noteAnnouncement(message.relation.id, this.#transaction?.transactionId ?? 0);
+        newPartitionChecks.noteAnnouncement(message.relation.id, this.#transaction?.transactionId ?? 0);
       } else this.#take(message, lsn);
       if (pending.isFull) yield await this.#batch();
     }
     yield await this.#batch();
+  }
+
+  /** Repeats the checks of tables that were locked. */
+  async retryChecks(): Promise<void> {
+    await this.#options.truncateChecks.retryLocked();
+    await this.#options.newPartitionChecks.retryLocked();
   }
 
   /** The position behind the last batch. */
@@ -94,6 +107,7 @@ export class WalChangeReader {
     switch (message.type) {
       case "begin":
         this.#transaction = { ...message, changes: 0 };
+        this.#options.newPartitionChecks.noteBegin(message.transactionId);
         return;
       case "commit":
         this.#newestChangeMs = this.#transaction && Number(this.#transaction.committedUs / 1000n);
@@ -133,6 +147,7 @@ export class WalChangeReader {
     const isWritten = this.#isResumed(transaction, lsn);
     if (shape === undefined) return;
     this.#options.truncateChecks.noteChange(shape.tableId, change, transaction.transactionId);
+    this.#options.newPartitionChecks.noteChange(shape.tableId, change);
     if (isWritten) this.#options.pending.skip(shape, change, transaction.transactionId);
     else this.#options.pending.add(shape, change, this.#origin(transaction, lsn));
   }
@@ -150,7 +165,7 @@ export class WalChangeReader {
         : lsn < resumed.lsn);
     if (shape === undefined) return;
     noteTruncate(shape.tableId, transaction.transactionId);
-    if (writesTruncates && shape.tableId === relationId) truncateChecks.begin(relationId);
+    if (writesTruncates && shape.tableId === relationId) truncateChecks.begin(relationId, transaction.transactionId);
     if (isWritten) return;
     const name = formatTableName(shape);
     if (!writesTruncates)

@@ -19,6 +19,7 @@ import {
 import { waitUntilTransactionsVisible } from "../snapshot-visibility.ts";
 import type { ValueHandlingModes } from "../values/codec.ts";
 import { WalChangeReader } from "./change-reader.ts";
+import { NewPartitionChecks } from "./new-partition-checks.ts";
 import { PendingChangeBuffer } from "./pending-changes.ts";
 import { reselectMissingColumns } from "./reselect.ts";
 import { TableDiscovery } from "./table-discovery.ts";
@@ -98,6 +99,7 @@ export function createPostgresReaderComponents(
     pending,
     addDifference,
     truncateChecks: new TruncateChecks({ database, survey, status, untilVisible }),
+    newPartitionChecks: new NewPartitionChecks({ database, survey, status, untilVisible }),
     writesTruncates: !skipped.has("t"),
     noteTruncate: (tableId, transactionId) => survey.noteTruncate(tableId, transactionId),
     unfinished: () => loading.unfinished,

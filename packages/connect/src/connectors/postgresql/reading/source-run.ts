@@ -134,26 +134,30 @@ export class PostgresSourceRun {
   }
 
   async *#take(item: Item, running: Running): AsyncGenerator<SourceBatch> {
-    const { stream, changes, survey, shapes, status } = running;
+    const { stream, changes, survey, status } = running;
     const hasNewTable =
       item.type === "changes" &&
       item.received.some(({ message }) => message?.type === "relation" && survey.isNew(message.relation));
-    if (item.type === "survey" || hasNewTable) {
-      yield* survey.run(() => this.#batch([], changes.position));
-      await shapes.findRenamed();
-    }
+    if (item.type === "survey" || hasNewTable) yield* this.#survey(running);
+    if (item.type === "survey") await changes.retryChecks();
     if (item.type === "rows") {
       const records = item.entries.flatMap((entry) => recordsOf(entry, running));
       yield* status.store();
       yield this.#batch(records, changes.position);
     }
     if (item.type !== "changes") return;
-    for await (const { records, position, newestChangeMs } of changes.read(item.received)) {
+    for await (const { records, position, newestChangeMs, needsSurvey } of changes.read(item.received)) {
       const behindBytes = Number(stream.serverLsn - position.lsn);
       this.#context.report({ behindBytes, ...(newestChangeMs === undefined ? {} : { newestChangeMs }) });
       yield* status.store();
       if (records.length > 0 || this.#isIdle()) yield this.#batch(records, position);
+      if (needsSurvey) yield* this.#survey(running);
     }
+  }
+
+  async *#survey({ survey, changes, shapes }: Running): AsyncGenerator<SourceBatch> {
+    yield* survey.run(() => this.#batch([], changes.position));
+    await shapes.findRenamed();
   }
 
   #isIdle(): boolean {

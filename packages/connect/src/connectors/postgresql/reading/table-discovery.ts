@@ -107,8 +107,12 @@ export class TableDiscovery {
   /** The ids of tables whose changes under an earlier name may still be in the stream. Their snapshot has these. */
   readonly #newlyNamed = new Set<number>();
   #hasRun = false;
+  /** The last announcement was of a partitioned table that is read, so that of its partition follows. */
+  #followsRoot = false;
   /** The transaction of the last TRUNCATE that PostgreSQL has sent, by the table's id. */
   readonly #truncations = new Map<number, string>();
+  /** The ids of truncated tables whose rows are going to be counted. That finds what their new files could hide. */
+  readonly awaitingCount = new Set<number>();
 
   constructor(context: SourceContext<typeof postgresSettingDefinitions>, options: TableDiscoveryOptions) {
     this.#context = context;
@@ -138,7 +142,7 @@ export class TableDiscovery {
 
   noteTruncate(tableId: number, transactionId: number): void {
     this.#truncations.set(tableId, String(transactionId));
-    this.#options.status.withdrawDifferences(`${tableId}:${transactionId}`);
+    this.#options.status.withdrawDifferences(`${tableId}:files:${transactionId}`);
   }
 
   /** A table can lose its name and get it back between two surveys. `isNew` has caused the second one. */
@@ -159,6 +163,29 @@ export class TableDiscovery {
       this.#options.status.addDifference(temporaryColumnWarning(table, other));
   }
 
+  /** Two columns can swap their names and swap them back. `own`: the relation's columns, which a partition can order differently. */
+  reportSwappedColumns(
+    table: TableName,
+    relation: PgoutputRelation,
+    catalog: readonly CatalogColumn[],
+    own: readonly CatalogColumn[],
+  ): void {
+    const marks = this.#known.tables?.get(formatTableName(table))?.columns ?? [];
+    const isKept = ({ name, position }: CatalogColumn) =>
+      marks.some(([at, known]) => at === position && known === name);
+    const kept = new Set(catalog.filter(isKept).map(({ name }) => name));
+    const sent = relation.columns.map(({ name }) => name).filter((name) => kept.has(name));
+    const moved = own.filter(({ name }) => sent.includes(name)).find(({ name }, index) => name !== sent[index]);
+    if (moved !== undefined && !this.#options.loading.has(table))
+      this.#options.status.addDifference(temporaryColumnWarning(table, moved.name));
+  }
+
+  /** PostgreSQL has not announced the relation under its table's new name, so its changes since then were misplaced. */
+  reportLateName(table: TableName, former: TableName): void {
+    if (!this.#takesSnapshots && this.#isRead(table))
+      this.#options.status.addDifference(temporaryNameWarning(table, former));
+  }
+
   #unknownColumnsOf({ id, columns }: PgoutputRelation): string[] {
     const root = this.surveyed(id)?.root;
     const mark = root && this.#known.tables?.get(formatTableName(root));
@@ -168,9 +195,11 @@ export class TableDiscovery {
   }
 
   isNew(relation: PgoutputRelation): boolean {
+    const { relation: surveyed, root } = this.surveyed(relation.id) ?? {};
+    const isRelevant =
+      this.#followsRoot || this.#isRead(relation) || this.#remembered.get(relation.id)?.id === relation.id;
+    this.#followsRoot = root?.id === relation.id && root.isPartitioned && this.#isRead(root);
     if (this.#unknownColumnsOf(relation).length > 0) return true;
-    const isRelevant = this.#isRead(relation) || this.#remembered.get(relation.id)?.id === relation.id;
-    const surveyed = this.surveyed(relation.id)?.relation;
     return isRelevant && (surveyed === undefined || formatTableName(surveyed) !== formatTableName(relation));
   }
 
@@ -203,7 +232,7 @@ export class TableDiscovery {
       const mark = {
         ...tableFingerprintOf(state, earlier),
         customKey,
-        publicationVersion: publisher.publication?.version,
+        publication: publisher.publication?.version,
       };
       this.#remember(table, mark, published);
       const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
@@ -289,9 +318,8 @@ export class TableDiscovery {
 
   /** Its options can change and change back between two surveys. */
   #reportAlteredPublication({ settings, publication }: PublicationContext): void {
-    const version = publication?.version;
     const marks = [...(this.#known.tables?.values() ?? [])];
-    if (marks.some(({ publicationVersion = version }) => publicationVersion !== version))
+    if (marks.some((mark) => mark.publication !== undefined && publication?.isAlteredSince(mark.publication)))
       this.#options.status.addDifference(alteredPublicationWarning(settings["publication.name"]));
   }
 
@@ -301,7 +329,8 @@ export class TableDiscovery {
     const { hiddenPartitions = [], unlisted = [] } = table.published ?? {};
     const reportUnlessTruncated = (relations: readonly CatalogRelation[], text: string): void => {
       for (const version of new Set(relations.map((each) => each.version)))
-        if (version !== this.#truncations.get(table.id)) status.addDifference(text, `${table.id}:${version}`);
+        if (version !== this.#truncations.get(table.id) && !this.awaitingCount.has(table.id))
+          status.addDifference(text, `${table.id}:files:${version}`);
     };
     reportUnlessTruncated(partitionsWithNewFiles(earlier, hiddenPartitions), truncatedPartitionWarning(table));
     const rewritten = relationsRewrittenByAlter(earlier, unlisted);

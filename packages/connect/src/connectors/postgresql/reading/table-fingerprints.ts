@@ -1,5 +1,6 @@
 /** What is stored about a table, to find out later whether its topic still has all its rows. */
 import type { CatalogColumn, CatalogRelation, PostgresTableInfo, TablePartition } from "../catalog/table-catalog.ts";
+import type { PublicationVersion } from "../replication/publication.ts";
 
 /** `version` is null if a rewrite changes it by itself, as it does for a column that was added with a default. */
 type ColumnMark = readonly [
@@ -16,7 +17,7 @@ export interface TableFingerprint {
   /** The id of its entry in the publication; null if it has none. */
   readonly entry: string | null;
   /** Changes when the publication leaves out operations for a moment. */
-  readonly publicationVersion?: string | undefined;
+  readonly publication?: PublicationVersion | undefined;
   /** Changes when the table leaves its schema and returns. */
   readonly placement?: string | null;
   /** Also those that were dropped, since a sink keeps their values. */

@@ -29,7 +29,15 @@ import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 export interface TableMappingsOptions {
   readonly database: PostgresDatabase;
   readonly settings: TableMappingSettings;
-  readonly survey: Pick<TableDiscovery, "remembered" | "surveyed" | "reportTemporaryName" | "reportTemporaryColumn">;
+  readonly survey: Pick<
+    TableDiscovery,
+    | "remembered"
+    | "surveyed"
+    | "reportTemporaryName"
+    | "reportTemporaryColumn"
+    | "reportSwappedColumns"
+    | "reportLateName"
+  >;
   isRead(table: TableName): boolean;
   addDifference(text: string): void;
 }
@@ -38,7 +46,10 @@ export class TableMappings {
   readonly #options: TableMappingsOptions;
   readonly #ofRelations = new Map<number, PostgresTableMapping>();
   /** The last announcement of each relation, and the table to which its changes go. */
-  readonly #announcements = new Map<number, { readonly relation: PgoutputRelation; readonly root: TableName }>();
+  readonly #announcements = new Map<
+    number,
+    { readonly relation: PgoutputRelation; readonly root: TableName & { readonly id: number } }
+  >();
   /** The relations whose table has another name from this position on. */
   readonly #renamed = new Map<number, bigint>();
   /** With `publish_via_partition_root`, the announcement of a partition follows that of its root. */
@@ -107,7 +118,12 @@ export class TableMappings {
     );
     if (renamed.length === 0) return;
     const [now] = await database.query<{ lsn: string }>("SELECT pg_current_wal_insert_lsn()::text AS lsn");
-    for (const [id] of renamed) this.#renamed.set(id, parseLsn(now?.lsn ?? "0/0"));
+    for (const [id, { relation, root }] of renamed) {
+      this.#renamed.set(id, parseLsn(now?.lsn ?? "0/0"));
+      const current = survey.surveyed(id);
+      if (current?.root.id === root.id && current.relation.table === relation.table)
+        survey.reportLateName(current.root, root);
+    }
   }
 
   get hasRenamed(): boolean {
@@ -137,6 +153,8 @@ export class TableMappings {
     }
     const catalog = await listColumns(database, [table.id]);
     survey.reportTemporaryColumn(table, relation, catalog);
+    const own = table === relation ? catalog : await listColumns(database, [relation.id]);
+    survey.reportSwappedColumns(table, relation, catalog, own);
     const listed = remembered?.publishedColumns;
     const layout = rowLayoutOfRelation(relation, {
       catalog: catalog.filter(({ name, isGenerated }) => !isGenerated || (listed?.includes(name) ?? true)),

@@ -27,9 +27,18 @@ export interface PublicationEntry {
   readonly filterIds: readonly number[];
 }
 
-export interface PublicationState {
+export interface PublicationVersion {
   /** The transaction that has last changed its options, its name or its owner. */
-  readonly version: string;
+  readonly transaction: string;
+  readonly owner: string;
+  /** The last position of a row in `pg_publication`. Each change of a publication takes the next one. */
+  readonly lastPosition: number;
+}
+
+export interface PublicationState {
+  readonly version: PublicationVersion;
+  /** False if it has not changed since, or if its only change was a new owner. */
+  isAlteredSince(earlier: PublicationVersion): boolean;
   /** Operations that it leaves out, such as `delete`. */
   readonly omitted: readonly string[];
   readonly isOwned: boolean;
@@ -42,7 +51,11 @@ export interface PublicationState {
 
 interface PublicationRow {
   readonly id: number;
-  readonly version: string;
+  readonly transaction: string;
+  readonly owner: string;
+  readonly position: number;
+  /** Those of all publications. */
+  readonly positions: readonly number[];
   readonly isForAllTables: boolean;
   readonly isViaRoot: boolean;
   readonly isOwned: boolean;
@@ -62,6 +75,9 @@ interface Entry {
   readonly hasFilter?: boolean;
 }
 
+/** A page has fewer rows than 1,000. */
+const rowPosition = "(ctid::text::point)[0] * 1000 + (ctid::text::point)[1]";
+
 const commentOf = (connector: string): string => `Created by the Samsa connector ${connector}`;
 
 export class Publication {
@@ -76,7 +92,9 @@ export class Publication {
   /** Undefined if it does not exist. The view `pg_publication_tables` is not used, because it locks the tables. */
   async state(): Promise<PublicationState | undefined> {
     const [row] = await this.#database.query<PublicationRow>(
-      `SELECT oid::int8::float8 AS id, xmin::text AS version, puballtables AS "isForAllTables", pubviaroot AS "isViaRoot",
+      `SELECT oid::int8::float8 AS id, xmin::text AS transaction, pubowner::text AS owner, ${rowPosition} AS position,
+              (SELECT json_agg(${rowPosition}) FROM pg_publication) AS positions,
+              puballtables AS "isForAllTables", pubviaroot AS "isViaRoot",
               pg_has_role(pubowner, 'USAGE') AS "isOwned", pubinsert AS insert, pubupdate AS update, pubdelete AS delete,
               pubtruncate AS truncate, to_regclass('pg_catalog.pg_publication_namespace') IS NOT NULL AS "hasFilters"
          FROM pg_publication WHERE pubname = $1`,
@@ -99,7 +117,8 @@ export class Publication {
       : new Map<number, Entry>();
     return {
       omitted: (["insert", "update", "delete", "truncate"] as const).filter((operation) => !row[operation]),
-      version: row.version,
+      version: { transaction: row.transaction, owner: row.owner, lastPosition: Math.max(...row.positions) },
+      isAlteredSince: (earlier) => earlier.transaction !== row.transaction && !hasOnlyNewOwner(row, earlier),
       isOwned: row.isOwned,
       isViaRoot: row.isViaRoot,
       of: (table) => publishedOf(table, row, tables, schemas),
@@ -134,6 +153,12 @@ export class Publication {
   async drop(): Promise<void> {
     await this.#database.query(`DROP PUBLICATION IF EXISTS ${quoteIdentifier(this.name)}`);
   }
+}
+
+/** A change before the last one would have left a position without a row. */
+function hasOnlyNewOwner({ owner, position, positions }: PublicationRow, earlier: PublicationVersion): boolean {
+  const added = positions.filter((each) => each > earlier.lastPosition && each <= position).length;
+  return owner !== earlier.owner && added > 0 && added === position - earlier.lastPosition;
 }
 
 const isRestricted = (entry: Entry | undefined): boolean => Boolean(entry?.hasFilter || entry?.columns);
