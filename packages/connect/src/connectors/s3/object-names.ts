@@ -4,8 +4,8 @@
  * Invariant: the records of different topics never get the same key, also if a transform gives these the same name, or
  * if a topic is deleted and created again.
  */
-import { type ObjectStore, ObjectStoreError, objectContentFromBytes } from "@samsa/env";
-import type { ConnectorContext } from "../../connector/index.ts";
+import { type ObjectStore, ObjectStoreError, objectContentFromBytes, type StoredObject } from "@samsa/env";
+import type { SinkContext } from "../../connector/index.ts";
 import type { s3SettingDefinitions } from "./settings.ts";
 
 export interface ObjectSourcePartition {
@@ -24,11 +24,12 @@ export interface OpenedObjectStore {
 }
 
 export class S3ObjectKeys {
-  readonly #context: ConnectorContext<typeof s3SettingDefinitions>;
+  readonly #context: SinkContext<typeof s3SettingDefinitions>;
   readonly #opened: OpenedObjectStore;
   readonly #firstIds = new Map<string, string>();
+  #mayList = true;
 
-  constructor(context: ConnectorContext<typeof s3SettingDefinitions>, opened: OpenedObjectStore) {
+  constructor(context: SinkContext<typeof s3SettingDefinitions>, opened: OpenedObjectStore) {
     this.#context = context;
     this.#opened = opened;
   }
@@ -48,6 +49,21 @@ export class S3ObjectKeys {
     return this.#join(["_replaced", String(nowMs), key.slice(this.#join([]).length).replace(/^\//, "")]);
   }
 
+  /** Returns the first object whose key has the prefix, or undefined if there is none or the user may not list. */
+  async findFirst(prefix: string): Promise<StoredObject | undefined> {
+    try {
+      if (this.#mayList) for await (const stored of this.#opened.store.list(prefix)) return stored;
+    } catch (error) {
+      // Expired credentials have other codes.
+      if (!(error instanceof ObjectStoreError && error.message.includes("AccessDenied"))) throw error;
+      this.#mayList = false;
+      this.#context.reportProblem(
+        `The sink may not list ${prefix}, so it can replace earlier objects unnoticed if a topic is recreated or loses records. Allow s3:ListBucket for its folder, and restart it.`,
+      );
+    }
+    return undefined;
+  }
+
   #join(parts: readonly string[]): string {
     const { config } = this.#context;
     const all = [config["topics.dir"], ...parts].filter((part) => part !== "");
@@ -59,7 +75,8 @@ export class S3ObjectKeys {
     const { store } = this.#opened;
     // An empty object with the id in its key needs no permission to read objects.
     const marker = this.#join(["_topic-ids", topic, "id="]);
-    for await (const { key } of store.list(marker)) return key.slice(marker.length);
+    const first = await this.findFirst(marker);
+    if (first !== undefined || !this.#mayList) return first?.key.slice(marker.length) ?? topicId;
     await store.put(marker + topicId, objectContentFromBytes(Buffer.alloc(0))).catch((error: unknown) => {
       if (!(error instanceof ObjectStoreError) || error.problem !== "refused") throw error;
       this.#context.logger.warn(

@@ -83,6 +83,26 @@ test("S3 object names contain the topic, the partition and the first offset", as
   while ((await offsetsOf()).join() !== "2,4");
 });
 
+test("the S3 sink writes objects if its user may neither list nor read them", async () => {
+  const store = new MemoryStore();
+  let refusals = 0;
+  const refuse = (): never => {
+    refusals++;
+    throw new ObjectStoreError("refused", "AccessDenied");
+  };
+  const list = store.list.bind(store);
+  // The validation of the settings lists the top folder.
+  store.list = (prefix) => (prefix === "shop/topics/" ? list(prefix) : refuse());
+  store.get = async () => refuse();
+  await using worker = await opened(store);
+  await write(worker, "orders", [0, 1, 2, 3, 4]);
+  await worker.worker.configure("archive", { ...config, topics: "orders", "flush.size": "1" });
+  const status = () => worker.worker.storage.statuses.tasks("archive").get(0);
+  await waitUntil(worker.kafka, () => store.objects.size === 5 || status()?.state === "RESTARTING");
+  assert.deepEqual([store.lines.length, refusals], [5, 2]);
+  await waitUntil(worker.kafka, () => /may not list/.test(status()?.trace ?? ""));
+});
+
 test("the S3 sink rotates objects by record time and by wall clock; a CSV object has the columns of all rows", async () => {
   const store = new MemoryStore();
   await using worker = await opened(store);

@@ -87,6 +87,7 @@ class S3Objects {
   /** The last attempt without further records has failed, which the status shows. */
   #isAway = false;
   #isClosed = false;
+  #isCopyRefused = false;
 
   constructor(context: Context, opened: OpenedObjectStore) {
     this.#context = context;
@@ -227,8 +228,8 @@ class S3Objects {
 
   /** Needs no permission to read objects. */
   async #sizeOf(key: string): Promise<number | undefined> {
-    for await (const stored of this.#store.list(key)) if (stored.key === key) return stored.sizeInBytes;
-    return undefined;
+    const stored = await this.#names.findFirst(key);
+    return stored?.key === key ? stored.sizeInBytes : undefined;
   }
 
   /** Returns undefined if the settings name another folder, for example because the store has refused the former one. */
@@ -242,7 +243,8 @@ class S3Objects {
 
   /** After the broker was restored from an older copy, an object can have records that exist nowhere else. */
   async #keepReplaced(key: string, content: Buffer): Promise<void> {
-    if ((await this.#sizeOf(key)) === undefined) return;
+    // A folder store lists slowly, because it reads the names of all earlier objects.
+    if (this.#isCopyRefused && (await this.#sizeOf(key)) === undefined) return;
     let fate = "Their former content is in the folder _replaced.";
     try {
       const stored = await this.#store.get(key);
@@ -253,6 +255,8 @@ class S3Objects {
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || error.problem === "unavailable") throw error;
       if (error.problem === "missing") return;
+      this.#isCopyRefused = true;
+      if ((await this.#sizeOf(key)) === undefined) return;
       fate = "The store has refused to copy their former content.";
     }
     this.#context.reportProblem(
