@@ -137,7 +137,7 @@ const suites: readonly Suite[] = [
   { name: "built-in-connectors", needs: everyDatabase, brokers: ["samsa"] },
   { name: "postgresql-targets", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "postgresql-column-types", needs: ["postgres-server"], brokers: ["samsa"] },
-  { name: "restored-directory", needs: ["postgres-server"], brokers: ["samsa"] },
+  { name: "restored-directory", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"] },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
   {
     name: "long-unknown-responses",

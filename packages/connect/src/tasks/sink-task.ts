@@ -16,14 +16,15 @@ import type {
   SinkRecord,
 } from "../connector/index.ts";
 import { RecordRefused } from "../connector/index.ts";
-import type { ReadAheadContext } from "../connector/read-ahead.ts";
+import type { ReadAheadContext, SinkStateStorage } from "../connector/read-ahead.ts";
+import { computeRecordFingerprint, type FingerprintingSink } from "../connector/record-fingerprint.ts";
 import { withPlainValues } from "../transforms/custom-transform.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { compileRegex } from "../transforms/patterns.ts";
 import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
 import { readRecordsAhead } from "./read-ahead.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
-import { isRowSink, SinkKeyFormatChecker, type SinkStateStorage } from "./row-keys/sink-keys.ts";
+import { isRowSink, SinkKeyFormatChecker } from "./row-keys/sink-keys.ts";
 import type { RoutedRecord } from "./send-records.ts";
 import { createStartOffsetCommitter } from "./sink-start-offsets.ts";
 import {
@@ -69,6 +70,7 @@ export async function runSinkTask(
   const group = sinkGroupId(connectorName, framework);
   const commitStartOffsets = await createStartOffsetCommitter(context, group, storage.own);
   const sink = await openUnlessStopped(connector, context, {
+    notes: storage.own,
     commitOffsets: (offsets) => commitOffsets(context, consumer, offsets),
     readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
     confirmOwnership: () => context.confirmed().then(() => signal.throwIfAborted()),
@@ -260,7 +262,7 @@ class Subscription {
 
 class SinkTask {
   readonly #context: TaskContext;
-  readonly #sink: OpenSink;
+  readonly #sink: FingerprintingSink;
   readonly #bad: BadRecordReporter;
   readonly #topics: MissingTopicCreator;
   readonly #types = new DeclaredTypesReader();
@@ -404,7 +406,9 @@ class SinkTask {
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;
       const record = (isPreview ? undefined : this.#keys?.add(given, changed, consumed.key)) ?? changed;
-      return { ...record, originalTopic: topic, topicId, partition, offset, timestampMs };
+      const located = { ...record, originalTopic: topic, topicId, partition, offset, timestampMs };
+      if (!this.#sink.needsFingerprints) return located;
+      return Object.assign(located, { fingerprint: computeRecordFingerprint(timestamp, consumed.key, consumed.value) });
     } catch (error) {
       if (!isPreview) await this.#refuse(consumed, stage, error);
       return undefined;

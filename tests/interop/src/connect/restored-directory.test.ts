@@ -1,17 +1,22 @@
 /** Sinks whose broker continues from an older copy of its data directory, so that known offsets get other records. */
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { startNode } from "samsa";
 import { freePorts, samsaCommand } from "../targets.ts";
 import { eventuallyEquals, statusMatches, statusOf } from "./conditions.ts";
 import { PostgresServer } from "./postgres-server.ts";
+import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
 import { type ConnectWorker, startWorkerAt } from "./workers.ts";
 
-test("sinks that are ahead of a restored data directory write the new records and report it", {
+test("sinks that are ahead of a restored data directory write the new records", {
   timeout: 600_000,
 }, async (context) => {
   const server = await PostgresServer.start();
@@ -19,19 +24,36 @@ test("sinks that are ahead of a restored data directory write the new records an
   const root = mkdtempSync(join(tmpdir(), "samsa-restored-"));
   const [data = "", copy = "", files = ""] = ["data", "copy", "files"].map((name) => join(root, name));
   mkdirSync(files);
+  const timestamp = Date.now();
+  const copies = await RedisAndSearchSinks.start();
+  // The service ignores a request whose key it knows.
+  const requests = new Map<string, string>();
+  let requestCount = 0;
+  const service = createServer(async (request, response) => {
+    const [key, body] = [`${request.url} ${request.headers["idempotency-key"]}`, await text(request)];
+    if (!requests.has(key)) requests.set(key, `${request.url} ${JSON.parse(body).id}`);
+    requestCount++;
+    response.end();
+  });
+  await once(service.listen(0, "127.0.0.1"), "listening");
   context.after(async () => {
+    service.close();
+    await copies.close();
     await sql.end({ timeout: 0 }).then(() => server.close());
     rmSync(root, { recursive: true });
   });
 
-  /** Starts the node, appends the ids to their topics, and then starts a worker. */
+  /** Starts the node, appends the ids to their topics (`-` is a truncate record), and then starts a worker. */
   async function run(ids: Record<string, string>, check: (worker: ConnectWorker) => Promise<void>) {
     await using node = await startNode({ directory: data });
     await using kafka = new Kafka({ brokers: node.bootstrapServers });
     for (const [topic, letters] of Object.entries(ids)) {
       await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
       await using producer = kafka.producer();
-      for (const id of letters) await producer.send(topic, { value: JSON.stringify({ id }) });
+      const truncation = { op: "t", before: null, after: null, source: {} };
+      // Only their values distinguish the records.
+      for (const id of letters)
+        await producer.send(topic, { value: JSON.stringify(id === "-" ? truncation : { id }), timestamp });
     }
     const [port = 0] = await freePorts(1);
     const options = ["--bootstrap-server", node.bootstrapServers, "--port", String(port), "--files", files];
@@ -46,18 +68,41 @@ test("sinks that are ahead of a restored data directory write the new records an
   const archiveEquals = (ids: string) =>
     eventuallyEquals(async () => {
       const names = readdirSync(files, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".json"));
-      const text = names.map((name) => readFileSync(join(files, name), "utf8")).join("");
-      return text
+      const content = names.map((name) => readFileSync(join(files, name), "utf8")).join("");
+      return content
         .match(/(?<=:")\w/g)
         ?.toSorted()
         .join("");
     }, ids);
+  const indexEquals = (index: string, ids: string) =>
+    eventuallyEquals(async () => {
+      const documents = await copies.documentsInSearch<{ id: string }>(index, "id.keyword");
+      return documents.map(({ id }) => id).join("");
+    }, ids);
+  const requestsEqual = (path: string, ids: string) =>
+    eventuallyEquals(async () => [...requests.values()].map((each) => each.split(`/${path} `)[1]).join(""), ids);
   // The table of the first release.
   await sql.unsafe(`CREATE TABLE samsa_connect_offsets (connector text, topic text, partition int,
     topic_id text NOT NULL, next_offset bigint NOT NULL, PRIMARY KEY (connector, topic, partition))`);
   const topics = ["shorter", "longer", "same"];
 
-  await run({ shorter: "a", longer: "a", same: "abc" }, async (worker) => {
+  await run({ shorter: "a", longer: "a", same: "abc", emptied: "a" }, async (worker) => {
+    const search = { "connector.class": "opensearch", url: copies.searchUrl, topics: "longer,same,emptied" };
+    await worker.call("PUT", "/connectors/search/config", search);
+    const url = `http://127.0.0.1:${(service.address() as AddressInfo).port}`;
+    // A connector of the first release has no value for this setting.
+    for (const [name, settings] of Object.entries({ new: {}, upgraded: { "idempotency.fingerprint": "false" } })) {
+      const config = { "connector.class": "http", url: `${url}/${name}`, topics: "longer" };
+      await worker.call("PUT", `/connectors/${name}/config`, { ...config, ...settings });
+      await requestsEqual(name, "a");
+      await worker.call("PUT", `/connectors/${name}/stop`);
+      await statusMatches(worker, name, /^STOPPED/);
+      await worker.call("DELETE", `/connectors/${name}/offsets`);
+      await worker.call("PUT", `/connectors/${name}/config`, config);
+      const before = requestCount;
+      await worker.call("PUT", `/connectors/${name}/resume`);
+      await eventuallyEquals(() => requestCount > before, true);
+    }
     for (const name of topics) {
       const config = { "connector.class": "postgresql-sink", url: server.url("postgres"), topics: name };
       await worker.call("PUT", `/connectors/${name}/config`, config);
@@ -65,10 +110,12 @@ test("sinks that are ahead of a restored data directory write the new records an
     const archive = { "connector.class": "s3", url: "archive", topics: "longer", "flush.size": "1" };
     await worker.call("PUT", "/connectors/archive/config", archive);
     await Promise.all([tableEquals("shorter", "a"), tableEquals("longer", "a"), tableEquals("same", "abc")]);
-    await archiveEquals("a");
+    await Promise.all([archiveEquals("a"), indexEquals("same", "abc")]);
   });
   cpSync(data, copy, { recursive: true });
-  await run({ shorter: "bc", longer: "bc" }, async () => {
+  await run({ shorter: "bc", longer: "bc", emptied: "bcde" }, async () => {
+    await Promise.all([indexEquals("longer", "abc"), indexEquals("emptied", "abcde")]);
+    await Promise.all([requestsEqual("new", "abc"), requestsEqual("upgraded", "abc")]);
     await Promise.all([tableEquals("shorter", "abc"), tableEquals("longer", "abc"), archiveEquals("abc")]);
   });
   rmSync(data, { recursive: true });
@@ -77,8 +124,21 @@ test("sinks that are ahead of a restored data directory write the new records an
   await using node = await startNode({ directory: data });
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   await kafka.admin().groups.alterOffsets("connect-same", [{ topic: "same", partition: 0, offset: 1 }]);
+  await kafka.admin().groups.alterOffsets("connect-search", [{ topic: "same", partition: 0, offset: 0 }]);
+  for (const group of ["connect-new", "connect-upgraded"])
+    await kafka.admin().groups.alterOffsets(group, [{ topic: "longer", partition: 0, offset: 0 }]);
   await node.stop();
-  await run({ shorter: "x", longer: "xyz", same: "d" }, async (worker) => {
+  await run({ shorter: "x", longer: "xyz", same: "d", emptied: "-xy" }, async (worker) => {
+    await context.test("documents of lost records are kept, and repeated records are stored once", async () => {
+      await Promise.all([indexEquals("longer", "abcxyz"), indexEquals("same", "abcd")]);
+    });
+    await context.test("a truncate record deletes the documents of lost records at later offsets", async () => {
+      await indexEquals("emptied", "xy");
+      assert.equal(await statusOf(worker, "search"), "RUNNING");
+    });
+    await context.test("new records get new idempotency keys, and repeated records keep theirs", async () => {
+      await Promise.all([requestsEqual("new", "abcxyz"), requestsEqual("upgraded", "abcxyz")]);
+    });
     await context.test("a topic that ends before the stored offset", async () => {
       await tableEquals("shorter", "abcx");
       await statusMatches(worker, "shorter", /^RUNNING .*shorter-0 no longer has/);

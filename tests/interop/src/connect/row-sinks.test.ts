@@ -318,6 +318,31 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     }
     await eventuallyEquals(() => copies.rowsInSearch("reindexed"), ["1 0", "2 0"]);
     await eventuallyEquals(() => copies.rowsInSearch("recreated"), ["1 0", "2 0", "9 0"]);
+    for (const name of ["reindexed", "recreated"]) assert.equal(await statusOf(worker, name), "RUNNING");
+  },
+
+  async "the status reports a record without a key whose document of the first release has other content"() {
+    await send("db.lost", [{ after: { id: 1, changes: 0 } }]);
+    await search("PUT", "lost/_doc/db.lost-0-0?version_type=external&version=1", { id: 9, changes: 0 });
+    await add("lost", "opensearch", "db.lost");
+    await statusMatches(worker, "lost", /^RUNNING The index lost .* other content/);
+  },
+
+  async "records without a key are written to an alias of several indexes"() {
+    for (const name of ["rolled", "rolledearlier"]) {
+      await send(`db.${name}`, [{ after: { id: 1, changes: 0 } }, { after: { id: 2, changes: 0 } }]);
+      const topicId = (await kafka.admin().topics.describe([`db.${name}`]))[0]?.id;
+      const meta = name === "rolled" ? {} : { samsa_topics: { [`db.${name}`]: { topicId, number: 0 } } };
+      for (const number of [1, 2]) {
+        const mappings = { _meta: meta, properties: { id: { type: "long" } } };
+        await search("PUT", `${name}-${number}`, { mappings, aliases: { [name]: { is_write_index: number === 2 } } });
+      }
+      if (name !== "rolled")
+        await search("PUT", `${name}/_doc/db.${name}-0-0?version_type=external&version=1`, { id: 1, changes: 0 });
+      await add(name, "opensearch", `db.${name}`);
+      await eventuallyEquals(() => copies.rowsInSearch(name), ["1 0", "2 0"]);
+    }
+    assert.equal(await statusOf(worker, "rolled"), "RUNNING");
   },
 
   async "the status reports repeated records without a key whose ids in the first release had the routed topic"() {
@@ -351,7 +376,8 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await add("mixed", "opensearch", "db.keyed", { "index.format": "mixed" });
     await eventuallyEquals(async () => Object.keys(await documents("mixed")), ["7"]);
     await add("mixed", "opensearch", "db.keyed,db.keyless", { "index.format": "mixed" });
-    await eventuallyEquals(async () => Object.keys(await documents("mixed")).sort(), ["7", "db.keyless-0-2"]);
+    const positions = async () => Object.keys(await documents("mixed")).map((id) => id.replace(/~.*/, ""));
+    await eventuallyEquals(async () => (await positions()).sort(), ["7", "db.keyless-0-2"]);
     await send("db.keyless", [{ op: "d" }]);
     await statusMatches(worker, "mixed", /^RUNNING The table of db.keyless has no key/);
     await send("db.emptied", [row(1), { op: "t" }, row(2)]);

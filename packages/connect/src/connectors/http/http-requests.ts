@@ -1,6 +1,7 @@
 /** Records as HTTP requests. */
 import { printJson } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
+import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 
@@ -22,25 +23,30 @@ export function groupRecordsIntoRequests(records: readonly SinkRecord[], sizeMax
 }
 
 /**
- * `TOPIC/PARTITION/OFFSET/TOPIC-ID`, with the first and the last offset if there are several records. The topic's id
- * matters because offsets begin at 0 again if a topic is deleted and recreated.
+ * `TOPIC/PARTITION/OFFSET/TOPIC-ID~FINGERPRINT`, with the first and the last offset if there are several records. Offsets
+ * are used again if a topic is recreated, or if it loses records. Records before `fingerprintsFrom` get no fingerprint.
  */
-export function idempotencyKey(records: readonly SinkRecord[]): string {
+export function idempotencyKey(records: readonly SinkRecord[], fingerprintsFrom: number): string {
   const [first] = records;
   const last = records.at(-1);
   if (first === undefined || last === undefined) throw new Error("An HTTP request needs at least one record.");
   const offsets = first === last ? first.offset : `${first.offset}-${last.offset}`;
-  return [first.originalTopic, first.partition, offsets, ...(first.topicId === "" ? [] : [first.topicId])].join("/");
+  const position = [first.originalTopic, first.partition, offsets, ...(first.topicId === "" ? [] : [first.topicId])];
+  return appendFingerprint(
+    position.join("/"),
+    last.offset < fingerprintsFrom ? [] : records.map(fingerprintOfSinkRecord),
+  );
 }
 
 export function buildRequestBody(
   records: readonly SinkRecord[],
   format: HttpBodyFormat,
   isBatch: boolean,
+  fingerprintsFrom: number,
 ): HttpContent {
   const [first] = records;
   if (isBatch || first === undefined) {
-    const items = records.map((record) => jsonOf(record, format));
+    const items = records.map((record) => jsonOf(record, format, fingerprintsFrom));
     return { body: `[${items.join(",")}]`, type: json };
   }
   const { value } = first.value;
@@ -48,16 +54,24 @@ export function buildRequestBody(
     return { body: requireWellFormedText(first, value), type: "text/plain; charset=utf-8" };
   if (format === "value" && Buffer.isBuffer(value))
     return { body: Uint8Array.from(value), type: "application/octet-stream" };
-  return { body: jsonOf(first, format), type: json };
+  return { body: jsonOf(first, format, fingerprintsFrom), type: json };
 }
 
-function jsonOf(record: SinkRecord, format: HttpBodyFormat): string {
+function jsonOf(record: SinkRecord, format: HttpBodyFormat, fingerprintsFrom: number): string {
   const { originalTopic: topic, partition, offset, timestampMs: timestamp } = record;
   try {
     const value = toJsonValue(record.value.schema, record.value.value, "NUMERIC");
     if (format === "value") return printJson(value);
     const key = toJsonValue(record.key.schema, record.key.value, "NUMERIC");
-    return printJson({ id: idempotencyKey([record]), topic, partition, offset, timestamp, key, value });
+    return printJson({
+      id: idempotencyKey([record], fingerprintsFrom),
+      topic,
+      partition,
+      offset,
+      timestamp,
+      key,
+      value,
+    });
   } catch (error) {
     throw new RecordRefused(record, `The record cannot be written as JSON: ${String(error)}`, { cause: error });
   }

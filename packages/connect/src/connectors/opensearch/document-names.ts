@@ -22,9 +22,12 @@ export function documentIdWithoutKey(topic: string, { partition, offset }: SinkR
 }
 
 /** Returns undefined unless the id is that of a record of the topic without a key. */
-export function partitionOfDocumentId(id: string, topic: string): number | undefined {
-  const partition = id.startsWith(topic) ? /^-(\d+)-\d+(?:\.\d+)?$/.exec(id.slice(topic.length))?.[1] : undefined;
-  return partition === undefined ? undefined : Number(partition);
+export function parseDocumentIdWithoutKey(
+  id: string,
+  topic: string,
+): { readonly partition: number; readonly offset: number; readonly fingerprint: string | undefined } | undefined {
+  const match = id.startsWith(topic) && /^-(\d+)-(\d+)(?:\.\d+)?(?:~([\da-f]+))?$/.exec(id.slice(topic.length));
+  return match ? { partition: Number(match[1]), offset: Number(match[2]), fingerprint: match[3] } : undefined;
 }
 
 /** The name of an index has no slash. */

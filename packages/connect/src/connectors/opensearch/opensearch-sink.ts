@@ -12,6 +12,7 @@
 import { placeholderPredicate, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
+import { type FingerprintingSink, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
 import { validateHttpUrl } from "../http/http-endpoint.ts";
 import { rowToDocument } from "../row-changes/document.ts";
 import {
@@ -40,7 +41,7 @@ import type { BulkAction } from "./bulk-items.ts";
 import {
   documentIdOfKey,
   joinDocumentName,
-  partitionOfDocumentId,
+  parseDocumentIdWithoutKey,
   sanitizeIndexName,
   splitDocumentName,
 } from "./document-names.ts";
@@ -82,9 +83,9 @@ const overwritesMax = 5;
 export const opensearchSink = sink({
   config: definitions,
   doc: "Keeps rows as documents in OpenSearch or Elasticsearch.",
-  open(context) {
+  open(context): FingerprintingSink {
     const writer = new SearchWriter(context as Context);
-    return { write: (records) => writer.write(records) };
+    return { needsFingerprints: true, write: (records) => writer.write(records) };
   },
 });
 
@@ -131,10 +132,7 @@ class SearchWriter {
         `The table of ${change.topic} has no key, so the index ${index.name} keeps the earlier documents of rows that are updated or deleted. Add a primary key, or set message.key.columns in the source.`,
       );
     }
-    if (key === undefined) {
-      const id = await index.idWithoutKey(record);
-      return [{ change, name: nameOf(id), escapedName: undefined }];
-    }
+    if (key === undefined) return [{ change, name: nameOf(index.idWithoutKey(record)), escapedName: undefined }];
     const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(defaultKeyColumnName);
     return changesWithRowNames(addsKey ? withKeyColumns(change) : change, key, nameOf);
   }
@@ -143,21 +141,22 @@ class SearchWriter {
     const all = await planRowWrites(changes, this.#store);
     // Of several writes of a document in one request only the last one counts.
     const writes = [...new Map(all.map((write) => [write.name, write])).values()];
+    const versioned: VersionedWrite[] = [];
     for (const [index, own] of Map.groupBy(writes, ({ change }) => this.#indexOf(change))) {
       await index.addFields(own);
       this.#reportSharing(index, own);
-      if (await index.hasFormerIdOf(own.flatMap(({ change }) => (change.key === undefined ? [change.record] : [])))) {
-        this.#report(
-          `The index ${index.name} has documents without a key whose ids have the topic's name after the transforms. New ids have the original name, so a record that is read again is stored twice. Delete the index, and reset the connector's offsets.`,
-        );
+      const ofIndex: VersionedWrite[] = [];
+      for (const write of own) {
+        const { record } = write.change;
+        const version = documentVersionOf(await index.generationOf(record), record.offset);
+        ofIndex.push({ ...write, version, document: index.documentOf(write) });
       }
-    }
-    const versioned: VersionedWrite[] = [];
-    for (const write of writes) {
-      const { record } = write.change;
-      const index = this.#indexOf(write.change);
-      const version = documentVersionOf(await index.generationOf(record), record.offset);
-      versioned.push({ ...write, version, document: index.documentOf(write) });
+      const keyless = ofIndex.filter(({ change }) => change.key === undefined);
+      const formerIds = await index.findFormerIds(keyless, this.#store.report);
+      for (const write of ofIndex) {
+        const id = formerIds.get(write);
+        versioned.push(id === undefined ? write : { ...write, name: joinDocumentName(index.name, id) });
+      }
     }
     const outdated = await this.#send(versioned);
     // The later version can be that of another row with the same text of its key, even of a deleted one.
@@ -288,16 +287,24 @@ class SearchWriter {
     for await (const page of this.#api.versions(index.name)) {
       const offsets = page.map((document) => offsetOf(document.version) ?? -1);
       const later = await this.#changesAt(index, record, offsets);
+      const lostIds = await this.#idsOfLostRecords(
+        index,
+        record,
+        page.filter((each) => each.version >= version),
+      );
       const actions = page.flatMap((revision): BulkAction[] => {
         const { id, version: stored } = revision;
-        const partition = partitionOfDocumentId(id, index.topicInIdOf(record));
-        if (others.some((topic) => partitionOfDocumentId(id, topic) !== undefined)) return [];
+        const partition = parseDocumentIdWithoutKey(id, index.topicInIdOf(record))?.partition;
+        if (others.some((topic) => parseDocumentIdWithoutKey(id, topic) !== undefined)) return [];
         const isUnknown = partition === undefined && (others.length > 0 || partitions !== 1);
         hasKeyless ||= partition !== undefined;
         hasUnknown ||= isUnknown;
         if (isUnknown) return [];
         // Rows without a key go to the partition of the truncation. Those of other partitions are older.
-        if (stored >= version && partition === record.partition) return [];
+        if (stored >= version && partition === record.partition)
+          return lostIds.has(id)
+            ? [{ action: "delete", index: index.name, id, version: stored, document: undefined }]
+            : [];
         const offset = stored > version && partition === undefined ? offsetOf(stored) : undefined;
         const name = joinDocumentName(index.name, id);
         if (later.get(offset ?? -1)?.some((each) => each.name === name || each.escapedName === name)) return [];
@@ -311,6 +318,27 @@ class SearchWriter {
     if (hasKeyless || !hasUnknown) return;
     const problem = `The table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because several topics or partitions write to it. Delete the documents of rows that no longer exist.`;
     this.#report(problem);
+  }
+
+  /** Returns the ids of documents without a key that no record after this one in its partition will write. */
+  async #idsOfLostRecords(
+    index: OpenSearchIndex,
+    record: SinkRecord,
+    documents: readonly { readonly id: string }[],
+  ): Promise<Set<string>> {
+    const own = documents.flatMap(({ id }) => {
+      const position = parseDocumentIdWithoutKey(id, index.topicInIdOf(record));
+      return position?.partition === record.partition ? [{ id, ...position }] : [];
+    });
+    if (own.length === 0) return new Set();
+    const endOffset = await index.endOffsetOf(record);
+    const offsets = own.map(({ offset }) => offset).filter((offset) => offset < endOffset);
+    const later = await this.#context.readAhead(record, offsets);
+    const fingerprints = new Map(later.map((each) => [each.offset, fingerprintOfSinkRecord(each)]));
+    const lost = own.filter(({ offset, fingerprint }) =>
+      fingerprint === undefined ? !fingerprints.has(offset) : fingerprints.get(offset) !== fingerprint,
+    );
+    return new Set(lost.map(({ id }) => id));
   }
 
   #reportSharing({ name, knownTopics }: OpenSearchIndex, writes: readonly RowDocumentWrite[]): void {

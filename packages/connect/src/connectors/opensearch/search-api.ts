@@ -24,6 +24,12 @@ interface DocumentName {
   readonly id: string;
 }
 
+export interface StoredDocument {
+  readonly version: number;
+  /** Undefined without `_source`. */
+  readonly fields: DocumentFields | undefined;
+}
+
 interface Hit {
   readonly _id: string;
   readonly _version: number;
@@ -59,6 +65,7 @@ const pageSize = 1000;
 const responseBytesMax = 256 * 1024 * 1024;
 const redirects: ReadonlySet<number> = new Set([301, 302, 307, 308]);
 const redirectsMax = 20;
+const unreadable = / responds with 40[35]: | cannot be read: (?:security|illegal_argument|routing_missing)_exception: /;
 
 export class OpenSearchApi {
   readonly #target: HttpEndpoint;
@@ -118,6 +125,16 @@ export class OpenSearchApi {
   /** Undefined for documents that do not exist. */
   async revisions(names: readonly DocumentName[]): Promise<(DocumentRevision | undefined)[]> {
     return (await this.#get(names, false)).map((found) => found && revisionOf(found));
+  }
+
+  /** Returns undefined if the user may not read the documents, or if their index is an alias of several. */
+  async documentsIfReadable(names: readonly DocumentName[]): Promise<(StoredDocument | undefined)[] | undefined> {
+    try {
+      return (await this.#get(names, true)).map((found) => found && { version: found._version, fields: found._source });
+    } catch (error) {
+      if (Error.isError(error) && unreadable.test(error.message)) return undefined;
+      throw error;
+    }
   }
 
   async #get(names: readonly DocumentName[], withSource: boolean): Promise<(FoundDocument | undefined)[]> {

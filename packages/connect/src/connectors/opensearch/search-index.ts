@@ -7,8 +7,9 @@
  *
  * Offsets of different topics and partitions cannot be compared. Where a row can come from several, the last write counts.
  */
-import { getOwnField } from "@samsa/values";
+import { getOwnField, printJson } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
+import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
 import type { DocumentFields, RowDocumentWrite } from "../row-names/row-writes.ts";
 import { documentIdWithoutKey } from "./document-names.ts";
 import { inferIndexFieldMapping, toSearchableValue } from "./field-types.ts";
@@ -34,6 +35,15 @@ const offsetsPerGeneration = 2 ** 42;
 const metaName = "samsa_topics";
 /** Another task can overwrite `_meta`, and the index can be deleted. So it is read again after this time. */
 const metaAgeMsMax = 10_000;
+
+const renamedIdsWarning = (index: string): string =>
+  `The index ${index} has documents without a key whose ids have the topic's name after the transforms. New ids have the original name, so a record that is read again is stored twice. Delete the index, and reset the connector's offsets.`;
+
+const unreadableIdsWarning = (index: string): string =>
+  `The sink cannot read documents of the index ${index} by their ids, so records without a key get only their offsets as ids, as in the first release. If the broker loses records, new ones replace their documents. Allow the user to read, or use a new index.`;
+
+const otherContentWarning = (index: string): string =>
+  `The index ${index} had documents without a key with other content than the records at their offsets. Unless transforms or other programs have changed them, the broker has lost records, and the index has only one document for each of these offsets.`;
 
 /** A version must be above 0. */
 export const documentVersionOf = (generation: number, offset: number): number =>
@@ -83,22 +93,45 @@ export class OpenSearchIndex {
   }
 
   /** Returns the id of a record without a key. Call `generationOf` first. */
-  async idWithoutKey(record: SinkRecord): Promise<string> {
-    const { number = 0, first = 0, hasOriginalIds } = this.#generations[record.originalTopic] ?? {};
-    const idIn = (generation: number): string => documentIdWithoutKey(this.topicInIdOf(record), record, generation);
-    if (number === first) return idIn(0);
-    // The first release gave no suffix to the records of a recreated topic, and one of them may be repeated.
-    const [stored] = hasOriginalIds ? [] : await this.#api.revisions([{ index: this.name, id: idIn(0) }]);
-    return idIn(stored?.version === documentVersionOf(number, record.offset) ? 0 : number);
+  idWithoutKey(record: SinkRecord): string {
+    const { number = 0, first = 0 } = this.#generations[record.originalTopic] ?? {};
+    const position = documentIdWithoutKey(this.topicInIdOf(record), record, number === first ? 0 : number);
+    return appendFingerprint(position, [fingerprintOfSinkRecord(record)]);
   }
 
-  /** Whether the index has the id that the first release gave to one of these records without a key, instead of today's. */
-  async hasFormerIdOf(records: readonly SinkRecord[]): Promise<boolean> {
-    if (Object.values(this.#generations).every(({ hasOriginalIds, first }) => hasOriginalIds && !first)) return false;
-    const names = records
-      .filter((record) => this.topicInIdOf(record) !== record.topic)
-      .map((record) => ({ index: this.name, id: documentIdWithoutKey(record.topic, record, 0) }));
-    return (await this.#api.revisions(names)).some((stored) => stored !== undefined);
+  /**
+   * Returns the ids that the first release has given to these writes without a key, which may be repetitions. Such an id
+   * has neither a generation nor a fingerprint.
+   */
+  async findFormerIds<Write extends RowDocumentWrite>(
+    writes: readonly Write[],
+    report: (problem: string) => void,
+  ): Promise<Map<Write, string>> {
+    const ids = new Map<Write, string>();
+    if (Object.values(this.#generations).every(({ hasOriginalIds, first }) => hasOriginalIds && !first)) return ids;
+    const candidates = writes.flatMap((write) => {
+      const { record } = write.change;
+      return [...new Set([this.topicInIdOf(record), record.topic])].map((topic) => {
+        return { write, topic, index: this.name, id: documentIdWithoutKey(topic, record, 0) };
+      });
+    });
+    const documents = await this.#api.documentsIfReadable(candidates);
+    for (const [at, { write, topic, id }] of candidates.entries()) {
+      const { record } = write.change;
+      const { number = 0, first = 0, hasOriginalIds } = this.#generations[record.originalTopic] ?? {};
+      const stored = documents?.[at];
+      if (topic !== this.topicInIdOf(record)) {
+        if (stored !== undefined) report(renamedIdsWarning(this.name));
+      } else if (documents === undefined && !hasOriginalIds && number === first) {
+        report(unreadableIdsWarning(this.name));
+        ids.set(write, id);
+      } else if (stored && (number === first || stored.version === documentVersionOf(number, record.offset))) {
+        if (stored.fields && printJson(stored.fields) !== printJson(write.document ?? null))
+          report(otherContentWarning(this.name));
+        ids.set(write, id);
+      }
+    }
+    return ids;
   }
 
   /** Returns the topic in the id of a record without a key. Call `generationOf` first. */
@@ -107,21 +140,24 @@ export class OpenSearchIndex {
   }
 
   /** Returns a function that converts a document's version to an offset of the record's partition, if it can be one. */
-  async offsetReader({
-    originalTopic: topic,
-    partition,
-  }: SinkRecord): Promise<(version: number) => number | undefined> {
+  async offsetReader(record: SinkRecord): Promise<(version: number) => number | undefined> {
+    const topic = record.originalTopic;
     const { number = 0, partitions } = this.#generations[topic] ?? {};
     const isAlone = (await this.topics()).every((each) => each === topic);
     const isStable = isAlone && partitions === (await this.#partitionsOf(topic));
     if (!isStable) return () => undefined;
-    const [end] = await this.#context.kafka.admin().records.offsets([{ topic, partition }], "latest");
-    if (end === undefined || end.error !== undefined) throw end?.error ?? new Error(`${topic} is unknown.`);
+    const endOffset = await this.endOffsetOf(record);
     return (version) => {
       if (Math.floor(version / offsetsPerGeneration) !== number) return undefined;
       const offset = version - documentVersionOf(number, 0);
-      return offset < end.offset ? offset : undefined;
+      return offset < endOffset ? offset : undefined;
     };
+  }
+
+  async endOffsetOf({ originalTopic: topic, partition }: SinkRecord): Promise<number> {
+    const [end] = await this.#context.kafka.admin().records.offsets([{ topic, partition }], "latest");
+    if (end === undefined || end.error !== undefined) throw end?.error ?? new Error(`${topic} is unknown.`);
+    return end.offset;
   }
 
   async #partitionsOf(topic: string): Promise<number> {

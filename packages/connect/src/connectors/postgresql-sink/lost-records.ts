@@ -1,23 +1,23 @@
 /** Finds out whether a partition has other records at stored offsets, after a restored directory or an unclean election. */
 import type { PartitionOffset, SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
+import { computeRecordFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
 
 export type SinkTopicAccess = Pick<SinkContext<SettingDefinitions>, "kafka"> & ReadAheadContext;
 
 export interface StoredSinkOffset extends PartitionOffset {
-  /** The fingerprint of the record before the offset. The first release did not store or update it. */
+  /** Offset and fingerprint of the record before the offset. The first release did not store or update it. */
   readonly lastRecord: string | null;
 }
 
-export const fingerprintOfRecord = ({ offset, timestampMs }: Pick<SinkRecord, "offset" | "timestampMs">): string =>
-  `${offset}@${timestampMs}`;
+export const formatLastRecord = (record: SinkRecord): string => `${record.offset}~${fingerprintOfSinkRecord(record)}`;
 
 export const lostRecordWarning = ({ topic, partition, offset }: PartitionOffset): string =>
   `${topic}-${partition} no longer has the last record that the sink has written, at offset ${offset - 1}. Unless compaction has removed it, the broker has lost records, for example by an older copy of its data directory. The sink continues at an earlier offset. Its tables keep the lost changes, and those without a key can have rows twice.`;
 
 /** False if retention has deleted the record. */
 export async function isLastRecordLost(
-  { kafka, readAhead }: SinkTopicAccess,
+  { kafka }: SinkTopicAccess,
   { topic, partition, offset: next, lastRecord }: StoredSinkOffset,
 ): Promise<boolean> {
   const offsetAt = async (at: "earliest" | "latest"): Promise<number> => {
@@ -27,21 +27,19 @@ export async function isLastRecordLost(
   };
   if (next > (await offsetAt("latest"))) return true;
   const offset = next - 1;
-  if (!lastRecord?.startsWith(`${offset}@`)) return false;
+  if (!lastRecord?.startsWith(`${offset}~`)) return false;
   const consumer = kafka.consumer({
     partitions: [{ topic, partition, offset }],
     ...{ from: "latest", until: "end", isolation: "read_uncommitted" },
   });
   try {
     for await (const record of consumer) {
-      if (fingerprintOfRecord({ offset: record.offset, timestampMs: record.timestamp }) === lastRecord) return false;
+      const fingerprint = computeRecordFingerprint(record.timestamp, record.key, record.value);
+      if (`${record.offset}~${fingerprint}` === lastRecord) return false;
       break;
     }
   } finally {
     await consumer.close();
   }
-  if (offset < (await offsetAt("earliest"))) return false;
-  // A transform may have changed the timestamp.
-  const [transformed] = await readAhead({ originalTopic: topic, partition, offset: -1 } as SinkRecord, [offset]);
-  return transformed === undefined || fingerprintOfRecord(transformed) !== lastRecord;
+  return offset >= (await offsetAt("earliest"));
 }

@@ -3,6 +3,7 @@
 import { placeholderPredicate } from "@samsa/values";
 import type { Sql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
+import type { FingerprintingSink } from "../../connector/record-fingerprint.ts";
 import { isTopicCompacted } from "../debezium/earlier-rows.ts";
 import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
@@ -100,7 +101,7 @@ export const postgresqlSink = sink({
     const sql = await connect(context);
     await deleteSinkOffsets(sql, context.name, partitions).finally(() => sql.end({ timeout: 0 }));
   },
-  async open(context) {
+  async open(context): Promise<FingerprintingSink> {
     const { config, name, logger } = context;
     const sql = await connect(context);
     const warn = createWarnOnce(logger);
@@ -129,6 +130,7 @@ export const postgresqlSink = sink({
     const tables = new Tables(config["table.name.format"], options);
     const isReplica = config["session.replication.role"].toLowerCase() === "replica";
     return {
+      needsFingerprints: true,
       write: (records) => write(sql, records, { offsets, writers, tables, isReplica, decodesKeys }),
       offsets: (partitions) => offsets.read(sql, partitions),
       close: () => sql.end({ timeout: 0 }),

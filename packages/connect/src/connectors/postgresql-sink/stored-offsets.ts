@@ -5,7 +5,7 @@
 import type { ISql } from "postgres";
 import type { PartitionOffset, SinkPartition, SinkRecord } from "../../connector/index.ts";
 import {
-  fingerprintOfRecord,
+  formatLastRecord,
   isLastRecordLost,
   lostRecordWarning,
   type SinkTopicAccess,
@@ -133,7 +133,7 @@ export class SinkOffsetsTable {
       const { originalTopic, partition, offset } = record;
       await sql.unsafe(
         `UPDATE ${table} SET next_offset = $4${lastRecord} WHERE connector = $1 AND topic = $2 AND partition = $3 AND next_offset < $4`,
-        [this.#connector, originalTopic, partition, offset + 1, ...(lastRecord ? [fingerprintOfRecord(record)] : [])],
+        [this.#connector, originalTopic, partition, offset + 1, ...(lastRecord ? [formatLastRecord(record)] : [])],
       );
     }
   }
