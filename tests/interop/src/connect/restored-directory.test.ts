@@ -81,9 +81,12 @@ test("sinks that are ahead of a restored data directory write the new records", 
     }, ids);
   const requestsEqual = (path: string, ids: string) =>
     eventuallyEquals(async () => [...requests.values()].map((each) => each.split(`/${path} `)[1]).join(""), ids);
-  // The table of the first release.
+  // The sinks' user does not own this table.
   await sql.unsafe(`CREATE TABLE samsa_connect_offsets (connector text, topic text, partition int,
-    topic_id text NOT NULL, next_offset bigint NOT NULL, PRIMARY KEY (connector, topic, partition))`);
+    topic_id text NOT NULL, next_offset bigint NOT NULL, PRIMARY KEY (connector, topic, partition));
+    CREATE ROLE writer LOGIN PASSWORD 'secret'; GRANT CREATE ON SCHEMA public TO writer;
+    GRANT SELECT, INSERT, UPDATE ON samsa_connect_offsets TO writer`);
+  const databaseUrl = Object.assign(new URL(server.url("postgres")), { username: "writer", password: "secret" }).href;
   const topics = ["shorter", "longer", "same"];
 
   await run({ shorter: "a", longer: "a", same: "abc", emptied: "a" }, async (worker) => {
@@ -104,7 +107,7 @@ test("sinks that are ahead of a restored data directory write the new records", 
       await eventuallyEquals(() => requestCount > before, true);
     }
     for (const name of topics) {
-      const config = { "connector.class": "postgresql-sink", url: server.url("postgres"), topics: name };
+      const config = { "connector.class": "postgresql-sink", url: databaseUrl, topics: name };
       await worker.call("PUT", `/connectors/${name}/config`, config);
     }
     const archive = { "connector.class": "s3", url: "archive", topics: "longer", "flush.size": "1" };

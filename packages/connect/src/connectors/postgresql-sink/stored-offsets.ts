@@ -1,6 +1,9 @@
 /**
  * The offsets of a sink, in the database itself: rows and offsets are committed in one transaction, so each record is
  * written exactly once.
+ *
+ * The row with the partition -1 - P has the last record of the partition P as its `topic_id`. A column for it could only
+ * be added by the table's owner.
  */
 import type { ISql } from "postgres";
 import type { PartitionOffset, SinkPartition, SinkRecord } from "../../connector/index.ts";
@@ -13,8 +16,9 @@ import {
 } from "./lost-records.ts";
 
 const table = "samsa_connect_offsets";
-/** The table of the first release lacks `last_record`. */
-const storedColumns = `topic, partition, next_offset::float8 AS offset, to_jsonb(${table}) ->> 'last_record' AS "lastRecord"`;
+const storedColumns = `topic, partition, next_offset::float8 AS offset,
+  (SELECT l.topic_id FROM ${table} l
+    WHERE (l.connector, l.topic, l.partition) = (${table}.connector, ${table}.topic, -1 - ${table}.partition)) AS "lastRecord"`;
 
 const nameOf = ({ originalTopic, partition }: SinkRecord): string => `${partition} ${originalTopic}`;
 
@@ -29,7 +33,7 @@ export async function deleteSinkOffsets(
 ): Promise<void> {
   if (!(await exists(sql))) return;
   await sql.unsafe(
-    `DELETE FROM ${table} WHERE connector = $1 AND ($2::text::jsonb = 'null' OR $2::text::jsonb ? (partition || ' ' || topic))`,
+    `DELETE FROM ${table} WHERE connector = $1 AND ($2::text::jsonb = 'null' OR $2::text::jsonb ? (greatest(partition, -1 - partition) || ' ' || topic))`,
     [connector, JSON.stringify(partitions?.map(({ topic, partition }) => `${partition} ${topic}`) ?? null)],
   );
 }
@@ -38,7 +42,6 @@ export class SinkOffsetsTable {
   readonly #connector: string;
   readonly #topics: SinkTopicAccess;
   readonly #report: (problem: string) => void;
-  #hasLastRecord = false;
 
   constructor(connector: string, topics: SinkTopicAccess, report: (problem: string) => void) {
     this.#connector = connector;
@@ -51,23 +54,9 @@ export class SinkOffsetsTable {
     if (!(await exists(sql)))
       await sql.unsafe(
         `CREATE TABLE IF NOT EXISTS ${table}
-         (connector text, topic text, partition int, topic_id text NOT NULL, next_offset bigint NOT NULL, last_record text,
+         (connector text, topic text, partition int, topic_id text NOT NULL, next_offset bigint NOT NULL,
           PRIMARY KEY (connector, topic, partition))`,
       );
-    const hasColumn = `SELECT WHERE has_column_privilege('${table}', 'last_record', 'UPDATE')`;
-    const isUsable = () =>
-      sql.unsafe(hasColumn).then(
-        ({ length }) => length > 0,
-        () => false,
-      );
-    // The sink works without the column, so it neither needs to own the table nor waits for other tasks.
-    if (!(await isUsable()))
-      await sql
-        .unsafe(
-          `DO $$BEGIN SET LOCAL lock_timeout = '2s'; ALTER TABLE ${table} ADD IF NOT EXISTS last_record text; END$$`,
-        )
-        .catch(() => {});
-    this.#hasLastRecord = await isUsable();
   }
 
   async read(sql: ISql, partitions: readonly SinkPartition[]): Promise<PartitionOffset[]> {
@@ -128,12 +117,14 @@ export class SinkOffsetsTable {
   /** A task whose worker was frozen may store earlier offsets than its successor. */
   async store(sql: ISql, records: readonly SinkRecord[]): Promise<void> {
     const ends = new Map(records.map((record) => [nameOf(record), record]));
-    const lastRecord = this.#hasLastRecord ? ", last_record = $5" : "";
     for (const record of ends.values()) {
       const { originalTopic, partition, offset } = record;
       await sql.unsafe(
-        `UPDATE ${table} SET next_offset = $4${lastRecord} WHERE connector = $1 AND topic = $2 AND partition = $3 AND next_offset < $4`,
-        [this.#connector, originalTopic, partition, offset + 1, ...(lastRecord ? [formatLastRecord(record)] : [])],
+        `WITH moved AS (UPDATE ${table} SET next_offset = $4
+           WHERE connector = $1 AND topic = $2 AND partition = $3 AND next_offset < $4 RETURNING partition)
+         INSERT INTO ${table} SELECT $1, $2, -1 - partition, $5, 0 FROM moved
+           ON CONFLICT (connector, topic, partition) DO UPDATE SET topic_id = $5`,
+        [this.#connector, originalTopic, partition, offset + 1, formatLastRecord(record)],
       );
     }
   }
