@@ -24,7 +24,7 @@ interface DocumentName {
   readonly id: string;
 }
 
-export interface StoredDocument {
+interface StoredDocument {
   readonly version: number;
   /** Undefined without `_source`. */
   readonly fields: DocumentFields | undefined;
