@@ -12,7 +12,7 @@ import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.WindowStore;
 
-/** An instance of the application that src/streams/handover-instance.ts is an instance of too: orders with the towns of their customers, and totals. */
+/** An instance of the application that src/streams/handover-instance.ts is an instance of too: orders with the towns of their customers, totals, and carts with prices. */
 public class HandoverApplication {
     private static Properties settings(String[] arguments) {
         Properties settings = new Properties();
@@ -48,6 +48,10 @@ public class HandoverApplication {
             .toStream((window, count) -> window.key() + " from " + window.window().start())
             .mapValues(String::valueOf)
             .to(name + "-window-totals");
+        builder.<String, String>table(name + "-carts")
+            .join(builder.<String, String>table(name + "-prices"), (String item) -> item, (item, price) -> item + " for " + price)
+            .toStream()
+            .to(name + "-priced");
         return builder.build();
     }
 

@@ -25,5 +25,13 @@ orders
   .rekey((_count, { key, startMs }) => `${key} from ${startMs}`, { key: text })
   .mapValues(String, { value: text })
   .to(`${applicationId}-window-totals`);
+builder
+  .table(`${applicationId}-carts`, texts)
+  .join(builder.table(`${applicationId}-prices`, texts), (item, price) => `${item} for ${price}`, {
+    on: (item) => item,
+    value: text,
+  })
+  .toStream()
+  .to(`${applicationId}-priced`);
 
 await runInstance(builder);

@@ -6,10 +6,11 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import type { Kafka } from "@samsa/client";
 import { type Daemon, startDaemon } from "../processes.ts";
 import { javaClient } from "../targets.ts";
-import { addExpected, order, type Sent, towns } from "./handover-orders.ts";
+import { addExpected, order, pricedCarts, type Sent, towns } from "./handover-orders.ts";
 import type { InstanceSettings } from "./run-instance.ts";
 import { WrittenRecords } from "./written-records.ts";
 
@@ -42,13 +43,17 @@ export class HandoverRun {
   private constructor(options: HandoverRunOptions) {
     this.#options = options;
     this.#outputs = ["placed", "item-totals", "window-totals"].map((part) => `${options.application}-${part}`);
-    this.#reading = this.#written.follow(options.kafka, this.#outputs, this.#closed.signal);
+    this.#reading = this.#written.follow(
+      options.kafka,
+      [...this.#outputs, `${options.application}-priced`],
+      this.#closed.signal,
+    );
     this.#reading.catch(() => {});
   }
 
   static async start(options: HandoverRunOptions): Promise<HandoverRun> {
     const { kafka, application } = options;
-    const parts = ["orders", "towns", "placed", "item-totals", "window-totals"];
+    const parts = ["orders", "towns", "carts", "prices", "placed", "item-totals", "window-totals", "priced"];
     const topics = parts.map((part) => ({ name: `${application}-${part}`, partitions }));
     for (const { error } of await kafka.admin().topics.create(topics)) assert.equal(error, undefined);
     const run = new HandoverRun(options);
@@ -84,6 +89,19 @@ export class HandoverRun {
       this.#outputs.every((topic) => this.#written.countOf(topic) >= this.#expected.countOf(topic)),
     );
     this.#compare(this.#written);
+    await this.#changeCarts();
+  }
+
+  /** The updates of a foreign-key join depend on timing, so only its last rows are compared. */
+  async #changeCarts(): Promise<void> {
+    const { carts, prices, priced } = pricedCarts(this.#startMs, this.#orderCount / portion - 1);
+    await this.#send("carts", carts);
+    await this.#send("prices", prices);
+    await this.until("the carts have their prices", async () => {
+      const updates = this.#written.of(`${this.#options.application}-priced`);
+      const rows = Array.from(updates, ([key, values]) => [key, values.at(-1)] as const);
+      return isDeepStrictEqual(new Map(rows.filter(([, value]) => value !== "")), priced);
+    });
   }
 
   async until(what: string, isSo: () => Promise<boolean>): Promise<void> {

@@ -3,7 +3,7 @@
  * Kafka's own consumer at the end.
  */
 import type { Kafka } from "@samsa/client";
-import { text } from "@samsa/client";
+import { nullable, text } from "@samsa/client";
 import { run } from "../processes.ts";
 import { javaClient } from "../targets.ts";
 
@@ -25,11 +25,11 @@ export class WrittenRecords {
     return written;
   }
 
-  /** Continues reading until the signal is aborted. */
+  /** Continues reading until the signal is aborted. A tombstone has an empty text. */
   async follow(kafka: Kafka, topics: readonly string[], signal: AbortSignal): Promise<void> {
-    const consumer = kafka.consumer({ topics, from: "earliest", key: text, value: text });
+    const consumer = kafka.consumer({ topics, from: "earliest", key: text, value: nullable(text) });
     signal.addEventListener("abort", () => void consumer.close());
-    for await (const { topic, key, value } of consumer) this.add(topic, key, value);
+    for await (const { topic, key, value } of consumer) this.add(topic, key, value ?? "");
   }
 
   add(topic: string, key: string, value: string): void {
