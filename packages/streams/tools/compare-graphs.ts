@@ -21,8 +21,8 @@ for await (const line of createInterface({ input: process.stdin })) {
     const results = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize);
     const { coPartitionGroups } = results;
     assert.deepEqual(
-      { ...results, topics: withoutOptionalResponses(results.topics) },
-      { coPartitionGroups, ...expected, topics: withoutOptionalResponses(expected.topics) },
+      { ...results, topics: withoutOptionalResponses(results.topics, expected.topics) },
+      { coPartitionGroups, ...expected },
       JSON.stringify(graph),
     );
   } catch (error) {

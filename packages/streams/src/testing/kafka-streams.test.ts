@@ -319,10 +319,8 @@ test("randomly generated topologies give the same output when they restart after
     });
     // The records in changelogs of joins are numbered, and the numbers start again.
     const outputs = (all: RecordedTopologyOutputs["topics"]) =>
-      Object.fromEntries(
-        Object.entries(withoutOptionalResponses(all)).filter(([topic]) => !topic.endsWith("-changelog")),
-      );
-    assert.deepEqual(outputs(ours.topics), outputs(topics), JSON.stringify(graph));
+      Object.fromEntries(Object.entries(all).filter(([topic]) => !topic.endsWith("-changelog")));
+    assert.deepEqual(outputs(withoutOptionalResponses(ours.topics, topics)), outputs(topics), JSON.stringify(graph));
   }
 });
 
@@ -330,8 +328,8 @@ test("randomly generated topologies give the same output when they restart after
 function assertSame(ours: RecordedTopologyOutputs, theirs: RecordedTopologyOutputs, graph: string): void {
   const { internalTopics, coPartitionGroups } = ours;
   assert.deepEqual(
-    { ...ours, topics: withoutOptionalResponses(ours.topics) },
-    { internalTopics, coPartitionGroups, ...theirs, topics: withoutOptionalResponses(theirs.topics) },
+    { ...ours, topics: withoutOptionalResponses(ours.topics, theirs.topics) },
+    { internalTopics, coPartitionGroups, ...theirs },
     graph,
   );
 }

@@ -66,7 +66,7 @@ function isNoticed(plant: Plant): boolean {
       buildRecordedTopology(builder, graph);
       plant(builder, graph);
     });
-    return !isDeepStrictEqual(withoutOptionalResponses(ours.topics), withoutOptionalResponses(topics));
+    return !isDeepStrictEqual(withoutOptionalResponses(ours.topics, topics), topics);
   });
 }
 
@@ -77,6 +77,14 @@ test("the comparison with Kafka Streams passes when steps are replaced by identi
   assert(!isNoticed(withWindows((windows) => windows)));
 });
 
-test("the recorded topologies show no difference without a fault", () => {
-  assert(!isNoticed(() => {}));
+test("the comparison with Kafka Streams allows neither a missing response nor a subscription that requests fewer", () => {
+  const hash = "ab".repeat(16);
+  const recordsOf = (instruction: string, ...responses: string[]): RecordedTopology["topics"] => ({
+    "subscription-registration-topic": [["61", `01${instruction}${hash}`, 0]],
+    "subscription-response-topic": responses.map((response) => ["62", response, 0]),
+  });
+  const [less, more] = [recordsOf("03"), recordsOf("02", `00${hash}`)];
+  assert.deepEqual(withoutOptionalResponses(more, less), less);
+  assert.deepEqual(withoutOptionalResponses(more, more), more);
+  assert.deepEqual(withoutOptionalResponses(less, more), less);
 });

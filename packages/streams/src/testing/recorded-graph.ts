@@ -426,21 +426,27 @@ function regroupedTotalOf(grouped: GroupedTable<Text, Text>, { op, ...options }:
   }
 }
 
+type RecordsByTopic = RecordedTopologyOutputs["topics"];
+
 /**
  * An inner foreign-key join requests a response to a new row even without a match: its instruction is 2, where Kafka
- * Streams has 3. Such a response has only its version and the hash of the row.
+ * Streams has 3. Such a response has only its version and the hash of the row. Returns our records without these two
+ * differences from theirs.
  */
-export function withoutOptionalResponses(topics: RecordedTopologyOutputs["topics"]): RecordedTopologyOutputs["topics"] {
-  const entries = Object.entries(topics).map(([topic, records]) => {
-    if (/subscription-response/i.test(topic))
-      return [topic, records.filter(([, value]) => !/^00.{32}$/.test(`${value}`))] as const;
-    if (!/subscription-(registration|state-store|store)/i.test(topic)) return [topic, records] as const;
-    const withInstruction2 = records.map(([key, value, ...rest]): (typeof records)[number] => [
-      key,
-      `${value}`.replace(/^0103/, "0102"),
-      ...rest,
-    ]);
-    return [topic, withInstruction2] as const;
-  });
-  return Object.fromEntries(entries.filter(([, records]) => records.length > 0));
+export function withoutOptionalResponses(ours: RecordsByTopic, theirs: RecordsByTopic): RecordsByTopic {
+  const result: RecordsByTopic = {};
+  for (const [topic, records] of Object.entries(ours)) {
+    const kept: typeof records = [];
+    for (const record of records) {
+      const [key, value, ...rest] = record;
+      const expected = theirs[topic]?.[kept.length];
+      const isEmptyResponse = /subscription-response/i.test(topic) && /^00.{32}$/.test(`${value}`);
+      if (isEmptyResponse && JSON.stringify(record) !== JSON.stringify(expected)) continue;
+      const withInstruction3 = value?.replace(/^0102/, "0103");
+      const isOptional = /subscription-(?!response)/i.test(topic) && withInstruction3 === expected?.[1];
+      kept.push(isOptional ? [key, withInstruction3 ?? null, ...rest] : record);
+    }
+    if (kept.length > 0 || topic in theirs) result[topic] = kept;
+  }
+  return result;
 }
