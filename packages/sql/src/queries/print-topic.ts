@@ -3,7 +3,6 @@
  * they are repeated when later records change them.
  */
 import type { Kafka } from "@samsa/client";
-import { printJson } from "@samsa/values";
 import type { RecordPart } from "../formats/create-format.ts";
 import { tryDecodeWithRegistry } from "../formats/registry/schema-documents.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
@@ -14,6 +13,7 @@ import { StatementError } from "../statement-error.ts";
 import { escapeControlCharacters } from "../values/readable-text.ts";
 import { formatTimestamp } from "../values/time-text.ts";
 import { FormatDetector } from "./detected-format.ts";
+import { printDocument } from "./print-document.ts";
 import { readTopicRecords, type TopicRecord } from "./topic-records.ts";
 
 export interface PrintTopicOptions {
@@ -71,7 +71,7 @@ async function* printedLines(
           registry && failures[part] < failuresMax ? await tryDecodeWithRegistry(registry, bytes, origin) : undefined;
         formats[part].see(bytes, document?.format);
         failures[part] = document === undefined ? failures[part] : 0;
-        if (document !== undefined) decoded.set(bytes, printJson(document.plain));
+        if (document !== undefined) decoded.set(bytes, printDocument(document));
         // Otherwise each record could wait for a registry that is unavailable, or request another id.
         else if (bytes[0] === 0 || bytes[0] === 1) failures[part]++;
       }
@@ -92,6 +92,6 @@ function lineOf(
   { key, value, timestamp, partition }: TopicRecord,
   textOf: (part: RecordPart, bytes: Buffer | null) => string,
 ): string {
-  const time = formatTimestamp(timestamp).replaceAll("-", "/").replace("T", " ");
-  return `rowtime: ${time} Z, key: ${textOf("key", key)}, value: ${textOf("value", value)}, partition: ${partition}`;
+  const time = timestamp < 0 ? "N/A" : `${formatTimestamp(timestamp).replaceAll("-", "/").replace("T", " ")} Z`;
+  return `rowtime: ${time}, key: ${textOf("key", key)}, value: ${textOf("value", value)}, partition: ${partition}`;
 }

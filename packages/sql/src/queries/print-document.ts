@@ -1,0 +1,33 @@
+/** Prints a key or value that has a schema. Decimals are numbers; all else is as `samsa consume` shows it. */
+import {
+  createDecoder,
+  createEncoder,
+  isPlainObject,
+  printJson,
+  type Type,
+  UnconvertibleValue,
+  withReadableEncodings,
+} from "@samsa/values";
+import type { DecodedDocument } from "../formats/documents.ts";
+
+export function printDocument({ plain, type, isJson }: DecodedDocument): string {
+  return printJson(isJson ? plain : withDecimalNumbers(plain, type));
+}
+
+function withDecimalNumbers(plain: unknown, type: Type | undefined): unknown {
+  if (typeof plain !== "object" || plain === null || type === undefined) return plain;
+  if (type.kind === "decimal" || type.kind === "numeric") {
+    const value = createDecoder(type)(plain);
+    return value instanceof UnconvertibleValue ? plain : createEncoder(withReadableEncodings(type))(value);
+  }
+  if (type.kind === "list" && Array.isArray(plain)) return plain.map((item) => withDecimalNumbers(item, type.items));
+  if (type.kind === "union" && type.encoding !== "named") {
+    const value = createDecoder(type)(plain);
+    return Array.isArray(value) ? withDecimalNumbers(plain, type.branches[value[0] as number]?.type) : plain;
+  }
+  if (!isPlainObject(plain)) return plain;
+  const members = type.kind === "struct" ? type.fields : type.kind === "union" ? type.branches : [];
+  const typeOf = (key: string) =>
+    type.kind === "map" ? type.values : members.find(({ name, property = name }) => property === key)?.type;
+  return new Map(Object.entries(plain).map(([key, member]) => [key, withDecimalNumbers(member, typeOf(key))]));
+}
