@@ -177,6 +177,21 @@ test("STDDEV_SAMPLE and CORRELATION report the subtraction of a value that has r
       }
 });
 
+test("STDDEV_SAMPLE and CORRELATION report an inexact subtraction among small values too", () => {
+  for (const [call, values, outlier, isReported] of [
+    ["STDDEV_SAMPLE(v)", [1e-4, 2e-4, 3e-4], 9e5, true],
+    ["STDDEV_SAMPLE(v)", [0, 0, 0], 0.1, false],
+    ["STDDEV_SAMPLE(v)", [1, 1, 1], 500, false],
+    ["CORRELATION(v, v)", [1000.001, 1000.002, 1000.003], 1e5, true],
+    ["CORRELATION(v, v)", [1, 1, 1], 500, false],
+  ] as const) {
+    const { add, subtract } = compileTestAggregate(call, "v DOUBLE");
+    takeValueLosses();
+    subtract(column(outlier), add(column(outlier, ...values)));
+    assert.equal(takeValueLosses().length > 0, isReported, `${call} of ${values}`);
+  }
+});
+
 test("STDDEV_SAMPLE is near 0 and never NaN if only equal values remain after a subtraction", () => {
   const { add, subtract, result } = compileTestAggregate("STDDEV_SAMPLE(v)", "v DOUBLE");
   for (let cents = 1; cents < 50; cents++) {

@@ -25,7 +25,9 @@ function spread(name: string, resultOf: (variance: number) => number, descriptio
         if (count === 2) return [1, sum - value, 0];
         // Rounding can make the difference negative.
         const rest = Math.max(squares - distance(count, sum, value), 0);
-        reportInexactSquares(squares, rest);
+        const mean = (sum - value) / (count - 1);
+        // A smaller mean is what rounding leaves of 0.
+        reportInexactSquares(squares, rest, mean ** 2 > squares * 1e-26 ? Math.min(mean ** 2, 1) : 1);
         return [count - 1, sum - value, rest];
       },
       merge: ([count, sum, squares], [otherCount, otherSum, otherSquares]): Spread => {
@@ -45,9 +47,12 @@ function distance(count: number, sum: number, value: number): number {
   return count < 2 ? 0 : (count * value - sum) ** 2 / (count * (count - 1));
 }
 
-/** Squares lose the digits of small values much earlier than sums do. */
-function reportInexactSquares(before: number, after: number): void {
-  if (before > 1e12 && !(after >= before * 1e-9))
+/**
+ * Squares lose the digits of small values much earlier than sums do. The remaining values may just be equal, so only a
+ * loss that matters beside `relevantSquare` is reported.
+ */
+function reportInexactSquares(before: number, after: number, relevantSquare: number): void {
+  if (before > relevantSquare * 1e12 && !(after >= before * 1e-9))
     reportValueLoss(
       "The result may be inexact: a value far from the others was subtracted, but the digits that it had rounded away are lost.",
     );
@@ -89,8 +94,9 @@ function changedPairs(pairs: Pairs, by: 1 | -1, oneX: number | null, oneY: numbe
   reportInexactSubtraction(pairs[1] + pairs[0] * fromX, oneX);
   reportInexactSubtraction(pairs[2] + pairs[0] * fromY, oneY);
   if (count === 1) return [1, 0, 0, 0, 0, 0, fromX + x, fromY + y];
-  reportInexactSquares(pairs[3], xx - (x * x) / count);
-  reportInexactSquares(pairs[4], yy - (y * y) / count);
+  // The result divides by the squares, so each loss matters. Those of small integers are exact.
+  reportInexactSquares(pairs[3], xx - (x * x) / count, Number.isInteger(pairs[3]) ? 1 : 0);
+  reportInexactSquares(pairs[4], yy - (y * y) / count, Number.isInteger(pairs[4]) ? 1 : 0);
   return changed;
 }
 
