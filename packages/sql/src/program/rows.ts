@@ -1,4 +1,5 @@
 /** Converts result rows to JavaScript objects. */
+import { formatMapKey } from "../values/json-text.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { formatSqlValue } from "../values/value-text.ts";
@@ -32,7 +33,7 @@ function plain(value: SqlValue, type: SqlType, column: string, bigints: boolean)
     case "MAP":
       return Object.fromEntries(
         Array.from(value as ReadonlyMap<SqlValue, SqlValue>, ([key, item]) => [
-          formatSqlValue(key, type.keys),
+          formatMapKey(key, type.keys),
           plain(item, type.values, column, bigints),
         ]),
       );

@@ -26,7 +26,7 @@ export function valueToJson(value: SqlValue, type: SqlType): string {
       return `[${(value as Row).map((item) => valueToJson(item, type.items)).join(",")}]`;
     case "MAP": {
       const entries = Array.from(value as ReadonlyMap<SqlValue, SqlValue>, ([key, item]) => {
-        return `${JSON.stringify(formatSqlValue(key, type.keys))}:${valueToJson(item, type.values)}`;
+        return `${JSON.stringify(formatMapKey(key, type.keys))}:${valueToJson(item, type.values)}`;
       });
       return `{${entries.join(",")}}`;
     }
@@ -39,4 +39,9 @@ export function valueToJson(value: SqlValue, type: SqlType): string {
     default:
       return JSON.stringify(formatSqlValue(value, type));
   }
+}
+
+/** The name of an entry in an object. A nested key is JSON, because different ones can have the same text. */
+export function formatMapKey(key: SqlValue, type: SqlType): string {
+  return ["ARRAY", "MAP", "STRUCT"].includes(type.kind) ? valueToJson(key, type) : formatSqlValue(key, type);
 }

@@ -12,9 +12,22 @@ export function trimIfValidJson(text: string): string | undefined {
   }
 }
 
-/** Ignores text after the first value, as ksqlDB does when it extracts a field. */
+/**
+ * Ignores text after an object or array, as ksqlDB does when it extracts a field. Returns undefined for a blank text, and
+ * throws for other invalid JSON.
+ */
 export function readFirstJsonValue(text: string): string | undefined {
-  return trimIfValidJson(text) ?? trimIfValidJson(text.slice(0, separatorFrom(text, 0)));
+  const trimmed = text.trim();
+  if (trimmed === "") return undefined;
+  const json = trimIfValidJson(trimmed) ?? trimIfValidJson(trimmed.slice(0, closingBracket(trimmed) + 1));
+  if (json === undefined) throw new Error(`'${text.slice(0, 100)}' is not valid JSON.`);
+  return json;
+}
+
+function closingBracket(json: string): number {
+  let at = separatorFrom(json, 1);
+  while (json[at] === "," || json[at] === ":") at = separatorFrom(json, at + 1);
+  return at;
 }
 
 /** Returns the JSON of the items; undefined if `json` is not an array. */

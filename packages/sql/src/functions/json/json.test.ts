@@ -21,7 +21,11 @@ test("EXTRACTJSONFIELD returns the value at a JSON path", () => {
     [`EXTRACTJSONFIELD(${json}, '$.id.more')`]: "NULL",
     [`EXTRACTJSONFIELD(${json}, '$.__proto__')`]: "NULL",
     "EXTRACTJSONFIELD('{\"a\": 1}}', '$.a')": "1",
-    "EXTRACTJSONFIELD('{\"a\": 1', '$.a')": "NULL",
+    "EXTRACTJSONFIELD(' {\"a\": [1], \"b\": 2} {', '$.b')": "2",
+    "EXTRACTJSONFIELD('[7, {\"0\": 8}]', '$.1[0]')": "8",
+    "EXTRACTJSONFIELD('[7]', '$.length')": "NULL",
+    "EXTRACTJSONFIELD('{\"*\": 7}', '$[\"*\"]')": "7",
+    "EXTRACTJSONFIELD(' ', '$.a')": "NULL",
     "EXTRACTJSONFIELD('[1]', '$[*]')":
       "EXTRACTJSONFIELD failed: '$[*]' is not a valid path. Expected for example $.field, $['field'] or $.list[0].",
   });
@@ -59,6 +63,7 @@ test("JSON functions serialize SQL values to JSON strings", () => {
     "JSON_CONCAT('[]', '[]')": "[]",
     "JSON_CONCAT('[1]', 'abc')": "NULL",
     "TO_JSON_STRING(9007199254740993)": "9007199254740993",
+    "TO_JSON_STRING(MAP(ARRAY['a, b'] := 1, ARRAY['a', 'b'] := 2))": String.raw`{"[\"a, b\"]":1,"[\"a\",\"b\"]":2}`,
     "TO_JSON_STRING(1.10)": "1.10",
     "TO_JSON_STRING('a\"b')": '"a\\"b"',
     "TO_JSON_STRING(CAST(NULL AS INT))": "null",
@@ -68,4 +73,27 @@ test("JSON functions serialize SQL values to JSON strings", () => {
     "TO_JSON_STRING(ARRAY[STRUCT(`a` := 1, b := MAP('c' := true))])": '[{"a":1,"B":{"c":true}}]',
     "TO_JSON_STRING(TO_BYTES('!', 'utf8'))": '"IQ=="',
   });
+});
+
+test("EXTRACTJSONFIELD reports a text that is not JSON", () => {
+  for (const text of ['{"a": 1', '{"a": 1, "b": NaN}', "12:30"])
+    check({ [`EXTRACTJSONFIELD('${text}', '$.a')`]: `EXTRACTJSONFIELD failed: '${text}' is not valid JSON.` });
+});
+
+test("JSON_ARRAY_CONTAINS compares numbers by their exact value, and objects in any order", () => {
+  for (const [item, value, isSame] of [
+    ["1e20", "1E20", true],
+    ["0.10000000000000001", "1E-1", true],
+    ["9007199254740993.0", "9007199254740993", true],
+    ["1e17", "100000000000000000.00", true],
+    ["0.10000000000000000001", "0.1", false],
+    ["1e-400", "0", false],
+    ["null", "0E0", false],
+    ["[]", "0E0", false],
+    ['{"b": [1.0], "a": [2]}', "MAP('a' := ARRAY[2], 'b' := ARRAY[1])", true],
+    ['{"a": 2, "b": 1}', "MAP('a' := 2)", false],
+    ['{"0": 2}', "ARRAY[2]", false],
+    ["[2]", "ARRAY[2, 3]", false],
+  ] as const)
+    check({ [`JSON_ARRAY_CONTAINS('[${item}]', ${value})`]: String(isSame) });
 });

@@ -1,5 +1,6 @@
 /** The functions that read or write JSON in a VARCHAR. */
 
+import { parseDecimal, rescaleDecimalExactly } from "@samsa/values";
 import { valueToJson } from "../../values/json-text.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
@@ -64,26 +65,32 @@ function extractField(): (text: string, path: string) => string | null {
     let json = readFirstJsonValue(text);
     for (const step of pathOf(path)) {
       if (json === undefined) return null;
-      json = typeof step === "number" ? splitJsonArray(json)?.[step] : splitJsonObject(json)?.get(step);
+      json = splitJsonObject(json)?.get(step) ?? (/^\d+$/.test(step) ? splitJsonArray(json)?.[+step] : undefined);
     }
     return json === undefined || json === "null" ? null : jsonToUnquotedText(json);
   };
 }
 
-/** Numbers are compared by value: [1.0] contains 1. */
 function contains(type: SqlType | undefined): (text: string | null, value: SqlValue) => boolean {
-  const isNumber = type !== undefined && ["INT", "BIGINT", "DOUBLE", "DECIMAL"].includes(type.kind);
   return (text, value) => {
     const searched = type === undefined ? "null" : valueToJson(value, type);
     const found = text === null ? undefined : splitJsonArray(trimIfValidJson(text) ?? "");
-    return found?.some((item) => compactJson(item) === searched || (isNumber && isSameNumber(item, searched))) ?? false;
+    // Several numbers round to one DOUBLE.
+    return found?.some((item) => isSameJson(item, searched) || (type?.kind === "DOUBLE" && +item === value)) ?? false;
   };
 }
 
-function isSameNumber(one: string, other: string): boolean {
-  const [left, right] = [Number(one), Number(other)];
-  // Above this, different integers can have the same double.
-  return /^[-\d]/.test(one) && left === right && Math.abs(left) <= Number.MAX_SAFE_INTEGER;
+/** Numbers are compared by value, so 1.0 equals 1, and the order of fields does not matter. */
+function isSameJson(one: string, other: string): boolean {
+  const [left, right] = [parseDecimal(one), parseDecimal(other)];
+  if (left !== undefined && right !== undefined)
+    return +one === +other && rescaleDecimalExactly(left, right.scale) === right.digits;
+  if (one[0] !== other[0]) return false;
+  const [members, others] = [one, other].map(
+    (json) => splitJsonObject(json) ?? new Map<unknown, string>(splitJsonArray(json)?.entries()),
+  ) as ReadonlyMap<unknown, string>[];
+  if (!members?.size) return compactJson(one) === compactJson(other);
+  return members.size === others?.size && [...members].every(([key, json]) => isSameJson(json, others.get(key) ?? ""));
 }
 
 function concat(...texts: readonly string[]): string | null {
