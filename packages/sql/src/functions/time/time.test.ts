@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { evaluateSql } from "../../expressions/evaluate-sql.ts";
+import { TimePattern } from "../../values/time-patterns/time-pattern.ts";
+import { takeValueLosses } from "../../values/value-losses.ts";
 
 function check(table: Readonly<Record<string, string>>): void {
   const found = Object.fromEntries(Object.keys(table).map((expression) => [expression, evaluateSql(expression)]));
@@ -125,4 +127,41 @@ test("time zones have summer time in all future years", () => {
 
 test("GMT has the offset 0 in all years", () => {
   check({ "PARSE_TIMESTAMP('1900-01-01 00:00 GMT', 'yyyy-MM-dd HH:mm z')": "1900-01-01T00:00:00.000" });
+});
+
+test("an ambiguous zone abbreviation means the zone of the argument if that has it, and is reported otherwise", () => {
+  for (const [name, zone, utcTime, isReported] of [
+    ["IST", "UTC", "06:30", true],
+    ["ist", "Europe/Dublin", "11:00", false],
+    ["IST", "Asia/Calcutta", "06:30", false],
+    ["BST", "Europe/Paris", "11:00", true],
+    ["BST", "Europe/London", "11:00", false],
+    ["IDT", "UT", "09:00", true],
+    ["Irish Standard Time", "UTC", "11:00", false],
+    ["", "IST", "06:30", true],
+    ["WEST", "UTC", "11:00", false],
+  ] as const) {
+    takeValueLosses();
+    const ms = new TimePattern("yyyy-MM-dd HH:mm[ z]").readTimestamp(`1995-07-01 12:00 ${name}`.trim(), zone);
+    const found = [new TimePattern("HH:mm").writeTimestamp(ms), takeValueLosses().length > 0];
+    assert.deepEqual(found, [utcTime, isReported], `${name} in ${zone}`);
+  }
+});
+
+test("PARSE_DATE adds a century only to a year of up to two digits", () => {
+  check({ "PARSE_DATE('0021-03-05', 'y-MM-dd')": "0021-03-05", "PARSE_DATE('21-03-05', 'uu-MM-dd')": "2021-03-05" });
+});
+
+test("PARSE_DATE takes no field from an optional section that does not match, and reports the remaining text", () => {
+  check({
+    "PARSE_DATE('05.03.2021', '[yyyy-MM-dd][dd.MM.yyyy]')": "2021-03-05",
+    "PARSE_DATE('2021-3-15', '[yyyy-M-d][d.M.yyyy]')": "2021-03-15",
+    "PARSE_DATE('20210305', 'yyyy[MM][dd]')": "2021-03-05",
+    "PARSE_DATE('202103', 'yyyy[MM[dd]]')": "2021-03-01",
+    "PARSE_DATE('05.03.2021', '[yyyy-MM-dd]')":
+      "PARSE_DATE failed: '05.03.2021' does not match the pattern '[yyyy-MM-dd]'.",
+  });
+  takeValueLosses();
+  new TimePattern("yyyy[-MM-dd]").readLenientDate("2021/03/05");
+  assert.deepEqual(takeValueLosses(), ["'/03/05' does not match the pattern 'yyyy[-MM-dd]', so it is ignored."]);
 });

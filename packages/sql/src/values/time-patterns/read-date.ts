@@ -18,8 +18,11 @@ const firstShortYear = 1950;
 /** Returns the days since 1970-01-01. Throws an Error if the text does not match. */
 export function parseDateWithPattern(pattern: string, parts: readonly TimePatternPart[], text: string): number {
   const fields: Fields = new Map();
-  if (readParts(parts, text, 0, fields) === undefined)
-    throw new Error(`'${text}' does not match the pattern '${pattern}'.`);
+  const end = readParts(parts, text, 0, fields);
+  if (end === undefined || end === 0) throw new Error(`'${text}' does not match the pattern '${pattern}'.`);
+  // The remaining text may be meant for the optional section.
+  if (end < text.length && parts.at(-1)?.kind === "optional")
+    reportValueLoss(`'${text.slice(end)}' does not match the pattern '${pattern}', so it is ignored.`);
   const year = fields.get("y") ?? fields.get("u") ?? 1970;
   const month = fields.get("M") ?? fields.get("L") ?? 1;
   const first = LocalDate.of(fields.get("G") === 0 ? 1 - year : year, 1, 1);
@@ -37,19 +40,34 @@ export function parseDateWithPattern(pattern: string, parts: readonly TimePatter
   return date.toEpochDay();
 }
 
-/** Returns the index after the parsed text; undefined if it does not match. */
-function readParts(parts: readonly TimePatternPart[], text: string, start: number, fields: Fields): number | undefined {
+/** Returns the index after the parsed text; undefined if it does not match. `following` comes after the parts. */
+function readParts(
+  parts: readonly TimePatternPart[],
+  text: string,
+  start: number,
+  fields: Fields,
+  following?: TimePatternPart,
+): number | undefined {
   let at: number | undefined = start;
   for (const [index, part] of parts.entries()) {
+    // A single letter has no fixed width, so it needs all its digits unless a number is sure to follow.
+    const isOpen = part.kind === "field" && part.count === 1 && parts[index + 1]?.kind !== "field";
+    const next = isOpen ? undefined : (parts[index + 1] ?? following);
     if (part.kind === "literal") at = endOfWord(text, at, part.text);
-    else if (part.kind === "optional") at = readParts(part.parts, text, at, fields) ?? at;
-    else at = readField(part, isNumber(parts[index + 1]), text, at, fields);
+    else if (part.kind === "field") at = readField(part, isNumber(next), text, at, fields);
+    else {
+      const found: Fields = new Map();
+      const end = readParts(part.parts, text, at, found, next);
+      if (end !== undefined) for (const [letter, value] of found) setParsedField(fields, letter, value);
+      at = end ?? at;
+    }
     if (at === undefined) return undefined;
   }
   return at;
 }
 
 function isNumber(part: TimePatternPart | undefined): boolean {
+  if (part?.kind === "optional") return isNumber(part.parts[0]);
   return part?.kind === "field" && !isTextPatternField(part.letter, part.count);
 }
 
@@ -75,7 +93,7 @@ function readField(
   const digits = /^\s*(\d{1,9})/.exec(text.slice(at, isCounted ? at + count : undefined));
   if (digits === null) return undefined;
   const value = Number(digits[1]);
-  const isShortYear = letter === "y" && count <= 2 && value < 100;
+  const isShortYear = ["y", "yy", "uu"].includes(letter.repeat(count)) && digits[0].trim().length <= 2;
   setParsedField(fields, letter, isShortYear ? firstShortYear + ((value + 100 - (firstShortYear % 100)) % 100) : value);
   return at + digits[0].length;
 }

@@ -172,6 +172,6 @@ function readZone(text: string, at: number, fields: ParsedTimeFields): number | 
   const name = timeZonesByName.has(word.toUpperCase())
     ? word
     : [...timeZonesByName.keys()].find((each) => rest.startsWith(each));
-  fields.set("zone", timeZonesByName.get(name?.toUpperCase() ?? "") ?? word);
+  fields.set("zone", name ?? word);
   return at + (name ?? word).length;
 }

@@ -2,7 +2,13 @@
 
 import { LocalDate } from "@js-joda/core";
 import { reportValueLoss } from "../value-losses.ts";
-import { parseTimeZone, timeZoneDisplayName, utcOffsetOfLocalTime, utcOffsetSecondsAt } from "./time-zones.ts";
+import {
+  findTimeZoneIdByName,
+  parseTimeZone,
+  timeZoneDisplayName,
+  utcOffsetOfLocalTime,
+  utcOffsetSecondsAt,
+} from "./time-zones.ts";
 import { dateFieldValue } from "./write-text.ts";
 
 type Fields = ReadonlyMap<string, number | string>;
@@ -97,7 +103,10 @@ function hourOf(fields: Fields): number {
 
 /** An offset in the text overrides its zone. In the hour that a clock change repeats, a name such as PST decides. */
 export function resolveOffsetSeconds(fields: Fields, localMs: number, defaultZone: string): number {
-  const zone = parseTimeZone(String(fields.get("offset") ?? fields.get("zone") ?? defaultZone));
+  const written = (fields.get("offset") ?? fields.get("zone"))?.toString();
+  const zone = parseTimeZone(
+    written === undefined ? defaultZone : (findTimeZoneIdByName(written, defaultZone) ?? written),
+  );
   const earlier = utcOffsetOfLocalTime(zone, localMs);
   const name = fields.get("zoneName");
   if (name === undefined) return earlier;

@@ -1,14 +1,15 @@
 /** Time zones by id, abbreviation and full name. */
 import { Instant, LocalDateTime, ZoneId, ZoneOffset } from "@js-joda/core";
 import "@js-joda/timezone";
+import { reportValueLoss } from "../value-losses.ts";
 
 /** Abbreviation, full name, and the zone that they mean. If several zones share an abbreviation, the first one wins. */
 const knownNames = `
 UTC Coordinated Universal Time = UTC
 GMT Greenwich Mean Time = GMT
 BST British Summer Time = Europe/London
-WET Western European Standard Time = Europe/Lisbon
-WEST Western European Summer Time = Europe/Lisbon
+WET Western European Standard Time = Atlantic/Canary
+WEST Western European Summer Time = Atlantic/Canary
 CET Central European Standard Time = Europe/Paris
 CEST Central European Summer Time = Europe/Paris
 EET Eastern European Standard Time = Europe/Athens
@@ -65,12 +66,30 @@ export const timeZonesByName: ReadonlyMap<string, string> = new Map(
   rows.toReversed().flatMap(({ short, long, zone }) => [short, long].map((name) => [name.toUpperCase(), zone])),
 );
 
+/** Several zones have these abbreviations, and Java's choice depends on its version and locale. */
+const ambiguousNames = new Set(["ACST", "BST", "GST", "IDT", "IST"]);
+
+/**
+ * Returns the id of the zone with this abbreviation or full name, if it is known. An ambiguous abbreviation means the
+ * preferred zone if that has it, and is reported otherwise.
+ */
+export function findTimeZoneIdByName(name: string, preferred?: string): string | undefined {
+  const upperCase = name.toUpperCase();
+  const id = timeZonesByName.get(upperCase);
+  if (!ambiguousNames.has(upperCase)) return id;
+  const zone = parseTimeZone(preferred ?? "UTC");
+  const names = [januaryMs, julyMs].map((ms) => timeZoneDisplayName(zone.id(), utcOffsetSecondsAt(zone, ms), false));
+  if (names.includes(upperCase)) return zone.id();
+  reportValueLoss(`The time zone ${upperCase} is ambiguous, and is read as ${id}. Pass a zone id as the argument.`);
+  return id;
+}
+
 /** Accepts `Europe/London`, `+02:00`, `UTC+2`, and the abbreviations above. */
 export function parseTimeZone(name: string): ZoneId {
   try {
     return ZoneId.of(name);
   } catch {
-    const known = timeZonesByName.get(name.toUpperCase());
+    const known = findTimeZoneIdByName(name);
     if (known !== undefined) return ZoneId.of(known);
     throw new Error(`Unknown time zone '${name}'. Use for example Europe/London or +02:00.`);
   }
@@ -111,7 +130,7 @@ const fullNames = new Map<string, string>();
  * known.
  */
 export function timeZoneDisplayName(id: string, offsetSeconds: number, isFull: boolean): string {
-  if (/^(?:UTC?|GMT)?[+-]|^Z$/.test(id)) return id;
+  if (/^(?:UTC?|GMT)?[+-]|^(?:Z|UT)$/.test(id)) return id;
   const key = `${id} ${offsetSeconds}`;
   const name = fullNames.get(key) ?? fullName(id, offsetSeconds);
   fullNames.set(key, name);
