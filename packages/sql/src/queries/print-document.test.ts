@@ -29,6 +29,21 @@ test("PRINT shows Avro decimals as numbers at any depth, and other bytes as base
     '{"list":[12.30,null],"map":{"a":12.30},"union":12.30,"raw":"BM4="}',
   );
   assert.equal(await printed("AVRO", decimal, bytes), "12.30");
+  assert.equal(
+    await printed("AVRO", avroRecordSchema({ d: decimal, next: ["null", "R"] }), {
+      d: bytes,
+      next: { d: bytes, next: null },
+    }),
+    '{"d":12.30,"next":{"d":12.30,"next":null}}',
+  );
+  const entry = {
+    ...avroRecordSchema({ key: decimal, value: decimal }, "MapEntry"),
+    namespace: "io.confluent.connect.avro",
+  };
+  assert.equal(
+    await printed("AVRO", { type: "array", items: entry }, [{ key: bytes, value: bytes }]),
+    '[{"key":12.30,"value":12.30}]',
+  );
 });
 
 test("PRINT shows Protobuf decimals as numbers", async () => {

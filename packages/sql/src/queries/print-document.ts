@@ -1,10 +1,10 @@
 /** Prints a key or value that has a schema. Decimals are numbers; all else is as `samsa consume` shows it. */
+import type { AnnotatedType } from "@samsa/registry/types";
 import {
   createDecoder,
   createEncoder,
   isPlainObject,
   printJson,
-  type Type,
   UnconvertibleValue,
   withReadableEncodings,
 } from "@samsa/values";
@@ -14,13 +14,19 @@ export function printDocument({ plain, type, isJson }: DecodedDocument): string 
   return printJson(isJson ? plain : withDecimalNumbers(plain, type));
 }
 
-function withDecimalNumbers(plain: unknown, type: Type | undefined): unknown {
+function withDecimalNumbers(plain: unknown, type: AnnotatedType | undefined): unknown {
   if (typeof plain !== "object" || plain === null || type === undefined) return plain;
+  if (type.expand !== undefined) return withDecimalNumbers(plain, type.expand());
   if (type.kind === "decimal" || type.kind === "numeric") {
     const value = createDecoder(type)(plain);
     return value instanceof UnconvertibleValue ? plain : createEncoder(withReadableEncodings(type))(value);
   }
   if (type.kind === "list" && Array.isArray(plain)) return plain.map((item) => withDecimalNumbers(item, type.items));
+  if (type.kind === "map" && Array.isArray(plain))
+    return plain.map(({ key, value }) => ({
+      key: withDecimalNumbers(key, type.keys),
+      value: withDecimalNumbers(value, type.values),
+    }));
   if (type.kind === "union" && type.encoding !== "named") {
     const value = createDecoder(type)(plain);
     return Array.isArray(value) ? withDecimalNumbers(plain, type.branches[value[0] as number]?.type) : plain;
