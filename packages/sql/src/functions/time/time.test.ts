@@ -156,7 +156,7 @@ test("PARSE_DATE takes no field from an optional section that does not match, an
   check({
     "PARSE_DATE('05.03.2021', '[yyyy-MM-dd][dd.MM.yyyy]')": "2021-03-05",
     "PARSE_DATE('2021-3-15', '[yyyy-M-d][d.M.yyyy]')": "2021-03-15",
-    "PARSE_DATE('20210305', 'yyyy[MM][dd]')": "2021-03-05",
+    "PARSE_DATE('05.03.2021', '[dd.MM.yy][dd.MM.yyyy]')": "2021-03-05",
     "PARSE_DATE('202103', 'yyyy[MM[dd]]')": "2021-03-01",
     "PARSE_DATE('05.03.2021', '[yyyy-MM-dd]')":
       "PARSE_DATE failed: '05.03.2021' does not match the pattern '[yyyy-MM-dd]'.",

@@ -40,24 +40,15 @@ export function parseDateWithPattern(pattern: string, parts: readonly TimePatter
   return date.toEpochDay();
 }
 
-/** Returns the index after the parsed text; undefined if it does not match. `following` comes after the parts. */
-function readParts(
-  parts: readonly TimePatternPart[],
-  text: string,
-  start: number,
-  fields: Fields,
-  following?: TimePatternPart,
-): number | undefined {
+/** Returns the index after the parsed text; undefined if it does not match. */
+function readParts(parts: readonly TimePatternPart[], text: string, start: number, fields: Fields): number | undefined {
   let at: number | undefined = start;
   for (const [index, part] of parts.entries()) {
-    // A single letter has no fixed width, so it needs all its digits unless a number is sure to follow.
-    const isOpen = part.kind === "field" && part.count === 1 && parts[index + 1]?.kind !== "field";
-    const next = isOpen ? undefined : (parts[index + 1] ?? following);
     if (part.kind === "literal") at = endOfWord(text, at, part.text);
-    else if (part.kind === "field") at = readField(part, isNumber(next), text, at, fields);
+    else if (part.kind === "field") at = readField(part, isNumber(parts[index + 1], part.count > 1), text, at, fields);
     else {
       const found: Fields = new Map();
-      const end = readParts(part.parts, text, at, found, next);
+      const end = readParts(part.parts, text, at, found);
       if (end !== undefined) for (const [letter, value] of found) setParsedField(fields, letter, value);
       at = end ?? at;
     }
@@ -66,8 +57,9 @@ function readParts(
   return at;
 }
 
-function isNumber(part: TimePatternPart | undefined): boolean {
-  if (part?.kind === "optional") return isNumber(part.parts[0]);
+/** With `mayBeOptional`, a number at the start of an optional section counts too. */
+function isNumber(part: TimePatternPart | undefined, mayBeOptional: boolean): boolean {
+  if (part?.kind === "optional") return mayBeOptional && isNumber(part.parts[0], true);
   return part?.kind === "field" && !isTextPatternField(part.letter, part.count);
 }
 
