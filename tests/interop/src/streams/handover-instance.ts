@@ -28,7 +28,7 @@ orders
 builder
   .table(`${applicationId}-carts`, texts)
   .join(builder.table(`${applicationId}-prices`, texts), (item, price) => `${item} for ${price}`, {
-    on: (item) => item,
+    on: (item: string) => item,
     value: text,
   })
   .toStream()
