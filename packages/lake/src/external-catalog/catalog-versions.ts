@@ -51,7 +51,6 @@ const tableProperties = {
 };
 
 export class CatalogMetadataStore implements TableMetadataStore {
-  readonly mayShareLocation = true;
   readonly comparesOnlySnapshots = true;
   readonly #options: CatalogMetadataStoreOptions;
   readonly #path: string;
@@ -166,6 +165,11 @@ export class CatalogMetadataStore implements TableMetadataStore {
       { action: "set-properties", updates: next.properties },
     ];
     return this.commit(version, { requirements: tagged.requirements, updates, nowMs });
+  }
+
+  /** A table that is renamed in its catalog keeps its location, which the next table with its name can get, too. */
+  mayShareLocation(): boolean {
+    return true;
   }
 
   /** They belong to the catalog. */

@@ -221,3 +221,19 @@ test("orphan removal deletes files that no snapshot references, but never recent
   assert.equal((await readTableRows(warehouse, "orders")).length, 64);
   assert.equal((await new FileMetadataStore(warehouse, "orders").load())?.number, (await versions.load())?.number);
 });
+
+for (const [place, folder, metadataName] of [
+  ["a subfolder", "shop/orders/eu", "v1"],
+  ["the subfolder data", "shop/orders/data", "v1"],
+  ["the same folder, with another catalog", "shop/orders", "00001-5f3a"],
+] as const)
+  test(`orphan removal keeps the files of another table in ${place}`, async () => {
+    const { append, store, warehouse, versions } = await openTable();
+    await append({ n: 1 });
+    const name = `000000000001-${"0".repeat(20)}`;
+    const files = [`data/${name}_other.v2.parquet`, `metadata/${name}_other-snap.avro`];
+    if (metadataName === "v1") files.push(`data/${name}.parquet`);
+    for (const file of [...files, `metadata/${metadataName}.metadata.json`])
+      store.objects.set(`${folder}/${file}`, Buffer.of());
+    assert.equal(await removeOrphanFiles(warehouse, versions, startMs + 2 * dayMs), 0);
+  });

@@ -36,23 +36,30 @@ export async function removeOrphanFiles(
       for (const { data_file } of await readManifest(warehouse, manifest)) needed.add(nameOf(data_file.file_path));
     }
   }
+  const urls = [
+    ...(await listFolder(warehouse, `${location}/data`)),
+    ...(await listFolder(warehouse, `${location}/metadata`)),
+  ];
+  const metadata = urls.filter((url) => url.endsWith(".metadata.json"));
   // For the files of an earlier table in this location whose names have no UUID.
   const createdMs = Number(properties[createdMsProperty] ?? 0);
-  const isOrphan = (url: string) => {
-    if (versions.mayShareLocation && isFileOfOtherTable(version.metadata, url)) return false;
+  const isShared = versions.mayShareLocation(metadata);
+  const orphans = urls.filter((url) => {
+    if (isShared && isFileOfOtherTable(version.metadata, url)) return false;
     const writtenMs = fileCreationMs(url) ?? nowMs;
     return !needed.has(nameOf(url)) && writtenMs >= createdMs && writtenMs < nowMs - youngMs;
-  };
-  const orphans: string[] = [];
-  const metadata: string[] = [];
-  for await (const { key } of warehouse.list(location)) {
-    if (isOrphan(key)) orphans.push(key);
-    else if (key.endsWith(".metadata.json")) metadata.push(key);
-  }
+  });
   orphans.push(...(await versions.outdated(metadata, nowMs)));
   for (let first = 0; first < orphans.length; first += deletedAtOnce)
     await warehouse.delete(orphans.slice(first, first + deletedAtOnce));
   return orphans.length;
+}
+
+/** Without subfolders: Samsa writes none, but another cluster can have its tables there. */
+async function listFolder(warehouse: Warehouse, folder: string): Promise<readonly string[]> {
+  const urls: string[] = [];
+  for await (const { key } of warehouse.list(folder)) if (key === `${folder}/${nameOf(key)}`) urls.push(key);
+  return urls;
 }
 
 /** Samsa's names are unique, and engines spell a folder in other ways, such as `file:/data` or `s3a://lake`. */

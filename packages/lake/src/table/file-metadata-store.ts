@@ -27,7 +27,6 @@ const headBytes = 128;
 export class FileMetadataStore implements TableMetadataStore {
   readonly warehouse: Warehouse;
   readonly location: string;
-  readonly mayShareLocation = false;
   readonly comparesOnlySnapshots = false;
   /** The versions of one table never change. */
   #last: TableVersion | undefined;
@@ -89,6 +88,11 @@ export class FileMetadataStore implements TableMetadataStore {
     return this.#write(version.number + 1, { ...metadata, "metadata-log": log });
   }
 
+  /** Other catalogs have other names for their metadata. */
+  mayShareLocation(urls: readonly string[]): boolean {
+    return urls.some((url) => numberIn(url) === 0);
+  }
+
   async outdated(urls: readonly string[], nowMs: number): Promise<readonly string[]> {
     const newest = (this.#last?.number ?? 0) - versionsKept;
     const numbers = urls.map(numberIn).filter((number) => number > 0 && number <= newest);
@@ -143,7 +147,7 @@ export class FileMetadataStore implements TableMetadataStore {
   async #newestByList(): Promise<TableVersion | undefined> {
     let newest = 0;
     for await (const { key } of this.warehouse.list(`${this.location}/metadata`))
-      newest = Math.max(newest, numberIn(key));
+      if (key === this.#urlOf(numberIn(key))) newest = Math.max(newest, numberIn(key));
     return this.#read(newest);
   }
 }

@@ -23,8 +23,6 @@ export interface TableMetadataStore {
   readonly last: TableVersion | undefined;
   /** Where the table is or will be; for a catalog that chooses the location, its own address until the table exists. */
   readonly location: string;
-  /** A table that is renamed in its catalog keeps its location, which the next table with its name can get, too. */
-  readonly mayShareLocation: boolean;
   /** If true, a change of properties alone causes no conflict for other writers. */
   readonly comparesOnlySnapshots: boolean;
   /** The files of the table. Throws if a catalog chooses their location and no version was loaded. */
@@ -42,6 +40,8 @@ export interface TableMetadataStore {
   commit(version: TableVersion, change: TableChange): Promise<TableVersion>;
   /** Continues with the metadata of a new table. Rejects like `commit`. */
   replace(version: TableVersion, metadata: TableMetadata): Promise<TableVersion>;
+  /** Whether another table can have files in the location, which has these files with metadata. */
+  mayShareLocation(urls: readonly string[]): boolean;
   /** Returns those of the files with metadata that may be deleted. */
   outdated(urls: readonly string[], nowMs: number): Promise<readonly string[]>;
 }
