@@ -13,6 +13,7 @@ import {
   committedOffsetsOf,
   createTableMetadata,
   currentSchema,
+  type Snapshot,
   type TableMetadata,
   topicOfTable,
 } from "../table/table-metadata.ts";
@@ -21,6 +22,7 @@ import { Warehouse } from "../table/warehouse.ts";
 import { FakeCatalog } from "../testing/fake-catalog.ts";
 import { MemoryObjectStore } from "../testing/memory-store.ts";
 import { readSnapshotRows } from "../testing/rows-of.ts";
+import { tableWarningsOf } from "../topics/commit-warnings.ts";
 import { decodeJsonValue } from "../values/json-values.ts";
 import { CatalogClient } from "./catalog-client.ts";
 import type { CatalogSettings } from "./catalog-settings.ts";
@@ -206,7 +208,22 @@ test("a replaced table in an external catalog keeps its name mapping only for ta
   const properties = { "schema.name-mapping.default": "[]" };
   assert.deepEqual((await replaceChanged(() => ({ properties }))).properties, empty.properties);
   const tagged = await replaceChanged((metadata) => ({ properties, ...withBranch(metadata) }));
-  assert.deepEqual(tagged.properties, { ...empty.properties, ...properties });
+  assert.partialDeepStrictEqual(tagged.properties, properties);
+});
+
+test("a replaced table in an external catalog warns of each branch that begins at an earlier tag", async () => {
+  const metadata = await replaceChanged(withBranch);
+  const [tagged, emptied] = metadata.snapshots;
+  assert(tagged !== undefined && emptied !== undefined);
+  const later = { ...tagged, "snapshot-id": 5, "parent-snapshot-id": tagged["snapshot-id"], "sequence-number": 9 };
+  const warningsWith = (branch: string, { "snapshot-id": id }: Snapshot) => {
+    const refs = { ...metadata.refs, [branch]: { type: "branch", "snapshot-id": id } };
+    return tableWarningsOf({ ...metadata, refs, snapshots: [tagged, emptied, later] }).join();
+  };
+  assert.equal(warningsWith("audit", emptied), "");
+  for (const head of [tagged, later])
+    for (const branch of ["audit", "main"])
+      assert.match(warningsWith(branch, head), new RegExp(`branch ${branch} begins before .* rebuilt.* NULL`));
 });
 
 test("a replaced table in an external catalog is no longer partitioned or sorted by its earlier columns", async () => {

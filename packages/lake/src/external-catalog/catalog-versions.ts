@@ -8,6 +8,7 @@ import type { Random } from "@samsa/env";
 import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
 import { nameMappingProperty } from "../table/name-mapping.ts";
+import { rebuildProperties } from "../table/replaced-columns.ts";
 import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
 import {
   createdMsProperty,
@@ -162,7 +163,7 @@ export class CatalogMetadataStore implements TableMetadataStore {
       ...emptied.updates,
       ...(ids.length === 0 ? [] : [{ action: "remove-snapshots", "snapshot-ids": ids } as const]),
       ...(removals.length === 0 ? [] : [{ action: "remove-properties", removals } as const]),
-      { action: "set-properties", updates: next.properties },
+      { action: "set-properties", updates: { ...next.properties, ...(named.size > 0 && rebuildProperties(metadata)) } },
     ];
     return this.commit(version, { requirements: tagged.requirements, updates, nowMs });
   }

@@ -8,12 +8,15 @@ import {
   currentSchema,
   findAncestorAtSequence,
   nonMainBranches,
+  snapshotAncestorsOf,
   type TableMetadata,
   type TableSchema,
 } from "./table-metadata.ts";
 
 /** The new id follows. The value is a JSON list: the sequence number of the rewrite, then the column's earlier ids. */
 const propertyPrefix = "samsa.replaced.column.";
+/** The last sequence number before a rebuild that has kept tags. It has replaced all columns of the records. */
+const rebuildProperty = "samsa.rebuilt.after";
 
 function replacementOf(metadata: TableMetadata, { id, type }: Column): readonly number[] {
   const recorded = metadata.properties[`${propertyPrefix}${id}`];
@@ -71,6 +74,21 @@ export function outdatedBranchProblems(metadata: TableMetadata): readonly string
       (name) =>
         `The column ${name} is NULL in the branch ${branch}, which begins before the column got a wider type. Use a tag or a later snapshot.`,
     ),
+  );
+}
+
+/** The properties that a rebuild of this table sets if it keeps tags. */
+export function rebuildProperties(metadata: TableMetadata): Record<string, string> {
+  return { [rebuildProperty]: String(metadata["last-sequence-number"]) };
+}
+
+/** Describes each branch, including `main`, that begins at a tag from before a rebuild. */
+export function branchBeforeRebuildWarnings(metadata: TableMetadata): readonly string[] {
+  const last = metadata.properties[rebuildProperty];
+  return Object.entries(last === undefined ? {} : metadata.refs).flatMap(([name, { type, "snapshot-id": id }]) =>
+    type === "branch" && snapshotAncestorsOf(metadata, id).some((each) => each["sequence-number"] <= Number(last))
+      ? `The branch ${name} begins before the table was rebuilt, so its earlier rows have NULL in the records' columns. Read them through a tag.`
+      : [],
   );
 }
 

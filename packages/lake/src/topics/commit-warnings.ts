@@ -5,7 +5,7 @@ import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
 import { binaryKeyCollisionWarning } from "../latest/key-encodings.ts";
 import { findMissingOrderColumn } from "../latest/required-columns.ts";
 import { isRecordTruncated, lastTruncateRecords } from "../latest/truncations.ts";
-import { outdatedBranchProblems, rollbackProblem } from "../table/replaced-columns.ts";
+import { branchBeforeRebuildWarnings, outdatedBranchProblems, rollbackProblem } from "../table/replaced-columns.ts";
 import { relaxedRequiredColumnsWarning } from "../table/required-values.ts";
 import { rollbackWarning } from "../table/rollbacks.ts";
 import { ignoredFeatureWarnings } from "../table/supported-features.ts";
@@ -83,6 +83,7 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
     binaryKeyCollisionWarning(metadata),
     misorderedRecordsWarning(metadata) ?? forgottenDeletionWarning(metadata),
     ...outdatedBranchProblems(metadata),
+    ...branchBeforeRebuildWarnings(metadata),
     relaxedRequiredColumnsWarning(metadata),
     ...ignoredFeatureWarnings(metadata),
     properties[ignoredTruncationProperty] &&
