@@ -82,7 +82,7 @@ export function appliedDeletionProperties(
  */
 export async function earlierReleaseDeletionProperties(
   metadata: TableMetadata,
-  reader: Pick<TopicReader, "offsetsAt" | "maxTimestamps" | "timestampAheadMsMax">,
+  reader: Pick<TopicReader, "offsetsAt" | "maxTimestamps" | "config">,
 ): Promise<Record<string, string>> {
   const applied = [...partitionPositionsOf(metadata)].filter(([, each]) => each.leaderEpoch < 0 && each.offset > 0);
   if (applied.length === 0 || !keepsOnlyLatestRows(metadata)) return {};
@@ -95,7 +95,8 @@ export async function earlierReleaseDeletionProperties(
     return [partition, Math.max(futureMs ?? commitMs, latestMs[partition] ?? -1)];
   });
   const deletions: AppliedDeletions = { latestMs: { ...latestMs, ...Object.fromEntries(raised) }, disorderMs };
-  const [partitions, aheadMs] = [applied.map(([partition]) => partition), await reader.timestampAheadMsMax()];
+  const partitions = applied.map(([partition]) => partition);
+  const aheadMs = Number(await reader.config("message.timestamp.after.max.ms"));
   return {
     [deletionsProperty]: JSON.stringify(deletions),
     ...earlierReleaseProperties(metadata, { partitions, lastCommitMs: commitMs, aheadMs }),

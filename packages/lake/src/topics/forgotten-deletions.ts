@@ -32,10 +32,7 @@ export function earlierReleaseProperties(metadata: TableMetadata, release: Earli
 export async function forgottenDeletionProperties(
   { metadata, index }: LatestRowsTable,
   records: readonly DecodedRecord[],
-  {
-    reader,
-    nowMs,
-  }: { readonly reader: Pick<TopicReader, "startOffsets" | "deleteRetentionMs">; readonly nowMs: number },
+  { reader, nowMs }: { readonly reader: Pick<TopicReader, "startOffsets" | "config">; readonly nowMs: number },
 ): Promise<Record<string, string>> {
   const release = earlierReleaseOf(metadata);
   if (release === undefined || metadata.properties[forgottenProperty] !== undefined) return {};
@@ -48,10 +45,12 @@ export async function forgottenDeletionProperties(
       partitions.some((other) => other !== partition) &&
       index.find(key) === undefined,
   );
-  if (inserted.length === 0) return {};
+  // The broker's timestamps do not go back, so the search for late records finds out whether it is complete.
+  if (inserted.length === 0 || (await reader.config("message.timestamp.type")) === "LogAppendTime") return {};
   const starts = await reader.startOffsets();
   const shortened = partitions.filter((partition) => (starts.get(partition) ?? 0) > 0);
-  const compactedMs = nowMs - (await reader.deleteRetentionMs()) + aheadMs;
+  const isCompacted = (await reader.config("cleanup.policy")).includes("compact");
+  const compactedMs = isCompacted ? nowMs - Number(await reader.config("delete.retention.ms")) + aheadMs : -Infinity;
   const mayBeDeleted = ({ partition, timestampMs }: DecodedRecord) =>
     timestampMs < compactedMs || shortened.some((other) => other !== partition);
   return inserted.some(mayBeDeleted) ? { [forgottenProperty]: "true" } : {};

@@ -113,7 +113,7 @@ export class RecordAppender {
     const names = new Set(columns.map((column) => column.name));
     const compaction = await compactionLossProperties(metadata, {
       ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, readStartMs, nowMs: clock.nowMs() },
-      deleteRetentionMs: () => reader.deleteRetentionMs(),
+      deleteRetentionMs: async () => Number(await reader.config("delete.retention.ms")),
       brokerCount: () => reader.brokerCount(),
     });
     const change = {

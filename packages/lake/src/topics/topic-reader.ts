@@ -129,21 +129,12 @@ export class TopicReader {
     return values;
   }
 
-  /** How long compaction keeps tombstones. Rejects with `KafkaError`. */
-  deleteRetentionMs(): Promise<number> {
-    return this.#numericConfig("delete.retention.ms");
-  }
-
-  /** How far a record's timestamp can be ahead of the broker's clock. Rejects with `KafkaError`. */
-  timestampAheadMsMax(): Promise<number> {
-    return this.#numericConfig("message.timestamp.after.max.ms");
-  }
-
-  async #numericConfig(key: string): Promise<number> {
+  /** The value of a topic setting. Rejects with `KafkaError`. */
+  async config(key: string): Promise<string> {
     const resource = { type: "topic", name: this.#topic.topic } as const;
     const [described] = await this.#kafka.admin().configs.describe([resource], { keys: [key] });
     if (described?.error !== undefined) throw described.error;
-    return Number(described?.configs[0]?.value ?? 0);
+    return described?.configs[0]?.value ?? "";
   }
 
   /** Rejects with `KafkaError`. */

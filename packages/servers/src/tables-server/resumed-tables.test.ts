@@ -271,6 +271,21 @@ for (const [cause, ageMs, lateAgeMs, warns] of [
     assert.equal(await hasKey(topic, "a"), warns);
   });
 
+for (const [name, configs, removed] of [
+  ["is not compacted", { "delete.retention.ms": "0" }, 0],
+  ["has LogAppendTime", { "message.timestamp.type": "LogAppendTime" }, 1],
+] as const)
+  test(`an Iceberg table of an earlier release does not warn of deleted keys if its topic ${name}`, async () => {
+    const topic = `remembered-${removed}`;
+    await admin.topics.create([{ name: topic, partitions: 2, configs }]);
+    for (const key of ["b", "c"]) await producer.send(topic, { partition: 0, key, value: "{}" });
+    await writeTable(topic, { versions: new EarlierReleaseVersions(warehouse, topic) });
+    await admin.records.delete([{ topic, partition: 0, offset: removed }]);
+    await producer.send(topic, { partition: 1, key: "a", value: "{}" });
+    assert.deepEqual((await writeTable(topic)).warnings, []);
+    assert(await hasKey(topic, "a"));
+  });
+
 test("an Iceberg table accepts an old record without a warning if no removed record can have been its key's tombstone", async () => {
   await admin.topics.create([{ name: "quiet", partitions: 1 }]);
   await writeTable("quiet");
