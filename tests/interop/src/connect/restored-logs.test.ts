@@ -106,6 +106,28 @@ describe("connectors after a restore", { concurrency: 3 }, () => {
     await has("abc");
   });
 
+  test("a sink with auto.offset.reset=latest gets the new records of a restored log that was equally long", async () => {
+    await using node = await startRestorableNode();
+    await using opened = await openTestWorker(node.address);
+    const file = join(node.folder, "orders.txt");
+    const has = (text: string) => eventually(() => assert.equal(readFileSync(file, "utf8"), text));
+    const config = {
+      "connector.class": "file-sink",
+      topics: "orders",
+      "consumer.override.auto.offset.reset": "latest",
+    };
+    const { groups } = opened.kafka.admin();
+    await opened.worker.configure("orders", { ...config, file });
+    await eventually(async () => assert.equal((await groups.offsets("connect-orders")).length, 1));
+    await node.copy();
+    await node.send("a");
+    await has("a\n");
+    await node.restore("x");
+    await eventually(() => assert.match(traceOf(opened), /other records before offset 1/));
+    await node.send("b");
+    await has("a\nb\n");
+  });
+
   for (const { log, values, expected, problem } of restores) {
     for (const state of ["running", "stopped"]) {
       test(`a ${state} mirror reports a source whose restored log is ${log}, but not one that has restarted`, async () => {

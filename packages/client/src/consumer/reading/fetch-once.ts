@@ -7,6 +7,7 @@ import { loadCodecs } from "@samsa/protocol/records";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
 import { importClientModule } from "../../import-client-module.ts";
+import { KafkaError } from "../../kafka-error.ts";
 import { requirePartitionLeader } from "../../offsets/list-offsets.ts";
 import { createPartitionError } from "../../offsets/retriable-errors.ts";
 import type { TopicPartitionOffset } from "../../offsets/topic-partition.ts";
@@ -23,6 +24,8 @@ export interface FetchOnceOptions {
   readonly topicId?: string;
   /** The read rejects with FENCED_LEADER_EPOCH if the leader has a later epoch. */
   readonly currentLeaderEpoch?: number;
+  /** The read rejects at once with the partition's UNKNOWN_SERVER_ERROR, which is retried by default. */
+  readonly isServerErrorFinal?: boolean;
 }
 
 export interface FetchOnceResult {
@@ -63,6 +66,8 @@ export function fetchOnce(
     await importClientModule(async () => loadCodecs(response));
     const { errorCode: error, responses } = response;
     const partitionResponse = responses[0]?.partitions[0];
+    if (options.isServerErrorFinal === true && partitionResponse?.errorCode === errorCode.UNKNOWN_SERVER_ERROR)
+      throw new KafkaError("UNKNOWN_SERVER_ERROR", `reading ${name} failed in the broker`, { retriable: false });
     const code = error === errorCode.NONE ? (partitionResponse?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR) : error;
     if (code !== errorCode.NONE) throw createPartitionError(code, `reading ${name}`);
     const bytes = partitionResponse?.records ?? noBytes;

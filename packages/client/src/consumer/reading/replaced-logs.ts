@@ -5,6 +5,7 @@
  * Invariant: records of a new fetch session are taken only after the last batch before them was read again and compared.
  * No session outlives its broker's process.
  */
+import { messageOf } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import type { FetchResponse, FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
 import type { Cluster } from "../../cluster/cluster.ts";
@@ -18,11 +19,19 @@ import type { ConsumedPartitionState } from "./partition-state.ts";
 const responseMsMax = 30_000;
 /** Other requests share the connection. */
 const readsAtOnce = 16;
+/** The batch is deleted or damaged. Apache Kafka responds with the last one if its remote storage fails. */
+const unreadableCodes: ReadonlySet<string> = new Set([
+  "OFFSET_OUT_OF_RANGE",
+  "CORRUPT_MESSAGE",
+  "UNKNOWN_SERVER_ERROR",
+]);
 
 interface LastBatch {
   /** The offset after the last record that was read. */
   readonly offset: number;
   readonly crc: number | undefined;
+  /** The partition's `seeks`. A reset can lead to the same offset of another log. */
+  readonly seeks: number;
 }
 
 export class ReplacedLogDetector {
@@ -37,7 +46,7 @@ export class ReplacedLogDetector {
 
   /** Sets the CRC of the batch before the offset, as `crcBefore` has returned it in an earlier run. */
   expect(state: ConsumedPartitionState, offset: number, crc: number | undefined): void {
-    this.#lastBatches.set(state, { offset, crc });
+    this.#lastBatches.set(state, { offset, crc, seeks: state.seeks });
   }
 
   /** `offset` follows the last record that was taken. Returns undefined if the CRC of its batch is unknown. */
@@ -91,17 +100,27 @@ export class ReplacedLogDetector {
   /** Resolves to undefined if the batch cannot be read now, as while it is loaded from remote storage. */
   async #matchesLog({ state, offset, topicId }: FetchSessionPartition): Promise<boolean | undefined> {
     const last = this.#lastBatches.get(state);
-    if (last?.offset !== offset || last.crc === undefined) return true;
+    if (last?.offset !== offset || last.seeks !== state.seeks || last.crc === undefined) return true;
     const from = { topic: state.topic, partition: state.partition, offset: offset - 1 };
     const deadline = new Deadline(this.#cluster.world.clock, responseMsMax);
-    const options = { deadline, isReadCommitted: false, bytesMax: 1, ...(topicId !== undefined && { topicId }) };
+    const options = {
+      deadline,
+      isReadCommitted: false,
+      bytesMax: 1,
+      isServerErrorFinal: true,
+      ...(topicId !== undefined && { topicId }),
+    };
     try {
       const { bytes } = await fetchOnce(this.#cluster, from, options);
       return bytes.length === 0 ? undefined : (findOriginalBatchCrc(bytes, from.offset) ?? last.crc) === last.crc;
     } catch (error) {
-      // A batch that is deleted or damaged must not hold up the records after it.
-      const isLost = !KafkaError.is(error) || error.code === "OFFSET_OUT_OF_RANGE" || error.code === "CORRUPT_MESSAGE";
-      return isLost ? true : undefined;
+      if (KafkaError.is(error) && !unreadableCodes.has(error.code)) return undefined;
+      // An unreadable batch must not hold up the records after it.
+      if (!KafkaError.is(error) || error.code !== "OFFSET_OUT_OF_RANGE")
+        this.#cluster.world.logger.warn(
+          `The offset ${from.offset} of ${state.name} cannot be read again, so a restore of its log would not be noticed: ${messageOf(error)}`,
+        );
+      return true;
     }
   }
 }

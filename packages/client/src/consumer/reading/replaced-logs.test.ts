@@ -1,0 +1,35 @@
+/** The comparison of a partition's last batch does not keep a consumer from the records after it. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { silentLogger } from "@samsa/env";
+import { errorCode } from "@samsa/protocol";
+import { type RunningNode, startNode } from "samsa";
+import { Kafka } from "../../kafka.ts";
+import { alterResponses } from "../../testing/altered-responses.ts";
+import { ReplacedLogDetector } from "./replaced-logs.ts";
+
+let node: RunningNode;
+before(async () => {
+  node = await startNode({ topics: { orders: 1 } });
+});
+after(() => node?.stop());
+
+test("a reader gets the next records if the broker fails to read the batch before them", async () => {
+  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  await kafka.producer().send("orders", [{ value: "old" }, { value: "new" }]);
+  alterResponses(kafka, {
+    // Apache Kafka responds so if its remote storage fails. Only the comparison has no session.
+    Fetch({ sessionId, responses }) {
+      for (const data of sessionId === 0 ? responses.flatMap(({ partitions }) => partitions) : [])
+        data.errorCode = errorCode.UNKNOWN_SERVER_ERROR;
+    },
+  });
+  const replacedLogs = new ReplacedLogDetector(kafka.cluster);
+  const { promise: arrival, resolve: arrived, reject: failed } = Promise.withResolvers<void>();
+  const reader = kafka.partitionReader({}, { arrived, outOfRange: failed, failed, replacedLogs });
+  const state = reader.add({ topic: "orders", partition: 0, offset: 1 });
+  replacedLogs.expect(state, 1, 0);
+  await arrival;
+  assert.equal(state.take()?.value?.toString(), "new");
+  reader.close();
+});
