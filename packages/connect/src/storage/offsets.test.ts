@@ -73,3 +73,29 @@ test("the offset store forgets an old tombstone, unless it deletes a copy of its
   offsets.forgetTombstones(5000);
   assert.deepEqual(partitionsOf(), [undefined]);
 });
+
+test("a second replay notifies only the connectors whose last offsets are lost", async () => {
+  const keyOf = (connector: string): string => JSON.stringify([connector, {}]);
+  const replays: [Record<string, number>, string[]][] = [
+    [{ first: 10, second: 20 }, []],
+    [{ first: 10, second: 30 }, []],
+    [{ first: 10, second: 15 }, ["second"]],
+    [{ first: 10 }, ["second"]],
+    // The topic was deleted.
+    [{ first: 30 }, []],
+  ];
+  for (const [timestamps, expected] of replays) {
+    const offsets = new SourceOffsetStore();
+    const notified: string[] = [];
+    for (const [connector, timestampMs] of Object.entries({ first: 10, second: 20 })) {
+      offsets.replay(keyOf(connector), "{}", 0, timestampMs);
+      offsets.onRollback(connector, () => notified.push(connector));
+    }
+    const replayed = Promise.resolve();
+    offsets.clear(replayed);
+    for (const [connector, timestampMs] of Object.entries(timestamps))
+      offsets.replay(keyOf(connector), "{}", 0, timestampMs);
+    await replayed;
+    assert.deepEqual(notified, expected);
+  }
+});

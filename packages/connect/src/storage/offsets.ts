@@ -29,7 +29,8 @@ export class SourceOffsetStore {
   /** Gets the records during a second replay. */
   #next: SourceOffsetStore | undefined;
   readonly #listeners = new Map<string, () => void>();
-  readonly #rollbackListeners = new Set<() => void>();
+  /** Each with its connector. */
+  readonly #rollbackListeners = new Map<() => void, string>();
 
   replay(key: string, text: string | undefined, topicPartition = 0, timestampMs = 0): void {
     if (this.#next === undefined) this.#apply(key, text, topicPartition, timestampMs);
@@ -74,16 +75,27 @@ export class SourceOffsetStore {
       this.#next = undefined;
       // A topic that was deleted has only newer records.
       const newestMs = this.#timestamps().reduce((a, b) => Math.max(a, b), 0);
-      const isRolledBack = next.#timestamps().some((timestampMs) => timestampMs <= newestMs);
+      const isSameTopic = next.#timestamps().some((timestampMs) => timestampMs <= newestMs);
+      const former = this.#connectors;
       this.#connectors = next.#connectors;
-      if (isRolledBack) for (const listener of this.#rollbackListeners) listener();
+      for (const [listener, connector] of this.#rollbackListeners)
+        if (isSameTopic && this.#lacksAnyOf(connector, former.get(connector))) listener();
     });
   }
 
-  /** The listener is called when the topic has lost its last records. Returns the function that removes it. */
-  onRollback(listener: () => void): () => void {
-    this.#rollbackListeners.add(listener);
+  /** The listener is called when the topic has lost the connector's last offsets. Returns the function that removes it. */
+  onRollback(connector: string, listener: () => void): () => void {
+    this.#rollbackListeners.set(listener, connector);
     return () => this.#rollbackListeners.delete(listener);
+  }
+
+  /** Any failure starts a second replay, also of a topic that has lost nothing. Compaction removes tombstones. */
+  #lacksAnyOf(connector: string, former: ReadonlyMap<string, readonly Kept[]> = new Map()): boolean {
+    return [...former].some(([id, [newest]]) => {
+      const [current] = this.#connectors.get(connector)?.get(id) ?? [];
+      if (current === undefined) return newest?.offset !== undefined;
+      return newest !== undefined && current.timestampMs < newest.timestampMs;
+    });
   }
 
   #timestamps(): number[] {

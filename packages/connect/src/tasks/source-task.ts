@@ -149,9 +149,11 @@ class SourceTask {
     // The records of the lost offsets are probably lost, too, as after a restore of the brokers' data.
     const { offsets, topic } = this.#options.storage;
     const rollback = Promise.withResolvers<never>();
-    const removeListener = offsets.onRollback(() =>
-      rollback.reject(new Error(`${topic} has lost its last records, so the source continues at its stored offsets.`)),
-    );
+    const removeListener = offsets.onRollback(this.#context.connectorName, () => {
+      const reason = `${topic} has lost its last records, so the source continues at its stored offsets.`;
+      this.#options.reportLoss(`${reason} Topics that have not lost theirs get those records twice.`);
+      rollback.reject(new Error(reason));
+    });
     try {
       const committing = this.#commitAll(ending.signal);
       await Promise.race([committing, reading.then(() => whenAborted(ending.signal)), rollback.promise]);

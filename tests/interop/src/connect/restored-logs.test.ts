@@ -104,6 +104,7 @@ describe("connectors after a restore", { concurrency: 3 }, () => {
     await has("abc");
     await node.restore();
     await has("abc");
+    await eventually(() => assert.match(traceOf(opened), /get those records twice/));
   });
 
   test("a sink with auto.offset.reset=latest gets the new records of a restored log that was equally long", async () => {
