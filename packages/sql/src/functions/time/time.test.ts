@@ -165,3 +165,14 @@ test("PARSE_DATE takes no field from an optional section that does not match, an
   new TimePattern("yyyy[-MM-dd]").readLenientDate("2021/03/05");
   assert.deepEqual(takeValueLosses(), ["'/03/05' does not match the pattern 'yyyy[-MM-dd]', so it is ignored."]);
 });
+
+test("PARSE_DATE prefers the optional section whose letters have as many digits as the text", () => {
+  check({
+    "PARSE_DATE('05.03.21', '[dd.MM.yyyy][dd.MM.yy]')": "2021-03-05",
+    "PARSE_DATE('20210305', '[yyyyDDD][yyyyMMdd]')": "2021-03-05",
+    "PARSE_DATE('2021064', '[yyyyMMdd][yyyyDDD]')": "2021-03-05",
+    "PARSE_DATE('20210305', 'yyyy[MM][dd]')": "2021-03-05",
+    "PARSE_DATE('5.3.21', '[dd.MM.yyyy][dd.MM.yy]')": "2021-03-05",
+    "PARSE_DATE('05.03.21 10:00', '[dd.MM.yyyy][dd.MM.yy]')": "2021-03-05",
+  });
+});

@@ -18,7 +18,11 @@ const firstShortYear = 1950;
 /** Returns the days since 1970-01-01. Throws an Error if the text does not match. */
 export function parseDateWithPattern(pattern: string, parts: readonly TimePatternPart[], text: string): number {
   const fields: Fields = new Map();
-  const end = readParts(parts, text, 0, fields);
+  let end = readParts(parts, text, 0, fields, true);
+  if (end !== text.length) {
+    fields.clear();
+    end = readParts(parts, text, 0, fields, false);
+  }
   if (end === undefined || end === 0) throw new Error(`'${text}' does not match the pattern '${pattern}'.`);
   // The remaining text may be meant for the optional section.
   if (end < text.length && parts.at(-1)?.kind === "optional")
@@ -40,17 +44,31 @@ export function parseDateWithPattern(pattern: string, parts: readonly TimePatter
   return date.toEpochDay();
 }
 
-/** Returns the index after the parsed text; undefined if it does not match. */
-function readParts(parts: readonly TimePatternPart[], text: string, start: number, fields: Fields): number | undefined {
+/**
+ * Returns the index after the parsed text; undefined if it does not match. With `isExact`, several letters need as many
+ * digits, which selects the right one of several optional sections.
+ */
+function readParts(
+  parts: readonly TimePatternPart[],
+  text: string,
+  start: number,
+  fields: Fields,
+  isExact: boolean,
+): number | undefined {
   let at: number | undefined = start;
   for (const [index, part] of parts.entries()) {
     if (part.kind === "literal") at = endOfWord(text, at, part.text);
-    else if (part.kind === "field") at = readField(part, isNumber(parts[index + 1], part.count > 1), text, at, fields);
-    else {
+    else if (part.kind === "field") {
+      const hasWidth = isExact && part.count > 1 && isNumber(part, false);
+      const end = readField(part, hasWidth || isNumber(parts[index + 1], part.count > 1), text, at, fields);
+      at = hasWidth && end !== at + part.count ? undefined : end;
+    } else {
       const found: Fields = new Map();
-      const end = readParts(part.parts, text, at, found);
-      if (end !== undefined) for (const [letter, value] of found) setParsedField(fields, letter, value);
-      at = end ?? at;
+      const end = readParts(part.parts, text, at, found, isExact);
+      // A year without its century is meant for another section.
+      if (end === undefined || ((found.get("y") ?? found.get("u") ?? 100) < 100 && !isExact)) continue;
+      for (const [letter, value] of found) setParsedField(fields, letter, value);
+      at = end;
     }
     if (at === undefined) return undefined;
   }
@@ -83,7 +101,7 @@ function readField(
     throw new Error(`${letter.repeat(count)} is only supported for formatting, not for parsing.`);
   if (isNamed) return readName(letter, text, at, fields);
   const digits = /^\s*(\d{1,9})/.exec(text.slice(at, isCounted ? at + count : undefined));
-  if (digits === null) return undefined;
+  if (digits === null || (letter === "D" && digits[0].trim().length > 3)) return undefined;
   const value = Number(digits[1]);
   const isShortYear = ["y", "yy", "uu"].includes(letter.repeat(count)) && digits[0].trim().length <= 2;
   setParsedField(fields, letter, isShortYear ? firstShortYear + ((value + 100 - (firstShortYear % 100)) % 100) : value);
