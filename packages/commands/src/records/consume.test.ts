@@ -51,11 +51,28 @@ test("samsa consume takes consumer settings from --command-config, and warns tha
   assert.equal((await consume(...args, "--isolation-level", "read_uncommitted")).output, "aborted\n");
 });
 
-test("samsa consume refuses a consumer setting with an unknown value, and --partition with --include", async () => {
+test("samsa consume refuses a consumer setting with an unknown value in --command-property", async () => {
   const stderrOf = async (...args: string[]) => (await consume(...args, "--until-end")).stderr;
-  for (const pair of ["isolation.level=committed", "enable.auto.commit=no", "auto.offset.reset=smallest"])
+  for (const pair of ["isolation.level=committed", "enable.auto.commit=no", "auto.offset.reset=first"])
     assert.match(await stderrOf("orders", "--group", "g", "--command-property", pair), /: expected /);
-  assert.match(await stderrOf("--include", "orders", "--partition", "1"), /require a topic/);
+});
+
+test("samsa consume warns of the options and settings that it does not use, and prints the records", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "samsa-consume-"));
+  const file = join(folder.path, "client.properties");
+  await writeFile(file, "isolation.level=\nauto.offset.reset=smallest\n");
+  const args = ["--include", "orders", "--partition", "0", "--command-config", file, "--until-end"];
+  const { code, output, stderr } = await consume(...args, "--command-property", "fetch.min.bytes=1");
+  assert.deepEqual([code, output], [0, "a\nb\n"]);
+  for (const unused of ["--partition", "isolation.level", "fetch.min.bytes"])
+    assert.match(stderr, new RegExp(`${unused} .*not used`));
+});
+
+test("auto.offset.reset in --command-config does not change where samsa consume --partition starts", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "samsa-consume-"));
+  const file = join(folder.path, "client.properties");
+  await writeFile(file, "auto.offset.reset=earliest\n");
+  assert.equal((await consume("orders", "--partition", "0", "--command-config", file, "--until-end")).output, "");
 });
 
 test("auto.offset.reset=by_duration starts samsa consume at the first record of that period", async () => {

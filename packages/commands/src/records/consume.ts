@@ -19,6 +19,7 @@ import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { compileAnchoredPattern, selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { createTerminalWarningLogger } from "../terminal/warnings.ts";
+import { ClientSettings } from "./client-settings.ts";
 import { ClusterSchemaRegistry, type RegistryFlagValue, takeTopicFromRegistryOption } from "./cluster-registry.ts";
 import {
   createJsonRecordFormatter,
@@ -26,7 +27,12 @@ import {
   formatterPropertyKeys,
   type RecordFormatter,
 } from "./consume-format.ts";
-import { type ConsumerSettingOptions, isolationLevels, readConsumerSettings } from "./consume-settings.ts";
+import {
+  type ConsumerSettingOptions,
+  consumerSettingKeys,
+  isolationLevels,
+  resolveConsumerSettings,
+} from "./consume-settings.ts";
 import {
   numberTypeForDeserializerClass,
   type ValueTypeName,
@@ -42,8 +48,6 @@ import {
 
 interface ConsumeOptions extends ClusterOptions, ConsumerSettingOptions {
   readonly topic?: string;
-  readonly include?: string;
-  readonly partition?: number;
   readonly offset?: string;
   readonly maxMessages?: number;
   readonly untilEnd?: true;
@@ -57,6 +61,8 @@ interface ConsumeOptions extends ClusterOptions, ConsumerSettingOptions {
   readonly registry?: RegistryFlagValue;
   readonly keyDeserializer?: string;
   readonly valueDeserializer?: string;
+  readonly commandProperty?: readonly string[];
+  readonly consumerProperty?: readonly string[];
 }
 
 type Options = ConsumerOptions<DecodedValue, DecodedValue>;
@@ -99,7 +105,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--formatter-config <file>", "a file with formatter properties", (path) => resolveFromCallerDirectory(path))
     .option(
       "--command-property <key=value>",
-      "consumer settings: auto.offset.reset, enable.auto.commit, group.id or isolation.level",
+      `consumer settings: ${consumerSettingKeys.join(", ")}`,
       collectRepeatedOption,
     )
     .addOption(new Option("--consumer-property <key=value>").argParser(collectRepeatedOption).hideHelp());
@@ -138,6 +144,8 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     };
     const logger = createTerminalWarningLogger(terminal);
     const format = options.json === true ? createJsonRecordFormatter(types) : createRecordFormatter(properties, types);
+    const pairs = [...(options.commandProperty ?? []), ...(options.consumerProperty ?? [])];
+    const given = await ClientSettings.read(pairs, options.commandConfig, consumerSettingKeys, logger);
     await withKafka(
       options,
       async (kafka) => {
@@ -154,10 +162,10 @@ export function defineCommand(command: Command, terminal: Terminal): void {
           ...(type === undefined || types.keyType !== undefined ? {} : { key: type }),
           ...(type === undefined || types.valueType !== undefined ? {} : { value: type }),
         };
-        const settings = { ...(await consumerOptions(kafka, topic, options, logger)), ...read };
+        const settings = { ...(await consumerOptions(kafka, topic, options, given, logger)), ...read };
         await printRecords(terminal, kafka, settings, { ...options, format, isHinted });
       },
-      { logger },
+      { logger, ...given.connectionOptions },
     );
   });
 }
@@ -173,10 +181,11 @@ async function consumerOptions(
   kafka: Kafka,
   name: string | undefined,
   options: ConsumeOptions,
+  settings: ClientSettings,
   logger: Logger,
 ): Promise<Options> {
   const common: Options = {
-    ...(await readConsumerSettings(options, logger)),
+    ...resolveConsumerSettings(options, settings, logger),
     ...(options.untilEnd === true ? { until: "end" } : {}),
   };
   const { partition, offset, include } = options;
@@ -184,7 +193,7 @@ async function consumerOptions(
     throw new StartError("Missing topic. Usage: samsa consume TOPIC, or --include PATTERN.");
   if (include !== undefined) {
     if ((partition ?? offset) !== undefined)
-      throw new StartError("--partition and --offset require a topic, not --include.");
+      logger.warn("--partition and --offset are not used with --include: all partitions are read.");
     const pattern = compileAnchoredPattern(include);
     if (options.untilEnd === true && !(await kafka.admin().topics.list()).some(({ name }) => pattern.test(name)))
       throw new StartError(`No topic matches ${include}.`);

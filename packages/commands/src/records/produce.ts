@@ -16,6 +16,7 @@ import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { readLines, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { createTerminalWarningLogger } from "../terminal/warnings.ts";
+import { ClientSettings, createChoiceParser, parseSetting, type SettingParser } from "./client-settings.ts";
 import { ClusterSchemaRegistry, type RegistryFlagValue, takeTopicFromRegistryOption } from "./cluster-registry.ts";
 import { createLineParser, readerPropertyKeys, withSchemaEncoding } from "./produce-lines.ts";
 import { loadSchemaEncoders, registryOptionsFromProperties, splitOffRegistryProperties } from "./registry-values.ts";
@@ -38,9 +39,15 @@ interface ProduceOptions extends ClusterOptions {
   readonly sync?: true;
 }
 
-type Compression = Exclude<ProducerOptions<Buffer | null, Buffer | null>["compression"], undefined>;
-
-const compressions: readonly Compression[] = ["none", "gzip", "snappy", "lz4", "zstd"];
+const producerSettingKeys = [
+  "acks",
+  "batch.size",
+  "buffer.memory",
+  "client.id",
+  "compression.type",
+  "linger.ms",
+  "max.request.size",
+];
 /** After each this many lines, reading waits for an acknowledgement, which bounds the records in flight. */
 const linesAtOnce = 10_000;
 const withoutEffect = [
@@ -81,7 +88,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--sync", "wait for the acknowledgement of each record before sending the next")
     .option(
       "--command-property <key=value>",
-      "producer settings: acks, compression.type, linger.ms, batch.size or client.id",
+      `producer settings: ${producerSettingKeys.join(", ")}`,
       collectRepeatedOption,
     )
     .addOption(new Option("--producer-property <key=value>").argParser(collectRepeatedOption).hideHelp())
@@ -93,17 +100,22 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       throw new StartError("--line-reader is not supported: Java classes cannot be loaded.");
     const { registry, topic: named } = takeTopicFromRegistryOption(options.registry, name ?? options.topic);
     const topic = requireArgument(named, "samsa produce TOPIC");
-    const { timeout: lingerMs, requestTimeoutMs, ...cluster } = options;
+    // This command's --timeout is the linger time.
+    const { timeout: _, requestTimeoutMs, ...cluster } = options;
+    const logger = createTerminalWarningLogger(terminal);
+    const pairs = [...(options.commandProperty ?? []), ...(options.producerProperty ?? [])];
+    const given = await ClientSettings.read(pairs, options.commandConfig, producerSettingKeys, logger);
     // A missing topic is created if the brokers have auto.create.topics.enable, as with Kafka's producer.
     const others = {
       allowAutoTopicCreation: true,
-      logger: createTerminalWarningLogger(terminal),
+      logger,
+      ...given.connectionOptions,
       ...(requestTimeoutMs === undefined ? {} : { requestTimeoutMs }),
     };
     await withKafka(
       cluster,
       async (kafka) => {
-        const settings = producerOptions(options, lingerMs);
+        const settings = producerOptions(options, given);
         const ofReader = [...(options.readerProperty ?? []), ...(options.property ?? [])];
         const ofOption = typeof registry !== "string" ? [] : [`schema.registry.url=${registry}`];
         const [ofRegistry, properties] = splitOffRegistryProperties(
@@ -113,7 +125,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         await using ofCluster = new ClusterSchemaRegistry(kafka, cluster, terminal);
         const address =
           (await registryOptionsFromProperties(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
-        const writers = address && (await loadSchemaEncoders(address, topic, others.logger));
+        const writers = address && (await loadSchemaEncoders(address, topic, logger));
         const parse = writers === undefined ? parseLine : withSchemaEncoding(parseLine, writers);
         await using producer = kafka.producer(settings);
         if (terminal.isTyped) terminal.writeMessage("Each line is sent as a record; Ctrl-D ends the input.");
@@ -131,43 +143,37 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   });
 }
 
-/** Options with their own flags override `--producer-property`. */
+/** Options override settings. The sizes in a file are ignored, because they are tuned for another program. */
 function producerOptions(
   options: ProduceOptions,
-  lingerMs: number | undefined,
+  settings: ClientSettings,
 ): ProducerOptions<Buffer | null, Buffer | null> {
-  const properties = propertiesFromPairsAndFile([
-    ...(options.commandProperty ?? []),
-    ...(options.producerProperty ?? []),
-  ]);
-  const codec = options.compressionCodec === true ? "gzip" : options.compressionCodec;
-  const compression = compressionOf(codec ?? properties.get("compression.type") ?? "none");
-  const acks = acksOf(options.requestRequiredAcks ?? properties.get("acks") ?? "all");
-  const numbers = {
-    lingerMs: lingerMs ?? numberOf(properties.get("linger.ms")),
-    batchBytes: options.batchSize ?? numberOf(properties.get("batch.size")),
-    bufferBytes: options.maxMemoryBytes ?? numberOf(properties.get("buffer.memory")),
+  const { compressionCodec: codec, requestRequiredAcks: acks } = options;
+  const all = {
+    compression:
+      codec === undefined
+        ? settings.fromPairsOrFile("compression.type", compressionParser)
+        : parseSetting("--compression-codec ", codec === true ? "gzip" : codec, compressionParser),
+    acks:
+      acks === undefined
+        ? settings.fromPairsOrFile("acks", acksParser)
+        : parseSetting("--request-required-acks ", acks, acksParser),
+    lingerMs: options.timeout ?? settings.fromPairs("linger.ms", numberParser),
+    batchBytes: options.batchSize ?? settings.fromPairs("batch.size", numberParser),
+    bufferBytes: options.maxMemoryBytes ?? settings.fromPairs("buffer.memory", numberParser),
+    requestBytesMax: settings.fromPairs("max.request.size", numberParser),
   };
-  return {
-    compression,
-    acks,
-    ...Object.fromEntries(Object.entries(numbers).filter(([, value]) => value !== undefined)),
-  };
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
 }
 
-function numberOf(text: string | undefined): number | undefined {
-  return text === undefined ? undefined : Number(text);
-}
+const compressionParser = createChoiceParser(["none", "gzip", "snappy", "lz4", "zstd"]);
 
-function compressionOf(name: string): Compression {
-  const compression = compressions.find((each) => each === name);
-  if (compression === undefined)
-    throw new StartError(`Unknown compression ${name}; expected one of: ${compressions.join(", ")}`);
-  return compression;
-}
+const acksParser: SettingParser<number> = {
+  expected: "all, -1, 0 or 1",
+  parse: (text) => (/^(all|-1)$/i.test(text) ? -1 : /^[01]$/.test(text) ? Number(text) : undefined),
+};
 
-function acksOf(text: string): -1 | 0 | 1 {
-  const acks = { all: -1, "-1": -1, "0": 0, "1": 1 }[text] as -1 | 0 | 1 | undefined;
-  if (acks === undefined) throw new StartError(`--request-required-acks ${text}: expected all, -1, 0 or 1`);
-  return acks;
-}
+const numberParser: SettingParser<number> = {
+  expected: "a number",
+  parse: (text) => (Number.isNaN(Number(text)) ? undefined : Number(text)),
+};
