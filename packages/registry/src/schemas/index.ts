@@ -12,14 +12,14 @@ export { InvalidSchema } from "./schema.ts";
 
 /**
  * Throws InvalidSchema with the position of the error. With `isStored`, it accepts schemas that older registries have
- * stored despite invalid defaults, names or field numbers. `isLimited` is for a text from a request.
+ * stored despite invalid defaults, names, references or field numbers. `isLimited` is for a text from a request.
  */
 export function parseSchema(
   source: SchemaSource,
   { isStored = false, isLimited = !isStored }: { readonly isStored?: boolean; readonly isLimited?: boolean } = {},
 ): ParsedSchema {
   if (source.schemaType === "AVRO") return parseAvro(source, { isStored });
-  if (source.schemaType === "JSON") return parseJsonSchema(source);
+  if (source.schemaType === "JSON") return parseJsonSchema(source, { isStored });
   return parseProtobuf(source, { isStored, isLimited });
 }
 

@@ -46,8 +46,9 @@ export function findJsonIncompatibilities(
   }
 
   function compareParts(reader: JsonSchemaObject, writer: JsonSchemaObject, path: string): readonly Incompatibility[] {
-    const written = partsOf(writer, writerSchema);
-    const read = partsOf(reader, readerSchema);
+    // Within `not`, the two schemas swap their roles.
+    const written = partsOf(writer, readerSchema.documents.has(writer) ? readerSchema : writerSchema);
+    const read = partsOf(reader, writerSchema.documents.has(reader) ? writerSchema : readerSchema);
     const choice = choiceOf(written);
     const found = read.flatMap((part) => [
       ...rules.flatMap((rule) => fewest(written.map((each) => ruled(rule, part, each, path)))),

@@ -26,11 +26,20 @@ export class JsonSchemaRefResolver {
   readonly #resourceOf = new Map<JsonSchema, Resource>();
 
   /** Throws InvalidSchema if a `$ref` cannot be resolved. */
-  constructor(root: JsonSchema, dependencies: ReadonlyMap<string, JsonSchema>) {
+  constructor(
+    root: JsonSchema,
+    dependencies: ReadonlyMap<string, JsonSchema>,
+    { isStored }: { readonly isStored: boolean },
+  ) {
     for (const [name, document] of dependencies) this.#index(document, this.#resource(document, name));
     this.#index(root, this.#resource(root, ""));
-    for (const [name, document] of dependencies) this.#checkReferences(document, name);
-    this.#checkReferences(root, "");
+    for (const [name, document] of dependencies) this.#checkReferences(document, name, true);
+    this.#checkReferences(root, "", isStored);
+  }
+
+  /** Whether the object is a part of this schema or of its references. */
+  has(schema: JsonSchemaObject): boolean {
+    return this.#resourceOf.has(schema);
   }
 
   /** Resolves the `$ref` of `schema`. Returns undefined if there is none, or if it refers to a meta-schema. */
@@ -78,11 +87,13 @@ export class JsonSchemaRefResolver {
         this.#index(each, resource, !hasNames && keywordsWithNames.test(keyword));
   }
 
-  #checkReferences(value: unknown, path: string): void {
+  /** Stored schemas may have dangling references under a property with a name such as `default`. */
+  #checkReferences(value: unknown, path: string, isStored: boolean, hasNames = false): void {
     if (typeof value !== "object" || value === null) return;
     for (const [keyword, each] of Object.entries(value)) {
-      if (keywordsWithLiteralValues.has(keyword)) continue;
-      if (keyword !== "$ref" || typeof each !== "string") this.#checkReferences(each, `${path}/${keyword}`);
+      if (keywordsWithLiteralValues.has(keyword) && (isStored || !hasNames)) continue;
+      if (keyword !== "$ref" || typeof each !== "string")
+        this.#checkReferences(each, `${path}/${keyword}`, isStored, !hasNames && keywordsWithNames.test(keyword));
       else if (this.resolve(value as JsonSchemaObject, each) === undefined && !knownEverywhere.test(each))
         throw new InvalidSchema(`${path}/$ref: ${JSON.stringify(each)} is in neither the schema nor its references`);
     }

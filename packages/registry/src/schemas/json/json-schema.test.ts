@@ -144,3 +144,21 @@ test("the values in enum and default of a draft-04 schema keep their property id
   const root = readJsonSchema(JSON.stringify({ $schema: "http://json-schema.org/draft-04/schema#", properties }));
   assert.deepEqual(root, { properties: { default: { ...values, exclusiveMaximum: 1 } } });
 });
+
+test("a dangling $ref under a property with the name of a keyword is refused, unless the schema is stored", () => {
+  const dangling = { $ref: "#/missing" };
+  for (const name of ["default", "enum", "const", "examples"]) {
+    const schema = JSON.stringify({ properties: { [name]: dangling } });
+    assert.throws(() => parse(schema), /\$ref: "#\/missing" is in neither/);
+    parseSchema({ schemaType: "JSON", schema, references: [], dependencies: new Map() }, { isStored: true });
+    parse({ $ref: "old" }, { old: JSON.parse(schema) });
+  }
+  parse({ properties: { properties: { default: dangling } } });
+});
+
+test("the definitions to which not refers are compared", () => {
+  const excluding = (...values: number[]) => ({ not: { $ref: "#/$defs/a" }, $defs: { a: { enum: values } } });
+  assert.deepEqual(rulesOf(excluding(1, 2), excluding(1)), [["NOT_TYPE_EXTENDED", "#/not"]]);
+  assert.deepEqual(rulesOf(excluding(1), excluding(1, 2)), []);
+  assert.deepEqual(rulesOf(excluding(1), { not: { enum: [1] } }), []);
+});

@@ -12,7 +12,7 @@ export interface ParsedJsonSchema extends ParsedSchema {
 }
 
 /** Throws InvalidSchema. */
-export function parseJsonSchema({ schema, dependencies }: SchemaSource): ParsedJsonSchema {
+export function parseJsonSchema({ schema, dependencies }: SchemaSource, { isStored = true } = {}): ParsedJsonSchema {
   const tree = parseSchemaJson(schema);
   const root = readJsonSchema(schema);
   checkJsonSchema(root);
@@ -20,7 +20,7 @@ export function parseJsonSchema({ schema, dependencies }: SchemaSource): ParsedJ
   return {
     schemaType: "JSON",
     root,
-    documents: new JsonSchemaRefResolver(root, others),
+    documents: new JsonSchemaRefResolver(root, others, { isStored }),
     canonicalText: JSON.stringify(tree),
     normalizedText: () => JSON.stringify(sorted(tree)),
   };
