@@ -84,11 +84,14 @@ function requireNoReferrers(
   versions: readonly SchemaVersion[],
   options: { readonly areDeletedCounted: boolean },
 ): void {
-  const own = new Set(versions.map(({ identified }) => identified));
-  const [referrer] = findReferencingSchemas(state, versions, options).filter((schema) => !own.has(schema));
+  const deleted = new Set(versions.map(({ subject, version }) => state.version(subject, version)));
+  // A schema that is deleted with them can also be a version of another subject.
+  const referrer = findReferencingSchemas(state, versions, options)
+    .flatMap((schema) => [...schema.versions])
+    .find((each) => !deleted.has(each) && (options.areDeletedCounted || !each.isDeleted));
   if (referrer === undefined) return;
   const [{ subject, version } = {}] = versions;
-  const by = Array.from(referrer.versions, (each) => `${each.subject} version ${each.version}`)[0];
+  const by = `${referrer.subject} version ${referrer.version}`;
   throw new RegistryError(
     42206,
     `One or more references exist to the schema {magic=1,keytype=SCHEMA,subject=${subject},version=${version}}: ${by} refers to it.`,

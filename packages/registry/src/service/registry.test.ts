@@ -342,3 +342,16 @@ test("an import does not give a deleted version another schema while a deleted s
   await assert.rejects(register(registry, "orders", { ...order("b"), id: 7, version: 1 }), /id 2 refers to it/);
   assert.equal((await register(registry, "orders", { ...order("a"), id: 7, version: 1 })).id, 7);
 });
+
+test("a subject whose schema refers to its own version is only deleted if no other subject has that schema", async () => {
+  await using registry = await openTestRegistry(new FakeSchemasTopic());
+  await registry.change(({ state }) => setConfig(state, "orders", { level: "NONE" }));
+  await register(registry, "orders", order("a"));
+  const references = [{ name: "Order", subject: "orders", version: 1 }];
+  const list = { ...order(), schema: '{"type":"array","items":"Order"}', references };
+  for (const subject of ["orders", "lists"]) await register(registry, subject, list);
+  await assert.rejects(deleteAll(registry, "orders", false), /lists version 1 refers to it/);
+  for (const subject of ["lists", "orders"]) await deleteAll(registry, subject, false);
+  await assert.rejects(deleteAll(registry, "orders", true), /lists version 1 refers to it/);
+  for (const subject of ["lists", "orders"]) await deleteAll(registry, subject, true);
+});
