@@ -292,3 +292,31 @@ test("nullable(registry.value()) also fetches unknown schemas before decoding", 
   await registry.avro("orders-value", order);
   assert.deepEqual({ ...((await read(type, Buffer.from("00000000010e", "hex"))) as object) }, { id: 7 });
 });
+
+test("a record is read although the version to which its schema refers is deleted", async (context) => {
+  const { server, registry } = await start(context);
+  server.add("orders", JSON.stringify(order));
+  const references = [{ name: "shop.Order", subject: "orders", version: 1 }];
+  server.add("lists", '{"type":"array","items":"shop.Order"}', { references });
+  server.intercept = ({ path }) =>
+    path === "/subjects/orders/versions/1" ? [404, { error_code: 40401, message: "Subject not found." }] : undefined;
+  assert.equal(JSON.stringify(await read(registry.value(), Buffer.from("0000000002020e00", "hex"))), '[{"id":7}]');
+});
+
+test("a program is warned if an indirect reference replaces the version that its schema names", async (context) => {
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message), child: () => logger };
+  const { server, registry } = await start(context, { logger });
+  for (const schema of [order, noted]) server.add("orders", JSON.stringify(schema));
+  const orderAt = (version: number) => ({ name: "shop.Order", subject: "orders", version });
+  const recordOf = (name: string) => ({ type: "record", name, fields: [{ name: "order", type: "shop.Order" }] });
+  server.add("lines", JSON.stringify(recordOf("Line")), { references: [orderAt(1)] });
+  const line = { name: "Line", subject: "lines", version: 1 };
+  await registry.avro("same", recordOf("A"), { references: [line, orderAt(1)] });
+  await registry.avro("first", recordOf("B"), { references: [orderAt(2), line] });
+  assert.equal(warnings.length, 0);
+  await registry.avro("sales", recordOf("Sale"), { references: [line, orderAt(2)] });
+  await registry.avro("sales");
+  assert.equal(warnings.length, 2);
+  assert.match(warnings[0] ?? "", /sales uses version 1 of orders for shop\.Order, not version 2 of orders/);
+});

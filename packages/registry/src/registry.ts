@@ -114,6 +114,10 @@ export class Registry {
     const { source } = stored;
     if (source.schemaType !== schemaType)
       throw new Error(`the schema of ${subject} is of the type ${source.schemaType}, not ${schemaType}`);
+    for (const replaced of stored.replacedReferences ?? [])
+      this.#logger.warn(
+        `The schema of ${subject} uses ${replaced}, because an earlier reference needs it. List the other one first to use that.`,
+      );
     // The registry's text must not be replaced by that of the program.
     if (!schemas.has(stored.id)) schemas.add(stored);
     // Stores of streams have values of all versions, and read them without waiting.
@@ -144,12 +148,12 @@ export class Registry {
     { references = [], register = true, normalize = false }: SchemaOptions,
   ): Promise<StoredSchema> {
     const retry = { forMs: this.#api.timeoutMs };
-    const dependencies = await this.#storeOf(subject).dependencies(references, retry);
+    const { dependencies, replacedReferences } = await this.#storeOf(subject).dependencies(references, retry);
     const source = { schemaType, schema, references, dependencies };
     const path = `/subjects/${encodeURIComponent(subject)}${register ? "/versions" : ""}`;
     const body = { schema, ...(schemaType === "AVRO" ? {} : { schemaType }), references };
     const response = await this.#api.request("POST", `${path}${normalize ? "?normalize=true" : ""}`, retry, body);
     const { id, guid } = response as { readonly id: number; readonly guid?: string };
-    return { id, guid, source };
+    return { id, guid, source, replacedReferences };
   }
 }

@@ -15,6 +15,8 @@ export interface StoredSchema {
   readonly id: number;
   readonly guid: string | undefined;
   readonly source: SchemaSource;
+  /** Describes each of its references that is not used, because an earlier, indirect one has the same name. */
+  readonly replacedReferences?: readonly string[];
 }
 
 /** How long a schema is remembered as missing before it is requested again. */
@@ -105,26 +107,36 @@ export class SchemaStore {
     return this.#schemaOf(response, response.id ?? 0, retry, parseQualifiedSubject(subject).context);
   }
 
-  /** The texts of the references, in order of their dependencies. `context` is that of the referring schema. */
+  /**
+   * The texts of the references, in order of their dependencies. As in Confluent's clients, the first reference with a
+   * name is used. `context` is that of the referring schema.
+   */
   async dependencies(
     references: readonly SchemaReference[],
     retry: RetryOptions,
     context: string = this.#context,
-  ): Promise<ReadonlyMap<string, string>> {
-    const texts = new Map<string, string>();
-    const begun = new Set<string>();
-    const add = async ({ name, subject: given, version }: SchemaReference, from: string): Promise<void> => {
-      if (begun.has(name)) return;
-      begun.add(name);
-      if (begun.size > referencesMax) throw new Error(`the schema has more than ${referencesMax} references`);
+  ): Promise<{ readonly dependencies: ReadonlyMap<string, string>; readonly replacedReferences: readonly string[] }> {
+    const dependencies = new Map<string, string>();
+    const replacedReferences: string[] = [];
+    const begun = new Map<string, string>();
+    const add = async (reference: SchemaReference, from: string): Promise<void> => {
+      const { name, subject: given, version } = reference;
       const subject = given.startsWith(":.") ? given : formatQualifiedSubject({ context: from, subject: given });
-      const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
+      const [used, own] = [begun.get(name), `version ${version} of ${subject}`];
+      if (used !== undefined) {
+        if (used !== own && references.includes(reference)) replacedReferences.push(`${used} for ${name}, not ${own}`);
+        return;
+      }
+      begun.set(name, own);
+      if (begun.size > referencesMax) throw new Error(`the schema has more than ${referencesMax} references`);
+      // Old records still need the references of deleted schemas. The version -1 is the latest one that is not deleted.
+      const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}${version > 0 ? "?deleted=true" : ""}`;
       const response = (await this.#api.request("GET", path, retry)) as SchemaResponse;
       for (const each of response.references ?? []) await add(each, parseQualifiedSubject(subject).context);
-      texts.set(name, response.schema);
+      dependencies.set(name, response.schema);
     };
     for (const each of references) await add(each, context);
-    return texts;
+    return { dependencies, replacedReferences };
   }
 
   async #load(key: SchemaIdOrGuid, retry: RetryOptions): Promise<void> {
@@ -143,8 +155,8 @@ export class SchemaStore {
 
   async #schemaOf(response: SchemaResponse, id: number, retry: RetryOptions, context?: string): Promise<StoredSchema> {
     const { schema, schemaType = "AVRO", references = [], guid } = response;
-    const dependencies = await this.dependencies(references, retry, context);
-    return { id, guid, source: { schemaType, schema, references, dependencies } };
+    const { dependencies, replacedReferences } = await this.dependencies(references, retry, context);
+    return { id, guid, source: { schemaType, schema, references, dependencies }, replacedReferences };
   }
 }
 
