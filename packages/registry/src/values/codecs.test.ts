@@ -456,3 +456,11 @@ test("the text of an integer for an Avro decimal is refused, or reported if it m
   for (const text of ["1234", "AeJA"]) assert.deepEqual(parse(`{"a":"${text}"}`), { a: Buffer.from(text, "base64") });
   assert.deepEqual(reported, ["1234"]);
 });
+
+test("an Avro value that is only a decimal is not read with another scale", () => {
+  const decimal = (precision: number, scale: number) =>
+    sourceOf("AVRO", { type: "bytes", logicalType: "decimal", precision, scale });
+  assert.throws(() => read(decimal(9, 2), hex("04ce"), decimal(9, 4)), /scale 2 cannot be read as .* scale 4/);
+  for (const reader of [decimal(12, 2), sourceOf("AVRO", "bytes")])
+    assert.equal(read(decimal(9, 2), hex("04ce"), reader), '"BM4="');
+});

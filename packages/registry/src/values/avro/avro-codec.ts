@@ -34,7 +34,6 @@ export function avroDecoder(writer: SchemaSource, reader: SchemaSource | undefin
   const isSame = reader === undefined || read.textAs?.("resolved") === written.textAs?.("resolved");
   const [problem] = isSame ? [] : findSchemaIncompatibilities(read, written);
   if (problem !== undefined) throw new Error(`the record cannot be read with this schema: ${problem.message}`);
-  if (written.type.kind === "bytes" && read.type.kind === "bytes") return rawBytes;
   const library =
     written.type.kind === "bytes" ? { read: rawBytes.decode, isRenamed: false } : toAvscType(written.type);
   if (isSame && !library.isRenamed) return { decode: library.read };
