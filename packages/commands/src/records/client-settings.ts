@@ -11,7 +11,10 @@ export interface SettingParser<Value> {
 }
 
 export function createChoiceParser<Choice extends string>(choices: readonly Choice[]): SettingParser<Choice> {
-  return { expected: choices.join(" or "), parse: (text) => choices.find((each) => each === text.toLowerCase()) };
+  return {
+    expected: `one of ${choices.join(", ")}`,
+    parse: (text) => choices.find((each) => each === text.toLowerCase()),
+  };
 }
 
 /** `--command-property` overrides `--command-config`. */
