@@ -237,3 +237,11 @@ for (const [place, folder, metadataName] of [
       store.objects.set(`${folder}/${file}`, Buffer.of());
     assert.equal(await removeOrphanFiles(warehouse, versions, startMs + 2 * dayMs), 0);
   });
+
+test("orphan removal in a copy of a table keeps the newer files of the original", async () => {
+  const { append, store, warehouse } = await openTable();
+  await append({ n: 1 });
+  for (const [key, bytes] of [...store.objects]) store.objects.set(key.replace("/orders/", "/copy/"), bytes);
+  await append({ n: 2 });
+  assert.equal(await removeOrphanFiles(warehouse, new FileMetadataStore(warehouse, "copy"), startMs + 2 * dayMs), 0);
+});

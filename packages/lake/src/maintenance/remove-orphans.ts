@@ -23,6 +23,8 @@ export async function removeOrphanFiles(
   const version = await versions.load();
   if (version === undefined) return 0;
   const { location, snapshots, properties } = version.metadata;
+  // The metadata in a copied folder names the original, whose newer files it does not know.
+  if (location !== versions.location) return 0;
   // Snapshots that this metadata does not list may need the files, such as those in Nessie's branches.
   if (properties["gc.enabled"]?.toLowerCase() === "false") return 0;
   const [needed, read] = [new Set<string>(), new Set<string>()];
