@@ -54,7 +54,8 @@ function boundsOfNumbers(numbers: Int32Array | Float32Array | Float64Array): Col
     lowest = Math.min(lowest, numbers[index] as number);
     highest = Math.max(highest, numbers[index] as number);
   }
-  return Number.isNaN(lowest) ? "unknown" : [lowest, highest];
+  // Engines skip files as if -0 were below 0, and compare rows as if the two were equal.
+  return Number.isNaN(lowest) ? "unknown" : [lowest === 0 ? -0 : lowest, highest === 0 ? 0 : highest];
 }
 
 function boundsOfLongs(values: Buffer): ColumnBounds {
@@ -88,7 +89,13 @@ function boundsOfText(values: Buffer): ColumnBounds {
     else if (isBelow(at, lowest)) lowest = at;
   }
   const copy = (at: number) => new Uint8Array(values.subarray(at + 4, at + 4 + (values[at] as number)));
-  return [copy(lowest), copy(highest)];
+  const bounds = [copy(lowest), copy(highest)] as const;
+  // Engines decode the bounds, and merged files of Spark can have any bytes.
+  return bounds.every(isValidUtf8) ? bounds : "unknown";
+}
+
+export function isValidUtf8(bytes: Uint8Array): boolean {
+  return Buffer.from(Buffer.from(bytes).toString()).equals(bytes);
 }
 
 export function mergeColumnBounds(one: ColumnBounds, other: ColumnBounds): ColumnBounds {

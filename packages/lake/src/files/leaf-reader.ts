@@ -9,6 +9,7 @@ import { decompressPage, readDataPage, readDataPageV2 } from "hyparquet/src/data
 import { readPlain } from "hyparquet/src/plain.js";
 import { getMaxDefinitionLevel } from "hyparquet/src/schema.js";
 import type { Cell, ColumnType } from "../columns/column.ts";
+import { isValidUtf8 } from "./column-metrics.ts";
 import { cellOverheadBytes, type RowGroupByteCounter } from "./leaf-writer.ts";
 
 type Stored = boolean | number | bigint | Uint8Array;
@@ -140,7 +141,7 @@ export class LeafColumnReader {
 function cellDecoder(type: ColumnType, element: SchemaElement): (stored: Stored) => Cell {
   switch (type) {
     case "string":
-      return (stored) => utf8.decode(stored as Uint8Array);
+      return (stored) => textOf(stored as Uint8Array);
     case "uuid":
       return (stored) => hexOf(stored as Uint8Array).replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
     case "binary":
@@ -154,6 +155,12 @@ function cellDecoder(type: ColumnType, element: SchemaElement): (stored: Stored)
     default:
       return typeof type === "string" && type.startsWith("decimal") ? unscaledOf : (stored) => stored;
   }
+}
+
+/** Spark can store any bytes as text. They remain bytes, so that a merge writes them unchanged. */
+function textOf(bytes: Uint8Array): Cell {
+  const text = utf8.decode(bytes);
+  return text.includes("\ufffd") && !isValidUtf8(bytes) ? Buffer.from(bytes) : text;
 }
 
 function integerOf(stored: Stored): Cell {

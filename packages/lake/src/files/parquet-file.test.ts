@@ -172,3 +172,19 @@ test("large Parquet row groups are copied with their column bounds, unless a col
   assert.equal(merged.metrics.lower_bounds[0]?.value.readBigInt64LE(), -5n);
   assert(!new ParquetFileWriter(of.slice(1)).copy(bytes, readParquetFooter(bytes)));
 });
+
+test("text with invalid UTF-8 keeps its bytes when it is read and written again, and has no bounds", () => {
+  const text = columns.filter(({ type }) => type === "string");
+  const values = [["a", Buffer.of(0xff, 0x41), "\ufffd"]];
+  const { bytes, metrics } = written(text, readParquet(written(text, values).bytes, text));
+  assert.deepEqual(readParquet(bytes, text), values);
+  assert.deepEqual([metrics.lower_bounds, metrics.upper_bounds], [[], []]);
+});
+
+test("the bounds of a column with zero include both of its signs", () => {
+  const double = columns.filter(({ type }) => type === "double");
+  for (const zero of [0, -0]) {
+    const { lower_bounds: lower, upper_bounds: upper } = written(double, [[zero]]).metrics;
+    assert.deepEqual([lower[0]?.value.readDoubleLE(), upper[0]?.value.readDoubleLE()], [-0, 0]);
+  }
+});

@@ -4,12 +4,13 @@ import { test } from "node:test";
 import { printJson } from "@samsa/values";
 import type { SchemaElement } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
-import type { StructColumnType } from "../columns/column.ts";
+import type { Cell, StructColumnType } from "../columns/column.ts";
 import { writeAvroFile } from "../files/avro-file.ts";
 import { type DataFile, readManifestList, writeManifestList } from "../files/manifest.ts";
+import { ParquetFileWriter } from "../files/parquet-file.ts";
 import { mergeDataFiles } from "../maintenance/merge-files.ts";
 import { removeOrphanFiles } from "../maintenance/remove-orphans.ts";
-import { addedManifestEntry } from "../table/data-files.ts";
+import { addedManifestEntry, storeDataFile } from "../table/data-files.ts";
 import { FileMetadataStore } from "../table/file-metadata-store.ts";
 import { readCurrentManifests, readDeletedRows } from "../table/live-files.ts";
 import { rolledBackColumns } from "../table/replaced-columns.ts";
@@ -334,4 +335,19 @@ test("no file is deleted while the table has gc.enabled=false", async () => {
     );
     assert.equal(removed > 0, isEnabled);
   }
+});
+
+test("an unchanged value is reported as unfit if another engine has stored invalid UTF-8 in it", async () => {
+  const table = new MemoryTable({ isLatest: true, listedColumns: "text string, tags list<string>" });
+  await table.send(record("a", 1));
+  const metadata = await table.metadata();
+  const { fields } = currentSchema(metadata);
+  const row: Record<string, Cell> = { kafka_key: "b", text: Buffer.of(0xff), tags: ["x", Buffer.of(0xff)] };
+  const file = new ParquetFileWriter(fields);
+  file.add(fields.map(({ name }) => [row[name] ?? null]));
+  const stored = await storeDataFile({ warehouse: table.store.warehouse, random }, metadata, file.finish(), 1);
+  await commitFilesAsOtherEngine(table, { entries: [addedManifestEntry(stored)] });
+  const after = { text: "__debezium_unavailable_value", tags: ["__debezium_unavailable_value"] };
+  await table.send({ key: "b", value: printJson({ op: "u", source: {}, before: null, after }) });
+  assert.deepEqual(await table.rows(), [{ n: 1 }, { kafka_unfit: printJson(after) }]);
 });

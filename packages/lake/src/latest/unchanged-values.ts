@@ -3,7 +3,14 @@
  * them. A table with the latest rows takes these values from the key's previous record or row.
  */
 import { createEncoder, printJson } from "@samsa/values";
-import { isKafkaMetadataColumn, isSupportedColumn, kafkaMetadataColumns } from "../columns/column.ts";
+import {
+  type Cell,
+  type ColumnType,
+  childColumnsOf,
+  isKafkaMetadataColumn,
+  isSupportedColumn,
+  kafkaMetadataColumns,
+} from "../columns/column.ts";
 import { valueTypeOfColumn } from "../columns/column-types.ts";
 import {
   CarriedOverFieldValue,
@@ -146,6 +153,18 @@ function sizeOf(value: unknown): number {
   }
 }
 
+/** Another engine can write such text. It counts as no previous value, because a record's field cannot hold it. */
+function hasInvalidText(cell: Cell, type: ColumnType): boolean {
+  if (cell === null) return false;
+  if (typeof type === "string") return type === "string" && typeof cell !== "string";
+  const children = childColumnsOf(type);
+  const entries =
+    type.type === "struct" ? [cell] : Array.from(cell as Cell[], (each) => (type.type === "list" ? [each] : each));
+  return entries.some((entry) =>
+    children.some((child, at) => hasInvalidText((entry as Cell[])[at] ?? null, child.type)),
+  );
+}
+
 interface RowQuery {
   readonly keys: ReadonlySet<string>;
   readonly names: ReadonlySet<string>;
@@ -161,7 +180,10 @@ async function storedRows(
     (column) => names.has(column.name) && isSupportedColumn(column) && !isKafkaMetadataColumn(column),
   );
   const types = new Map(own.map(({ name, type }) => [name, valueTypeOfColumn(type)]));
-  const encoders = Array.from(types, ([name, type]) => ({ name, encode: createEncoder(type) }));
+  const encoders = own.map(({ name, type }) => {
+    const encode = createEncoder(valueTypeOfColumn(type));
+    return { name, encode: (cell: Cell) => encode(hasInvalidText(cell, type) ? null : cell) };
+  });
   const found = [...keys].flatMap((key) => {
     const row = index.find(key);
     return row === undefined ? [] : [{ key, ...row }];
