@@ -58,7 +58,8 @@ export const realFileSystem: FileSystem = {
   watchDirectory(path, listener) {
     try {
       const watcher = fs.watch(path, { persistent: false }, (event, name) => {
-        if (name !== null) listener(name, event === "rename");
+        // On Linux, a change of the directory itself has the text after the last slash as its name.
+        if (name !== null && name !== "") listener(name, event === "rename");
       });
       watcher.on("error", () => watcher.close());
       return () => watcher.close();

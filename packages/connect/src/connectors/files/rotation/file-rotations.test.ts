@@ -808,3 +808,12 @@ test("the file source reports a write to a deleted file only after it has closed
   }
   assert.deepEqual(folder.values, ["one"]);
 });
+
+test("the file source does not report a change of its folder's attributes as a missed file", onLinux, async () => {
+  await using folder = new Folder("*");
+  folder.write("a.txt", "one\n");
+  await folder.poll();
+  fs.chmodSync(folder.pathOf("."), 0o750);
+  for (const _ of [1, 2]) await folder.pause();
+  assert.equal(folder.problem, "");
+});
