@@ -19,7 +19,6 @@ const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
   ],
   ["mariadb", { "snapshot.on.alter": "true" }],
   ["mysql", { "snapshot.on.alter": "true" }],
-  ["http", { "idempotency.fingerprint": "true" }],
   ["postgresql-sink", { "decode.keys": "true" }],
   ["redis", { "decode.keys": "true", "hash.replace": "true" }],
   ["opensearch", { "decode.keys": "true" }],

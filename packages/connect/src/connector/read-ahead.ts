@@ -1,15 +1,8 @@
 /** Lets a sink read later records of a partition before they are delivered, and what other tasks have done. */
-import type { PartitionOffset, SinkRecord, SourceOffset, SourcePartition } from "./index.ts";
-
-export interface SinkStateStorage {
-  offsetOf(partition: SourcePartition): SourceOffset | undefined;
-  store(partition: SourcePartition, offset: SourceOffset): void;
-}
+import type { PartitionOffset, SinkRecord } from "./index.ts";
 
 /** A part of the context of sinks that is not public. */
 export interface ReadAheadContext {
-  /** The connector's own state. `offsetOf` returns a value only when Kafka has stored it. */
-  readonly notes: SinkStateStorage;
   /** Returns the records that the sink will get at these offsets of the record's partition. */
   readAhead(record: SinkRecord, offsets: readonly number[]): Promise<SinkRecord[]>;
   /** Rejects if the task belongs to another worker by now. */

@@ -4,7 +4,7 @@
  */
 import type { Consumer, TopicPartition } from "@samsa/client";
 import type { SinkPartition } from "../connector/index.ts";
-import type { SinkStateStorage } from "../connector/read-ahead.ts";
+import type { SinkStateStorage } from "./row-keys/sink-keys.ts";
 import type { TaskContext } from "./task-context.ts";
 
 /** The value of the field `samsa` in the source partitions of the notes. */

@@ -16,7 +16,7 @@ import type {
   SinkRecord,
 } from "../connector/index.ts";
 import { RecordRefused } from "../connector/index.ts";
-import type { ReadAheadContext, SinkStateStorage } from "../connector/read-ahead.ts";
+import type { ReadAheadContext } from "../connector/read-ahead.ts";
 import { computeRecordFingerprint, type FingerprintingSink } from "../connector/record-fingerprint.ts";
 import { withPlainValues } from "../transforms/custom-transform.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
@@ -24,7 +24,7 @@ import { compileRegex } from "../transforms/patterns.ts";
 import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
 import { readRecordsAhead } from "./read-ahead.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
-import { isRowSink, SinkKeyFormatChecker } from "./row-keys/sink-keys.ts";
+import { isRowSink, SinkKeyFormatChecker, type SinkStateStorage } from "./row-keys/sink-keys.ts";
 import type { RoutedRecord } from "./send-records.ts";
 import { createStartOffsetCommitter } from "./sink-start-offsets.ts";
 import {
@@ -70,7 +70,6 @@ export async function runSinkTask(
   const group = sinkGroupId(connectorName, framework);
   const commitStartOffsets = await createStartOffsetCommitter(context, group, storage.own);
   const sink = await openUnlessStopped(connector, context, {
-    notes: storage.own,
     commitOffsets: (offsets) => commitOffsets(context, consumer, offsets),
     readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
     confirmOwnership: () => context.confirmed().then(() => signal.throwIfAborted()),

@@ -9,7 +9,6 @@ import type { Logger } from "@samsa/env";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { formatSettingError } from "../configuration/describe-settings.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
-import type { SinkStateStorage } from "../connector/read-ahead.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import {
@@ -19,6 +18,7 @@ import {
   statusRecord,
 } from "../storage/statuses.ts";
 import { keyFormatsConnectorName } from "../tasks/row-keys/key-formats.ts";
+import type { SinkStateStorage } from "../tasks/row-keys/sink-keys.ts";
 import { RunningTask } from "../tasks/running-task.ts";
 import { runSinkTask } from "../tasks/sink-task.ts";
 import { runSourceTask } from "../tasks/source-task.ts";

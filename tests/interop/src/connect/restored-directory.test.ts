@@ -28,11 +28,9 @@ test("sinks that are ahead of a restored data directory write the new records", 
   const copies = await RedisAndSearchSinks.start();
   // The service ignores a request whose key it knows.
   const requests = new Map<string, string>();
-  let requestCount = 0;
   const service = createServer(async (request, response) => {
     const [key, body] = [`${request.url} ${request.headers["idempotency-key"]}`, await text(request)];
     if (!requests.has(key)) requests.set(key, `${request.url} ${JSON.parse(body).id}`);
-    requestCount++;
     response.end();
   });
   await once(service.listen(0, "127.0.0.1"), "listening");
@@ -79,6 +77,12 @@ test("sinks that are ahead of a restored data directory write the new records", 
       const documents = await copies.documentsInSearch<{ id: string }>(index, "id.keyword");
       return documents.map(({ id }) => id).join("");
     }, ids);
+  const idsInIndex = async (index: string) => {
+    const { hits } = (await (await fetch(`${copies.searchUrl}/${index}/_search`)).json()) as {
+      hits: { hits: { _id: string }[] };
+    };
+    return hits.hits.map(({ _id }) => _id.replace(/~\w+$/, "~SUM")).sort();
+  };
   const requestsEqual = (path: string, ids: string) =>
     eventuallyEquals(async () => [...requests.values()].map((each) => each.split(`/${path} `)[1]).join(""), ids);
   // The sinks' user does not own this table.
@@ -93,19 +97,14 @@ test("sinks that are ahead of a restored data directory write the new records", 
     const search = { "connector.class": "opensearch", url: copies.searchUrl, topics: "longer,same,emptied" };
     await worker.call("PUT", "/connectors/search/config", search);
     const url = `http://127.0.0.1:${(service.address() as AddressInfo).port}`;
-    // A connector of the first release has no value for this setting.
-    for (const [name, settings] of Object.entries({ new: {}, upgraded: { "idempotency.fingerprint": "false" } })) {
-      const config = { "connector.class": "http", url: `${url}/${name}`, topics: "longer" };
-      await worker.call("PUT", `/connectors/${name}/config`, { ...config, ...settings });
-      await requestsEqual(name, "a");
-      await worker.call("PUT", `/connectors/${name}/stop`);
-      await statusMatches(worker, name, /^STOPPED/);
-      await worker.call("DELETE", `/connectors/${name}/offsets`);
-      await worker.call("PUT", `/connectors/${name}/config`, config);
-      const before = requestCount;
-      await worker.call("PUT", `/connectors/${name}/resume`);
-      await eventuallyEquals(() => requestCount > before, true);
-    }
+    await worker.call("PUT", "/connectors/calls/config", {
+      "connector.class": "http",
+      url: `${url}/calls`,
+      topics: "longer",
+    });
+    await requestsEqual("calls", "a");
+    await worker.call("PUT", "/connectors/calls/stop");
+    await statusMatches(worker, "calls", /^STOPPED/);
     for (const name of topics) {
       const config = { "connector.class": "postgresql-sink", url: databaseUrl, topics: name };
       await worker.call("PUT", `/connectors/${name}/config`, config);
@@ -116,9 +115,13 @@ test("sinks that are ahead of a restored data directory write the new records", 
     await Promise.all([archiveEquals("a"), indexEquals("same", "abc")]);
   });
   cpSync(data, copy, { recursive: true });
-  await run({ shorter: "bc", longer: "bc", emptied: "bcde" }, async () => {
+  await run({ shorter: "bc", longer: "bc", emptied: "bcde" }, async (worker) => {
     await Promise.all([indexEquals("longer", "abc"), indexEquals("emptied", "abcde")]);
-    await Promise.all([requestsEqual("new", "abc"), requestsEqual("upgraded", "abc")]);
+    await worker.call("PUT", "/connectors/calls/resume");
+    await requestsEqual("calls", "abc");
+    for (const key of requests.keys()) assert.match(key, /^\/calls longer\/0\/\d\/[\w-]+$/);
+    assert.deepEqual(await idsInIndex("longer"), ["longer-0-0", "longer-0-1", "longer-0-2"]);
+    assert.equal(await statusOf(worker, "search"), "RUNNING");
     await Promise.all([tableEquals("shorter", "abc"), tableEquals("longer", "abc"), archiveEquals("abc")]);
   });
   rmSync(data, { recursive: true });
@@ -128,19 +131,21 @@ test("sinks that are ahead of a restored data directory write the new records", 
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   await kafka.admin().groups.alterOffsets("connect-same", [{ topic: "same", partition: 0, offset: 1 }]);
   await kafka.admin().groups.alterOffsets("connect-search", [{ topic: "same", partition: 0, offset: 0 }]);
-  for (const group of ["connect-new", "connect-upgraded"])
-    await kafka.admin().groups.alterOffsets(group, [{ topic: "longer", partition: 0, offset: 0 }]);
   await node.stop();
   await run({ shorter: "x", longer: "xyz", same: "d", emptied: "-xy" }, async (worker) => {
     await context.test("documents of lost records are kept, and repeated records are stored once", async () => {
       await Promise.all([indexEquals("longer", "abcxyz"), indexEquals("same", "abcd")]);
+      const ids = ["0", "1", "1~SUM", "2", "2~SUM", "3"].map((end) => `longer-0-${end}`);
+      assert.deepEqual(await idsInIndex("longer"), ids);
+      await statusMatches(worker, "search", /^RUNNING .*end with ~ and a checksum/);
     });
     await context.test("a truncate record deletes the documents of lost records at later offsets", async () => {
       await indexEquals("emptied", "xy");
-      assert.equal(await statusOf(worker, "search"), "RUNNING");
     });
-    await context.test("new records get new idempotency keys, and repeated records keep theirs", async () => {
-      await Promise.all([requestsEqual("new", "abcxyz"), requestsEqual("upgraded", "abcxyz")]);
+    await context.test("with idempotency.fingerprint, new records get new idempotency keys", async () => {
+      await worker.call("PATCH", "/connectors/calls/config", { "idempotency.fingerprint": "true" });
+      await worker.call("PUT", "/connectors/calls/resume");
+      await requestsEqual("calls", "abcxyz");
     });
     await context.test("a topic that ends before the stored offset", async () => {
       await tableEquals("shorter", "abcx");

@@ -318,7 +318,36 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     }
     await eventuallyEquals(() => copies.rowsInSearch("reindexed"), ["1 0", "2 0"]);
     await eventuallyEquals(() => copies.rowsInSearch("recreated"), ["1 0", "2 0", "9 0"]);
-    for (const name of ["reindexed", "recreated"]) assert.equal(await statusOf(worker, name), "RUNNING");
+    assert.equal(await statusOf(worker, "reindexed"), "RUNNING");
+    await statusMatches(worker, "recreated", /^RUNNING .*end with ~ and a checksum/);
+  },
+
+  async "records without a key keep their documents if they are repeated with a transform or after an update"() {
+    await send("db.replayed", [{ after: { id: 1 } }, { op: "t" }, { after: { id: 2 } }, { after: { id: 3 } }]);
+    await add("replayed", "opensearch", "db.replayed");
+    await eventuallyEquals(() => documents("replayed"), { "db.replayed-0-2": { id: 2 }, "db.replayed-0-3": { id: 3 } });
+    await search("POST", "replayed/_update/db.replayed-0-2", { doc: { seen: true } });
+    const transform = {
+      transforms: "t",
+      "transforms.t.type": "InsertField$Value",
+      "transforms.t.static.field": "a",
+      "transforms.t.static.value": "b",
+    };
+    await add("replayed-2", "opensearch", "db.replayed", transform);
+    await eventuallyEquals(async () => (await kafka.admin().groups.offsets("connect-replayed-2"))[0]?.offset, 4);
+    assert.deepEqual(await documents("replayed"), {
+      "db.replayed-0-2": { id: 2, seen: true },
+      "db.replayed-0-3": { id: 3 },
+    });
+    assert.equal(await statusOf(worker, "replayed-2"), "RUNNING");
+  },
+
+  async "documents without a key have offsets as versions if an ingest pipeline can change their ids"() {
+    await search("PUT", "_ingest/pipeline/empty", { processors: [] });
+    await search("PUT", "piped", { settings: { default_pipeline: "empty" } });
+    await send("db.piped", [{ after: { id: 1 } }]);
+    await add("piped", "opensearch", "db.piped");
+    await eventuallyEquals(async () => (await search<Fields>("GET", "piped/_doc/db.piped-0-0"))._version, 1);
   },
 
   async "the status reports a record without a key whose document of the first release has other content"() {
@@ -376,8 +405,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await add("mixed", "opensearch", "db.keyed", { "index.format": "mixed" });
     await eventuallyEquals(async () => Object.keys(await documents("mixed")), ["7"]);
     await add("mixed", "opensearch", "db.keyed,db.keyless", { "index.format": "mixed" });
-    const positions = async () => Object.keys(await documents("mixed")).map((id) => id.replace(/~.*/, ""));
-    await eventuallyEquals(async () => (await positions()).sort(), ["7", "db.keyless-0-2"]);
+    await eventuallyEquals(async () => Object.keys(await documents("mixed")).sort(), ["7", "db.keyless-0-2"]);
     await send("db.keyless", [{ op: "d" }]);
     await statusMatches(worker, "mixed", /^RUNNING The table of db.keyless has no key/);
     await send("db.emptied", [row(1), { op: "t" }, row(2)]);

@@ -23,30 +23,26 @@ export function groupRecordsIntoRequests(records: readonly SinkRecord[], sizeMax
 }
 
 /**
- * `TOPIC/PARTITION/OFFSET/TOPIC-ID~FINGERPRINT`, with the first and the last offset if there are several records. Offsets
- * are used again if a topic is recreated, or if it loses records. Records before `fingerprintsFrom` get no fingerprint.
+ * `TOPIC/PARTITION/OFFSET/TOPIC-ID`, with the first and the last offset if there are several records. The topic's id
+ * matters because offsets begin at 0 again if a topic is deleted and recreated. `~FINGERPRINT` follows if the records have one.
  */
-export function idempotencyKey(records: readonly SinkRecord[], fingerprintsFrom: number): string {
+export function idempotencyKey(records: readonly SinkRecord[]): string {
   const [first] = records;
   const last = records.at(-1);
   if (first === undefined || last === undefined) throw new Error("An HTTP request needs at least one record.");
   const offsets = first === last ? first.offset : `${first.offset}-${last.offset}`;
   const position = [first.originalTopic, first.partition, offsets, ...(first.topicId === "" ? [] : [first.topicId])];
-  return appendFingerprint(
-    position.join("/"),
-    last.offset < fingerprintsFrom ? [] : records.map(fingerprintOfSinkRecord),
-  );
+  return appendFingerprint(position.join("/"), records.map(fingerprintOfSinkRecord));
 }
 
 export function buildRequestBody(
   records: readonly SinkRecord[],
   format: HttpBodyFormat,
   isBatch: boolean,
-  fingerprintsFrom: number,
 ): HttpContent {
   const [first] = records;
   if (isBatch || first === undefined) {
-    const items = records.map((record) => jsonOf(record, format, fingerprintsFrom));
+    const items = records.map((record) => jsonOf(record, format));
     return { body: `[${items.join(",")}]`, type: json };
   }
   const { value } = first.value;
@@ -54,24 +50,16 @@ export function buildRequestBody(
     return { body: requireWellFormedText(first, value), type: "text/plain; charset=utf-8" };
   if (format === "value" && Buffer.isBuffer(value))
     return { body: Uint8Array.from(value), type: "application/octet-stream" };
-  return { body: jsonOf(first, format, fingerprintsFrom), type: json };
+  return { body: jsonOf(first, format), type: json };
 }
 
-function jsonOf(record: SinkRecord, format: HttpBodyFormat, fingerprintsFrom: number): string {
+function jsonOf(record: SinkRecord, format: HttpBodyFormat): string {
   const { originalTopic: topic, partition, offset, timestampMs: timestamp } = record;
   try {
     const value = toJsonValue(record.value.schema, record.value.value, "NUMERIC");
     if (format === "value") return printJson(value);
     const key = toJsonValue(record.key.schema, record.key.value, "NUMERIC");
-    return printJson({
-      id: idempotencyKey([record], fingerprintsFrom),
-      topic,
-      partition,
-      offset,
-      timestamp,
-      key,
-      value,
-    });
+    return printJson({ id: idempotencyKey([record]), topic, partition, offset, timestamp, key, value });
   } catch (error) {
     throw new RecordRefused(record, `The record cannot be written as JSON: ${String(error)}`, { cause: error });
   }

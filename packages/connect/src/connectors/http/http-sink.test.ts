@@ -21,14 +21,7 @@ test("the HTTP sink reports an unresponsive endpoint after 10 seconds and delive
   const reports: string[] = [];
   const context = {
     ...{ clock: world.clock, kafka: { cluster: { world } }, logger: silentLogger, signal },
-    config: {
-      url: "http://service",
-      method: "POST",
-      headers: "",
-      format: "value",
-      "batch.size": 1,
-      "idempotency.fingerprint": true,
-    },
+    config: { url: "http://service", method: "POST", headers: "", format: "value", "batch.size": 1 },
     sleep: (delayMs: number) => sleepOrThrow(world.clock, delayMs, signal),
     retrying: (reason: string) => reports.push(`${Math.round(simulation.nowMs / 1000)} ${reason.split("\n")[0]}`),
   };
@@ -48,5 +41,5 @@ test("the HTTP sink reports an unresponsive endpoint after 10 seconds and delive
 
 test("the HTTP sink refuses a text body with half of a surrogate pair", () => {
   const record = { value: { value: "cut \ud83d" } };
-  assert.throws(() => buildRequestBody([record as never], "value", false, 0), /half of a surrogate pair/);
+  assert.throws(() => buildRequestBody([record as never], "value", false), /half of a surrogate pair/);
 });

@@ -1,17 +1,15 @@
 /**
  * The connector `http`: sends records to a web service.
  *
- * A request may be repeated after a failure. Its idempotency key is the record's position in Kafka and its
- * fingerprint, by which the service can recognize it.
+ * A request may be repeated after a failure. Its idempotency key is the record's position in Kafka, by which the
+ * service can recognize it.
  */
 import type { HttpRequest, HttpStreamResponse } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
-import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 import type { FingerprintingSink } from "../../connector/record-fingerprint.ts";
 import { type HttpEndpoint, httpRequestTimeoutMs, parseHttpEndpoint, validateHttpUrl } from "./http-endpoint.ts";
 import { buildRequestBody, groupRecordsIntoRequests, type HttpBodyFormat, idempotencyKey } from "./http-requests.ts";
-import { UpgradeOffsets } from "./upgrade-offsets.ts";
 
 const definitions = {
   url: {
@@ -51,9 +49,9 @@ const definitions = {
   },
   "idempotency.fingerprint": {
     type: "boolean",
-    optional: true,
+    default: false,
     importance: "low",
-    doc: "Whether idempotency keys end with a checksum of the records. Connectors of the first release have no value, and omit it for the records before their upgrade.",
+    doc: "Whether idempotency keys end with ~ and a checksum of the records. Set it if the broker continues from an older copy of its data directory.",
   },
   "retry.status.codes": {
     type: "list",
@@ -79,34 +77,22 @@ const quotedLengthMax = 500;
 const responseBytesMax = 64 * 1024;
 
 type Content = Pick<HttpRequest, "method" | "headers" | "body">;
-type HttpContext = SinkContext<typeof definitions> & ReadAheadContext;
+type HttpContext = SinkContext<typeof definitions>;
 
 export const httpSink = sink({
   config: definitions,
   doc: "Sends records to a web service.",
-  open(given): FingerprintingSink {
-    const context = given as HttpContext;
+  open(context): FingerprintingSink {
     const { config } = context;
     const service = new HttpService(context);
     // After a refused record the worker hands over the others once more.
     const sent = new WeakSet<SinkRecord>();
-    const hasFingerprints = config["idempotency.fingerprint"];
-    const upgrade = hasFingerprints === undefined ? new UpgradeOffsets(context) : undefined;
     return {
-      needsFingerprints: hasFingerprints !== false,
-      async offsets(partitions) {
-        await upgrade?.propose(partitions);
-        return [];
-      },
+      needsFingerprints: config["idempotency.fingerprint"],
       async write(records) {
         const unsent = records.filter((record) => !sent.has(record));
-        // A batch has the records of one partition.
-        const [first] = unsent;
-        const fingerprintsFrom =
-          first && upgrade ? await upgrade.offsetOf({ ...first, topic: first.originalTopic }) : 0;
-        if (upgrade) context.requireCurrentBatch();
         for (const request of groupRecordsIntoRequests(unsent, config["batch.size"])) {
-          await service.send(request, fingerprintsFrom);
+          await service.send(request);
           for (const record of request) sent.add(record);
         }
       },
@@ -133,9 +119,9 @@ class HttpService {
   }
 
   /** Retries until the service accepts the records. Rejects with RecordRefused, or if the task has to give them up. */
-  async send(records: readonly SinkRecord[], fingerprintsFrom: number): Promise<void> {
+  async send(records: readonly SinkRecord[]): Promise<void> {
     const { sleep, logger, signal, retrying } = this.#context;
-    const content = this.#requestOf(records, fingerprintsFrom);
+    const content = this.#requestOf(records);
     this.#current = records[0];
     for (let attempt = 0; ; attempt++) {
       const outage = await this.#attempt(content, records);
@@ -167,19 +153,18 @@ class HttpService {
     await this.#context.commitOffsets([{ topic, topicId, partition, offset }]).catch(() => {});
   }
 
-  #requestOf(records: readonly SinkRecord[], fingerprintsFrom: number): Content {
+  #requestOf(records: readonly SinkRecord[]): Content {
     const { config } = this.#context;
     const { authorization } = this.#target;
     const { body, type } = buildRequestBody(
       records,
       config.format.toLowerCase() as HttpBodyFormat,
       config["batch.size"] > 1,
-      fingerprintsFrom,
     );
     const headers = new Headers({ "content-type": type, ...(authorization === undefined ? {} : { authorization }) });
     for (const [name, value] of headersIn(config.headers)) headers.set(name, value);
     for (const [name, value] of traceHeadersOf(records)) headers.set(name, value);
-    headers.set("idempotency-key", idempotencyKey(records, fingerprintsFrom));
+    headers.set("idempotency-key", idempotencyKey(records));
     return { method: config.method.toUpperCase(), headers: { accept: "*/*", ...Object.fromEntries(headers) }, body };
   }
 

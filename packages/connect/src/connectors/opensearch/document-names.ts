@@ -25,9 +25,9 @@ export function documentIdWithoutKey(topic: string, { partition, offset }: SinkR
 export function parseDocumentIdWithoutKey(
   id: string,
   topic: string,
-): { readonly partition: number; readonly offset: number; readonly fingerprint: string | undefined } | undefined {
-  const match = id.startsWith(topic) && /^-(\d+)-(\d+)(?:\.\d+)?(?:~([\da-f]+))?$/.exec(id.slice(topic.length));
-  return match ? { partition: Number(match[1]), offset: Number(match[2]), fingerprint: match[3] } : undefined;
+): { readonly partition: number; readonly offset: number } | undefined {
+  const match = id.startsWith(topic) && /^-(\d+)-(\d+)(?:\.\d+)?(?:~[\da-f]+)?$/.exec(id.slice(topic.length));
+  return match ? { partition: Number(match[1]), offset: Number(match[2]) } : undefined;
 }
 
 /** The name of an index has no slash. */

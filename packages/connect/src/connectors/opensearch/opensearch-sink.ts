@@ -12,7 +12,7 @@
 import { placeholderPredicate, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
-import { type FingerprintingSink, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
+import type { FingerprintingSink } from "../../connector/record-fingerprint.ts";
 import { validateHttpUrl } from "../http/http-endpoint.ts";
 import { rowToDocument } from "../row-changes/document.ts";
 import {
@@ -46,7 +46,7 @@ import {
   splitDocumentName,
 } from "./document-names.ts";
 import { OpenSearchApi } from "./search-api.ts";
-import { documentVersionOf, OpenSearchIndex } from "./search-index.ts";
+import { type DocumentTarget, documentVersionOf, isVersionOfOtherRecord, OpenSearchIndex } from "./search-index.ts";
 
 const definitions = {
   url: {
@@ -76,6 +76,12 @@ const isSameRow = (a: ChangeWithRowName, b: ChangeWithRowName): boolean =>
 
 const expectsNoDocument = ({ replaces, isContested, name, escapedName }: VersionedWrite): boolean =>
   replaces === "deleted" || (isContested === true && name !== escapedName);
+
+const retarget = (write: VersionedWrite, { id, version }: DocumentTarget): VersionedWrite => ({
+  ...write,
+  name: joinDocumentName(splitDocumentName(write.name).index, id),
+  version,
+});
 
 /** Other tasks may write the same documents meanwhile. */
 const overwritesMax = 5;
@@ -152,13 +158,12 @@ class SearchWriter {
         ofIndex.push({ ...write, version, document: index.documentOf(write) });
       }
       const keyless = ofIndex.filter(({ change }) => change.key === undefined);
-      const formerIds = await index.findFormerIds(keyless, this.#store.report);
-      for (const write of ofIndex) {
-        const id = formerIds.get(write);
-        versioned.push(id === undefined ? write : { ...write, name: joinDocumentName(index.name, id) });
-      }
+      versioned.push(...ofIndex.filter(({ change }) => change.key !== undefined));
+      for (const [write, target] of await index.locateWithoutKey(keyless, this.#store.report))
+        versioned.push(retarget(write, target));
     }
     const outdated = await this.#send(versioned);
+    await this.#sendDisplaced(outdated);
     // The later version can be that of another row with the same text of its key, even of a deleted one.
     const contested = [...outdated.keys()].filter(
       ({ name, escapedName = name, document }) => escapedName !== name && document !== undefined,
@@ -183,6 +188,18 @@ class SearchWriter {
     }
   }
 
+  /** Writes the records without a key whose ids have the version of another record, as deleted documents do for a while. */
+  async #sendDisplaced(outdated: ReadonlyMap<VersionedWrite, number>): Promise<void> {
+    const displaced = [...outdated].filter(
+      ([{ change }, version]) => change.key === undefined && isVersionOfOtherRecord(version, change.record),
+    );
+    await this.#send(
+      displaced.map(([write]) =>
+        retarget(write, this.#indexOf(write.change).displace(write.change.record, this.#store.report)),
+      ),
+    );
+  }
+
   /** Returns the writes that no later record replaces, each with the document that it overwrites. */
   async #planOverwrites(
     outdated: ReadonlyMap<VersionedWrite, number>,
@@ -194,7 +211,7 @@ class SearchWriter {
       ([{ change }]) => `${partitionNameOf(change.record)} ${this.#indexOf(change).name}`,
     );
     for (const group of groups.values()) {
-      // The id of a record without a key has its offset, so no other record has written it.
+      // A record without a key has no later one that replaces it.
       const keyed = group.filter(([{ change }]) => change.key !== undefined);
       const { change } = keyed[0]?.[0] ?? {};
       if (change === undefined) continue;
@@ -287,24 +304,25 @@ class SearchWriter {
     for await (const page of this.#api.versions(index.name)) {
       const offsets = page.map((document) => offsetOf(document.version) ?? -1);
       const later = await this.#changesAt(index, record, offsets);
-      const lostIds = await this.#idsOfLostRecords(
+      const laterIds = await this.#idsOfLaterRecords(
         index,
         record,
         page.filter((each) => each.version >= version),
       );
       const actions = page.flatMap((revision): BulkAction[] => {
         const { id, version: stored } = revision;
-        const partition = parseDocumentIdWithoutKey(id, index.topicInIdOf(record))?.partition;
+        const position = parseDocumentIdWithoutKey(id, index.topicInIdOf(record));
+        const partition = position?.partition;
         if (others.some((topic) => parseDocumentIdWithoutKey(id, topic) !== undefined)) return [];
         const isUnknown = partition === undefined && (others.length > 0 || partitions !== 1);
         hasKeyless ||= partition !== undefined;
         hasUnknown ||= isUnknown;
         if (isUnknown) return [];
         // Rows without a key go to the partition of the truncation. Those of other partitions are older.
-        if (stored >= version && partition === record.partition)
-          return lostIds.has(id)
-            ? [{ action: "delete", index: index.name, id, version: stored, document: undefined }]
-            : [];
+        if (laterIds.has(id)) return [];
+        // Another record will get the offset of a lost one, and may need the same version.
+        if (position?.partition === record.partition && position.offset > record.offset && stored >= version)
+          return [{ action: "delete", index: index.name, id, version: stored, document: undefined }];
         const offset = stored > version && partition === undefined ? offsetOf(stored) : undefined;
         const name = joinDocumentName(index.name, id);
         if (later.get(offset ?? -1)?.some((each) => each.name === name || each.escapedName === name)) return [];
@@ -320,25 +338,27 @@ class SearchWriter {
     this.#report(problem);
   }
 
-  /** Returns the ids of documents without a key that no record after this one in its partition will write. */
-  async #idsOfLostRecords(
+  /** Returns the ids of documents without a key that belong to records after this one in its partition. */
+  async #idsOfLaterRecords(
     index: OpenSearchIndex,
     record: SinkRecord,
-    documents: readonly { readonly id: string }[],
+    documents: readonly DocumentTarget[],
   ): Promise<Set<string>> {
-    const own = documents.flatMap(({ id }) => {
+    const own = documents.flatMap(({ id, version }) => {
       const position = parseDocumentIdWithoutKey(id, index.topicInIdOf(record));
-      return position?.partition === record.partition ? [{ id, ...position }] : [];
+      return position?.partition === record.partition && position.offset > record.offset
+        ? [{ id, version, ...position }]
+        : [];
     });
     if (own.length === 0) return new Set();
     const endOffset = await index.endOffsetOf(record);
     const offsets = own.map(({ offset }) => offset).filter((offset) => offset < endOffset);
-    const later = await this.#context.readAhead(record, offsets);
-    const fingerprints = new Map(later.map((each) => [each.offset, fingerprintOfSinkRecord(each)]));
-    const lost = own.filter(({ offset, fingerprint }) =>
-      fingerprint === undefined ? !fingerprints.has(offset) : fingerprints.get(offset) !== fingerprint,
-    );
-    return new Set(lost.map(({ id }) => id));
+    const records = new Map((await this.#context.readAhead(record, offsets)).map((each) => [each.offset, each]));
+    const kept = own.filter(({ offset, version }) => {
+      const later = records.get(offset);
+      return later !== undefined && !isVersionOfOtherRecord(version, later);
+    });
+    return new Set(kept.map(({ id }) => id));
   }
 
   #reportSharing({ name, knownTopics }: OpenSearchIndex, writes: readonly RowDocumentWrite[]): void {

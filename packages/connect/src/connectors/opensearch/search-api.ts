@@ -65,7 +65,8 @@ const pageSize = 1000;
 const responseBytesMax = 256 * 1024 * 1024;
 const redirects: ReadonlySet<number> = new Set([301, 302, 307, 308]);
 const redirectsMax = 20;
-const unreadable = / responds with 40[35]: | cannot be read: (?:security|illegal_argument|routing_missing)_exception: /;
+const unreadable =
+  / responds with 40[0-5]: | cannot be read: (?:security|illegal_argument|routing_missing)_exception: /;
 
 export class OpenSearchApi {
   readonly #target: HttpEndpoint;
@@ -127,10 +128,21 @@ export class OpenSearchApi {
     return (await this.#get(names, false)).map((found) => found && revisionOf(found));
   }
 
-  /** Returns undefined if the user may not read the documents, or if their index is an alias of several. */
-  async documentsIfReadable(names: readonly DocumentName[]): Promise<(StoredDocument | undefined)[] | undefined> {
+  /**
+   * Returns the documents that exist, by their ids. Returns undefined if the user may not read them, if the index is an
+   * alias of several, or if it has an ingest pipeline, which can change ids.
+   */
+  async documentsIfReadable(index: string, ids: readonly string[]): Promise<Map<string, StoredDocument> | undefined> {
     try {
-      return (await this.#get(names, true)).map((found) => found && { version: found._version, fields: found._source });
+      const { text } = await this.#request("GET", `${encodeURIComponent(index)}/_settings/index.*_pipeline`);
+      if (/_pipeline":"(?!_none")/.test(text)) return undefined;
+      const documents = await this.#get(
+        ids.map((id) => ({ index, id })),
+        true,
+      );
+      return new Map(
+        documents.flatMap((found) => (found ? [[found._id, { version: found._version, fields: found._source }]] : [])),
+      );
     } catch (error) {
       if (Error.isError(error) && unreadable.test(error.message)) return undefined;
       throw error;

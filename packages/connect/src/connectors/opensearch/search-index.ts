@@ -6,12 +6,15 @@
  * index keeps in its `_meta`, and which counts more than any offset.
  *
  * Offsets of different topics and partitions cannot be compared. Where a row can come from several, the last write counts.
+ *
+ * A document without a key has its offset in its id, and the fingerprint of its record in its version. That distinguishes
+ * a repeated record from another one at the same offset.
  */
 import { getOwnField, printJson } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
 import type { DocumentFields, RowDocumentWrite } from "../row-names/row-writes.ts";
-import { documentIdWithoutKey } from "./document-names.ts";
+import { documentIdOfKey, documentIdWithoutKey } from "./document-names.ts";
 import { inferIndexFieldMapping, toSearchableValue } from "./field-types.ts";
 import type { IndexMapping, OpenSearchApi } from "./search-api.ts";
 
@@ -24,7 +27,7 @@ interface Generation {
   readonly partitions?: number;
   /** Ids have the topic's name before the transforms. The first release used the name after them. */
   readonly hasOriginalIds?: boolean;
-  /** The generation whose ids have no suffix; 0 if it is missing. */
+  /** Later generations are a part of the ids if the index cannot be read by id. The first release did not store it. */
   readonly first?: number;
 }
 
@@ -39,8 +42,8 @@ const metaAgeMsMax = 10_000;
 const renamedIdsWarning = (index: string): string =>
   `The index ${index} has documents without a key whose ids have the topic's name after the transforms. New ids have the original name, so a record that is read again is stored twice. Delete the index, and reset the connector's offsets.`;
 
-const unreadableIdsWarning = (index: string): string =>
-  `The sink cannot read documents of the index ${index} by their ids, so records without a key get only their offsets as ids, as in the first release. If the broker loses records, new ones replace their documents. Allow the user to read, or use a new index.`;
+const reusedOffsetsWarning = (index: string): string =>
+  `The index ${index} has documents without a key from other records at the same offsets, because a topic was recreated or has lost records. They are kept, and the ids of the new documents end with ~ and a checksum.`;
 
 const otherContentWarning = (index: string): string =>
   `The index ${index} had documents without a key with other content than the records at their offsets. Unless transforms or other programs have changed them, the broker has lost records, and the index has only one document for each of these offsets.`;
@@ -48,6 +51,25 @@ const otherContentWarning = (index: string): string =>
 /** A version must be above 0. */
 export const documentVersionOf = (generation: number, offset: number): number =>
   generation * offsetsPerGeneration + offset + 1;
+
+/** Above the versions of 1,000 generations. */
+const fingerprintVersionMin = 2 ** 52;
+/** Each update by another program raises a version by one. */
+const versionsPerFingerprint = 2 ** 20;
+
+const fingerprintVersionOf = (record: SinkRecord): number =>
+  fingerprintVersionMin + Number.parseInt(fingerprintOfSinkRecord(record) ?? "0", 16) * versionsPerFingerprint;
+
+/** False if the version has no fingerprint. */
+export function isVersionOfOtherRecord(version: number, record: SinkRecord): boolean {
+  const updates = version - fingerprintVersionOf(record);
+  return version >= fingerprintVersionMin && (updates < 0 || updates >= versionsPerFingerprint);
+}
+
+export interface DocumentTarget {
+  readonly id: string;
+  readonly version: number;
+}
 
 export class OpenSearchIndex {
   readonly name: string;
@@ -75,7 +97,7 @@ export class OpenSearchIndex {
     const isSame = known?.topicId === topicId;
     // The documents of another program have versions, too, which are not offsets.
     const isForeign = Object.keys(generations).length === 0 && Object.keys(properties).length > 0;
-    const { first = 0 } = known ?? { first: isForeign ? 1 : 0 };
+    const first = known?.first ?? known?.number ?? (isForeign ? 1 : 0);
     const number = known === undefined ? first : known.number + (isSame ? 0 : 1);
     const hasOriginalIds = known === undefined || known.hasOriginalIds === true;
     const partitions = (isSame ? known.partitions : undefined) ?? (await this.#partitionsOf(topic));
@@ -93,45 +115,55 @@ export class OpenSearchIndex {
   }
 
   /** Returns the id of a record without a key. Call `generationOf` first. */
-  idWithoutKey(record: SinkRecord): string {
-    const { number = 0, first = 0 } = this.#generations[record.originalTopic] ?? {};
-    const position = documentIdWithoutKey(this.topicInIdOf(record), record, number === first ? 0 : number);
-    return appendFingerprint(position, [fingerprintOfSinkRecord(record)]);
+  idWithoutKey(record: SinkRecord, generation = 0): string {
+    return documentIdOfKey(documentIdWithoutKey(this.topicInIdOf(record), record, generation));
   }
 
-  /**
-   * Returns the ids that the first release has given to these writes without a key, which may be repetitions. Such an id
-   * has neither a generation nor a fingerprint.
-   */
-  async findFormerIds<Write extends RowDocumentWrite>(
+  #idWithFingerprint(record: SinkRecord): string {
+    return documentIdOfKey(appendFingerprint(this.idWithoutKey(record), [fingerprintOfSinkRecord(record)]));
+  }
+
+  /** Returns the target of a record without a key whose id belongs to another record, and reports that. */
+  displace(record: SinkRecord, report: (problem: string) => void): DocumentTarget {
+    report(reusedOffsetsWarning(this.name));
+    return { id: this.#idWithFingerprint(record), version: fingerprintVersionOf(record) };
+  }
+
+  /** Returns the targets of writes without a key. A repeated record gets the id that it has. Call `generationOf` first. */
+  async locateWithoutKey<Write extends RowDocumentWrite>(
     writes: readonly Write[],
     report: (problem: string) => void,
-  ): Promise<Map<Write, string>> {
-    const ids = new Map<Write, string>();
-    if (Object.values(this.#generations).every(({ hasOriginalIds, first }) => hasOriginalIds && !first)) return ids;
-    const candidates = writes.flatMap((write) => {
-      const { record } = write.change;
-      return [...new Set([this.topicInIdOf(record), record.topic])].map((topic) => {
-        return { write, topic, index: this.name, id: documentIdWithoutKey(topic, record, 0) };
-      });
-    });
-    const documents = await this.#api.documentsIfReadable(candidates);
-    for (const [at, { write, topic, id }] of candidates.entries()) {
+  ): Promise<[Write, DocumentTarget][]> {
+    if (writes.length === 0) return [];
+    const hasRoutedIds = Object.values(this.#generations).some(({ hasOriginalIds, first }) => !hasOriginalIds || first);
+    const candidates = writes.map((write) => {
       const { record } = write.change;
       const { number = 0, first = 0, hasOriginalIds } = this.#generations[record.originalTopic] ?? {};
-      const stored = documents?.[at];
-      if (topic !== this.topicInIdOf(record)) {
-        if (stored !== undefined) report(renamedIdsWarning(this.name));
-      } else if (documents === undefined && !hasOriginalIds && number === first) {
-        report(unreadableIdsWarning(this.name));
-        ids.set(write, id);
-      } else if (stored && (number === first || stored.version === documentVersionOf(number, record.offset))) {
-        if (stored.fields && printJson(stored.fields) !== printJson(write.document ?? null))
-          report(otherContentWarning(this.name));
-        ids.set(write, id);
-      }
-    }
-    return ids;
+      const unreadId = this.idWithoutKey(record, number === first ? 0 : number);
+      const ids = [this.#idWithFingerprint(record), unreadId, this.idWithoutKey(record)];
+      const isRenamed = hasRoutedIds && record.topic !== this.topicInIdOf(record);
+      const routedIds = isRenamed ? [documentIdOfKey(documentIdWithoutKey(record.topic, record, 0))] : [];
+      // The documents that were in the index before its first generation can be copies with new versions.
+      const versionMin = hasOriginalIds && number === first ? 0 : documentVersionOf(number, 0);
+      return { write, unreadId, ids, routedIds, versionMin, version: documentVersionOf(number, record.offset) };
+    });
+    const wanted = new Set(candidates.flatMap(({ ids, routedIds }) => [...ids, ...routedIds]));
+    const documents = await this.#api.documentsIfReadable(this.name, [...wanted]);
+    return candidates.map(({ write, unreadId, ids, routedIds, versionMin, version }) => {
+      const { record } = write.change;
+      if (documents === undefined) return [write, { id: unreadId, version }];
+      if (routedIds.some((id) => documents.has(id))) report(renamedIdsWarning(this.name));
+      const id = ids.find((each) => documents.has(each)) ?? this.idWithoutKey(record);
+      const stored = documents.get(id);
+      if (stored && (stored.version < versionMin || isVersionOfOtherRecord(stored.version, record)))
+        return [write, this.displace(record, report)];
+      if (stored === undefined || stored.version >= fingerprintVersionMin)
+        return [write, { id, version: fingerprintVersionOf(record) }];
+      // The first release stored no fingerprint.
+      if (stored.fields && printJson(stored.fields) !== printJson(write.document ?? null))
+        report(otherContentWarning(this.name));
+      return [write, { id, version }];
+    });
   }
 
   /** Returns the topic in the id of a record without a key. Call `generationOf` first. */

@@ -14,7 +14,7 @@ import type { ConnectRecord } from "../../transforms/index.ts";
 /** Replaces a connector's name in `connect-offsets`. */
 export const keyFormatsConnectorName = "samsa/keys";
 
-type SourceOffsetLookup = (partition: SourcePartition) => SourceOffset | undefined;
+export type SourceOffsetLookup = (partition: SourcePartition) => SourceOffset | undefined;
 
 /** One cause of other keys. It counts if both have changed, since a setting need not apply to every topic. */
 type KeyAspect = readonly [settings: unknown, effect: unknown];

@@ -1,15 +1,25 @@
 /** What a sink of rows needs to find a row again: the same key as before, and the table of a tombstone. */
 import { isPlainObject, parseType, printJson, printType, printUnquotedJson, type Type } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
-import type { SourcePartition } from "../../connector/index.ts";
+import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
-import type { SinkStateStorage } from "../../connector/read-ahead.ts";
 import { parseSourceTable, type SourceTable } from "../../connector/source-table.ts";
 import { tableHeaderName } from "../../connector/truncate-header.ts";
 import { sinkRecordTypesOf, valueTypeOfConnectData } from "../../connector/types.ts";
 import { plainConverter } from "../../converters/index.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
-import { describeKeyFields, KeyFormatTracker, settingsMatchingPattern, shortJsonHash } from "./key-formats.ts";
+import {
+  describeKeyFields,
+  KeyFormatTracker,
+  type SourceOffsetLookup,
+  settingsMatchingPattern,
+  shortJsonHash,
+} from "./key-formats.ts";
+
+export interface SinkStateStorage {
+  readonly offsetOf: SourceOffsetLookup;
+  store(partition: SourcePartition, offset: SourceOffset): void;
+}
 
 interface TopicTables {
   readonly partition: SourcePartition;
