@@ -1,6 +1,6 @@
 /** The mirror copies what it is configured to, and its lag and status show what it has not copied. */
 import assert from "node:assert/strict";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, type TestContext, test } from "node:test";
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
@@ -21,6 +21,12 @@ async function write(topic: string, ...values: readonly string[]): Promise<void>
   await Promise.all(values.map((value) => producer.send(topic, { value })));
 }
 
+/** A mirror polls both clusters ten times a second, so it stops with its test. */
+function mirror(context: TestContext, ...[name, ...rest]: Parameters<MirrorTestClusters["mirror"]>): Promise<void> {
+  context.after(() => clusters.target.worker.setTarget(name, "STOPPED"));
+  return clusters.mirror(name, ...rest);
+}
+
 const copied = async (topic: string, count: number): Promise<(string | null)[]> =>
   (await clusters.target.read(topic, count)).map(({ value }) => value);
 const traceOf = (name: string, { target } = clusters): string =>
@@ -36,11 +42,11 @@ async function commit(group: string, topic: string, offset: number): Promise<voi
   assert.equal(altered?.error, undefined);
 }
 
-describe("the mirror connector", { concurrency: true }, () => {
-  test("the mirror copies topics such as payments-internal, and reports a requested topic that it does not copy", async () => {
+describe("the mirror connector", { concurrency: 4 }, () => {
+  test("the mirror copies topics such as payments-internal, and reports a requested topic that it does not copy", async (context) => {
     const topics = ["payments-internal", "audit.internal", "devices.heartbeats", "heartbeats", "orders.replica"];
     for (const topic of topics) await write(topic, topic);
-    await clusters.mirror("names", { topics: topics.join() });
+    await mirror(context, "names", { topics: topics.join() });
     for (const topic of topics.slice(0, 3)) assert.deepEqual(await copied(topic, 1), [topic]);
     assert.deepEqual(await copied("names.heartbeats", 1), ["heartbeats"]);
     await waitUntil(clusters.target.kafka, () =>
@@ -48,20 +54,20 @@ describe("the mirror connector", { concurrency: true }, () => {
     );
   });
 
-  test("the mirror copies a 2 MB record that the source cluster accepted compressed", async () => {
+  test("the mirror copies a 2 MB record that the source cluster accepted compressed", async (context) => {
     await write("large", "x".repeat(2_000_000), "small");
-    await clusters.mirror("large", { topics: "large" });
+    await mirror(context, "large", { topics: "large" });
     assert.deepEqual(
       (await copied("large", 2)).map((value) => value?.length),
       [2_000_000, 5],
     );
   });
 
-  test("the mirror resumes from an offset without a topic id, and reports records deleted before they were copied", async () => {
+  test("the mirror resumes from an offset without a topic id, and reports records deleted before they were copied", async (context) => {
     await write("kept", "0", "1", "2");
     await write("trimmed", "0", "1", "2", "3");
     await clusters.source.admin().records.delete([{ topic: "trimmed", partition: 0, offset: 3 }]);
-    await clusters.mirror("resumed", { topics: "kept,trimmed" }, "STOPPED");
+    await mirror(context, "resumed", { topics: "kept,trimmed" }, "STOPPED");
     const { worker, kafka } = clusters.target;
     const partitionOf = (topic: string) => ({ cluster: "resumed", partition: 0, topic });
     const offsets = ["kept", "trimmed"].map((topic) => ({ partition: partitionOf(topic), offset: { offset: 0 } }));
@@ -71,9 +77,9 @@ describe("the mirror connector", { concurrency: true }, () => {
     await waitUntil(kafka, () => /offsets 1 to 2 of trimmed-0 were deleted/.test(traceOf("resumed")));
   });
 
-  test("the mirror with auto.offset.reset=latest stores its start offset, and copies all records of a topic created later", async () => {
+  test("the mirror with auto.offset.reset=latest stores its start offset, and copies all records of a topic created later", async (context) => {
     await write("new-1", "old");
-    await clusters.mirror("latest", { topics: "new-.*", "consumer.auto.offset.reset": "latest" });
+    await mirror(context, "latest", { topics: "new-.*", "consumer.auto.offset.reset": "latest" });
     const { worker, kafka } = clusters.target;
     await waitUntil(kafka, () => worker.storage.offsets.of("latest").length > 0);
     await write("new-2", "first");
@@ -85,9 +91,9 @@ describe("the mirror connector", { concurrency: true }, () => {
     assert.deepEqual(await copied("new-1", 1), ["while stopped"]);
   });
 
-  test("the mirror with auto.offset.reset=latest copies what a later, empty topic gets while the mirror is stopped", async () => {
+  test("the mirror with auto.offset.reset=latest copies what a later, empty topic gets while the mirror is stopped", async (context) => {
     await write("idle-1", "old");
-    await clusters.mirror("idle", { topics: "idle-.*", "consumer.auto.offset.reset": "latest" });
+    await mirror(context, "idle", { topics: "idle-.*", "consumer.auto.offset.reset": "latest" });
     const { worker, kafka } = clusters.target;
     await waitUntil(kafka, () => worker.storage.offsets.of("idle").length === 1);
     await write("idle-2");
@@ -99,7 +105,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     assert.deepEqual(await copied("idle-2", 1), ["while stopped"]);
   });
 
-  test("the mirror copies the offsets of a streams group", async () => {
+  test("the mirror copies the offsets of a streams group", async (context) => {
     await write("words", ..."0123");
     const { cluster } = clusters.source;
     const api = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
@@ -114,24 +120,24 @@ describe("the mirror connector", { concurrency: true }, () => {
       const response = await cluster.send({ group: "counting" }, api, () => ({ ...member, ...part }), { deadline });
       assert.equal(response.errorCode, 0);
     }
-    await clusters.mirror("streams", { topics: "words" });
+    await mirror(context, "streams", { topics: "words" });
     await groupReaches("counting", 3);
   });
 
-  test("the mirror copies the group and the internal topics of a SQL query only if its lists name them", async () => {
+  test("the mirror copies the group and the internal topics of a SQL query only if its lists name them", async (context) => {
     const query = "_samsa-sql-default_query_CTAS_TOTALS_1";
     const changelog = `${query}-aggregate-changelog`;
     await write(changelog, "state");
     await write("sales", "0", "1");
     for (const group of [query, "sales"]) await commit(group, "sales", 1);
-    await clusters.mirror("queries", { topics: "sales,.*-aggregate-changelog" });
+    await mirror(context, "queries", { topics: "sales,.*-aggregate-changelog" });
     await groupReaches("sales", 1);
     await commit("sales", "sales", 2);
     await groupReaches("sales", 2);
     const { topics, groups } = clusters.target.kafka.admin();
     assert.deepEqual(await groups.offsets(query), []);
     assert.ok(!(await topics.list()).some(({ name }) => name === changelog));
-    await clusters.mirror("queries", { topics: "sales,_samsa-sql-.*", groups: "sales,_samsa-sql-.*" });
+    await mirror(context, "queries", { topics: "sales,_samsa-sql-.*", groups: "sales,_samsa-sql-.*" });
     assert.deepEqual(await copied(changelog, 1), ["state"]);
     await groupReaches(query, 1);
   });
@@ -153,7 +159,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     assert.deepEqual(target.worker.names, ["storage"]);
   });
 
-  test("the mirror reports a schema id that the registries of both clusters have given to different schemas", async () => {
+  test("the mirror reports a schema id that the registries of both clusters have given to different schemas", async (context) => {
     const register = async (kafka: Kafka, subject: string, id: number, schema: string): Promise<void> => {
       await kafka.admin().topics.create([{ name: "_schemas", partitions: 1 }]);
       await using producer = kafka.producer();
@@ -165,15 +171,15 @@ describe("the mirror connector", { concurrency: true }, () => {
     await register(source, "prices", 1, '"int"');
     await register(source, ":.other:prices", 1, '"float"');
     await register(source, "prices", 2, '"long"');
-    await clusters.mirror("schemas", { topics: "_schemas" });
+    await mirror(context, "schemas", { topics: "_schemas" });
     await waitUntil(target.kafka, () => /schema id/.test(traceOf("schemas")));
     assert.match(traceOf("schemas"), /^The schema id 2 has one schema in ages and another in prices[^\n]*$/);
   });
 
-  test("the mirror propagates a group's offset reset, unless the group has consumed further in the target cluster", async () => {
+  test("the mirror propagates a group's offset reset, unless the group has consumed further in the target cluster", async (context) => {
     await write("events", ..."0123456789");
     for (const group of ["reset", "moved"]) await commit(group, "events", 8);
-    await clusters.mirror("groups", { topics: "events" });
+    await mirror(context, "groups", { topics: "events" });
     for (const group of ["reset", "moved"]) await groupReaches(group, 8);
     const { groups } = clusters.target.kafka.admin();
     await groups.alterOffsets("moved", [{ topic: "events", partition: 0, offset: 10 }]);
@@ -186,14 +192,14 @@ describe("the mirror connector", { concurrency: true }, () => {
     assert.equal((await groups.offsets("moved"))[0]?.offset, 10);
   });
 
-  test("the mirror copies all records of a topic that is recreated while the mirror runs or is stopped", async () => {
+  test("the mirror copies all records of a topic that is recreated while the mirror runs or is stopped", async (context) => {
     const { worker, reaches } = clusters.target;
     const recreate = async (values: string): Promise<void> => {
       await clusters.source.admin().topics.delete(["recreated"]);
       await write("recreated", ...values);
     };
     await write("recreated", ..."ab");
-    await clusters.mirror("recreated", { topics: "recreated" });
+    await mirror(context, "recreated", { topics: "recreated" });
     await copied("recreated", 2);
     await recreate("cde");
     await copied("recreated", 5);
@@ -205,10 +211,10 @@ describe("the mirror connector", { concurrency: true }, () => {
     await waitUntil(clusters.target.kafka, () => /created again.*before offset 3/.test(traceOf("recreated", clusters)));
   });
 
-  test("the mirror does not commit group offsets that refer to a deleted target topic", async () => {
+  test("the mirror does not commit group offsets that refer to a deleted target topic", async (context) => {
     await write("purged", ..."01234");
     await commit("purging", "purged", 4);
-    await clusters.mirror("purged", { topics: "purged" });
+    await mirror(context, "purged", { topics: "purged" });
     await groupReaches("purging", 4);
     await clusters.target.kafka.admin().topics.delete(["purged"]);
     await groupReaches("purging", 0);
