@@ -10,7 +10,7 @@ import { ReplacedLogDetector } from "./replaced-logs.ts";
 
 let node: RunningNode;
 before(async () => {
-  node = await startNode({ topics: { orders: 1 } });
+  node = await startNode({ topics: { orders: 1, events: 1 } });
 });
 after(() => node?.stop());
 
@@ -31,5 +31,23 @@ test("a reader gets the next records if the broker fails to read the batch befor
   replacedLogs.expect(state, 1, 0);
   await arrival;
   assert.equal(state.take()?.value?.toString(), "new");
+  reader.close();
+});
+
+test("a reader continues with a warning if a broker without fetch sessions returns another batch before its position", async () => {
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, child: () => logger, warn: (message: string) => void warnings.push(message) };
+  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger });
+  await kafka.producer().send("events", [{ value: "old" }, { value: "new" }]);
+  alterResponses(kafka, { Fetch: (response) => Object.assign(response, { sessionId: 0 }) });
+  const replacedLogs = new ReplacedLogDetector(kafka.cluster);
+  const { promise: arrival, resolve: arrived, reject: failed } = Promise.withResolvers<void>();
+  const outOfRange = () => failed(new Error("the log counts as replaced"));
+  const reader = kafka.partitionReader({}, { arrived, outOfRange, failed, replacedLogs });
+  const state = reader.add({ topic: "events", partition: 0, offset: 1 });
+  replacedLogs.expect(state, 1, 0);
+  await arrival;
+  assert.equal(state.take()?.value?.toString(), "new");
+  assert.match(warnings.join(), /before offset 1 of events-0 has changed/);
   reader.close();
 });

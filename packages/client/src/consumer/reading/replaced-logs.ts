@@ -39,6 +39,7 @@ export class ReplacedLogDetector {
   readonly #lastBatches = new WeakMap<ConsumedPartitionState, LastBatch>();
   /** The `identity` of the session in which each partition was compared. */
   readonly #compared = new WeakMap<ConsumedPartitionState, object>();
+  readonly #notComparable = new WeakSet<ConsumedPartitionState>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -76,7 +77,7 @@ export class ReplacedLogDetector {
         const requested = session.find(topic, topicId, data.partitionIndex);
         if (requested === undefined || this.#compared.get(requested.state) === session.identity) continue;
         // Without a session, each response has all partitions.
-        if (response.sessionId === 0 && !data.records?.length) continue;
+        if (response.sessionId === 0 && (!data.records?.length || this.#notComparable.has(requested.state))) continue;
         if (data.errorCode === errorCode.NONE && data.divergingEpoch.endOffset < 0) due.push([data, requested]);
       }
     }
@@ -86,6 +87,7 @@ export class ReplacedLogDetector {
         const [data, requested] = next;
         const matches = await this.#matchesLog(requested);
         if (matches === true) this.#compared.set(requested.state, session.identity);
+        else if (matches === false && response.sessionId === 0) this.#stopComparing(requested);
         else if (matches === false) {
           errors.set(data, errorCode.OFFSET_OUT_OF_RANGE);
           // The fetcher asks twice, and the next response of this session would leave out an idle partition.
@@ -95,6 +97,17 @@ export class ReplacedLogDetector {
     };
     await Promise.all(Array.from({ length: Math.min(due.length, readsAtOnce) }, compareNext));
     return errors;
+  }
+
+  /**
+   * Brokers that build their batches for each fetch have no fetch sessions. If their other CRCs counted as a replaced log,
+   * the partition would be read again without end.
+   */
+  #stopComparing({ state, offset }: FetchSessionPartition): void {
+    this.#notComparable.add(state);
+    this.#cluster.world.logger.warn(
+      `The batch before offset ${offset} of ${state.name} has changed. Its broker offers no fetch session and may build batches anew, so reading continues. If its data directory was restored, reset the partition's offset.`,
+    );
   }
 
   /** Resolves to undefined if the batch cannot be read now, as while it is loaded from remote storage. */
