@@ -166,15 +166,23 @@ test("CORRELATION is exact for large values that are close together, also with a
   assertSimilar(result(merge(add([[3, 0]]), stored)), -0.5);
 });
 
+/** Whether the result is reported after the rows of a table were added, deleted, and added again. */
+function isReportedAfter(call: string, added: number[], deleted: number[], addedAgain: number[] = []): boolean {
+  const { add, subtract, misfit } = compileTestAggregate(call, "v DOUBLE");
+  takeValueLosses();
+  const state = add(column(...addedAgain), subtract(column(...deleted), add(column(...added))));
+  return takeValueLosses().length > 0 || misfit?.(state) !== undefined;
+}
+
 test("STDDEV_SAMPLE and CORRELATION report the subtraction of a value that has rounded the others away", () => {
-  for (const call of ["STDDEV_SAMPLE(v)", "CORRELATION(v, v)"])
-    for (const outlier of [1e9, 100])
-      for (const values of [column(1, 2, 3, outlier), column(outlier, 1, 2, 3)]) {
-        const { add, subtract } = compileTestAggregate(call, "v DOUBLE");
-        takeValueLosses();
-        subtract(column(outlier), add(values));
-        assert.equal(takeValueLosses().length, outlier === 100 ? 0 : 1, `${call} of ${values}`);
-      }
+  for (const call of ["STDDEV_SAMPLE(v)", "CORRELATION(v, v)"]) {
+    for (const outlier of [1e9, 100]) {
+      assert.equal(isReportedAfter(call, [1, 2, 3, outlier], [outlier]), outlier > 100, call);
+      assert.equal(isReportedAfter(call, [outlier, 1, 2, 3], [outlier], [2]), outlier > 100, call);
+    }
+    assert.ok(isReportedAfter(call, [1, 2, 3, 1e3, 1e6, 1e9], [1e9, 1e6, 1e3]), `${call} in steps`);
+    assert.ok(isReportedAfter(call, [1e9, 1e-9], [1e9], [2e-9]), `${call} after a single value`);
+  }
 });
 
 test("STDDEV_SAMPLE and CORRELATION report an inexact subtraction among small values too", () => {
@@ -183,12 +191,38 @@ test("STDDEV_SAMPLE and CORRELATION report an inexact subtraction among small va
     ["STDDEV_SAMPLE(v)", [0, 0, 0], 0.1, false],
     ["STDDEV_SAMPLE(v)", [1, 1, 1], 500, false],
     ["CORRELATION(v, v)", [1000.001, 1000.002, 1000.003], 1e5, true],
+    ["CORRELATION(v, v)", [1e-6, 2e-6, 3e-6], 1000, true],
     ["CORRELATION(v, v)", [1, 1, 1], 500, false],
-  ] as const) {
-    const { add, subtract } = compileTestAggregate(call, "v DOUBLE");
-    takeValueLosses();
-    subtract(column(outlier), add(column(outlier, ...values)));
-    assert.equal(takeValueLosses().length > 0, isReported, `${call} of ${values}`);
+  ] as const)
+    for (const added of [
+      [outlier, ...values],
+      [...values, outlier],
+    ])
+      assert.equal(isReportedAfter(call, added, [outlier]), isReported, `${call} of ${added}`);
+});
+
+test("CORRELATION reports that later rows are far from a first row that was subtracted", () => {
+  const rows = Array.from({ length: 1000 }, (_, index) => index % 2);
+  assert.ok(isReportedAfter("CORRELATION(v, v)", [9e5, 0, 1], [9e5], rows));
+});
+
+test("CORRELATION is NaN if a subtraction leaves a constant column", () => {
+  const { add, subtract, result } = compileTestAggregate("CORRELATION(v, w)", "v DOUBLE, w INT");
+  for (let cents = 1; cents < 20; cents++) {
+    const rows = [
+      [cents / 100, 1],
+      [0.7, 4],
+      [1.3, 4],
+      [9.99, 4],
+    ];
+    assert.equal(result(subtract(rows.slice(0, 1), add(rows))), Number.NaN);
+  }
+});
+
+test("STDDEV_SAMPLE and CORRELATION do not report an update of the only value that differs", () => {
+  for (const call of ["STDDEV_SAMPLE(v)", "CORRELATION(v, v)"]) {
+    assert.ok(!isReportedAfter(call, [9.99, 9.99, 19.99], [19.99], [24.99]), call);
+    assert.ok(!isReportedAfter(call, [0, 0, 5e6], [5e6], [6e6]), call);
   }
 });
 
