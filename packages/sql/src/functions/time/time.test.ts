@@ -176,3 +176,31 @@ test("PARSE_DATE prefers the optional section whose letters have as many digits 
     "PARSE_DATE('05.03.21 10:00', '[dd.MM.yyyy][dd.MM.yy]')": "2021-03-05",
   });
 });
+
+test("PARSE_DATE ignores the text after a complete date in an optional section without a report", () => {
+  for (const [text, pattern, date] of [
+    ["2021-03-05 10:00", "[yyyy-MM-dd][dd.MM.yyyy]", "2021-03-05"],
+    ["0001-01-01T00:00:00", "[yyyy-MM-dd][dd.MM.yyyy]", "0001-01-01"],
+    ["2021-064 10:00", "[yyyy-MM-dd][yyyy-DDD]", "2021-03-05"],
+    ["2021-03-05 10:00", "[yyyy-DDD][yyyy-MM-dd]", "2021-03-05"],
+    ["2021-03-05 10:00", "[yyyy-MM-dd][yyyy]", "2021-03-05"],
+    ["2021-03-05", "yyyy[-MM]", "2021-03-01"],
+    ["2021-03 ", "yyyy-MM[-dd]", "2021-03-01"],
+  ] as const) {
+    takeValueLosses();
+    const days = new TimePattern(pattern).readLenientDate(text);
+    assert.deepEqual([new TimePattern("yyyy-MM-dd").writeDate(days), takeValueLosses()], [date, []], text);
+  }
+});
+
+test("WET and WEST have their own offset in the years in which their zones differed", () => {
+  check({
+    "PARSE_TIMESTAMP('1940-01-01 12:00 WET', 'yyyy-MM-dd HH:mm z')": "1940-01-01T12:00:00.000",
+    "PARSE_TIMESTAMP('1970-01-01 12:00 WET', 'yyyy-MM-dd HH:mm z')": "1970-01-01T12:00:00.000",
+    "PARSE_TIMESTAMP('1978-07-01 12:00 WEST', 'yyyy-MM-dd HH:mm z')": "1978-07-01T11:00:00.000",
+    "PARSE_TIMESTAMP('1978-07-01 12:00 Western European Summer Time', 'yyyy-MM-dd HH:mm zzzz')":
+      "1978-07-01T11:00:00.000",
+    "PARSE_TIMESTAMP('1995-07-01 12:00 Europe/Lisbon', 'yyyy-MM-dd HH:mm z')": "1995-07-01T10:00:00.000",
+    "FORMAT_TIMESTAMP('1978-07-01T11:00', 'HH:mm VV', 'WEST')": "12:00 Europe/Lisbon",
+  });
+});

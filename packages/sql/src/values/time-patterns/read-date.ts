@@ -17,16 +17,7 @@ const firstShortYear = 1950;
 
 /** Returns the days since 1970-01-01. Throws an Error if the text does not match. */
 export function parseDateWithPattern(pattern: string, parts: readonly TimePatternPart[], text: string): number {
-  const fields: Fields = new Map();
-  let end = readParts(parts, text, 0, fields, true);
-  if (end !== text.length) {
-    fields.clear();
-    end = readParts(parts, text, 0, fields, false);
-  }
-  if (end === undefined || end === 0) throw new Error(`'${text}' does not match the pattern '${pattern}'.`);
-  // The remaining text may be meant for the optional section.
-  if (end < text.length && parts.at(-1)?.kind === "optional")
-    reportValueLoss(`'${text.slice(end)}' does not match the pattern '${pattern}', so it is ignored.`);
+  const fields = readFields(pattern, parts, text);
   const year = fields.get("y") ?? fields.get("u") ?? 1970;
   const month = fields.get("M") ?? fields.get("L") ?? 1;
   const first = LocalDate.of(fields.get("G") === 0 ? 1 - year : year, 1, 1);
@@ -44,29 +35,57 @@ export function parseDateWithPattern(pattern: string, parts: readonly TimePatter
   return date.toEpochDay();
 }
 
+/** Prefers a match in which each number has as many digits as letters. */
+function readFields(pattern: string, parts: readonly TimePatternPart[], text: string): Fields {
+  const fields: Fields = new Map();
+  const exactEnd = readParts(parts, text, 0, fields, "all");
+  if (exactEnd) {
+    const rest = text.slice(exactEnd);
+    if (rest.trim() === "" || !(/^\d/.test(rest) || lacksField(parts, fields))) return fields;
+  }
+  fields.clear();
+  const end = readParts(parts, text, 0, fields, "none");
+  if (!end) throw new Error(`'${text}' does not match the pattern '${pattern}'.`);
+  // The remaining text may be meant for an optional section.
+  const rest = text.slice(end).trimEnd();
+  if (rest !== "" && parts.at(-1)?.kind === "optional" && (/^[-./:]\d/.test(rest) || lacksField(parts, fields)))
+    reportValueLoss(`'${rest}' does not match the pattern '${pattern}', so it is ignored.`);
+  return fields;
+}
+
+/** Whether the pattern has an era, year, month or day that was not read. */
+function lacksField(parts: readonly TimePatternPart[], fields: Fields): boolean {
+  const unread = ["G", "yu", "MLD", "dD"].filter((letters) => ![...letters].some((each) => fields.has(each))).join("");
+  return parts.some((part) =>
+    part.kind === "optional" ? lacksField(part.parts, fields) : part.kind === "field" && unread.includes(part.letter),
+  );
+}
+
 /**
- * Returns the index after the parsed text; undefined if it does not match. With `isExact`, several letters need as many
- * digits, which selects the right one of several optional sections.
+ * Returns the index after the parsed text; undefined if it does not match. `needsDigits` says which fields must not be
+ * shortened, which selects the right one of several optional sections.
  */
 function readParts(
   parts: readonly TimePatternPart[],
   text: string,
   start: number,
   fields: Fields,
-  isExact: boolean,
+  needsDigits: "all" | "year" | "none",
 ): number | undefined {
   let at: number | undefined = start;
   for (const [index, part] of parts.entries()) {
     if (part.kind === "literal") at = endOfWord(text, at, part.text);
     else if (part.kind === "field") {
-      const hasWidth = isExact && part.count > 1 && isNumber(part, false);
+      const hasWidth = needsDigits === "all" && part.count > 1 && isNumber(part, false);
       const end = readField(part, hasWidth || isNumber(parts[index + 1], part.count > 1), text, at, fields);
-      at = hasWidth && end !== at + part.count ? undefined : end;
+      if (end === undefined || (hasWidth && end !== at + part.count)) return undefined;
+      const lacksCentury =
+        "yu".includes(part.letter) && text.slice(at, end).trim().length <= 2 && Number(fields.get(part.letter)) < 100;
+      at = lacksCentury && needsDigits === "year" ? undefined : end;
     } else {
       const found: Fields = new Map();
-      const end = readParts(part.parts, text, at, found, isExact);
-      // A year without its century is meant for another section.
-      if (end === undefined || ((found.get("y") ?? found.get("u") ?? 100) < 100 && !isExact)) continue;
+      const end = readParts(part.parts, text, at, found, needsDigits === "all" ? "all" : "year");
+      if (end === undefined) continue;
       for (const [letter, value] of found) setParsedField(fields, letter, value);
       at = end;
     }

@@ -150,6 +150,9 @@ function readOffset(text: string, at: number, fields: ParsedTimeFields): number 
   return at + found[0].length;
 }
 
+/** `WEST` is also the start of `Western European Summer Time`. */
+const zoneNamesLongestFirst = [...timeZonesByName.keys()].sort((one, other) => other.length - one.length);
+
 const wordOfZone = /[A-Za-z][\w/+-]*(?::\d\d)*/y;
 
 function zoneReader({ letter }: FieldPatternPart, next: TimePatternPart | undefined): TimeFieldParser {
@@ -171,7 +174,7 @@ function readZone(text: string, at: number, fields: ParsedTimeFields): number | 
   const rest = text.slice(at).toUpperCase();
   const name = timeZonesByName.has(word.toUpperCase())
     ? word
-    : [...timeZonesByName.keys()].find((each) => rest.startsWith(each));
+    : zoneNamesLongestFirst.find((each) => rest.startsWith(each));
   fields.set("zone", name ?? word);
   return at + (name ?? word).length;
 }

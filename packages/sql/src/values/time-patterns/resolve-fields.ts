@@ -110,6 +110,10 @@ export function resolveOffsetSeconds(fields: Fields, localMs: number, defaultZon
   const earlier = utcOffsetOfLocalTime(zone, localMs);
   const name = fields.get("zoneName");
   if (name === undefined) return earlier;
+  // Lisbon has not always had Western European time, nor have the Canary Islands. Where they differ, the name decides.
+  const isWestern = /^WE(?:S?T$|STERN EUROPEAN )/i.test(written ?? "");
+  if (isWestern && earlier !== utcOffsetOfLocalTime(parseTimeZone("Atlantic/Canary"), localMs))
+    return /^WEST$|SUMMER/.test(String(name)) ? 3600 : 0;
   const later = utcOffsetSecondsAt(zone, localMs + dayMs);
   if (later === earlier || utcOffsetSecondsAt(zone, localMs - later * 1000) !== later) return earlier;
   const isNamed = [false, true].some((isFull) => timeZoneDisplayName(zone.id(), later, isFull).toUpperCase() === name);
