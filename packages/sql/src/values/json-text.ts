@@ -41,7 +41,13 @@ export function valueToJson(value: SqlValue, type: SqlType): string {
   }
 }
 
-/** The name of an entry in an object. A nested key is JSON, because different ones can have the same text. */
+/** The name of an entry in an object. A nested key is JSON if its text could be that of another one. */
 export function formatMapKey(key: SqlValue, type: SqlType): string {
-  return ["ARRAY", "MAP", "STRUCT"].includes(type.kind) ? valueToJson(key, type) : formatSqlValue(key, type);
+  return typeof key === "object" && hasAmbiguousText(key) ? valueToJson(key, type) : formatSqlValue(key, type);
+}
+
+/** Whether the value has a VARCHAR that looks like NULL, like no item, or like the punctuation around it. */
+function hasAmbiguousText(value: unknown): boolean {
+  if (typeof value === "string") return /^(?:null)?$|[",=[\]{}]/.test(value);
+  return (Array.isArray(value) || value instanceof Map) && [...value].some(hasAmbiguousText);
 }

@@ -63,7 +63,7 @@ test("JSON functions serialize SQL values to JSON strings", () => {
     "JSON_CONCAT('[]', '[]')": "[]",
     "JSON_CONCAT('[1]', 'abc')": "NULL",
     "TO_JSON_STRING(9007199254740993)": "9007199254740993",
-    "TO_JSON_STRING(MAP(ARRAY['a, b'] := 1, ARRAY['a', 'b'] := 2))": String.raw`{"[\"a, b\"]":1,"[\"a\",\"b\"]":2}`,
+    "TO_JSON_STRING(MAP(ARRAY['a, b'] := 1, ARRAY['a', 'b'] := 2))": String.raw`{"[\"a, b\"]":1,"[a, b]":2}`,
     "TO_JSON_STRING(1.10)": "1.10",
     "TO_JSON_STRING('a\"b')": '"a\\"b"',
     "TO_JSON_STRING(CAST(NULL AS INT))": "null",
@@ -96,4 +96,18 @@ test("JSON_ARRAY_CONTAINS compares numbers by their exact value, and objects in 
     ["[2]", "ARRAY[2, 3]", false],
   ] as const)
     check({ [`JSON_ARRAY_CONTAINS('[${item}]', ${value})`]: String(isSame) });
+});
+
+test("TO_JSON_STRING names a nested key of a MAP by its text, or by its JSON if the text is ambiguous", () => {
+  for (const [key, name] of [
+    ["ARRAY[1, 2]", "[1, 2]"],
+    ["STRUCT(a := 1, b := 'x y')", "Struct{A=1,B=x y}"],
+    ["ARRAY[TO_BYTES('!', 'utf8')]", "[IQ==]"],
+    ["ARRAY['null']", '["null"]'],
+    ["ARRAY['']", '[""]'],
+    [`ARRAY['"a"']`, String.raw`["\"a\""]`],
+    ["MAP('a=b' := 'c')", '{"a=b":"c"}'],
+    ["STRUCT(a := ARRAY['x, y'])", '{"A":["x, y"]}'],
+  ] as const)
+    check({ [`TO_JSON_STRING(MAP(${key} := 1))`]: JSON.stringify({ [name]: 1 }) });
 });
