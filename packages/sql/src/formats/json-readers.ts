@@ -1,5 +1,5 @@
 /**
- * Converts parsed JSON to column values. Texts convert to numbers and numbers to texts, as in ksqlDB. Any other type
+ * Converts parsed JSON to column values. Texts convert to numbers and booleans, and those to texts. Any other type
  * mismatch throws an Error that names the column.
  */
 
@@ -36,7 +36,7 @@ import {
 import { fieldMismatchReport, isFieldIgnored, joinFieldPath } from "./typed/unread-fields.ts";
 
 export interface JsonReaderOptions extends FormatReadOptions {
-  /** In an inserted row a text may stand for a BOOLEAN, and ignored fields and digits are reported. */
+  /** In an inserted row ignored fields and digits are reported. */
   readonly isInserted?: boolean;
   /** For the outermost fields. */
   readonly guard?: ColumnReaderWrapper;
@@ -263,11 +263,7 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
     }
     case "BOOLEAN": {
       const readOther = otherReader(type, path, options);
-      return (json) => {
-        if (typeof json === "boolean") return json;
-        if (options.isInserted !== true) throw wrong(path, type, json);
-        return readOther(json);
-      };
+      return (json) => (typeof json === "boolean" ? json : readOther(json));
     }
     case "VARCHAR":
       return (json) => {

@@ -36,7 +36,7 @@ test("the JSON format converts fields to the column types", () => {
     ["d DECIMAL(4, 2)", '{"d":1.1}', [110n]],
     ["d DECIMAL(4, 2)", '{"d":"1.10"}', [110n]],
     ["d DECIMAL(30, 20)", '{"d":1234567890.12345678901234567890}', [123456789012345678901234567890n]],
-    ["b BOOLEAN", '{"b":true}', [true]],
+    ["a BOOLEAN, b BOOLEAN, c BOOLEAN", '{"a":true,"b":"TRUE","c":"false"}', [true, true, false]],
     [
       "a STRING, b STRING, c STRING",
       '{"a":1.10,"b":true,"c":{"x": [9007199254740993]}}',
@@ -76,7 +76,7 @@ test("the JSON format supports a single unwrapped column", () => {
 test("a JSON field of the wrong type is an error that names the column and its type", () => {
   const cases: [columns: string, json: string, message: string][] = [
     ["id INT", '{"id":"x"}', '`ID` is INTEGER, but the JSON has "x".'],
-    ["b BOOLEAN", '{"b":"true"}', '`B` is BOOLEAN, but the JSON has "true".'],
+    ["b BOOLEAN", '{"b":"yes"}', '`B` is BOOLEAN, but the JSON has "yes".'],
     ["id INT", '{"id":2147483648}', "`ID` is INTEGER, but the JSON has 2147483648."],
     ["id BIGINT", '{"id":9223372036854775808}', "`ID` is BIGINT, but the JSON has 9223372036854775808."],
     ["d DECIMAL(4, 2)", '{"d":123.4}', "`D` is DECIMAL(4, 2), but the JSON has 123.4."],
