@@ -34,6 +34,7 @@ export function compareObjectSchemas(
     ...compareRequired(reader, writer, path),
     ...compareAdditional(reader, writer, path, comparing),
     ...comparePatternProperties(reader, writer, path, comparing),
+    ...compareChangedPatterns(reader, writer, path, comparing),
     ...comparePropertyNames(reader, writer, path, comparing),
     ...compareDependencies(reader, writer, path, comparing),
   ];
@@ -157,6 +158,70 @@ function comparePatternProperties(
   return [...schemasOf(reader.patternProperties)].flatMap(([pattern, schema]) => {
     const before = written.get(pattern);
     return before === undefined ? [] : comparing.compare(schema, before, `${path}/patternProperties/${pattern}`);
+  });
+}
+
+/** Patterns cannot be compared with each other, so those that only one schema has are tried on example names. */
+function compareChangedPatterns(
+  reader: JsonSchemaObject,
+  writer: JsonSchemaObject,
+  path: string,
+  comparing: JsonSchemaComparisonContext,
+): readonly Incompatibility[] {
+  const [read, written] = [schemasOf(reader.patternProperties), schemasOf(writer.patternProperties)];
+  const patterns = [...read.keys(), ...written.keys()];
+  const changed = patterns.filter((pattern) => read.has(pattern) !== written.has(pattern));
+  // With an empty alternative, each supported pattern matches.
+  if (changed.length === 0 || !patterns.every((pattern) => comparing.matches(`${pattern}|`, ""))) return [];
+  const declared = [...schemasOf(writer.properties).keys()];
+  return changed.flatMap((pattern) => {
+    const example = exampleNameOf(pattern, comparing);
+    const names = mayExcludeNames(writer) ? declared : [...declared, example, `${example}x`];
+    const refused = names.find((name) => {
+      if (!comparing.matches(pattern, name)) return false;
+      const before = schemasOfProperty(writer, name, comparing);
+      const isRead = (now: JsonSchema) => before.some((each) => comparing.compare(now, each, path).length === 0);
+      return !schemasOfProperty(reader, name, comparing).every(isRead);
+    });
+    if (refused === undefined) return [];
+    return {
+      rule: read.has(pattern) ? "PATTERN_PROPERTY_ADDED" : "PATTERN_PROPERTY_REMOVED",
+      path: `${path}/patternProperties/${pattern}`,
+      message: `the writer allows values of a property such as ${JSON.stringify(refused)} that the reader does not`,
+    };
+  });
+}
+
+/** Whether other keywords than those of `schemasOfProperty` may forbid a property. */
+function mayExcludeNames(schema: JsonSchemaObject): boolean {
+  return (
+    ![schema.type ?? "object"].flat().includes("object") ||
+    ["propertyNames", "anyOf", "oneOf", "enum", "const"].some((keyword) => keyword in schema) ||
+    (hasSubschemas(schema) && "unevaluatedProperties" in schema)
+  );
+}
+
+/** All schemas that the value of a property must match. */
+function schemasOfProperty(
+  schema: JsonSchemaObject,
+  name: string,
+  comparing: JsonSchemaComparisonContext,
+): readonly JsonSchema[] {
+  const { properties } = schema;
+  const own = isJsonSchemaObject(properties) && Object.hasOwn(properties, name) ? [properties[name]] : [];
+  for (const [pattern, each] of schemasOf(schema.patternProperties))
+    if (comparing.matches(pattern, name)) own.push(each);
+  return (own.length > 0 ? own : [additionalOf(schema) ?? true]).filter(isJsonSchema);
+}
+
+const patternAtom = /(\\.|\[(?:\\.|[^\\\]])*]?|\(\?:|.)(?:\{(\d\d?)(?:,\d*)?})?[*+?]*/gs;
+
+/** A name that most patterns match: the first alternatives, with one character of each class. */
+function exampleNameOf(pattern: string, { matches }: JsonSchemaComparisonContext): string {
+  return pattern.replaceAll(/\|[^()]*/g, "").replaceAll(patternAtom, (_, atom: string, count = "1") => {
+    if (/^[()^$]/.test(atom)) return "";
+    const character = /^[\\[.]/.test(atom) ? [...`a0A${atom} `].find((each) => matches(atom, each)) : atom;
+    return (character ?? "").repeat(Number(count));
   });
 }
 

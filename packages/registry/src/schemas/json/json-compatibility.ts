@@ -50,9 +50,10 @@ export function findJsonIncompatibilities(
     const written = partsOf(writer, readerSchema.documents.has(writer) ? readerSchema : writerSchema);
     const read = partsOf(reader, writerSchema.documents.has(reader) ? writerSchema : readerSchema);
     const choice = choiceOf(written);
+    const choices = choice === undefined ? [undefined] : written.flatMap((each) => choiceOf([each]) ?? []);
     const found = read.flatMap((part) => [
       ...rules.flatMap((rule) => fewest(written.map((each) => ruled(rule, part, each, path)))),
-      ...compareChoices(part, writer, choice, path),
+      ...fewest(choices.map((each) => compareChoices(part, writer, each, path))),
     ]);
     // Each of several types may be one that is read, though the choice itself says nothing of the type.
     const isEachRead =
@@ -76,6 +77,7 @@ export function findJsonIncompatibilities(
   ): readonly Incompatibility[] {
     const read = choiceOf([reader]);
     if (read === undefined) return [];
+    comparison.step();
     const location = `${path}/${read.keyword}`;
     const isRead = (schema: JsonSchema) =>
       read.branches.some((branch, index) => compare(branch, schema, `${location}/${index}`).length === 0);
@@ -154,9 +156,17 @@ function compareConditions(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
+  { compare }: JsonSchemaComparisonContext,
 ): readonly Incompatibility[] {
   return ["if", "then", "else"]
-    .filter((keyword) => JSON.stringify(reader[keyword]) !== JSON.stringify(writer[keyword]))
+    .filter((keyword) => {
+      const [read, written] = [reader[keyword], writer[keyword]];
+      const text = JSON.stringify(read);
+      if (text !== JSON.stringify(written)) return true;
+      // The same text can refer to definitions that have changed.
+      if (!isJsonSchema(read) || !isJsonSchema(written) || !text.includes('"$ref"')) return false;
+      return compare(read, written, path).length > 0 || (keyword === "if" && compare(written, read, path).length > 0);
+    })
     .map((keyword) => ({
       rule: "CONDITIONAL_CHANGED",
       path: `${path}/${keyword}`,

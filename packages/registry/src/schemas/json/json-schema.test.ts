@@ -162,3 +162,67 @@ test("the definitions to which not refers are compared", () => {
   assert.deepEqual(rulesOf(excluding(1), excluding(1, 2)), []);
   assert.deepEqual(rulesOf(excluding(1), { not: { enum: [1] } }), []);
 });
+
+const [text, integer] = [{ type: "string" }, { type: "integer" }];
+const closed = (patternProperties: object) => ({ patternProperties, additionalProperties: false });
+
+test("a pattern of properties that is added or removed is incompatible if the reader refuses a written property", () => {
+  for (const pattern of [
+    "^x-",
+    String.raw`^\d{4}$`,
+    "^(?:en|de)_[A-Z]+$",
+    String.raw`a\.b|c`,
+    "^[^a-z]*?.$",
+    "^[äö]",
+  ]) {
+    const patternProperties = { [pattern]: text };
+    for (const [reader, writer] of [
+      [{ patternProperties }, {}],
+      [{ patternProperties }, { additionalProperties: integer }],
+      [closed({}), closed(patternProperties)],
+      [{ additionalProperties: integer }, closed(patternProperties)],
+      [closed({ "": integer }), closed(patternProperties)],
+    ])
+      assert.notDeepEqual(rulesOf(reader, writer), [], JSON.stringify([reader, writer]));
+  }
+  const properties = { id: { type: ["string", "integer"] } };
+  assert.equal(rulesOf({ ...closed({ "^i": text }), properties }, { ...closed({}), properties }).length, 1);
+});
+
+test("a pattern of properties can be added, removed or rewritten if the reader accepts all written properties", () => {
+  const before = closed({ "^a": text });
+  for (const [reader, writer] of [
+    [closed({ "^a": text, "^b": integer }), before],
+    [closed({ "^(a|b)": text }), before],
+    [closed({ "^(?!b)": text }), before],
+    [{ additionalProperties: text }, before],
+    [{}, before],
+    [{ patternProperties: { "^a": {} } }, {}],
+    [{ patternProperties: { "^a": text } }, { patternProperties: { ".*": text } }],
+    [{ patternProperties: { "^a": text } }, { propertyNames: { pattern: "^b" } }],
+    [{ patternProperties: { "^a": text } }, { allOf: [{}], unevaluatedProperties: false }],
+    [closed({}), closed({ "^a": false })],
+    [{ type: ["string", "object"], patternProperties: { "^a": text } }, text],
+    [{ patternProperties: { "^a": text }, anyOf: [before] }, { anyOf: [before] }],
+  ])
+    assert.deepEqual(rulesOf(reader, writer), [], JSON.stringify([reader, writer]));
+});
+
+test("the definitions to which if, then and else refer are compared", () => {
+  const conditional = (keyword: string, ...values: number[]) => ({
+    ...{ if: true, [keyword]: { $ref: "#/$defs/a" } },
+    $defs: { a: { enum: values } },
+  });
+  for (const keyword of ["if", "then", "else"]) {
+    assert.deepEqual(rulesOf(conditional(keyword, 1), conditional(keyword, 1)), []);
+    assert.equal(rulesOf(conditional(keyword, 1), conditional(keyword, 1, 2)).length, 1);
+    assert.equal(rulesOf(conditional(keyword, 1, 2), conditional(keyword, 1)).length, keyword === "if" ? 1 : 0);
+  }
+});
+
+test("a schema with several lists of alternatives is compatible with itself", () => {
+  const eitherOf = (...names: string[]) => ({ anyOf: names.map((name) => ({ required: [name] })) });
+  const schema = { allOf: [eitherOf("a", "b"), eitherOf("c", "d")] };
+  assert.deepEqual(rulesOf(schema, schema), []);
+  assert.equal(rulesOf({ allOf: [eitherOf("a", "b"), eitherOf("c")] }, schema).length, 1);
+});
