@@ -6,7 +6,7 @@ import { messageOf } from "@samsa/env";
 import protobuf from "protobufjs";
 import descriptors, { type IDescriptorProto, type IFieldDescriptorProto } from "protobufjs/ext/descriptor.js";
 import { InvalidSchema } from "../schema.ts";
-import { type ProtoStatement, protoKeywordOf } from "./proto-statements.ts";
+import { type ProtoStatement, protoKeywordOf, publicImportsOf } from "./proto-statements.ts";
 
 const { FeatureSet, FileDescriptorProto, FileOptions } = descriptors as unknown as {
   readonly [name: string]: protobuf.Type;
@@ -20,23 +20,30 @@ const { FeatureSet, FileDescriptorProto, FileOptions } = descriptors as unknown 
 export function serializeFileDescriptor(file: protobuf.IParserResult, statements: readonly ProtoStatement[]): string {
   const scope = file.package === undefined ? file.root : (file.root.lookup(file.package) as protobuf.NamespaceBase);
   const syntax = syntaxOf(statements);
-  const named = <T extends protobuf.ReflectionObject>(keyword: string) =>
-    statements
-      .filter((each) => protoKeywordOf(each) === keyword && each.body !== undefined)
-      .map(({ tokens }) => scope.get(tokens.at(-1) ?? "") as T);
+  const compile = <T extends protobuf.ReflectionObject>(keyword: string, toDescriptor: (type: T) => object) =>
+    statements.flatMap((statement) => {
+      const { tokens, body } = statement;
+      if (protoKeywordOf(statement) !== keyword || body === undefined) return [];
+      const compiled: { options?: { features?: unknown } } = toDescriptor(scope.get(tokens.at(-1) ?? "") as T);
+      // The library copies the features of the file to its types, where protoc refuses most of them.
+      const { features } = FileOptions.fromObject(fileOptionsOf(body)) as { readonly features?: unknown };
+      if (compiled.options) compiled.options.features = features;
+      return compiled;
+    });
   const descriptor = FileDescriptorProto.fromObject({
     name: "schema.proto",
     package: file.package ?? "",
     syntax: syntax.startsWith("proto") ? syntax : "editions",
     ...(syntax.startsWith("proto") ? {} : { edition: `EDITION_${syntax}` }),
     dependency: file.imports ?? [],
+    publicDependency: publicImportsOf(statements).map((name) => file.imports?.indexOf(name)),
     options: FileOptions.fromObject(fileOptionsOf(statements)),
   }) as protobuf.Message & { messageType: unknown[]; enumType: unknown[]; service: unknown[] };
-  descriptor.messageType = named<protobuf.Type>("message").map((type) =>
-    withFullNames(type, type.toDescriptor(syntax)),
+  descriptor.messageType = compile<protobuf.Type>("message", (type) =>
+    correctDescriptor(type, type.toDescriptor(syntax), statements),
   );
-  descriptor.enumType = named<protobuf.Enum>("enum").map((type) => type.toDescriptor());
-  descriptor.service = named<protobuf.Service>("service").map((service) => service.toDescriptor());
+  descriptor.enumType = compile<protobuf.Enum>("enum", (type) => type.toDescriptor());
+  descriptor.service = compile<protobuf.Service>("service", (service) => service.toDescriptor());
   return Buffer.from(FileDescriptorProto.encode(descriptor).finish()).toString("base64");
 }
 
@@ -51,11 +58,38 @@ function fileOptionsOf(statements: readonly ProtoStatement[]): { readonly [name:
     const isTrue = value === "true" || (value === "false" ? false : undefined);
     return [protobuf.util.camelCase(name), isTrue ?? value.replaceAll('"', "")] as const;
   });
-  return Object.fromEntries(options.filter(([name]) => name in FileOptions.fields));
+  // Features are set as `features.name = VALUE`, or as `features = { name: VALUE }`.
+  const features = statements.flatMap(({ tokens }) => {
+    const text = tokens[0] === "option" && tokens[1]?.startsWith("features") ? tokens.join(" ") : "";
+    return Array.from(text.matchAll(/(?:features\.| )(\w+) [=:] (\w+)/g), ([, name = "", value]) => [
+      protobuf.util.camelCase(name),
+      value,
+    ]);
+  });
+  return {
+    ...Object.fromEntries(options.filter(([name]) => name in FileOptions.fields)),
+    ...(features.length > 0 && { features: Object.fromEntries(features) }),
+  };
 }
 
-/** Like protoc: `toDescriptor` shortens the names of types, which other programs cannot resolve. */
-function withFullNames(type: protobuf.Type, descriptor: IDescriptorProto): IDescriptorProto {
+/**
+ * Gives the result of protoc. `toDescriptor` shortens the names of types, which other programs cannot resolve, and
+ * changes defaults. `scope` has the statement that declares the message.
+ */
+function correctDescriptor(
+  type: protobuf.Type,
+  descriptor: IDescriptorProto,
+  scope: readonly ProtoStatement[],
+): IDescriptorProto {
+  const { body = [] } = scope.find((each) => each.body && declaredNameOf(each) === type.name) ?? {};
+  const statements = body.flatMap((each) => (protoKeywordOf(each) === "oneof" && each.body) || each);
+  const byName = new Map(statements.map((each) => [declaredNameOf(each), each.tokens]));
+  const oneofNames = new Map(
+    body.flatMap(({ tokens: [keyword, name = ""] }) =>
+      keyword === "oneof" ? [[protobuf.util.camelCase(name), name]] : [],
+    ),
+  );
+  for (const oneof of descriptor.oneofDecl ?? []) oneof.name = oneofNames.get(oneof.name ?? "") ?? oneof.name ?? "";
   // The library puts the entry types of maps first. Message indexes do not count them, so they must come last.
   const others = [...(descriptor.nestedType ?? [])];
   const entries = others.splice(0, type.fieldsArray.filter(({ map }) => map).length);
@@ -64,10 +98,16 @@ function withFullNames(type: protobuf.Type, descriptor: IDescriptorProto): IDesc
     const written = descriptor.field?.[index];
     if (written === undefined) continue;
     const { resolvedType } = field;
+    if (written.defaultValue)
+      written.defaultValue = exactDefaultOf(field, byName.get(written.name)) ?? written.defaultValue;
+    if (field.delimited && resolvedType instanceof protobuf.Type) {
+      if ("group" in resolvedType && resolvedType.group) written.name = resolvedType.name.toLowerCase();
+      else written.type = messageTypeNumber;
+    }
     if (field.map) {
       const entry = entries.shift();
       if (entry === undefined) continue;
-      entry.name = `${protobuf.util.ucFirst(field.name)}Entry`;
+      entry.name = `${protobuf.util.ucFirst(protobuf.util.jsonName(written.name ?? ""))}Entry`;
       written.typeName = `${type.fullName}.${entry.name}`;
       const value = entry.field?.[1];
       if (value !== undefined && resolvedType !== null) value.typeName = resolvedType.fullName;
@@ -75,8 +115,30 @@ function withFullNames(type: protobuf.Type, descriptor: IDescriptorProto): IDesc
     if (written.options?.packed !== undefined && field.options?.packed === undefined) delete written.options.packed;
   }
   const nested = type.nestedArray.filter((each) => each instanceof protobuf.Type);
-  for (const [index, each] of nested.entries()) withFullNames(each, others[index] ?? {});
+  for (const [index, each] of nested.entries()) correctDescriptor(each, others[index] ?? {}, body);
   return syntheticLast(type, descriptor);
+}
+
+/** TYPE_MESSAGE, which delimited fields also have in editions. */
+const messageTypeNumber = 11;
+
+/** The name of a field or group precedes its number. */
+function declaredNameOf({ tokens }: ProtoStatement): string | undefined {
+  return tokens.at(tokens.includes("=") ? tokens.indexOf("=") - 1 : -1);
+}
+
+/** The default in the tokens of a field, if the library changes it: it rounds integers, and unescapes bytes. */
+function exactDefaultOf({ type }: protobuf.Field, tokens: readonly string[] = []): string | undefined {
+  const start = tokens.findLastIndex((token, index) => token === "default" && tokens[index + 1] === "=") + 2;
+  const value = tokens.slice(
+    start,
+    tokens.findIndex((token, index) => index > start && /^[,\]]$/.test(token)),
+  );
+  if (type === "bytes") return value.map((literal) => literal.slice(1, -1)).join("");
+  const text = value.join("");
+  if (type === "float" || type === "double") return /^-?(inf|nan)$/.test(text) ? text : undefined;
+  const [, sign, digits] = (type.endsWith("64") && /^(-?)(0x[\da-f]+|0[0-7]*|[1-9]\d*)$/i.exec(text)) || [];
+  return digits && `${sign}${BigInt(digits.replace(/^0(?=\d)/, "0o"))}`;
 }
 
 /** Each `optional` field of proto3 has a synthetic oneof, and these must come after all others. */
@@ -113,7 +175,7 @@ export function descriptorToProtoText(bytes: Uint8Array, { isLegacy = false } = 
     ...(file.dependency ?? []).map((name, index) => `import ${publicImports.has(index) ? "public " : ""}"${name}";`),
     ...optionsOf(file.options, FileOptions).map((option) => `option ${option};`),
     ...(file.messageType ?? []).map((message) => messageText(message, syntax, file.extension)),
-    ...(file.enumType ?? []).map(enumText),
+    ...(file.enumType ?? []).map((each) => enumText(each, syntax)),
     ...extensionTexts(file.extension, syntax),
     ...(file.service ?? []).map(serviceText),
   ].join("\n");
@@ -231,13 +293,13 @@ function messageBody(message: Message, syntax: string): string {
     (field) => !Object.hasOwn(field, "oneofIndex") || field.proto3Optional === true,
   );
   const lines = [
-    ...reservedTexts(message, 1),
+    ...reservedTexts(message, 1, syntax),
     ...optionsOf(message.options, descriptors.MessageOptions).map((option) => `option ${option};`),
     ...fields.map(line).filter((text) => !types.has(text)),
     ...oneofs,
     ...(message.extensionRange ?? []).map(({ start = 0, end = 0 }) => `extensions ${start} to ${end - 1};`),
     ...types,
-    ...(message.enumType ?? []).map(enumText),
+    ...(message.enumType ?? []).map((each) => enumText(each, syntax)),
     ...extensionTexts(message.extension, syntax),
   ];
   return lines.map((each) => `${each}\n`).join("");
@@ -294,22 +356,23 @@ function defaultText({ type, defaultValue = "" }: Field): string {
 function reservedTexts(
   { reservedRange = [], reservedName = [] }: Message | EnumDescriptor,
   beyond: number,
+  syntax: string,
 ): readonly string[] {
   const ranges = reservedRange.map(({ start = 0, end = 0 }) =>
     end - beyond === start ? String(start) : `${start} to ${end - beyond}`,
   );
-  return [ranges, reservedName.map((name) => JSON.stringify(name))]
+  return [ranges, reservedName.map((name) => (syntax === "editions" ? name : JSON.stringify(name)))]
     .filter((list) => list.length > 0)
     .map((list) => `reserved ${list.join(", ")};`);
 }
 
-function enumText(type: EnumDescriptor): string {
+function enumText(type: EnumDescriptor, syntax: string): string {
   const values = (type.value ?? []).map(({ name, number = 0, options }) => {
     const list = optionsOf(options, descriptors.EnumValueOptions);
     return `${name} = ${number}${list.length === 0 ? "" : ` [${list.join(", ")}]`};`;
   });
   const options = optionsOf(type.options, descriptors.EnumOptions).map((option) => `option ${option};`);
-  return `enum ${type.name} {\n${[...reservedTexts(type, 0), ...options, ...values].join("\n")}\n}`;
+  return `enum ${type.name} {\n${[...reservedTexts(type, 0, syntax), ...options, ...values].join("\n")}\n}`;
 }
 
 function extensionTexts(extensions: readonly Field[] | undefined, syntax: string): readonly string[] {

@@ -65,6 +65,13 @@ export function protoKeywordOf({ tokens }: ProtoStatement): string {
   return first === "export" || first === "local" ? second : first;
 }
 
+/** The library does not keep which imports are public. */
+export function publicImportsOf(statements: readonly ProtoStatement[]): readonly string[] {
+  return statements.flatMap(({ tokens: [keyword, modifier, name = ""] }) =>
+    keyword === "import" && modifier === "public" ? name.slice(1, -1) : [],
+  );
+}
+
 /** Like Confluent's registry: grouped by kind, in the order of these lists, with an empty line between groups. */
 const fileOrder = ["syntax edition package", "import", "option", "message enum", "extend", "service"];
 const messageOrder = ["reserved", "option", "", "oneof", "extensions", "message enum", "extend"];

@@ -1,6 +1,8 @@
 /** Protobuf schemas: their texts as Confluent's registry prints them, references, errors, and compiled schemas. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type protobuf from "protobufjs";
+import descriptors from "protobufjs/ext/descriptor.js";
 import { findSchemaIncompatibilities, InvalidSchema, parseSchema } from "../index.ts";
 import { googleTypeSchemas } from "./google-types.ts";
 import { messageTypeAtIndexes, messageTypeByName, type ProtobufSchema } from "./index.ts";
@@ -379,4 +381,47 @@ test("a Protobuf file sees the types of an indirect import only if that is publi
       assert.equal(s?.resolvedType?.fullName, name);
     }
   }
+});
+
+const compiledOf = (text: string, dependencies = {}) => parse(text, dependencies).textAs?.("serialized") ?? "";
+const descriptorOf = (text: string, dependencies = {}) => {
+  const { FileDescriptorProto } = descriptors as unknown as { FileDescriptorProto: protobuf.Type };
+  return FileDescriptorProto.decode(Buffer.from(compiledOf(text, dependencies), "base64")).toJSON();
+};
+
+test("a compiled schema has the defaults of its text", () => {
+  const defaults = [
+    ["int64", "-9007199254740993"],
+    ["uint64", "0xffffffffffffffff", "18446744073709551615"],
+    ["sint64", "-010", "-8"],
+    ["bytes", String.raw`"\000\377" "\\n"`, String.raw`\000\377\\n`],
+    ["double", "-inf"],
+    ["float", "nan"],
+  ];
+  for (const [type, given, compiled = given] of defaults) {
+    const field = `${type} a_b = 1 [deprecated = true, default = ${given}];`;
+    const text = `message A { optional ${field} message B { oneof o { ${field} } } }`;
+    const [outer] = descriptorOf(text).messageType;
+    assert.deepEqual([outer.field[0].defaultValue, outer.nestedType[0].field[0].defaultValue], [compiled, compiled]);
+  }
+});
+
+test("a compiled schema names map entries and groups as protoc does, and keeps public imports", () => {
+  const text = `import "google/protobuf/empty.proto"; import public "customer.proto";
+    message A { map<string, int32> tags_1 = 1; optional group MyGroup = 2 {} }`;
+  const { messageType, dependency, publicDependency } = descriptorOf(text, { "customer.proto": customer });
+  assert.deepEqual([messageType[0].field[0].typeName, messageType[0].field[1].name], [".A.Tags1Entry", "mygroup"]);
+  assert.deepEqual([dependency[1], publicDependency], ["customer.proto", [1]]);
+});
+
+test("a compiled schema of an edition keeps the features of its file and its reserved names", () => {
+  const text = `edition = "2023"; option features.field_presence = IMPLICIT;
+    message A { reserved old; oneof my_next { A next = 1 [features.message_encoding = DELIMITED]; } }
+    enum E { reserved Y; option features.enum_type = CLOSED; X = 0; }`;
+  assert.equal(descriptorOf(text).messageType[0].field[0].type, "TYPE_MESSAGE");
+  assert.equal(parse(compiledOf(text)).normalizedText(), parse(text).normalizedText());
+  assert.equal(
+    compiledOf(text.replace(/features.field_presence = IMPLICIT/, "features = { field_presence: IMPLICIT }")),
+    compiledOf(text),
+  );
 });

@@ -8,7 +8,12 @@ import { addWellKnownImport } from "./known-imports.ts";
 import { withProtoMapSyntax } from "./map-entries.ts";
 import { checkMessageSizes } from "./message-sizes.ts";
 import { normalizeProto } from "./normalize-proto.ts";
-import { parseProtoStatements, printProtoStatements, protoMessageNamesOf } from "./proto-statements.ts";
+import {
+  parseProtoStatements,
+  printProtoStatements,
+  protoMessageNamesOf,
+  publicImportsOf,
+} from "./proto-statements.ts";
 import { type ProtoFile, ScopedRoot } from "./type-names.ts";
 
 export interface ProtobufSchema extends ParsedSchema {
@@ -112,7 +117,11 @@ function readFile(
     const file = protobuf.parse(text, root);
     const needed = [...(file.imports ?? []), ...(file.weakImports ?? [])];
     own?.imports.push(...needed.flatMap((name) => files.get(name) ?? []));
-    own?.publicImports.push(...publicImportsOf(text).flatMap((name) => files.get(name) ?? []));
+    own?.publicImports.push(
+      ...publicImportsOf(text.includes("public") ? parseProtoStatements(text) : []).flatMap(
+        (name) => files.get(name) ?? [],
+      ),
+    );
     root.file = undefined;
     for (const name of needed) {
       if (files.has(name)) continue;
@@ -126,12 +135,4 @@ function readFile(
   } catch (error) {
     throw new InvalidSchema(`${prefix}${messageOf(error)}`);
   }
-}
-
-/** The library does not keep which imports are public. */
-function publicImportsOf(text: string): readonly string[] {
-  return (text.includes("public") ? parseProtoStatements(text) : []).flatMap(
-    ({ tokens: [keyword, modifier, name = ""] }) =>
-      keyword === "import" && modifier === "public" ? name.slice(1, -1) : [],
-  );
 }
