@@ -5,7 +5,12 @@ import { toJsonSafeValue } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { StartError } from "../calling/start-error.ts";
 import { escapeBytesForTerminal, escapeControlCharacters } from "../terminal/readable.ts";
-import { decodeNumber, type ValueTypeName, valueTypeForDeserializerClass } from "./consume-values.ts";
+import {
+  decodeNumber,
+  findValueTypeOfClass,
+  type ValueTypeName,
+  valueTypeForDeserializerClass,
+} from "./consume-values.ts";
 import { type DecodedValue, SchemaDecodedValue } from "./registry-values.ts";
 
 type Record = ConsumedRecord<DecodedValue, DecodedValue>;
@@ -118,10 +123,24 @@ function unmistakable(text: string, nothing: string): string {
 }
 
 /** Formats each record as one line. Bytes that are neither text nor a number become `{"base64": …}`. */
-export function createJsonRecordFormatter({ isOutputTty, keyType, valueType }: RecordFormatOptions): RecordFormatter {
+export function createJsonRecordFormatter(
+  { isOutputTty, keyType, valueType }: RecordFormatOptions,
+  properties?: ReadonlyMap<string, string>,
+): RecordFormatter {
+  const typeBy = (key: FormatterKey) => {
+    const type = findValueTypeOfClass(properties?.get(key) ?? "");
+    // Kafka's formatter prints bytes like text.
+    return type === "bytes" ? "text" : type;
+  };
+  const ofKeys = keyType ?? typeBy("key.deserializer");
+  const ofValues = valueType ?? typeBy("value.deserializer");
+  const ofHeaders = typeBy("headers.deserializer");
+  // The name of a number type ends with its bits. Headers of another length are text.
+  const headerOf = (value: Buffer | null) =>
+    jsonOf(value, ofHeaders && (Number(ofHeaders.slice(-2)) / 8 === value?.length ? ofHeaders : "text"));
   return ({ topic, partition, offset, timestamp, key, value, headerList }) => {
-    const headers = headerList.map((header) => ({ key: header.key, value: jsonOf(header.value, undefined) }));
-    const shown = { key: jsonOf(key, keyType), value: jsonOf(value, valueType) };
+    const headers = headerList.map((header) => ({ key: header.key, value: headerOf(header.value) }));
+    const shown = { key: jsonOf(key, ofKeys), value: jsonOf(value, ofValues) };
     const schemas = { ...schemaIn("keySchema", key), ...schemaIn("valueSchema", value) };
     const line = printJson({ topic, partition, offset, timestamp, ...shown, ...schemas, headers });
     return `${isOutputTty ? escapeControlCharacters(line) : line}\n`;

@@ -29,19 +29,20 @@ const ofClasses: ReadonlyMap<string, ValueTypeName> = new Map([
 
 const kafkasClasses = "org.apache.kafka.common.serialization.";
 
-function typeOfClass(name: string): ValueTypeName | undefined {
+/** Undefined for all classes but Kafka's own. */
+export function findValueTypeOfClass(name: string): ValueTypeName | undefined {
   return name.startsWith(kafkasClasses) ? ofClasses.get(name.slice(kafkasClasses.length)) : undefined;
 }
 
 /** Undefined for all classes but Kafka's deserializers of numbers. */
 export function numberTypeForDeserializerClass(name: string): ValueTypeName | undefined {
-  const type = typeOfClass(name);
+  const type = findValueTypeOfClass(name);
   return type === "text" || type === "bytes" ? undefined : type;
 }
 
 /** Throws `StartError` if the class is not one of Kafka's own. */
 export function valueTypeForDeserializerClass(name: string): ValueTypeName {
-  const type = typeOfClass(name);
+  const type = findValueTypeOfClass(name);
   if (type === undefined)
     throw new StartError(
       `${name} cannot be loaded because it is a Java class: use --key and --value to set the types.`,

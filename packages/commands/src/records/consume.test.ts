@@ -95,3 +95,15 @@ test("a key with the formatter property key.deserializer for numbers is not deco
   assert.equal((await consume(...args)).output, "17064290\tv\n");
   assert.match((await consume(...args, "--json")).output, /"key":17064290,/);
 });
+
+test("samsa consume --json does not guess a number if the formatter has a deserializer for that part", async () => {
+  await kafka.admin().topics.create([{ name: "typed", partitions: 1 }]);
+  const half = Buffer.from("3f000000", "hex");
+  await kafka.producer().send("typed", { key: half, value: half, headers: { ratio: half, trace: "abc" } });
+  const classes = Object.entries({ key: "String", value: "ByteArray", headers: "Float" }).map(
+    ([part, name]) => `--property=${part}.deserializer=org.apache.kafka.common.serialization.${name}Deserializer`,
+  );
+  const { output } = await consume("typed", "--from-beginning", "--until-end", "--json", ...classes);
+  const { key, value, headers } = JSON.parse(output);
+  assert.deepEqual([key, value, headers[0].value, headers[1].value], ["?\0\0\0", "?\0\0\0", 0.5, "abc"]);
+});

@@ -143,7 +143,8 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       valueType: value ?? typeOf(valueDeserializer, "value.deserializer"),
     };
     const logger = createTerminalWarningLogger(terminal);
-    const format = options.json === true ? createJsonRecordFormatter(types) : createRecordFormatter(properties, types);
+    const format =
+      options.json === true ? createJsonRecordFormatter(types, properties) : createRecordFormatter(properties, types);
     const pairs = [...(options.commandProperty ?? []), ...(options.consumerProperty ?? [])];
     const given = await ClientSettings.read(pairs, options.commandConfig, consumerSettingKeys, logger);
     await withKafka(
