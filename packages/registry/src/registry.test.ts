@@ -317,6 +317,22 @@ test("a program is warned if an indirect reference replaces the version that its
   assert.equal(warnings.length, 0);
   await registry.avro("sales", recordOf("Sale"), { references: [line, orderAt(2)] });
   await registry.avro("sales");
-  assert.equal(warnings.length, 2);
+  assert.equal(warnings.length, 1);
   assert.match(warnings[0] ?? "", /sales uses version 1 of orders for shop\.Order, not version 2 of orders/);
+});
+
+test("a reader is warned once if a reference of a reference is replaced by an older version", async (context) => {
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message), child: () => logger };
+  const { server, registry } = await start(context, { logger });
+  for (const schema of [order, noted]) server.add("orders", JSON.stringify(schema));
+  const orderAt = (version: number) => ({ name: "shop.Order", subject: "orders", version });
+  const line = { type: "record", name: "Line", fields: [{ name: "order", type: "shop.Order" }] };
+  server.add("lines", JSON.stringify(line), { references: [orderAt(2)] });
+  const references = [orderAt(1), { name: "Line", subject: "lines", version: 1 }];
+  server.add("sales", '{"type":"array","items":"Line"}', { references });
+  await read(registry.value(), Buffer.from("000000000400", "hex"));
+  assert.match(warnings.join(), /^The schema 4 uses version 1 of orders for shop\.Order, not version 2 of orders/);
+  await registry.avro("sales");
+  assert.equal(warnings.length, 1);
 });

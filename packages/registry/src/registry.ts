@@ -114,10 +114,7 @@ export class Registry {
     const { source } = stored;
     if (source.schemaType !== schemaType)
       throw new Error(`the schema of ${subject} is of the type ${source.schemaType}, not ${schemaType}`);
-    for (const replaced of stored.replacedReferences ?? [])
-      this.#logger.warn(
-        `The schema of ${subject} uses ${replaced}, because an earlier reference needs it. List the other one first to use that.`,
-      );
+    schemas.warnOfReplacedReferences(stored, subject);
     // The registry's text must not be replaced by that of the program.
     if (!schemas.has(stored.id)) schemas.add(stored);
     // Stores of streams have values of all versions, and read them without waiting.

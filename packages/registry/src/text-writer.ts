@@ -34,7 +34,7 @@ export async function createJsonTextSerializer(
   subject: string,
   warn: (problem: string) => void = refuse,
 ): Promise<JsonTextSerializer | undefined> {
-  const latest = await latestSchema(createStore(options), subject);
+  const latest = await latestSchema(createStore(options, options.logger), subject);
   if (latest === undefined) return undefined;
   const { encoder, prefix } = createSchemaWriter(latest, { message: undefined });
   const parse = createJsonTextParser(latest.source, undefined, (_, problem) => warn(problem));
@@ -80,12 +80,9 @@ export async function encodeEditedValue(
   return encoded;
 }
 
-function createStore(options: RegistryOptions): SchemaStore {
+function createStore(options: RegistryOptions, logger = silentLogger): SchemaStore {
   const world = createRealWorld({ logger: silentLogger });
-  return new SchemaStore(
-    new RegistryApi(world, silentLogger, resolveRegistryOptions(options, silentLogger)),
-    world.clock,
-  );
+  return new SchemaStore(new RegistryApi(world, logger, resolveRegistryOptions(options, silentLogger)), world.clock);
 }
 
 function latestSchema(store: SchemaStore, subject: string): Promise<StoredSchema | undefined> {

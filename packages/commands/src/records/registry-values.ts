@@ -86,7 +86,7 @@ export async function loadSchemaEncoders(
   };
   const { createJsonTextSerializer: textWriter } = await import("@samsa/registry/text-writer");
   const [key, value] = await Promise.all(
-    ["key", "value"].map((part) => textWriter(options, `${topic}-${part}`, warn)),
+    ["key", "value"].map((part) => textWriter({ ...options, logger }, `${topic}-${part}`, warn)),
   ).catch((error: unknown) => {
     throw new StartError(messageOf(error), { cause: error });
   });

@@ -36,7 +36,7 @@ const retriableStatuses = new Set([408, 429, 500, 502, 503, 504]);
 
 export class RegistryApi {
   readonly #world: World;
-  readonly #logger: Logger;
+  readonly logger: Logger;
   readonly #settings: RegistryClientSettings;
   /** The index of the server that responded last. */
   #serverIndex = 0;
@@ -44,7 +44,7 @@ export class RegistryApi {
 
   constructor(world: World, logger: Logger, settings: RegistryClientSettings) {
     this.#world = world;
-    this.#logger = logger;
+    this.logger = logger;
     this.#settings = settings;
   }
 
@@ -131,7 +131,7 @@ export class RegistryApi {
   #warn(error: unknown): void {
     if (this.#isWarned) return;
     this.#isWarned = true;
-    this.#logger.warn(`${messageOf(error)}. The request is retried`);
+    this.logger.warn(`${messageOf(error)}. The request is retried`);
   }
 }
 

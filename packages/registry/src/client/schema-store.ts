@@ -15,7 +15,7 @@ export interface StoredSchema {
   readonly id: number;
   readonly guid: string | undefined;
   readonly source: SchemaSource;
-  /** Describes each of its references that is not used, because an earlier, indirect one has the same name. */
+  /** Describes each reference that is not used, because an earlier one has the same name. */
   readonly replacedReferences?: readonly string[];
 }
 
@@ -45,6 +45,7 @@ export class SchemaStore {
     missingMax,
   );
   readonly #inFlight = new Map<SchemaIdOrGuid, Promise<void>>();
+  readonly #warnedIds = new Set<number>();
 
   /** Each context has its own ids, and so needs its own store. */
   constructor(api: RegistryApi, clock: Clock, context: string = defaultSchemaContext) {
@@ -104,7 +105,20 @@ export class SchemaStore {
   async version(subject: string, version: number | "latest", retry: RetryOptions): Promise<StoredSchema> {
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
     const response = (await this.#api.request("GET", path, retry)) as SchemaResponse;
-    return this.#schemaOf(response, response.id ?? 0, retry, parseQualifiedSubject(subject).context);
+    const schema = await this.#schemaOf(response, response.id ?? 0, retry, parseQualifiedSubject(subject).context);
+    // Older versions are also loaded if no record has them.
+    if (version === "latest") this.warnOfReplacedReferences(schema, subject);
+    return schema;
+  }
+
+  /** Warns once for each schema. */
+  warnOfReplacedReferences({ id, replacedReferences = [] }: StoredSchema, subject?: string): void {
+    if (replacedReferences.length === 0 || this.#warnedIds.has(id)) return;
+    this.#warnedIds.add(id);
+    for (const replaced of replacedReferences)
+      this.#api.logger.warn(
+        `The schema ${subject === undefined ? id : `of ${subject}`} uses ${replaced}, because an earlier reference needs it. List the other one first to use that.`,
+      );
   }
 
   /**
@@ -118,16 +132,23 @@ export class SchemaStore {
   ): Promise<{ readonly dependencies: ReadonlyMap<string, string>; readonly replacedReferences: readonly string[] }> {
     const dependencies = new Map<string, string>();
     const replacedReferences: string[] = [];
-    const begun = new Map<string, string>();
+    const begun = new Map<string, { readonly subject: string; readonly version: number }>();
     const add = async (reference: SchemaReference, from: string): Promise<void> => {
       const { name, subject: given, version } = reference;
       const subject = given.startsWith(":.") ? given : formatQualifiedSubject({ context: from, subject: given });
-      const [used, own] = [begun.get(name), `version ${version} of ${subject}`];
+      const used = begun.get(name);
       if (used !== undefined) {
-        if (used !== own && references.includes(reference)) replacedReferences.push(`${used} for ${name}, not ${own}`);
+        const isOwn = references.includes(reference);
+        // A newer version is the usual way to update what other references need.
+        const isReplaced =
+          used.subject === subject ? used.version < version || (isOwn && used.version > version) : isOwn;
+        if (isReplaced)
+          replacedReferences.push(
+            `version ${used.version} of ${used.subject} for ${name}, not version ${version} of ${subject}`,
+          );
         return;
       }
-      begun.set(name, own);
+      begun.set(name, { subject, version });
       if (begun.size > referencesMax) throw new Error(`the schema has more than ${referencesMax} references`);
       // Old records still need the references of deleted schemas. The version -1 is the latest one that is not deleted.
       const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}${version > 0 ? "?deleted=true" : ""}`;
@@ -145,6 +166,7 @@ export class SchemaStore {
       const response = (await this.#api.request("GET", path, retry)) as SchemaResponse;
       const schema = await this.#schemaOf(response, response.id ?? (typeof key === "number" ? key : 0), retry);
       this.#schemas.set(key, schema);
+      this.warnOfReplacedReferences(schema);
     } catch (error) {
       // Other errors, such as a refused login, are not caused by the record.
       if (!RegistryError.is(error) || !isMissing(error)) throw error;
