@@ -4,6 +4,11 @@ import { JsonFieldReader } from "../layout/json-fields.ts";
 import type { SegmentMetadata } from "../layout/manifest.ts";
 import type { TieredPartition } from "../layout/object-names.ts";
 
+export interface StoredSegmentMetadata extends SegmentMetadata {
+  /** The name of the topic in the cluster that has copied the segment. */
+  readonly originalTopic: string;
+}
+
 /** The name of the segment's objects shows what partition it belongs to. Throws `ProtocolError`. */
 export function parseSegmentMetadata(
   text: string,
@@ -12,7 +17,7 @@ export function parseSegmentMetadata(
     id,
     startOffset,
   }: { readonly partition: TieredPartition; readonly id: string; readonly startOffset: number },
-): SegmentMetadata {
+): StoredSegmentMetadata {
   const manifest = JsonFieldReader.parse("manifest", text);
   const metadata = manifest.fields("remoteLogSegmentMetadata");
   const endOffset = metadata.wholeNumber("endOffset");
@@ -27,8 +32,10 @@ export function parseSegmentMetadata(
     epoch: epochOf(epoch),
     startOffset: starts.wholeNumber(epoch),
   }));
+  const topicIdPartition = metadata.fields("remoteLogSegmentId").fields("topicIdPartition");
   return {
     ...{ partition, id, startOffset, endOffset },
+    originalTopic: topicIdPartition.fields("topicPartition").text("topic"),
     // Records without a timestamp have -1.
     maxTimestamp: metadata.get("maxTimestampMs") === -1 ? -1 : metadata.wholeNumber("maxTimestampMs"),
     brokerId: metadata.wholeNumber("brokerId"),

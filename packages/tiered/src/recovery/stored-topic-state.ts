@@ -2,10 +2,9 @@
 import { type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { forEachConcurrently } from "@samsa/log";
 import { type Int64, ProtocolError } from "@samsa/protocol";
-import type { SegmentMetadata } from "../layout/manifest.ts";
 import { segmentObjectKeys } from "../layout/object-names.ts";
 import { leaseDurationMs, readNewestLeaseTimeMs } from "./broker-leases.ts";
-import { parseSegmentMetadata } from "./parse-segment-metadata.ts";
+import { parseSegmentMetadata, type StoredSegmentMetadata } from "./parse-segment-metadata.ts";
 import type { RemotePartitionListing, RemoteTopicListing, StoredSegmentName } from "./stored-topics.ts";
 import { readTopicManifest, type TopicManifest } from "./topic-manifest.ts";
 
@@ -46,7 +45,7 @@ export async function readRemoteTopicState(
   let copiedMs = 0;
   await forEachConcurrently(concurrentReadsMax, stored.partitions, async (partition) => {
     const last = await lastSegment(context, partition);
-    if (last === undefined) return;
+    if (last === undefined || hasOtherPrefix(last)) return;
     copiedMs = Math.max(copiedMs, last.createdMs);
     partitions.push({
       partition: partition.partition,
@@ -60,10 +59,18 @@ export async function readRemoteTopicState(
   return { stored, manifest, partitions, copiedMs };
 }
 
+/**
+ * A prefix need not end with a slash, so `orders` with the prefix `eu-` looks like `eu-orders` without one. The leases
+ * of its cluster would not be found.
+ */
+function hasOtherPrefix({ partition: { topic }, originalTopic }: StoredSegmentMetadata): boolean {
+  return topic !== originalTopic && (topic.endsWith(originalTopic) || originalTopic.endsWith(topic));
+}
+
 async function lastSegment(
   context: ObjectStoreLocation,
   partition: RemotePartitionListing,
-): Promise<SegmentMetadata | undefined> {
+): Promise<StoredSegmentMetadata | undefined> {
   for (const segment of partition.segments.toReversed()) {
     const described = segment.isComplete ? await readSegmentMetadata(context, partition, segment) : undefined;
     if (described !== undefined) return described;
@@ -76,7 +83,7 @@ export async function readSegmentMetadata(
   { store, prefix }: ObjectStoreLocation,
   partition: RemotePartitionListing,
   segment: StoredSegmentName,
-): Promise<SegmentMetadata | undefined> {
+): Promise<StoredSegmentMetadata | undefined> {
   const { topic, topicId, partition: index } = partition;
   const identity = { topic, topicId, partition: index };
   try {

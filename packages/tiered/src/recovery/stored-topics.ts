@@ -26,7 +26,7 @@ export interface RemoteTopicListing {
 /** A store with more has to be searched by topic. */
 const segmentsMax = 2_000_000;
 const uuid = "[A-Za-z0-9_-]{22}";
-const objectName = new RegExp(`^(.+)-(${uuid})/(\\d{1,10})/(\\d{20})-(${uuid})\\.(log|indexes|rsm-manifest)$`);
+const objectName = new RegExp(`^([^/]+)-(${uuid})/(\\d{1,10})/(\\d{20})-(${uuid})\\.(log|indexes|rsm-manifest)$`);
 const folderName = new RegExp(`^.+-${uuid}$`);
 
 export interface RemoteTopicsQuery {

@@ -151,3 +151,11 @@ test("recovering an unknown topic from remote storage is rejected, and a topic i
     const [recovered, ...more] = (await recover({ names: [other] })).topics;
     assert.deepEqual([recovered?.state, more], ["recovered", []]);
   }));
+
+for (const prefix of ["shop/", "eu-"])
+  test(`topic recovery ignores the topics of a cluster with the longer prefix ${prefix}`, () =>
+    withStore(async ({ store, recover }) => {
+      for (const [key, content] of [...store.objects]) store.objects.set(prefix + key, content);
+      const names = (await recover({})).topics.map(({ name }) => name);
+      assert.deepEqual(names, ["orders", "packed", "sealed"]);
+    }));
