@@ -5,6 +5,8 @@ import { crc32 } from "node:zlib";
 import { disklessCacheMarkerFile, type File, FileSystemError, objectContentFromBytes, sleep } from "@samsa/env";
 import { checkpointPackBytesMax } from "./checkpoint.ts";
 import type { DisklessDirectory } from "./diskless-directory.ts";
+import { JournalStore } from "./journal-store.ts";
+import { deleteOldProbeObjects } from "./store-probe.ts";
 import { fenceObjectContent } from "./stored-format.ts";
 import {
   appendTextToFile,
@@ -421,3 +423,11 @@ simulated(
     await assert.rejects(cluster.restore(), /journal\/0+4 was replaced/);
   },
 );
+
+simulated("the removal of old probes keeps the objects of a location below their folder", async (cluster) => {
+  const world = cluster.simulation.world("node");
+  const store = new JournalStore(world, { store: cluster.bucket.from(world.clock), prefix: "shop/" });
+  for (const name of ["1-ab", "2026/manifests/1.jsonl"]) await store.putNew(`probes/${name}`, Buffer.of());
+  await deleteOldProbeObjects(world, store);
+  assert.deepEqual(cluster.keys("probes/"), ["shop/diskless/probes/2026/manifests/1.jsonl"]);
+});

@@ -64,11 +64,12 @@ export class JournalStore {
     }
   }
 
-  /** Resolves to the sizes of the objects in a folder, by name. */
+  /** Resolves to the sizes of the objects in a folder, by name. Subfolders may belong to somebody else. */
   async list(folder: string): Promise<Map<string, number>> {
     const prefix = this.#folder + folder;
     const sizes = new Map<string, number>();
-    for await (const { key, sizeInBytes } of this.#store.list(prefix)) sizes.set(key.slice(prefix.length), sizeInBytes);
+    for await (const { key, sizeInBytes } of this.#store.list(prefix))
+      if (!key.includes("/", prefix.length)) sizes.set(key.slice(prefix.length), sizeInBytes);
     return sizes;
   }
 
