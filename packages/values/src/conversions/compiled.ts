@@ -44,6 +44,7 @@ export function convertMapEntries<In>(
     const key = convertKey(original);
     if (key instanceof UnconvertibleValue) return key;
     if (map.has(key)) return new UnconvertibleValue(original, "occurs twice as a key of the map");
+    if (Object.is(key, -0)) return new UnconvertibleValue(original, "would lose its sign as a key of the map");
     const value = convertValue(item);
     if (value instanceof UnconvertibleValue) return value.within(String(original));
     map.set(key, value);

@@ -99,6 +99,7 @@ test("a value that a conversion would change is reported with its path, its orig
     ['"24:00:00Z"', "time", '"24:00:00Z" is not a valid time'],
     ['"a b"', "bytes", '"a b" is not base64'],
     ['{"1":1,"01":2}', "map<int32,int32>", '"01" occurs twice as a key of the map'],
+    ['{"-0.0":1}', "map<float64,int32>", '"-0.0" would lose its sign as a key of the map'],
     ['{"items":[{"n":1},{"n":"x"}]}', "struct<items list<struct<n int32>>>", 'items[1].n: "x" is not an integer'],
   ] as const;
   for (const [json, type, message] of cases) assert.equal(read(json, type), message);
