@@ -188,3 +188,18 @@ test("the bounds of a column with zero include both of its signs", () => {
     assert.deepEqual([lower[0]?.value.readDoubleLE(), upper[0]?.value.readDoubleLE()], [-0, 0]);
   }
 });
+
+test("a map keeps the key -0 and repeated keys when it is read and written again", () => {
+  const type = {
+    type: "map",
+    "key-id": 2,
+    key: "double",
+    "value-id": 3,
+    value: "int",
+    "value-required": false,
+  } as const;
+  const map = [{ id: 1, name: "m", required: false, type }];
+  const maps = [[-0], [0, -0], [1, 1], [1, 2]].map((keys) => keys.map((key, at) => [key, at]));
+  const { bytes } = written(map, [maps]);
+  assert.deepEqual(written(map, readParquet(bytes, map)).bytes, bytes);
+});

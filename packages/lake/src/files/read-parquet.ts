@@ -12,6 +12,9 @@ import { rowsPerRowGroup } from "./parquet-file.ts";
 /** The limit of the decoded cells of one part. A part has at least one row. */
 export const decodedPartBytesMax = 8 * 1024 * 1024;
 
+/** Returns the ids of columns by their names. It is only called for an imported file. */
+type MappedIds = () => ReadonlyMap<string, number>;
+
 const same = <Value>(value: Value): Value => value;
 /** Statistics keep the form in which they were written, instead of becoming dates and strings. */
 const parsers = { timestampFromMicroseconds: same, dateFromDays: same, stringFromBytes: same };
@@ -23,12 +26,12 @@ export function readParquetFooter(bytes: Buffer): FileMetaData {
 
 /**
  * Yields the values of each column, for a part of the rows at a time: decoded rows take many times their size in the file.
- * Throws if the file is corrupt, or if its compression is not supported. `mappedIds`: for the names in imported files.
+ * Throws if the file is corrupt, or if its compression is not supported.
  */
 export function* readParquetInRowChunks(
   bytes: Buffer,
   columns: readonly Column[],
-  mappedIds: ReadonlyMap<string, number> = new Map(),
+  mappedIds: MappedIds = () => new Map(),
 ): Generator<Cell[][]> {
   const footer = readParquetFooter(bytes);
   const part: RowGroupByteCounter = { bytes: 0 };
@@ -65,15 +68,16 @@ class CellReaders {
     this.#chunkIndexes = new Map(leaves.map((element, index) => [element, index]));
   }
 
-  of(columns: readonly Column[], mappedIds: ReadonlyMap<string, number>): readonly ReadCell[] {
+  of(columns: readonly Column[], mappedIds: MappedIds): readonly ReadCell[] {
     const root = parquetSchema(this.#footer);
     const byId = new Map(root.children.map((child) => [child.element.field_id, child]));
     // Files that an engine has imported have no ids. They are never written again, but their keys must be found.
     const imported = root.children.filter(({ element }) => element.field_id === undefined);
+    const ids = imported.length > 0 ? mappedIds() : undefined;
     return columns.map((column) => {
       const { id, name, type } = column;
       const isMapped = ({ element }: SchemaTree) =>
-        mappedIds.has(element.name) ? mappedIds.get(element.name) === id : element.name === name;
+        ids?.has(element.name) ? ids.get(element.name) === id : element.name === name;
       const node = byId.get(id) ?? (isKafkaMetadataColumn(column) ? imported.find(isMapped) : undefined);
       if (node !== undefined) return this.#reader([root, node], type);
       return () => {
@@ -138,7 +142,13 @@ class CellReaders {
       const entries: Cell[] = [];
       do entries.push(second === undefined ? first() : [first(), second()]);
       while (leaf.repetition === repetition);
-      return second === undefined ? entries : new Map(entries as [Cell, Cell][]);
+      return second === undefined ? entries : mapOrEntries(entries as [Cell, Cell][]);
     };
   }
+}
+
+/** Other engines can write the key -0 and repeated keys, which a Map cannot hold. Merges write such entries unchanged. */
+function mapOrEntries(entries: [Cell, Cell][]): Cell {
+  const map = new Map(entries);
+  return map.size < entries.length || entries.some(([key]) => Object.is(key, -0)) ? entries : map;
 }

@@ -145,9 +145,7 @@ export class KeyIndex {
       unfit: new Uint8Array(rows),
     };
     let [position, hasKeys] = [0, false];
-    for (const [partitions = [], timestamps = [], keys = [], unfit = []] of readParquetInRowChunks(
-      bytes,
-      columns,
+    for (const [partitions = [], timestamps = [], keys = [], unfit = []] of readParquetInRowChunks(bytes, columns, () =>
       fieldIdsFromNameMapping(metadata),
     )) {
       for (let row = 0; row < keys.length; row++, position++) {

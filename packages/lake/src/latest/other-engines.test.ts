@@ -351,3 +351,32 @@ test("an unchanged value is reported as unfit if another engine has stored inval
   await table.send({ key: "b", value: printJson({ op: "u", source: {}, before: null, after }) });
   assert.deepEqual(await table.rows(), [{ n: 1 }, { kafka_unfit: printJson(after) }]);
 });
+
+test("an invalid name mapping stops a latest-row table only if it has imported files", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  const follow = async (mapping: string) => {
+    const metadata = await table.metadata();
+    const properties = { ...metadata.properties, "schema.name-mapping.default": mapping };
+    await new KeyIndex(table.store, () => 10).follow({ ...metadata, properties });
+  };
+  await table.send(record("a", 1));
+  for (const mapping of ["[{", "{}"]) await follow(mapping);
+  const file = await foreignFile(table, "imported", [{ name: "id", type: "BYTE_ARRAY", value: "b" }]);
+  await commitFilesAsOtherEngine(table, { entries: [addedManifestEntry(file)] });
+  for (const mapping of ["[{", "{}"]) await assert.rejects(follow(mapping), /Correct .* schema.name-mapping.default/);
+});
+
+test("an unchanged value is reported as unfit if another engine has stored a map with a repeated key in it", async () => {
+  const table = new MemoryTable({ isLatest: true, listedColumns: "tags map<string,string>" });
+  await table.send(record("a", 1));
+  const metadata = await table.metadata();
+  const { fields } = currentSchema(metadata);
+  const row: Record<string, Cell> = { kafka_key: "b", tags: ["x", "y"].map((value) => ["k", value]) };
+  const file = new ParquetFileWriter(fields);
+  file.add(fields.map(({ name }) => [row[name] ?? null]));
+  const stored = await storeDataFile({ warehouse: table.store.warehouse, random }, metadata, file.finish(), 1);
+  await commitFilesAsOtherEngine(table, { entries: [addedManifestEntry(stored)] });
+  const after = { tags: { __debezium_unavailable_value: "__debezium_unavailable_value" } };
+  await table.send({ key: "b", value: printJson({ op: "u", source: {}, before: null, after }) });
+  assert.deepEqual(await table.rows(), [{ n: 1 }, { kafka_unfit: printJson(after) }]);
+});

@@ -47,7 +47,7 @@ export async function withTruncatedRowsDeleted(
     for (const [partitions = [], times = [], unfit = []] of readParquetInRowChunks(
       await warehouse.read(file.file_path),
       columns,
-      fieldIdsFromNameMapping(metadata),
+      () => fieldIdsFromNameMapping(metadata),
     )) {
       for (let row = 0; row < partitions.length; row++, position++) {
         const origin = { partition: Number(partitions[row]), offset: -1, timestampMs: Number(times[row]) / 1000 };

@@ -153,15 +153,19 @@ function sizeOf(value: unknown): number {
   }
 }
 
-/** Another engine can write such text. It counts as no previous value, because a record's field cannot hold it. */
-function hasInvalidText(cell: Cell, type: ColumnType): boolean {
+/**
+ * Another engine can write invalid UTF-8, and keys that a Map cannot hold. They count as no previous value, because a
+ * record's field cannot hold them.
+ */
+function hasInvalidValue(cell: Cell, type: ColumnType): boolean {
   if (cell === null) return false;
   if (typeof type === "string") return type === "string" && typeof cell !== "string";
+  if (type.type === "map" && Array.isArray(cell)) return true;
   const children = childColumnsOf(type);
   const entries =
     type.type === "struct" ? [cell] : Array.from(cell as Cell[], (each) => (type.type === "list" ? [each] : each));
   return entries.some((entry) =>
-    children.some((child, at) => hasInvalidText((entry as Cell[])[at] ?? null, child.type)),
+    children.some((child, at) => hasInvalidValue((entry as Cell[])[at] ?? null, child.type)),
   );
 }
 
@@ -182,7 +186,7 @@ async function storedRows(
   const types = new Map(own.map(({ name, type }) => [name, valueTypeOfColumn(type)]));
   const encoders = own.map(({ name, type }) => {
     const encode = createEncoder(valueTypeOfColumn(type));
-    return { name, encode: (cell: Cell) => encode(hasInvalidText(cell, type) ? null : cell) };
+    return { name, encode: (cell: Cell) => encode(hasInvalidValue(cell, type) ? null : cell) };
   });
   const found = [...keys].flatMap((key) => {
     const row = index.find(key);

@@ -5,6 +5,7 @@
  * Invariant: a name keeps its id, because the values of earlier imports would move to another column.
  */
 import { type Column, childColumnsOf } from "../columns/column.ts";
+import { LakeError } from "../lake-error.ts";
 import { currentSchema, type TableMetadata } from "./table-metadata.ts";
 
 export const nameMappingProperty = "schema.name-mapping.default";
@@ -15,10 +16,16 @@ interface MappedField {
   readonly fields?: readonly MappedField[];
 }
 
-/** The ids of the columns in imported files, by their names. */
-export function fieldIdsFromNameMapping({ properties }: TableMetadata): ReadonlyMap<string, number> {
-  const fields: readonly MappedField[] = JSON.parse(properties[nameMappingProperty] ?? "[]");
-  return new Map(fields.flatMap(({ "field-id": id = -1, names = [] }) => names.map((name) => [name, id] as const)));
+/** The ids of the columns in imported files, by their names. Throws `LakeError` if the mapping is invalid. */
+export function fieldIdsFromNameMapping(metadata: TableMetadata): ReadonlyMap<string, number> {
+  const entries = withMapping(metadata, (fields) =>
+    fields.flatMap(({ "field-id": id = -1, names = [] }) => names.map((name) => [name, id] as const)),
+  );
+  if (entries !== undefined || metadata.properties[nameMappingProperty] === undefined) return new Map(entries);
+  throw new LakeError(
+    "refused",
+    `The keys in imported files cannot be found without a valid name mapping. Correct the table property ${nameMappingProperty}.`,
+  );
 }
 
 /** Returns undefined if the table has no mapping, or an invalid one. Engines report that. */
