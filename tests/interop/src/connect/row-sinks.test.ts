@@ -342,6 +342,25 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     assert.equal(await statusOf(worker, "replayed-2"), "RUNNING");
   },
 
+  async "records without a key get their plain ids after a recreated topic has begun with a truncate record"() {
+    const ids = async () =>
+      Object.entries(await documents("renewed"))
+        .map(([id, fields]) => `${id} ${(fields as Fields).round}`)
+        .sort();
+    const offsets = [1, 2, 3, 4, 5, 6, 7, 8, 9];
+    for (const round of [1, 2]) {
+      await send("db.renewed", [{ op: "t" }, ...offsets.map((id) => ({ after: { id, round } }))]);
+      await add(`renewed-${round}`, "opensearch", "db.renewed");
+      await eventuallyEquals(
+        ids,
+        offsets.map((offset) => `db.renewed-0-${offset} ${round}`),
+      );
+      assert.equal(await statusOf(worker, `renewed-${round}`), "RUNNING");
+      await worker.call("DELETE", `/connectors/renewed-${round}`);
+      await kafka.admin().topics.delete(["db.renewed"]);
+    }
+  },
+
   async "documents without a key have offsets as versions if an ingest pipeline can change their ids"() {
     await search("PUT", "_ingest/pipeline/empty", { processors: [] });
     await search("PUT", "piped", { settings: { default_pipeline: "empty" } });

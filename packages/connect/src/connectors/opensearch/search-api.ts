@@ -24,12 +24,6 @@ interface DocumentName {
   readonly id: string;
 }
 
-interface StoredDocument {
-  readonly version: number;
-  /** Undefined without `_source`. */
-  readonly fields: DocumentFields | undefined;
-}
-
 interface Hit {
   readonly _id: string;
   readonly _version: number;
@@ -129,20 +123,15 @@ export class OpenSearchApi {
   }
 
   /**
-   * Returns the documents that exist, by their ids. Returns undefined if the user may not read them, if the index is an
-   * alias of several, or if it has an ingest pipeline, which can change ids.
+   * Returns the versions of the documents that exist. Returns undefined if the user may not read them, if the index is
+   * an alias of several, or if it has an ingest pipeline, which can change ids.
    */
-  async documentsIfReadable(index: string, ids: readonly string[]): Promise<Map<string, StoredDocument> | undefined> {
+  async versionsIfReadable(index: string, ids: readonly string[]): Promise<Map<string, number> | undefined> {
     try {
       const { text } = await this.#request("GET", `${encodeURIComponent(index)}/_settings/index.*_pipeline`);
       if (/_pipeline":"(?!_none")/.test(text)) return undefined;
-      const documents = await this.#get(
-        ids.map((id) => ({ index, id })),
-        true,
-      );
-      return new Map(
-        documents.flatMap((found) => (found ? [[found._id, { version: found._version, fields: found._source }]] : [])),
-      );
+      const names = ids.map((id) => ({ index, id }));
+      return new Map((await this.#get(names, false)).flatMap((found) => (found ? [[found._id, found._version]] : [])));
     } catch (error) {
       if (Error.isError(error) && unreadable.test(error.message)) return undefined;
       throw error;

@@ -13,7 +13,12 @@
 import { getOwnField, printJson } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
-import type { DocumentFields, RowDocumentWrite } from "../row-names/row-writes.ts";
+import {
+  type DocumentFields,
+  type RowDocumentWrite,
+  readDocuments,
+  unreadableDocument,
+} from "../row-names/row-writes.ts";
 import { documentIdOfKey, documentIdWithoutKey } from "./document-names.ts";
 import { inferIndexFieldMapping, toSearchableValue } from "./field-types.ts";
 import type { IndexMapping, OpenSearchApi } from "./search-api.ts";
@@ -57,14 +62,19 @@ const fingerprintVersionMin = 2 ** 52;
 /** Each update by another program raises a version by one. */
 const versionsPerFingerprint = 2 ** 20;
 
-const fingerprintVersionOf = (record: SinkRecord): number =>
-  fingerprintVersionMin + Number.parseInt(fingerprintOfSinkRecord(record) ?? "0", 16) * versionsPerFingerprint;
+/** The other 4 of 32 bits are for the generation, so that it outranks the deleted documents of earlier ones. */
+const fingerprintCount = 2 ** 28;
+
+const shortFingerprintOf = (record: SinkRecord): number =>
+  Number.parseInt(fingerprintOfSinkRecord(record) ?? "0", 16) % fingerprintCount;
+
+const fingerprintVersionOf = (generation: number, record: SinkRecord): number =>
+  fingerprintVersionMin + ((generation % 16) * fingerprintCount + shortFingerprintOf(record)) * versionsPerFingerprint;
 
 /** False if the version has no fingerprint. */
-export function isVersionOfOtherRecord(version: number, record: SinkRecord): boolean {
-  const updates = version - fingerprintVersionOf(record);
-  return version >= fingerprintVersionMin && (updates < 0 || updates >= versionsPerFingerprint);
-}
+export const isVersionOfOtherRecord = (version: number, record: SinkRecord): boolean =>
+  version >= fingerprintVersionMin &&
+  Math.floor(version / versionsPerFingerprint) % fingerprintCount !== shortFingerprintOf(record);
 
 export interface DocumentTarget {
   readonly id: string;
@@ -126,7 +136,8 @@ export class OpenSearchIndex {
   /** Returns the target of a record without a key whose id belongs to another record, and reports that. */
   displace(record: SinkRecord, report: (problem: string) => void): DocumentTarget {
     report(reusedOffsetsWarning(this.name));
-    return { id: this.#idWithFingerprint(record), version: fingerprintVersionOf(record) };
+    const { number = 0 } = this.#generations[record.originalTopic] ?? {};
+    return { id: this.#idWithFingerprint(record), version: fingerprintVersionOf(number, record) };
   }
 
   /** Returns the targets of writes without a key. A repeated record gets the id that it has. Call `generationOf` first. */
@@ -145,25 +156,37 @@ export class OpenSearchIndex {
       const routedIds = isRenamed ? [documentIdOfKey(documentIdWithoutKey(record.topic, record, 0))] : [];
       // The documents that were in the index before its first generation can be copies with new versions.
       const versionMin = hasOriginalIds && number === first ? 0 : documentVersionOf(number, 0);
-      return { write, unreadId, ids, routedIds, versionMin, version: documentVersionOf(number, record.offset) };
+      return { write, unreadId, ids, routedIds, versionMin, number };
     });
     const wanted = new Set(candidates.flatMap(({ ids, routedIds }) => [...ids, ...routedIds]));
-    const documents = await this.#api.documentsIfReadable(this.name, [...wanted]);
-    return candidates.map(({ write, unreadId, ids, routedIds, versionMin, version }) => {
-      const { record } = write.change;
-      if (documents === undefined) return [write, { id: unreadId, version }];
-      if (routedIds.some((id) => documents.has(id))) report(renamedIdsWarning(this.name));
-      const id = ids.find((each) => documents.has(each)) ?? this.idWithoutKey(record);
-      const stored = documents.get(id);
-      if (stored && (stored.version < versionMin || isVersionOfOtherRecord(stored.version, record)))
-        return [write, this.displace(record, report)];
-      if (stored === undefined || stored.version >= fingerprintVersionMin)
-        return [write, { id, version: fingerprintVersionOf(record) }];
-      // The first release stored no fingerprint.
-      if (stored.fields && printJson(stored.fields) !== printJson(write.document ?? null))
-        report(otherContentWarning(this.name));
-      return [write, { id, version }];
-    });
+    const versions = await this.#api.versionsIfReadable(this.name, [...wanted]);
+    const unverified = new Map<string, Write>();
+    const targets = candidates.map(
+      ({ write, unreadId, ids, routedIds, versionMin, number }): [Write, DocumentTarget] => {
+        const { record } = write.change;
+        const version = documentVersionOf(number, record.offset);
+        if (versions === undefined) return [write, { id: unreadId, version }];
+        if (routedIds.some((id) => versions.has(id))) report(renamedIdsWarning(this.name));
+        const id = ids.find((each) => versions.has(each)) ?? this.idWithoutKey(record);
+        const stored = versions.get(id) ?? fingerprintVersionOf(number, record);
+        if (stored < versionMin || isVersionOfOtherRecord(stored, record))
+          return [write, this.displace(record, report)];
+        if (stored >= fingerprintVersionMin) return [write, { id, version: fingerprintVersionOf(number, record) }];
+        unverified.set(id, write);
+        return [write, { id, version }];
+      },
+    );
+    if (await this.#hasOtherContent(unverified)) report(otherContentWarning(this.name));
+    return targets;
+  }
+
+  /** Compares writes with documents that have no fingerprint, such as those of the first release. */
+  async #hasOtherContent(writesById: ReadonlyMap<string, RowDocumentWrite>): Promise<boolean> {
+    const read = (ids: readonly string[]) => this.#api.documents(ids.map((id) => ({ index: this.name, id })));
+    return [...(await readDocuments({ read }, [...writesById.keys()]))].some(
+      ([id, fields]) =>
+        fields !== unreadableDocument && printJson(fields) !== printJson(writesById.get(id)?.document ?? null),
+    );
   }
 
   /** Returns the topic in the id of a record without a key. Call `generationOf` first. */
