@@ -109,6 +109,56 @@ cases.set("a sink does not report the large values of a row that the source has 
   assert.doesNotMatch(await shop.sinkStatus(), /trace/);
 });
 
+cases.set("a composite type with the name of a text type is written as text", async (create) => {
+  const shop = await create(`CREATE TYPE public.name AS (given text, family text);
+    CREATE TABLE items (id int PRIMARY KEY, owner public.name); INSERT INTO items VALUES (1, '(a,b)')`);
+  await shop.configure({ "include.unknown.datatypes": "false" });
+  await shop.addSink("items");
+  await shop.untilCopied("(SELECT owner::text FROM items)");
+});
+
+cases.set("a table is read again if ALTER TYPE changes its values, but not for a new label", async (create) => {
+  const shop = await create(`CREATE TYPE state AS ENUM ('new', 'old'); CREATE DOMAIN states AS state[];
+    CREATE TYPE pair AS (a int, b int); CREATE TABLE items (id int PRIMARY KEY, v states, w pair);
+    CREATE TABLE keyed (id state PRIMARY KEY); INSERT INTO keyed VALUES ('new');
+    INSERT INTO items VALUES (1, '{new}', '(1,2)')`);
+  const untilCopied = () => shop.untilCopied("(SELECT v::text, w::text, k.id::text FROM items, keyed k)");
+  await shop.configure();
+  await shop.addSink("items", "keyed");
+  await untilCopied();
+  await shop.sql.unsafe(`ALTER TYPE state ADD VALUE 'first' BEFORE 'new'; ${marks}`);
+  await shop.operations("marks", "r0");
+  await shop.sql.unsafe("INSERT INTO items VALUES (2)");
+  assert.deepEqual(await shop.operations("items", "c2"), ["r1", "c2"]);
+  for (const change of ["state RENAME VALUE 'new' TO 'fresh'", "pair DROP ATTRIBUTE a", "pair ADD ATTRIBUTE c int"]) {
+    await shop.sql.unsafe(`ALTER TYPE ${change}`);
+    await untilCopied();
+  }
+});
+
+const generated = "n int, twice int GENERATED ALWAYS AS (n * 2) STORED";
+
+cases.set("generated columns are queried by keys of extensions, altered domains and enumerations", async (create) => {
+  const shop = await create(`CREATE SCHEMA extensions; CREATE EXTENSION ltree SCHEMA extensions;
+    CREATE TYPE state AS ENUM ('new', 'old'); CREATE DOMAIN known AS state; CREATE DOMAIN code AS char(3);
+    CREATE TABLE items (path extensions.ltree, s known, c code, ${generated}, PRIMARY KEY (path, s, c));
+    INSERT INTO items VALUES ('a.b', 'new', 'ab', 1), ('a.c', 'old', 'xy', 1)`);
+  await shop.configure();
+  await shop.addSink("items");
+  const untilCopied = () => shop.untilCopied("(SELECT s::text, n, twice FROM items)");
+  await untilCopied();
+  await shop.stop();
+  await shop.sql.unsafe("UPDATE items SET n = 2; DELETE FROM items WHERE c = 'xy'");
+  await shop.sql.unsafe("ALTER DOMAIN code ADD CHECK (VALUE <> 'xy')");
+  await shop.request("PUT", "/resume");
+  await untilCopied();
+  await shop.stop();
+  await shop.sql.unsafe("UPDATE items SET n = 3");
+  await shop.sql.unsafe("ALTER TYPE state RENAME VALUE 'new' TO 'fresh'");
+  await shop.request("PUT", "/resume");
+  await untilCopied();
+});
+
 const swap = "ALTER TABLE items RENAME v TO t; ALTER TABLE items RENAME w TO v; ALTER TABLE items RENAME t TO w";
 
 for (const [event, statements, warning] of [

@@ -68,6 +68,20 @@ for (const [event, transactions] of Object.entries({
   });
 }
 
+cases.set("the status names a table in which an attached partition replaces truncated rows", async (create) => {
+  const shop = await start(create);
+  await runWhileStopped(shop, [
+    `ALTER TABLE parted ADD note text; ${reloadParted}`,
+    "CREATE TABLE staged (LIKE parted); INSERT INTO staged VALUES (100), (101)",
+    "TRUNCATE low; ALTER TABLE parted ATTACH PARTITION staged DEFAULT",
+  ]);
+  await shop.operations("parted", "r101");
+  // The status is published after the records, so it could still have a warning that was withdrawn.
+  await shop.sql.unsafe("DROP TABLE plain");
+  await shop.untilStatus(/public.plain was dropped/);
+  assert.match(await shop.status(), /public.parted may have changed after its TRUNCATE/);
+});
+
 const reload = `${reloadParted}; ${reloadPlain}`;
 const inBoth = (statement: string): string =>
   ["parted", "plain"].map((table) => statement.replaceAll("$", table)).join(";");
@@ -89,6 +103,12 @@ for (const [condition, transactions] of Object.entries({
     inBoth("TRUNCATE $"),
     inBoth("INSERT INTO $ VALUES (1); CREATE INDEX ON $ (v)"),
     inBoth("ALTER TABLE $ ADD CHECK (id > 0)"),
+  ],
+  "a partition is attached and then filled": [
+    reload,
+    `CREATE TABLE high (LIKE parted); ALTER TABLE parted ATTACH PARTITION high DEFAULT;
+    INSERT INTO parted VALUES (100), (3)`,
+    "INSERT INTO parted VALUES (101)",
   ],
   "another one follows": [`${reload}; TRUNCATE low`, reload],
 })) {

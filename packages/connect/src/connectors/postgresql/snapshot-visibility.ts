@@ -31,19 +31,27 @@ export class SnapshotVisibility {
 }
 
 const pollMs = 10;
-/** A commit that waits for this connector as its synchronous standby would never become visible. */
-const pollsMax = 500;
+const quickPolls = 500;
+const slowPollMs = 200;
 
-/** Resolves when queries see these transactions of the stream. */
+/**
+ * Waits until queries see these transactions of the stream, which takes as long as a synchronous standby is down. Returns
+ * false if they are still invisible and this connector can be that standby, since they would wait for each other.
+ */
 export async function waitUntilTransactionsVisible(
   database: PostgresDatabase,
   transactionIds: readonly number[],
   sleep: (delayMs: number) => Promise<void>,
-): Promise<void> {
-  for (let polls = 0; polls < pollsMax; polls++) {
-    const [now] = await database.query<{ visible: string }>("SELECT pg_current_snapshot()::text AS visible");
+): Promise<boolean> {
+  for (let polls = 0; ; polls++) {
+    const [now] = await database.query<{ visible: string; standbys: string; name: string }>(
+      `SELECT pg_current_snapshot()::text AS visible, lower(current_setting('synchronous_standby_names')) AS standbys,
+              lower(current_setting('application_name')) AS name`,
+    );
     const visibility = new SnapshotVisibility(now?.visible ?? "0:0:");
-    if (transactionIds.every((id) => visibility.contains(id))) return;
-    await sleep(pollMs);
+    if (transactionIds.every((id) => visibility.contains(id))) return true;
+    const standbys = now?.standbys.match(/"[^"]*"|[^\s,()]+/g)?.map((each) => each.replaceAll('"', "")) ?? [];
+    if (polls >= quickPolls && standbys.some((each) => each === "*" || each === now?.name)) return false;
+    await sleep(polls < quickPolls ? pollMs : slowPollMs);
   }
 }

@@ -114,6 +114,9 @@ export const temporaryNameWarning = (table: TableName, other: TableName): string
 export const temporaryColumnWarning = (table: TableName, column: string): string =>
   `${formatTableName(table)} was changed while another column was named ${column}, so copies may differ until you read it again with samsa connect snapshot.`;
 
+export const invisibleCommitWarning = (table: TableName): string =>
+  `Generated or large values of ${formatTableName(table)} may be outdated or missing, because they were queried while their commit waited for a synchronous standby. Name only real standbys in synchronous_standby_names, and read the table again with samsa connect snapshot.`;
+
 export const alteredPublicationWarning = (name: string): string =>
   `The publication ${name} was altered. If it has left out operations for some time, copies differ until you read their tables again with samsa connect snapshot.`;
 

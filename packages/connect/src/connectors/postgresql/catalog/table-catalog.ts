@@ -53,8 +53,6 @@ export interface CatalogColumn {
   readonly name: string;
   readonly typeId: number;
   readonly typeModifier: number;
-  /** For casts, without a modifier. */
-  readonly typeName: string;
   readonly isNotNull: boolean;
   /** Generated columns are missing in changes. */
   readonly isGenerated: boolean;
@@ -180,7 +178,7 @@ export function listColumns(database: PostgresDatabase, tableIds: readonly numbe
     `EXISTS (SELECT FROM pg_index i WHERE indrelid = a.attrelid AND ${index} AND a.attnum = ANY(${indexKey}))`;
   return database.query<CatalogColumn>(
     `SELECT a.attrelid::int8::float8 AS "tableId", a.attnum AS position, a.attname AS name,
-            a.atttypid::int8::float8 AS "typeId", a.atttypmod AS "typeModifier", format_type(a.atttypid, -1) AS "typeName",
+            a.atttypid::int8::float8 AS "typeId", a.atttypmod AS "typeModifier",
             a.attnotnull AS "isNotNull", a.attgenerated <> '' AS "isGenerated",
             CASE WHEN a.attgenerated = '' THEN pg_get_expr(d.adbin, 0) END AS "defaultText",
             a.atthasmissing OR a.attgenerated = 'v' OR CASE WHEN pg_partition_root(a.attrelid) IS NULL THEN false

@@ -8,6 +8,8 @@ export interface PostgresType {
   readonly domainModifier: number | undefined;
   readonly labels: readonly string[] | undefined;
   readonly element: PostgresType | undefined;
+  /** Neither PostgreSQL nor an extension defines its text, so a name such as `money` means nothing. */
+  readonly isUserDefined?: boolean;
 }
 
 interface TypeRow {
@@ -83,8 +85,65 @@ export class TypeCatalog {
       return { ...base, domainModifier: base.domainModifier ?? (row.modifier >= 0 ? row.modifier : undefined) };
     }
     const element = row.element === 0 ? undefined : this.#typeOf(row.element);
-    // A user's composite type or range can have a name such as `money`. Extensions add base types.
-    const name = row.isBuiltIn || row.kind === "b" ? row.name : "unknown";
-    return { name, domainModifier: undefined, labels: row.labels ?? undefined, element };
+    const isUserDefined = !row.isBuiltIn && row.kind !== "b";
+    return { name: row.name, domainModifier: undefined, labels: row.labels ?? undefined, element, isUserDefined };
   }
+}
+
+/** Lower ids belong to PostgreSQL's own types. */
+const firstUserTypeId = 16_384;
+
+/**
+ * Describes the enumerations and composite types that each type consists of. An entry disappears when ALTER TYPE changes
+ * the text of stored values: a label is renamed, or an attribute is added or dropped. New labels only add entries.
+ */
+export async function readTypeVersions(
+  database: PostgresDatabase,
+  typeIds: readonly number[],
+): Promise<ReadonlyMap<number, readonly string[]>> {
+  const ids = [...new Set(typeIds)].filter((id) => id >= firstUserTypeId);
+  if (ids.length === 0) return new Map();
+  const rows = await database.query<{ id: number; versions: string[] }>(
+    `WITH RECURSIVE parts (root, id) AS (
+       SELECT id, id FROM unnest(string_to_array($1, ',')::oid[]) id
+       UNION SELECT root, part FROM parts JOIN pg_type t ON t.oid = id,
+                    unnest(ARRAY[typbasetype, typelem] || ARRAY(SELECT rngsubtype FROM pg_range WHERE rngtypid = id)
+                           || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid)) part
+              WHERE part >= ${firstUserTypeId})
+     SELECT root::int8::float8 AS id, json_agg(version) AS versions FROM (
+       SELECT root, concat(id, ':', e.xmin::text, ':', count(*)) AS version
+         FROM parts JOIN pg_enum e ON enumtypid = id GROUP BY root, id, e.xmin::text
+       UNION ALL SELECT root, concat(id, ':', max(attnum), ':', count(*))
+         FROM parts JOIN pg_type t ON t.oid = id JOIN pg_attribute ON attrelid = typrelid AND attnum > 0 AND NOT attisdropped
+        GROUP BY root, id) versions GROUP BY root`,
+    [ids.join()],
+  );
+  return new Map(rows.map(({ id, versions }) => [id, versions]));
+}
+
+/**
+ * Returns a function that makes the SQL condition that a column equals a text. It can use an index. It also works if a
+ * domain or an enumeration no longer permits that value, or if an extension's operator is outside the search path.
+ * Undefined if the user may not name the type.
+ */
+export async function prepareTextComparison(
+  database: PostgresDatabase,
+  typeId: number,
+): Promise<((column: string, text: string) => string) | undefined> {
+  const [base] = await database.query<{ name: string; isEnum: boolean; schema: string | null }>(
+    `WITH RECURSIVE bases (id) AS (
+       SELECT $1::text::oid UNION SELECT typbasetype FROM bases JOIN pg_type ON oid = id WHERE typtype = 'd')
+     SELECT format_type(id, -1) AS name, typtype = 'e' AS "isEnum",
+            (SELECT opcnamespace::regnamespace::text FROM pg_opclass JOIN pg_am m ON m.oid = opcmethod
+              WHERE opcintype = id AND opcdefault AND amname = 'btree') AS schema
+       FROM bases JOIN pg_type ON oid = id WHERE typtype <> 'd' AND has_schema_privilege(typnamespace, 'USAGE')`,
+    [String(typeId)],
+  );
+  if (base === undefined) return undefined;
+  const { name, isEnum, schema } = base;
+  const typedValue = (text: string): string =>
+    isEnum
+      ? `(SELECT label FROM unnest(enum_range(NULL::${name})) label WHERE label::text = ${text})`
+      : `${text}::${name}`;
+  return (column, text) => `${column}::${name} OPERATOR(${schema ?? "pg_catalog"}.=) ${typedValue(text)}`;
 }

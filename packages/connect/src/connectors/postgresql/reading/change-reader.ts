@@ -22,7 +22,7 @@ export interface WalChangeReaderOptions {
   readonly newPartitionChecks: NewPartitionChecks;
   readonly writesTruncates: boolean;
   unfinished(): readonly string[];
-  untilVisible(transactionId: number): Promise<void>;
+  untilVisible(transactionId: number): Promise<unknown>;
   noteTruncate(tableId: number, transactionId: number): void;
   addDifference(text: string): void;
 }

@@ -17,6 +17,7 @@ import {
   topicPrefixOf,
 } from "../settings.ts";
 import { waitUntilTransactionsVisible } from "../snapshot-visibility.ts";
+import { invisibleCommitWarning } from "../table-problems.ts";
 import type { ValueHandlingModes } from "../values/codec.ts";
 import { WalChangeReader } from "./change-reader.ts";
 import { NewPartitionChecks } from "./new-partition-checks.ts";
@@ -85,7 +86,8 @@ export function createPostgresReaderComponents(
     skipped,
     batchSize: config["max.batch.size"],
     async reselect(rows, transactionIds) {
-      await waitUntilTransactionsVisible(database, transactionIds, sleep);
+      if (!(await waitUntilTransactionsVisible(database, transactionIds, sleep)))
+        addDifference(invisibleCommitWarning(rows.shape));
       const lockTimeoutMs = loading.has(rows.shape) ? lockTimeoutInSnapshotMs : 0;
       // Unlike the row of a change, the row that has a key now may be one that the publication hides.
       const table = rows.isByKey ? survey.readable.find(({ id }) => id === rows.shape.tableId) : undefined;

@@ -5,6 +5,7 @@
  * also if the row is gone.
  */
 import { findRootTable, listColumns, quoteIdentifier, quoteTableName } from "../catalog/table-catalog.ts";
+import { prepareTextComparison } from "../catalog/type-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import type { PgoutputTuple } from "../pgoutput.ts";
 import type { PostgresTableMapping } from "../records/table-mapping.ts";
@@ -41,7 +42,8 @@ export async function reselectMissingColumns(
     if (current === undefined) return undefined;
     const [column, given] = [`t.${quoteIdentifier(current.name)}`, `(k.key->>${at})`];
     const isSameType = current.typeId === shape.columns[index]?.typeId;
-    conditions.push(isSameType ? `${column} = ${given}::${current.typeName}` : `${column}::text = ${given}`);
+    const equals = isSameType ? await prepareTextComparison(database, current.typeId) : undefined;
+    conditions.push(equals?.(column, given) ?? `${column}::text = ${given}`);
   }
   // The codec could not read a value of another type.
   const requested = missing.filter((index) => currentOf(index)?.typeId === shape.columns[index]?.typeId);

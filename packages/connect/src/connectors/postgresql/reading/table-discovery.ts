@@ -26,6 +26,7 @@ import {
   type PostgresTableInfo,
   type TableName,
 } from "../catalog/table-catalog.ts";
+import { readTypeVersions } from "../catalog/type-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import type { PgoutputRelation } from "../pgoutput.ts";
 import type { Publication, PublicationEntry } from "../replication/publication.ts";
@@ -347,10 +348,12 @@ export class TableDiscovery {
     const { database, user } = this.#options;
     const settings = this.#context.config;
     // A rewrite is only recognized if the new file and the altered column are in the same survey.
-    const { all, catalog } = await database.atOneMoment(async (moment) => {
+    const { all, catalog, typeVersions } = await database.atOneMoment(async (moment) => {
       const all = await listTables(moment);
       const ids = all.filter(this.#isRead).map(({ id }) => id);
-      return { all, catalog: await listColumns(moment, ids) };
+      const catalog = await listColumns(moment, ids);
+      const typeIds = catalog.map(({ typeId }) => typeId);
+      return { all, catalog, typeVersions: await readTypeVersions(moment, typeIds) };
     });
     const publication = await this.#options.publication.state();
     if (publication === undefined) {
@@ -365,7 +368,7 @@ export class TableDiscovery {
     const columns = Map.groupBy(catalog, ({ tableId }) => tableId);
     const states = tables.map((table): CurrentTableDefinition => {
       const { id: entry = null, partitionEntries } = publication.of(table) ?? {};
-      return { table, columns: columns.get(table.id) ?? [], entry, partitionEntries };
+      return { table, columns: columns.get(table.id) ?? [], typeVersions, entry, partitionEntries };
     });
     return { states, publisher: { settings, user, publication }, existing: new Set(all.map(formatTableName)) };
   }

@@ -22,6 +22,8 @@ export interface TableFingerprint {
   readonly placement?: string | null;
   /** Also those that were dropped, since a sink keeps their values. */
   readonly columns: readonly ColumnMark[];
+  /** See `readTypeVersions`. By the ids of its columns' types. */
+  readonly types?: Readonly<Record<number, readonly string[] | undefined>>;
   /** The positions of the key's columns. */
   readonly key: readonly number[];
   readonly partitions: readonly (readonly [id: number, fileId: number, entry?: string])[];
@@ -46,13 +48,15 @@ export const removedTableFingerprint: TableFingerprint = {
 export interface CurrentTableDefinition {
   readonly table: PostgresTableInfo;
   readonly columns: readonly CatalogColumn[];
+  /** Of all tables, by the types' ids. */
+  readonly typeVersions: ReadonlyMap<number, readonly string[]>;
   readonly entry: string | null;
   /** The entries of partitions that are not published like the table, by the partitions' ids. */
   readonly partitionEntries: ReadonlyMap<number, string> | undefined;
 }
 
 export function tableFingerprintOf(
-  { table, columns, entry, partitionEntries }: CurrentTableDefinition,
+  { table, columns, typeVersions, entry, partitionEntries }: CurrentTableDefinition,
   earlier: TableFingerprint | undefined,
 ): TableFingerprint {
   const isDropped = ([position, name]: ColumnMark): boolean =>
@@ -60,12 +64,16 @@ export function tableFingerprintOf(
   const primary = columns.filter(({ isPrimaryKey }) => isPrimaryKey);
   const key = primary.length > 0 ? primary : columns.filter(({ isInIdentityIndex }) => isInIdentityIndex);
   const relations = new Set(table.isPartitioned ? table.partitions.flatMap(({ ancestors }) => ancestors) : [table]);
+  const types = columns
+    .filter(({ typeId }) => typeVersions.has(typeId))
+    .map(({ typeId }) => [typeId, typeVersions.get(typeId)]);
   return {
     id: table.id,
     fileId: table.fileId,
     entry,
     placement: table.placement,
     columns: [...columns.map(columnMark), ...(earlier?.id === table.id ? earlier.columns.filter(isDropped) : [])],
+    ...(types.length > 0 && { types: Object.fromEntries(types) }),
     key: key.map(({ position }) => position),
     partitions: table.partitions.map(({ id, fileId }) => {
       const own = partitionEntries?.get(id);
@@ -131,6 +139,11 @@ function hasNewFiles(earlier: TableFingerprint, table: PostgresTableInfo): boole
   return table.fileId !== earlier.fileId || partitionsWithNewFiles(earlier, table.partitions).length > 0;
 }
 
+/** Whether ALTER TYPE has changed the text of stored values. */
+function isTypeAltered(earlier: TableFingerprint, { typeVersions }: CurrentTableDefinition, typeId: number): boolean {
+  return earlier.types?.[typeId]?.some((version) => !typeVersions.get(typeId)?.includes(version)) === true;
+}
+
 /** `text` and `varchar`, whose values and schemas are the same. */
 const textTypeIds: ReadonlySet<number> = new Set([25, 1043]);
 
@@ -149,7 +162,7 @@ export function isKeyRedefined(
   const isRewritten = hasNewFiles(earlier, current.table);
   const isSame = ([position, name, typeId, typeModifier, version]: ColumnMark, index: number): boolean => {
     const [oldPosition, oldName, oldType = 0, oldModifier, oldVersion] = before[index] ?? [];
-    if (oldPosition !== position || oldName !== name) return false;
+    if (oldPosition !== position || oldName !== name || isTypeAltered(earlier, current, typeId)) return false;
     const isSameType = oldType === typeId && oldModifier === typeModifier;
     if (isRewritten) return isSameType && (oldVersion ?? version) === version;
     return isSameType || (textTypeIds.has(oldType) && textTypeIds.has(typeId));
@@ -164,7 +177,7 @@ export interface AlterTableChecks {
 }
 
 /**
- * Describes an ALTER TABLE that may have changed records, for which PostgreSQL sends no changes. Undefined if there was
+ * Describes an ALTER TABLE or ALTER TYPE that may have changed records without sending changes. Undefined if there was
  * none. After a rewrite any altered column counts, since the catalogue does not show the expression of USING.
  */
 export async function describeTableAlteration(
@@ -192,6 +205,7 @@ export async function describeTableAlteration(
       const isReplacement = earlier.columns.some(([, former]) => former === name);
       if (isFilled || isReplacement || isRewritten) return `the column ${name} was added`;
     } else if (oldName !== name) return `the column ${oldName} was renamed`;
+    else if (isTypeAltered(earlier, current, typeId)) return `the type of the column ${name} was altered`;
     else if (isRewritten && (oldType !== typeId || oldModifier !== typeModifier || (oldVersion ?? version) !== version))
       return `the column ${name} was rewritten`;
   }

@@ -24,7 +24,7 @@ interface RowCounts {
   readonly all: number;
   /** The rows that the truncating transaction has written. */
   readonly own: number;
-  /** Some rows may be older than their file, so that a rewrite has copied them. */
+  /** Some rows may not be from the stream, because a rewrite has copied them or an attached partition has brought them. */
   readonly hasCopies: boolean;
   readonly visibility: SnapshotVisibility;
   /** The counted transactions have committed before this position. */
@@ -43,7 +43,7 @@ export interface TruncateChecksOptions {
   readonly database: PostgresDatabase;
   readonly survey: Pick<TableDiscovery, "readable" | "surveyed" | "awaitingCount">;
   readonly status: SourceProblemReporter;
-  untilVisible(transactionId: number): Promise<void>;
+  untilVisible(transactionId: number): Promise<unknown>;
 }
 
 export class TruncateChecks {
@@ -150,6 +150,12 @@ const isCopied = `c.reltoastrelid = 0 AND (t.command IS NOT NULL OR t.writer <> 
                 WHEN k.oid = c.oid AND t.writer IN (SELECT xmin FROM pg_class WHERE oid = ANY(${indexesOfTable})) THEN false
                 ELSE k.xmin = $1::text::xid OR age(k.xmin) > age(t.writer) AND t.writer <> $1::text::xid END)`;
 
+/** Whether the rows `t` were in their partition `c` before it, or a table above it, was attached. `$2` lists those. */
+const isBroughtAlong = `EXISTS (
+    SELECT FROM pg_inherits h WHERE h.inhrelid = ANY(string_to_array($2, ',')::oid[])
+       AND h.inhrelid IN (SELECT pg_partition_ancestors(c.oid)) AND age(h.xmin) BETWEEN 0 AND age(t.writer)
+       AND (h.xmin <> t.writer OR h.cmin::text::int8 > t.command))`;
+
 /** Returns undefined if the rows cannot be read. A row's `cmin` is overwritten by an attempt to update or delete it. */
 async function countRows(
   database: PostgresDatabase,
@@ -159,17 +165,19 @@ async function countRows(
   const moment = "pg_current_snapshot(), pg_current_wal_insert_lsn()";
   const current = await findRootTable(database, table.id);
   if (current === undefined) return undefined;
+  const attached = table.partitions.flatMap(({ ancestors }) => ancestors).filter(({ isAttached }) => isAttached);
   let found = current.hidesRows
     ? undefined
     : await queryRowIfReadable(
         database,
-        `SELECT ${moment}, sum(t.rows), sum(t.rows) FILTER (WHERE t.writer = $1::text::xid), bool_or(${isCopied})
+        `SELECT ${moment}, sum(t.rows), sum(t.rows) FILTER (WHERE t.writer = $1::text::xid),
+                bool_or(${isCopied} OR ${isBroughtAlong})
            FROM (SELECT tableoid AS id, xmin AS writer, count(*) AS rows,
                         min(cmin::text::int8) FILTER (WHERE xmax = '0') AS command
                    FROM ${current.isPartitioned ? "" : "ONLY "}${quoteTableName(current)}
                   WHERE ${await readPublicationRowFilter(database, table, table.published)} GROUP BY 1, 2) t
            JOIN pg_class c ON c.oid = t.id`,
-        [String(transactionId)],
+        [String(transactionId), [...new Set(attached.map(({ id }) => id))].join()],
       );
   if (found === undefined) {
     // The size of a table needs no privilege.

@@ -75,5 +75,6 @@ export function codecOfType(
     const element = codecOfType(type.element, modifier, modes);
     return element === undefined ? undefined : arrayCodec(element);
   }
+  if (type.isUserDefined && !strings.includes(type.name)) return undefined;
   return codecs.get(type.name)?.(modifier, modes);
 }
