@@ -43,11 +43,14 @@ export function valueToJson(value: SqlValue, type: SqlType): string {
 
 /** The name of an entry in an object. A nested key is JSON if its text could be that of another one. */
 export function formatMapKey(key: SqlValue, type: SqlType): string {
-  return typeof key === "object" && hasAmbiguousText(key) ? valueToJson(key, type) : formatSqlValue(key, type);
+  return ["ARRAY", "MAP", "STRUCT"].includes(type.kind) && hasAmbiguousText(key)
+    ? valueToJson(key, type)
+    : formatSqlValue(key, type);
 }
 
-/** Whether the value has a VARCHAR that looks like NULL, like no item, or like the punctuation around it. */
+/** Whether the value has a VARCHAR or BYTES that looks like NULL, like no item, or like the punctuation around it. */
 function hasAmbiguousText(value: unknown): boolean {
   if (typeof value === "string") return /^(?:null)?$|[",=[\]{}]/.test(value);
+  if (ArrayBuffer.isView(value)) return /^(?:null)?$/.test(Buffer.from(value as Uint8Array).toString("base64"));
   return (Array.isArray(value) || value instanceof Map) && [...value].some(hasAmbiguousText);
 }

@@ -103,6 +103,7 @@ test("TO_JSON_STRING names a nested key of a MAP by its text, or by its JSON if 
     ["ARRAY[1, 2]", "[1, 2]"],
     ["STRUCT(a := 1, b := 'x y')", "Struct{A=1,B=x y}"],
     ["ARRAY[TO_BYTES('!', 'utf8')]", "[IQ==]"],
+    ["ARRAY[TO_BYTES('', 'utf8')]", '[""]'],
     ["ARRAY['null']", '["null"]'],
     ["ARRAY['']", '[""]'],
     [`ARRAY['"a"']`, String.raw`["\"a\""]`],
