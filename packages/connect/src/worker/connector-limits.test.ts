@@ -15,7 +15,7 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import type { ObjectStore } from "@samsa/env";
+import { type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "samsa";
 import { sink, source } from "../connector/index.ts";
@@ -60,13 +60,14 @@ test(`large records pass through the file, mirror, HTTP, webhook and S3 connecto
   for (const server of [service, spare]) await once(server.listen(0, "127.0.0.1"), "listening");
   const [port, hook] = [service, spare].map((server) => String((server.address() as AddressInfo).port));
   context.after(() => service.close());
-  const store: Pick<ObjectStore, "put" | "list"> = {
+  const store: Pick<ObjectStore, "put" | "get" | "list"> = {
     async put(_, content) {
       const bytes = Buffer.alloc(content.sizeInBytes);
       await content.read(bytes, 0);
       largest = Math.max(largest, bytes.length);
       archived.push(...bytes.toString().split("\n").slice(0, -1).map(digest));
     },
+    get: (key) => Promise.reject(new ObjectStoreError("missing", key)),
     async *list() {},
   };
   await using node = await startNode();

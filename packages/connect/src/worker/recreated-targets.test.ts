@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { after, before, describe, test } from "node:test";
 import { Kafka, silentLogger } from "@samsa/client";
-import type { ObjectStore } from "@samsa/env";
+import { type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { type RunningNode, startNode } from "samsa";
 import { type SinkRecord, sink } from "../connector/index.ts";
@@ -25,12 +25,13 @@ const seed = Number(process.env.SAMSA_SEED ?? randomInt(2 ** 31));
 const rounds = Number(process.env.SAMSA_ROUNDS ?? 1);
 const folder = mkdtempSync(join(tmpdir(), "samsa-recreated-"));
 const objects = new Map<string, string>();
-const store: Pick<ObjectStore, "put" | "list"> = {
+const store: Pick<ObjectStore, "put" | "get" | "list"> = {
   async put(key, content) {
     const bytes = Buffer.alloc(content.sizeInBytes);
     await content.read(bytes, 0);
     objects.set(key, bytes.toString());
   },
+  get: (key) => Promise.reject(new ObjectStoreError("missing", key)),
   async *list(prefix) {
     for (const key of objects.keys()) if (key.startsWith(prefix)) yield { key, sizeInBytes: 0 };
   },

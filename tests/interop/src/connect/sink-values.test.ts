@@ -11,7 +11,7 @@ import { text } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
 import { source } from "@samsa/connect/connector";
 import { openTestWorker, type TestWorker } from "@samsa/connect/testing";
-import { createRealWorld, type ObjectStore, silentLogger } from "@samsa/env";
+import { createRealWorld, type ObjectStore, ObjectStoreError, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
 import { isNestedType, type PlainObject, parseExactJson, printJson, typesHeaderName } from "@samsa/values";
 import type { Sql } from "postgres";
@@ -89,12 +89,13 @@ async function start(context: TestContext): Promise<Services> {
     response.end();
   });
   await once(service.listen(0, "127.0.0.1"), "listening");
-  const store: Pick<ObjectStore, "put" | "list"> = {
+  const store: Pick<ObjectStore, "put" | "get" | "list"> = {
     async put(key, content) {
       const bytes = Buffer.alloc(content.sizeInBytes);
       await content.read(bytes, 0);
       receive(key.split("/")[1] ?? "", linesOf(bytes.toString()));
     },
+    get: (key) => Promise.reject(new ObjectStoreError("missing", key)),
     async *list() {},
   };
   const registry = new FakeRegistry();

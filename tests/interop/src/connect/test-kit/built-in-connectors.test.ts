@@ -11,7 +11,7 @@ import { after, before, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { builtInConnectors } from "@samsa/connect";
 import { checkSink, checkSource, type SinkCheckOptions, type SourceCheckOptions } from "@samsa/connect/public";
-import type { ObjectStore } from "@samsa/env";
+import { type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { type RunningNode, startNode } from "samsa";
 import { freePorts } from "../../targets.ts";
 import { BinlogServer } from "../binlog-server.ts";
@@ -92,12 +92,13 @@ test("the HTTP sink delivers each record despite restarts, a large record and a 
 
 test("the S3 sink stores each record despite restarts, a large record and a recreated topic", async () => {
   const objects = new Map<string, string>();
-  const store: Pick<ObjectStore, "put" | "list"> = {
+  const store: Pick<ObjectStore, "put" | "get" | "list"> = {
     async put(key, content) {
       const bytes = Buffer.alloc(content.sizeInBytes);
       await content.read(bytes, 0);
       objects.set(key, bytes.toString());
     },
+    get: (key) => Promise.reject(new ObjectStoreError("missing", key)),
     async *list(prefix) {
       for (const [key, { length }] of objects) if (key.startsWith(prefix)) yield { key, sizeInBytes: length };
     },
