@@ -60,7 +60,7 @@ const responseBytesMax = 256 * 1024 * 1024;
 const redirects: ReadonlySet<number> = new Set([301, 302, 307, 308]);
 const redirectsMax = 20;
 const unreadable =
-  / responds with 40[0-5]: | cannot be read: (?:security|illegal_argument|routing_missing)_exception: /;
+  / responds with (?:40[0-5]|501): | has no list of documents| cannot be read: (?:security|illegal_argument|routing_missing)_exception: /;
 
 export class OpenSearchApi {
   readonly #target: HttpEndpoint;
@@ -123,8 +123,8 @@ export class OpenSearchApi {
   }
 
   /**
-   * Returns the versions of the documents that exist. Returns undefined if the user may not read them, if the index is
-   * an alias of several, or if it has an ingest pipeline, which can change ids.
+   * Returns the versions of the documents that exist. Returns undefined if the user may not read them, if the server
+   * lacks `_mget`, if the index is an alias of several, or if it has an ingest pipeline, which can change ids.
    */
   async versionsIfReadable(index: string, ids: readonly string[]): Promise<Map<string, number> | undefined> {
     try {
@@ -143,9 +143,10 @@ export class OpenSearchApi {
     const body = JSON.stringify({ docs: names.map(({ index, id }) => ({ _index: index, _id: id })) });
     const { text } = await this.#request("POST", withSource ? "_mget" : "_mget?_source=false", body);
     const { docs } = parseExactJson(text) as { readonly docs?: readonly FoundDocument[] };
+    if (docs === undefined) throw new Error("The response to _mget has no list of documents.");
     return names.map(({ index, id }, at) => {
-      const { found, error } = docs?.[at] ?? {};
-      if (found === true) return docs?.[at];
+      const { found, error } = docs[at] ?? {};
+      if (found === true) return docs[at];
       if (found === false || error?.type === "index_not_found_exception") return undefined;
       const reason = error === undefined ? "the response omits it" : `${error.type}: ${error.reason}`;
       throw new Error(`The document ${id} of the index ${index} cannot be read: ${reason}`);
