@@ -24,6 +24,7 @@ const throwing: ReadonlySet<string> = new Set([
   "subscribe",
   "lag",
   "liftWaitingLimit",
+  "detectReplacedLogs",
 ]);
 const wrong: readonly unknown[] = [undefined, null, 5, "orders", {}, [null], [{}]];
 
