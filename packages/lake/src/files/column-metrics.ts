@@ -1,4 +1,5 @@
 /** The counts and bounds of a data file's columns, by which engines skip files and row groups. */
+import { isUtf8, toBufferView } from "@samsa/values";
 import type { ColumnMetaData, RowGroup } from "hyparquet";
 import { unconvertMinMax } from "hyparquet-writer/src/unconvert.js";
 import type { ColumnType } from "../columns/column.ts";
@@ -91,11 +92,7 @@ function boundsOfText(values: Buffer): ColumnBounds {
   const copy = (at: number) => new Uint8Array(values.subarray(at + 4, at + 4 + (values[at] as number)));
   const bounds = [copy(lowest), copy(highest)] as const;
   // Engines decode the bounds, and merged files of Spark can have any bytes.
-  return bounds.every(isValidUtf8) ? bounds : "unknown";
-}
-
-export function isValidUtf8(bytes: Uint8Array): boolean {
-  return Buffer.from(Buffer.from(bytes).toString()).equals(bytes);
+  return bounds.every((bound) => isUtf8(toBufferView(bound))) ? bounds : "unknown";
 }
 
 export function mergeColumnBounds(one: ColumnBounds, other: ColumnBounds): ColumnBounds {

@@ -1,7 +1,7 @@
 /** Reads the values and levels of one Parquet column through all row groups. One page is decoded at a time. */
 
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from "node:zlib";
-import { fromTwosComplement } from "@samsa/values";
+import { fromTwosComplement, isUtf8, toBufferView } from "@samsa/values";
 import type { ColumnMetaData, SchemaElement, SchemaTree } from "hyparquet";
 import { parquetHeader } from "hyparquet/src/column.js";
 import { DEFAULT_PARSERS } from "hyparquet/src/convert.js";
@@ -9,7 +9,6 @@ import { decompressPage, readDataPage, readDataPageV2 } from "hyparquet/src/data
 import { readPlain } from "hyparquet/src/plain.js";
 import { getMaxDefinitionLevel } from "hyparquet/src/schema.js";
 import type { Cell, ColumnType } from "../columns/column.ts";
-import { isValidUtf8 } from "./column-metrics.ts";
 import { cellOverheadBytes, type RowGroupByteCounter } from "./leaf-writer.ts";
 
 type Stored = boolean | number | bigint | Uint8Array;
@@ -160,7 +159,7 @@ function cellDecoder(type: ColumnType, element: SchemaElement): (stored: Stored)
 /** Spark can store any bytes as text. They remain bytes, so that a merge writes them unchanged. */
 function textOf(bytes: Uint8Array): Cell {
   const text = utf8.decode(bytes);
-  return text.includes("\ufffd") && !isValidUtf8(bytes) ? Buffer.from(bytes) : text;
+  return text.includes("\ufffd") && !isUtf8(toBufferView(bytes)) ? Buffer.from(bytes) : text;
 }
 
 function integerOf(stored: Stored): Cell {
