@@ -59,8 +59,11 @@ const pageSize = 1000;
 const responseBytesMax = 256 * 1024 * 1024;
 const redirects: ReadonlySet<number> = new Set([301, 302, 307, 308]);
 const redirectsMax = 20;
-const unreadable =
-  / responds with (?:40[0-5]|501): | has no list of documents| cannot be read: (?:security|illegal_argument|routing_missing)_exception: /;
+const refusalStatuses: ReadonlySet<number> = new Set([400, 401, 402, 403, 404, 405, 501]);
+const refusalTypes = /^(?:security|illegal_argument|routing_missing)_exception$/;
+
+/** The server does not allow or implement a request, so a retry gets the same response. */
+class RequestRefused extends Error {}
 
 export class OpenSearchApi {
   readonly #target: HttpEndpoint;
@@ -133,7 +136,7 @@ export class OpenSearchApi {
       const names = ids.map((id) => ({ index, id }));
       return new Map((await this.#get(names, false)).flatMap((found) => (found ? [[found._id, found._version]] : [])));
     } catch (error) {
-      if (Error.isError(error) && unreadable.test(error.message)) return undefined;
+      if (error instanceof RequestRefused) return undefined;
       throw error;
     }
   }
@@ -143,13 +146,14 @@ export class OpenSearchApi {
     const body = JSON.stringify({ docs: names.map(({ index, id }) => ({ _index: index, _id: id })) });
     const { text } = await this.#request("POST", withSource ? "_mget" : "_mget?_source=false", body);
     const { docs } = parseExactJson(text) as { readonly docs?: readonly FoundDocument[] };
-    if (docs === undefined) throw new Error("The response to _mget has no list of documents.");
+    if (docs === undefined) throw new RequestRefused("The response to _mget has no list of documents.");
     return names.map(({ index, id }, at) => {
       const { found, error } = docs[at] ?? {};
       if (found === true) return docs[at];
       if (found === false || error?.type === "index_not_found_exception") return undefined;
       const reason = error === undefined ? "the response omits it" : `${error.type}: ${error.reason}`;
-      throw new Error(`The document ${id} of the index ${index} cannot be read: ${reason}`);
+      const message = `The document ${id} of the index ${index} cannot be read: ${reason}`;
+      throw refusalTypes.test(error?.type ?? "") ? new RequestRefused(message) : new Error(message);
     });
   }
 
@@ -179,9 +183,9 @@ export class OpenSearchApi {
   async #request(method: Method, path: string, body?: string, expected?: number): Promise<Response> {
     const { status, body: content } = await this.#send(method, path, body);
     const text = content.toString();
-    if (![200, 201, expected].includes(status))
-      throw new Error(`${this.#target.url.host} responds with ${status}: ${text.slice(0, 500)}`);
-    return { status, text };
+    if ([200, 201, expected].includes(status)) return { status, text };
+    const message = `${this.#target.url.host} responds with ${status}: ${text.slice(0, 500)}`;
+    throw refusalStatuses.has(status) ? new RequestRefused(message) : new Error(message);
   }
 
   /** Follows redirects with the same request. The login is only sent to the configured server. */
