@@ -392,8 +392,9 @@ class SinkTask {
       const headers: ConnectRecord["headers"][number][] = [];
       for (const { key, value } of consumed.headerList)
         if (key !== typesHeaderName) headers.push({ key, ...(await converters.header.fromBytes(topic, value)) });
-      const typed = this.#types.apply(header(typesHeaderName), topic, key, value, consumed.key);
-      this.#reportOtherPlaceholder(topic, header(typesHeaderName));
+      const typesHeader = header(typesHeaderName);
+      const typed = this.#types.apply(typesHeader, topic, key, value, consumed.key);
+      this.#reportOtherPlaceholder(topic, typesHeader);
       stage = "TRANSFORMATION";
       const given = { topic, partition, offset, ...typed, headers, timestampMs: timestamp };
       const transformed = transform(given, (problem) => this.#context.progress.problem(problem));
