@@ -1,8 +1,10 @@
 /** MirrorMaker 2's own topics: compacted, with one partition, and read from the first record to the last. */
+
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { ConsumedPartitionState, PartitionReader, RawRecord } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { zeroUuid } from "@samsa/protocol";
+import { fetchPartitionOffset } from "../partition-offset.ts";
 
 export interface NewTopic {
   readonly name: string;
@@ -46,18 +48,6 @@ export function nonZeroTopicId(topicId: string | undefined): string | undefined 
   return topicId === zeroUuid ? undefined : topicId;
 }
 
-/** Returns the first or the last offset. Rejects if the partition has none. */
-async function offsetAt(
-  kafka: Kafka,
-  partition: { readonly topic: string; readonly partition: number },
-  at: "earliest" | "latest",
-): Promise<number> {
-  const [found] = await kafka.admin().records.offsets([partition], at);
-  if (found === undefined) throw new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", `${partition.topic} does not exist`);
-  if (found.error !== undefined) throw found.error;
-  return found.offset;
-}
-
 export class MirrorInternalTopic {
   readonly #kafka: Kafka;
   readonly #name: string;
@@ -77,10 +67,10 @@ export class MirrorInternalTopic {
   async catchUp(signal: AbortSignal): Promise<void> {
     const location = { topic: this.#name, partition: 0 };
     if (this.#state === undefined) {
-      const offset = await offsetAt(this.#kafka, location, "earliest");
+      const offset = await fetchPartitionOffset(this.#kafka, location, "earliest");
       this.#state = this.#open().add({ ...location, offset });
     }
-    const end = await offsetAt(this.#kafka, location, "latest");
+    const end = await fetchPartitionOffset(this.#kafka, location, "latest");
     const state = this.#state;
     const stop = (): void => this.#wake();
     signal.addEventListener("abort", stop);

@@ -10,9 +10,11 @@
  * A document without a key has its offset in its id, and the fingerprint of its record in its version. That distinguishes
  * a repeated record from another one at the same offset.
  */
+
 import { getOwnField, printJson } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
+import { fetchPartitionOffset } from "../partition-offset.ts";
 import {
   type DocumentFields,
   type RowDocumentWrite,
@@ -209,10 +211,8 @@ export class OpenSearchIndex {
     };
   }
 
-  async endOffsetOf({ originalTopic: topic, partition }: SinkRecord): Promise<number> {
-    const [end] = await this.#context.kafka.admin().records.offsets([{ topic, partition }], "latest");
-    if (end === undefined || end.error !== undefined) throw end?.error ?? new Error(`${topic} is unknown.`);
-    return end.offset;
+  endOffsetOf({ originalTopic: topic, partition }: SinkRecord): Promise<number> {
+    return fetchPartitionOffset(this.#context.kafka, { topic, partition }, "latest");
   }
 
   async #partitionsOf(topic: string): Promise<number> {

@@ -1,7 +1,9 @@
 /** Finds out whether a partition has other records at stored offsets, after a restored directory or an unclean election. */
+
 import type { PartitionOffset, SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 import { computeRecordFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
+import { fetchPartitionOffset } from "../partition-offset.ts";
 
 export type SinkTopicAccess = Pick<SinkContext<SettingDefinitions>, "kafka"> & ReadAheadContext;
 
@@ -20,11 +22,8 @@ export async function isLastRecordLost(
   { kafka }: SinkTopicAccess,
   { topic, partition, offset: next, lastRecord }: StoredSinkOffset,
 ): Promise<boolean> {
-  const offsetAt = async (at: "earliest" | "latest"): Promise<number> => {
-    const [found] = await kafka.admin().records.offsets([{ topic, partition }], at, { isolation: "read_uncommitted" });
-    if (found === undefined || found.error !== undefined) throw found?.error ?? new Error(`${topic} is unknown.`);
-    return found.offset;
-  };
+  const offsetAt = (at: "earliest" | "latest"): Promise<number> =>
+    fetchPartitionOffset(kafka, { topic, partition }, at, { isolation: "read_uncommitted" });
   if (next > (await offsetAt("latest"))) return true;
   const offset = next - 1;
   if (!lastRecord?.startsWith(`${offset}~`)) return false;
