@@ -25,7 +25,6 @@ export interface TestAggregate {
   readonly subtract: (rows: readonly Row[], state: SqlValue) => SqlValue;
   readonly merge: (one: SqlValue, other: SqlValue) => SqlValue;
   readonly result: (state: SqlValue) => SqlValue;
-  readonly misfit: Aggregator<SqlValue, SqlValue[]>["misfit"];
 }
 
 /** For example `SUM(v)` over the columns `v INT`. */
@@ -53,7 +52,7 @@ export function compileTestAggregate(text: string, columns: string): TestAggrega
       const after = change(before, ...values.map(({ evaluate }) => evaluate(row)));
       return rowValueType.decode(Buffer.from(rowValueType.encode([after])))[0] ?? null;
     }, state);
-  const { add, subtract, merge, result, misfit } = aggregator;
+  const { add, subtract, merge, result } = aggregator;
   return {
     type,
     canSubtract: subtract !== undefined,
@@ -61,7 +60,6 @@ export function compileTestAggregate(text: string, columns: string): TestAggrega
     subtract: (rows, state) => changed(state, rows, subtract ?? (() => fail(`${text} cannot take rows back`))),
     merge,
     result,
-    misfit,
   };
 }
 

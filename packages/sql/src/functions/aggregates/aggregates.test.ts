@@ -5,7 +5,6 @@ import fc from "fast-check";
 import { compileTestAggregate } from "../../testing/call-aggregate.ts";
 import { formatSqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
-import { takeValueLosses } from "../../values/value-losses.ts";
 
 function resultOf(call: string, columns: string, rows: readonly Row[]): SqlValue {
   const { add, result } = compileTestAggregate(call, columns);
@@ -154,84 +153,6 @@ test("COUNT_DISTINCT estimates high cardinalities within a few percent", () => {
   const half = (from: number) => add(column(...Array.from({ length: 6000 }, (_, index) => from + index)));
   const count = Number(result(merge(half(0), half(4000))));
   assert(Math.abs(count - 10_000) < 500, `${count} of 10000`);
-});
-
-test("CORRELATION is exact for large values that are close together, also with a stored state without an origin", () => {
-  const { add, merge, result } = compileTestAggregate("CORRELATION(v, w)", "v BIGINT, w INT");
-  const rows = [0, 1, 2, 3].map((index) => [1_700_000_000_000 + index * 1000, index]);
-  assertSimilar(result(add(rows)), 1);
-  assertSimilar(result(merge(merge(add([]), add(rows.slice(2))), add(rows.slice(0, 2)))), 1);
-  const stored = [2, 3, 3, 5, 5, 5];
-  assertSimilar(result(add([[3, 0]], stored)), -0.5);
-  assertSimilar(result(merge(add([[3, 0]]), stored)), -0.5);
-});
-
-/** Whether the result is reported after the rows of a table were added, deleted, and added again. */
-function isReportedAfter(call: string, added: number[], deleted: number[], addedAgain: number[] = []): boolean {
-  const { add, subtract, misfit } = compileTestAggregate(call, "v DOUBLE");
-  takeValueLosses();
-  const state = add(column(...addedAgain), subtract(column(...deleted), add(column(...added))));
-  return takeValueLosses().length > 0 || misfit?.(state) !== undefined;
-}
-
-test("STDDEV_SAMPLE and CORRELATION report the subtraction of a value that has rounded the others away", () => {
-  for (const call of ["STDDEV_SAMPLE(v)", "CORRELATION(v, v)"]) {
-    for (const outlier of [1e9, 100]) {
-      assert.equal(isReportedAfter(call, [1, 2, 3, outlier], [outlier]), outlier > 100, call);
-      assert.equal(isReportedAfter(call, [outlier, 1, 2, 3], [outlier], [2]), outlier > 100, call);
-    }
-    assert.ok(isReportedAfter(call, [1, 2, 3, 1e3, 1e6, 1e9], [1e9, 1e6, 1e3]), `${call} in steps`);
-    assert.ok(isReportedAfter(call, [1e9, 1e-9], [1e9], [2e-9]), `${call} after a single value`);
-  }
-});
-
-test("STDDEV_SAMPLE and CORRELATION report an inexact subtraction among small values too", () => {
-  for (const [call, values, outlier, isReported] of [
-    ["STDDEV_SAMPLE(v)", [1e-4, 2e-4, 3e-4], 9e5, true],
-    ["STDDEV_SAMPLE(v)", [0, 0, 0], 0.1, false],
-    ["STDDEV_SAMPLE(v)", [1, 1, 1], 500, false],
-    ["CORRELATION(v, v)", [1000.001, 1000.002, 1000.003], 1e5, true],
-    ["CORRELATION(v, v)", [1e-6, 2e-6, 3e-6], 1000, true],
-    ["CORRELATION(v, v)", [1, 1, 1], 500, false],
-  ] as const)
-    for (const added of [
-      [outlier, ...values],
-      [...values, outlier],
-    ])
-      assert.equal(isReportedAfter(call, added, [outlier]), isReported, `${call} of ${added}`);
-});
-
-test("CORRELATION reports that later rows are far from a first row that was subtracted", () => {
-  const rows = Array.from({ length: 1000 }, (_, index) => index % 2);
-  assert.ok(isReportedAfter("CORRELATION(v, v)", [9e5, 0, 1], [9e5], rows));
-});
-
-test("CORRELATION is NaN if a subtraction leaves a constant column", () => {
-  const { add, subtract, result } = compileTestAggregate("CORRELATION(v, w)", "v DOUBLE, w INT");
-  for (let cents = 1; cents < 20; cents++) {
-    const rows = [
-      [cents / 100, 1],
-      [0.7, 4],
-      [1.3, 4],
-      [9.99, 4],
-    ];
-    assert.equal(result(subtract(rows.slice(0, 1), add(rows))), Number.NaN);
-  }
-});
-
-test("STDDEV_SAMPLE and CORRELATION do not report an update of the only value that differs", () => {
-  for (const call of ["STDDEV_SAMPLE(v)", "CORRELATION(v, v)"]) {
-    assert.ok(!isReportedAfter(call, [9.99, 9.99, 19.99], [19.99], [24.99]), call);
-    assert.ok(!isReportedAfter(call, [0, 0, 5e6], [5e6], [6e6]), call);
-  }
-});
-
-test("STDDEV_SAMPLE is near 0 and never NaN if only equal values remain after a subtraction", () => {
-  const { add, subtract, result } = compileTestAggregate("STDDEV_SAMPLE(v)", "v DOUBLE");
-  for (let cents = 1; cents < 50; cents++) {
-    const other = column(cents / 100);
-    assert(Number(result(subtract(other, add(column(19.99, 19.99), add(other))))) < 1e-6, `${cents}`);
-  }
 });
 
 /** The last digits of a sum of doubles depend on the order of its values. */

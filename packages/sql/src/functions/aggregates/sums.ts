@@ -43,7 +43,7 @@ const ofDoubles: Arithmetic = {
 };
 
 /** A sum of DOUBLEs cannot forget NaN or Infinity, nor the digits that a far larger value has rounded away. */
-export function reportInexactSubtraction(sum: number, value: number): void {
+function reportInexactSubtraction(sum: number, value: number): void {
   if (!Number.isFinite(sum))
     reportValueLoss(`The sum stays ${sum - value}, although the value ${value} was subtracted from it.`);
   else if (Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(sum - value) < Math.abs(value) * 1e-9)
