@@ -127,18 +127,42 @@ function declaredNameOf({ tokens }: ProtoStatement): string | undefined {
   return tokens.at(tokens.includes("=") ? tokens.indexOf("=") - 1 : -1);
 }
 
-/** The default in the tokens of a field, if the library changes it: it rounds integers, and unescapes bytes. */
+/** The default in the tokens of a field, if the library changes it: it rounds integers, and misreads escapes. */
 function exactDefaultOf({ type }: protobuf.Field, tokens: readonly string[] = []): string | undefined {
   const start = tokens.findLastIndex((token, index) => token === "default" && tokens[index + 1] === "=") + 2;
   const value = tokens.slice(
     start,
     tokens.findIndex((token, index) => index > start && /^[,\]]$/.test(token)),
   );
-  if (type === "bytes") return value.map((literal) => literal.slice(1, -1)).join("");
+  if (type === "string") return Buffer.from(value.map(unescapeLiteral).join(""), "latin1").toString();
+  if (type === "bytes")
+    return value
+      .map(unescapeLiteral)
+      .join("")
+      .replaceAll(
+        /[^ -~]|["'\\]/g,
+        (byte) => `\\${byte >= " " && byte <= "~" ? byte : byte.charCodeAt(0).toString(8).padStart(3, "0")}`,
+      );
   const text = value.join("");
-  if (type === "float" || type === "double") return /^-?(inf|nan)$/.test(text) ? text : undefined;
+  if (type === "float" || type === "double") return /^(-?inf|-?nan|-0(\.0*)?)$/.test(text) ? text : undefined;
   const [, sign, digits] = (type.endsWith("64") && /^(-?)(0x[\da-f]+|0[0-7]*|[1-9]\d*)$/i.exec(text)) || [];
   return digits && `${sign}${BigInt(digits.replace(/^0(?=\d)/, "0o"))}`;
+}
+
+const escapedControls: Readonly<Record<string, number>> = { a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13 };
+
+/** Returns the bytes of a quoted literal, as one character each. */
+function unescapeLiteral(literal: string): string {
+  const toBytes = (text: string) => Buffer.from(text).toString("latin1");
+  return toBytes(literal.slice(1, -1)).replaceAll(
+    /\\(?:([0-7]{1,3})|[xX](\p{AHex}{1,2})|U(00(?:0\p{AHex}|10)\p{AHex}{4})|(u\p{AHex}{4}(?:\\u\p{AHex}{4})*)|(.))/gu,
+    (_, octal, hex, point, units, other) => {
+      if (point) return toBytes(String.fromCodePoint(Number(`0x${point}`)));
+      if (units) return toBytes(JSON.parse(`"\\${units}"`));
+      const byte = octal ? Number(`0o${octal}`) & 255 : hex ? Number(`0x${hex}`) : escapedControls[other];
+      return byte === undefined ? other : String.fromCharCode(byte);
+    },
+  );
 }
 
 /** Each `optional` field of proto3 has a synthetic oneof, and these must come after all others. */

@@ -395,6 +395,9 @@ test("a compiled schema has the defaults of its text", () => {
     ["uint64", "0xffffffffffffffff", "18446744073709551615"],
     ["sint64", "-010", "-8"],
     ["bytes", String.raw`"\000\377" "\\n"`, String.raw`\000\377\\n`],
+    ["bytes", String.raw`"\1" '2"é'`, String.raw`\0012\"\303\251`],
+    ["string", String.raw`"\303\251\u00e9\U0001f600\ud83d\ude00\x41\n" 'é\''`, "éé😀😀A\né'"],
+    ["double", "-0.0"],
     ["double", "-inf"],
     ["float", "nan"],
   ];
