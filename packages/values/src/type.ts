@@ -93,6 +93,8 @@ export interface UnionType {
   readonly branches: readonly Field[];
   /** By default the bare value, which belongs to the first branch that it fits. `named`: `{ [branch]: value }`. */
   readonly encoding?: "named" | undefined;
+  /** Whether the JavaScript type of a bare value selects its branch, as in Avro. Bytes are not text there. */
+  readonly hasDistinctForms?: boolean | undefined;
 }
 
 export interface Field {

@@ -115,7 +115,7 @@ function unionOf(union: AvroUnionType, graph: Graph): AnnotatedType {
       type: avroToAnnotatedType(type, graph),
     })),
   );
-  return { kind: "union", branches, encoding: isUnionWrapped(union) ? "named" : undefined };
+  return { kind: "union", branches, ...(isUnionWrapped(union) ? { encoding: "named" } : { hasDistinctForms: true }) };
 }
 
 const digitsByUnit: Readonly<Record<string, FractionalSecondDigits>> = { millis: 3, micros: 6, nanos: 9 };

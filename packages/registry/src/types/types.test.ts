@@ -237,3 +237,21 @@ message ConnectDefault1 {
 `,
   );
 });
+
+test("a value of an Avro union stays in its branch, also if it is invalid there and another branch could read it", () => {
+  const decode = (branches: unknown[], plain: unknown) => createDecoder(firstField(avro(branches)))(plain);
+  const time = { type: "int", logicalType: "time-millis" };
+  const times = { type: "array", items: { type: "array", items: time } };
+  const map = { type: "map", values: "int" };
+  const invalid = [
+    decode([{ type: "string", "connect.name": "io.debezium.time.ZonedTimestamp" }, "bytes"], "infinity"),
+    decode([{ type: "string", logicalType: "uuid" }, "bytes"], "none"),
+    decode([times, map], [[-1, 5]]),
+    decode([time, "R"], -1),
+  ];
+  for (const value of invalid) assert.throws(() => throwIfUnconvertible(value), /fits no branch/);
+  const fields = ["key", "value"].map((name) => ({ name, type: "int" }));
+  const entries = { type: "array", items: { type: "record", name: "io.confluent.connect.avro.MapEntry", fields } };
+  assert.deepEqual(decode([entries, map], { 1: 2 }), [1, new Map([["1", 2]])]);
+  assert.deepEqual(decode([map, entries], [{ key: 1, value: 2 }]), [1, new Map([[1, 2]])]);
+});

@@ -184,3 +184,10 @@ test("an integer is unconvertible if a float would round it, also if that float 
   assert.equal(toDouble(2n ** 60n), 2 ** 60);
   assert.ok(createConverter({ kind: "int32" }, { kind: "float32" })(123_456_790) instanceof UnconvertibleValue);
 });
+
+test("a map is not encoded as an object if two of its keys have the same text", () => {
+  const map = new Map([1, 2].map((value) => [Buffer.from("a"), value]));
+  const type = parseType("map<bytes, int32>");
+  assert.throws(() => createEncoder(type)(map), /has a key twice/);
+  assert.equal(createValuePrinter(type)(map), '[["YQ==",1],["YQ==",2]]');
+});

@@ -161,6 +161,7 @@ function unionDecoder(type: UnionType, decoders: Decoders): ValueDecoder {
     return { index, name, property, type: branchType, decode };
   });
   branches.sort((one, other) => leniency(one.type) - leniency(other.type));
+  const hasForm = type.hasDistinctForms ? hasDistinctFormOf : hasFormOf;
   return (plain) => {
     if (type.encoding === "named" && isPlainObject(plain)) {
       const set = branches.filter(({ property }) => (getOwnField(plain, property) ?? null) !== null);
@@ -172,10 +173,11 @@ function unionDecoder(type: UnionType, decoders: Decoders): ValueDecoder {
       return value instanceof UnconvertibleValue ? value.within(branch.name) : [branch.index, value];
     }
     for (const branch of branches) {
-      const value = hasFormOf(branch.type, plain) ? branch.decode(plain) : undefined;
+      const value = hasForm(branch.type, plain) ? branch.decode(plain) : undefined;
       if (value !== undefined && !(value instanceof UnconvertibleValue)) return [branch.index, value];
-      // An invalid UUID may be valid base64.
-      if (value !== undefined && branch.type.kind === "uuid" && branch.type.encoding === undefined) break;
+      // A more lenient branch would change the value. An invalid UUID may be valid base64.
+      if (value !== undefined && (type.hasDistinctForms || (branch.type.kind === "uuid" && !branch.type.encoding)))
+        break;
     }
     return new UnconvertibleValue(plain, "fits no branch of the union");
   };
@@ -185,6 +187,17 @@ function unionDecoder(type: UnionType, decoders: Decoders): ValueDecoder {
 function leniency(type: Type): number {
   const encoding = "encoding" in type ? type.encoding : undefined;
   return encoding === "inline" ? 2 : type.kind === "bytes" || type.kind === "map" || encoding === "bytes" ? 1 : 0;
+}
+
+/** Like `hasFormOf`, but true for only one branch of an Avro union, apart from inline JSON. */
+function hasDistinctFormOf(type: Type, plain: unknown): boolean {
+  if (type.kind === "list" || (type.kind === "map" && type.encoding === "entries")) return Array.isArray(plain);
+  if (isNestedType(type) || type.encoding === "message") return isPlainObject(plain);
+  if (type.kind === "bytes" || type.encoding === "bytes") return ArrayBuffer.isView(plain);
+  if (type.encoding === "inline") return true;
+  return (
+    typeof plain !== "object" && (typeof plain === "boolean") === (type.kind === "boolean") && hasFormOf(type, plain)
+  );
 }
 
 /** Decoders accept "12" as a number and 12 as a string, but a union must distinguish them. */

@@ -57,7 +57,7 @@ export const withReadableEncodings: (type: Type) => Type = memoizeByType((type):
       encoding,
     };
   }
-  if (type.kind === "union") return { ...mapTypeMembers(type, withReadableEncodings), encoding: undefined } as Type;
+  if (type.kind === "union") return mapTypeMembers({ kind: "union", branches: type.branches }, withReadableEncodings);
   if (type.kind === "list") return mapTypeMembers(type, withReadableEncodings);
   if (type.kind === "decimal" || type.kind === "numeric") return { ...type, encoding: "number" };
   if (type.kind === "date" || "digits" in type) return { ...type, encoding: "text" };
@@ -109,7 +109,8 @@ function mapEncoder({ keys, values, encoding }: MapType): Encode {
     if (encoding === "pairs") return pairs;
     if (pairs.some(([key]) => key === null))
       return new UnconvertibleValue(pairs, "has the key null, which an object cannot have");
-    return Object.fromEntries(pairs.map(([key, value]) => [printUnquotedJson(key), value]));
+    const object = Object.fromEntries(pairs.map(([key, value]) => [printUnquotedJson(key), value]));
+    return Object.keys(object).length === pairs.length ? object : new UnconvertibleValue(pairs, "has a key twice");
   };
 }
 
