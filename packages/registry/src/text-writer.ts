@@ -28,16 +28,19 @@ function refuse(problem: string): never {
   throw new Error(problem);
 }
 
-/** Resolves with undefined if the registry has no such subject. Without `warn`, an ambiguous value is refused. */
+/** Resolves with undefined if the registry has no such subject. Without `warn`, an ambiguous decimal is refused. */
 export async function createJsonTextSerializer(
   options: RegistryOptions,
   subject: string,
-  warn: (problem: string) => void = refuse,
+  warn?: (problem: string) => void,
 ): Promise<JsonTextSerializer | undefined> {
   const latest = await latestSchema(createStore(options, options.logger), subject);
   if (latest === undefined) return undefined;
   const { encoder, prefix } = createSchemaWriter(latest, { message: undefined });
-  const parse = createJsonTextParser(latest.source, undefined, (_, problem) => warn(problem));
+  const parse = createJsonTextParser(latest.source, undefined, (digits, problem) => {
+    if (warn !== undefined) warn(problem);
+    else if (digits !== undefined) refuse(problem);
+  });
   const slab = new SlabAllocator();
   return (text) => encoder.encode(parse(text), prefix, slab);
 }
@@ -66,7 +69,7 @@ export async function encodeEditedValue(
   const { encoder, prefix } = createSchemaWriter(latest, { message });
   const shownBytes = base64TextsOf(source, rest);
   const parse = createJsonTextParser(latest.source, message, (digits, problem) => {
-    if (!shownBytes.has(digits)) refuse(problem);
+    if (digits !== undefined && !shownBytes.has(digits)) refuse(problem);
   });
   const edit = { text, value: parse(text), source: latest.source };
   requireEditPreservesStrings(source, rest, edit);

@@ -451,7 +451,7 @@ test("the Avro decoder reports invalid UTF-8 when it resolves a bytes field to a
 test("the text of an integer for an Avro decimal is refused, or reported if it may be printed base64", () => {
   const source = avro(["null", { type: "bytes", logicalType: "decimal", precision: 10, scale: 2 }]);
   const reported: string[] = [];
-  const parse = createJsonTextParser(source, undefined, (text) => reported.push(text));
+  const parse = createJsonTextParser(source, undefined, (text = "") => reported.push(text));
   for (const text of ["12", "100", "-100"]) assert.throws(() => parse(`{"a":"${text}"}`), /a is .*unscaled value/);
   for (const text of ["1234", "AeJA"]) assert.deepEqual(parse(`{"a":"${text}"}`), { a: Buffer.from(text, "base64") });
   assert.deepEqual(reported, ["1234"]);
@@ -463,4 +463,28 @@ test("an Avro value that is only a decimal is not read with another scale", () =
   assert.throws(() => read(decimal(9, 2), hex("04ce"), decimal(9, 4)), /scale 2 cannot be read as .* scale 4/);
   for (const reader of [decimal(12, 2), sourceOf("AVRO", "bytes")])
     assert.equal(read(decimal(9, 2), hex("04ce"), reader), '"BM4="');
+});
+
+test("Avro's JSON encoding of an optional map of records selects the map, also if it is empty", () => {
+  const item = record("Item", { name: "n", type: ["null", "int"], default: null });
+  const source = avro(["null", { type: "map", values: item }]);
+  assert.deepEqual(writeText(source, '{"a":{"map":{}}}'), hex("0200"));
+  assert.deepEqual(writeText(source, '{"a":{"map":{"k":{"n":{"int":1}}}}}'), hex("0202026b020200"));
+  assert.deepEqual(writeText(source, '{"a":{"map":{"n":1}}}'), hex("0202066d6170020200"));
+  const named = avro(["null", record("City", { name: "City", type: "string" })]);
+  assert.deepEqual(writeText(named, '{"a":{"City":{"City":"x"}}}'), hex("020278"));
+});
+
+test("Avro JSON input that is both a map and a named branch is read as the map, and reported", () => {
+  const reported: string[] = [];
+  const source = avro(["string", { type: "map", values: "string" }]);
+  const parse = createJsonTextParser(source, undefined, (_, problem) => reported.push(problem));
+  assert.deepEqual(parse('{"a":{"map":"x"}}'), { a: { map: "x" } });
+  assert.deepEqual(parse('{"a":{"string":"x"}}'), { a: { string: "x" } });
+  assert.deepEqual(reported, ['a is read as a map that contains "string", not as the union branch of that name']);
+});
+
+test("Avro JSON input is refused if it names a union branch, and has the value of another one", () => {
+  for (const text of ['{"int":"5"}', '{"string":5}', '{"string":null}', '{"null":5}'])
+    assert.throws(() => writeText(avro(["null", "string", "int"]), `{"a":${text}}`), /a is .*, but names the branch/);
 });

@@ -13,20 +13,20 @@ import {
 import { parseAvro } from "../../schemas/avro/index.ts";
 import { isUnionWrapped, javaScriptKindsByAvroKind, unionBranchName } from "../../schemas/avro/plain-values.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
-import { isBytes, type SchemaValueDecoder } from "../codec.ts";
+import { describeValue, isBytes, type SchemaValueDecoder } from "../codec.ts";
 import { isIntegerText, jsonToBytes, jsonToFloat, mapObjectValues } from "../json-forms.ts";
 
 import { javaScriptKindOf } from "./written-values.ts";
 
-/** Gets the text of a decimal that is read as base64, but may be meant as a number. */
-export type AmbiguousDecimalListener = (text: string, problem: string) => void;
+/** Gets the text of a decimal that is read as base64 but may be a number, or undefined for an ambiguous union. */
+export type AmbiguousJsonListener = (decimalText: string | undefined, problem: string) => void;
 
 /** Throws for unknown fields and invalid base64. The encoder refuses all other mismatches. */
 export function jsonToAvroValue(
   type: AvroType,
   json: unknown,
   path: string,
-  onAmbiguous: AmbiguousDecimalListener,
+  onAmbiguous: AmbiguousJsonListener,
 ): unknown {
   if (json === null) return null;
   switch (type.kind) {
@@ -57,7 +57,7 @@ export function jsonToAvroValue(
   }
 }
 
-function checkDecimalText(json: unknown, path: string, onAmbiguous: AmbiguousDecimalListener): void {
+function checkDecimalText(json: unknown, path: string, onAmbiguous: AmbiguousJsonListener): void {
   if (typeof json !== "string" || !/^-?\d+$/.test(json)) return;
   const problem = `${path.slice(0, -1) || "the value"} is the text of a number, but a decimal is read as the base64 of its unscaled value`;
   // Other texts are never printed for bytes.
@@ -69,7 +69,7 @@ function ofRecord(
   { fields }: AvroRecordType,
   json: PlainObject,
   path: string,
-  onAmbiguous: AmbiguousDecimalListener,
+  onAmbiguous: AmbiguousJsonListener,
 ): unknown {
   const types = new Map(fields.map((field) => [field.name, field.type]));
   return mapObjectValues(json, (name, item) => {
@@ -79,13 +79,23 @@ function ofRecord(
   });
 }
 
-function ofUnion(union: AvroUnionType, json: unknown, path: string, onAmbiguous: AmbiguousDecimalListener): unknown {
+function ofUnion(union: AvroUnionType, json: unknown, path: string, onAmbiguous: AmbiguousJsonListener): unknown {
   const [[name, inner] = []] = isPlainObject(json) ? Object.entries(json) : [];
   const named = namedBranchOf(union, json);
   if (isUnionWrapped(union))
     return named === undefined ? json : { [unionBranchName(named)]: jsonToAvroValue(named, inner, path, onAmbiguous) };
   const bare = bareBranchOf(union, json);
-  if (named !== undefined && !isBareValue(bare, name, inner)) return jsonToAvroValue(named, inner, path, onAmbiguous);
+  const position = path.slice(0, -1) || "the value";
+  if (named !== undefined && !isBareValue(bare, name, inner)) {
+    const value = jsonToAvroValue(named, inner, path, onAmbiguous);
+    // The encoder selects the branch by the value alone.
+    if (javaScriptKindOf(value) === javaScriptKindsByAvroKind[named.kind]) return value;
+    throw new Error(`${position} is ${describeValue(value)}, but names the branch ${name}`);
+  }
+  if (named !== undefined && bareBranchOf(asUnion(named), inner) !== undefined) {
+    const problem = `is read as a ${bare?.kind} that contains "${name}", not as the union branch of that name`;
+    onAmbiguous(undefined, `${position} ${problem}`);
+  }
   return bare === undefined ? json : jsonToAvroValue(bare, json, path, onAmbiguous);
 }
 
@@ -105,16 +115,24 @@ function bareBranchOf({ branches }: AvroUnionType, json: unknown): AvroType | un
 
 /** Whether `{ name: inner }` is itself a value of the branch. That reading has precedence. */
 function isBareValue(branch: AvroType | undefined, name: string | undefined, inner: unknown): boolean {
-  if (branch?.kind === "record") return branch.fields.some((field) => field.name === name);
-  if (branch?.kind !== "map") return false;
-  const values: AvroUnionType =
-    branch.values.kind === "union" ? branch.values : { kind: "union", branches: [branch.values] };
-  if (bareBranchOf(values, inner) !== undefined) return true;
-  const named = namedBranchOf(values, inner);
-  if (named === undefined) return false;
+  if (branch?.kind === "map") return hasPrintedForm(asUnion(branch.values), inner);
+  const field = branch?.kind === "record" ? branch.fields.find((each) => each.name === name) : undefined;
+  return field !== undefined && hasPrintedForm(asUnion(field.type), inner);
+}
+
+const asUnion = (type: AvroType): AvroUnionType => (type.kind === "union" ? type : { kind: "union", branches: [type] });
+
+/** True for all that `samsa consume` prints for the type. Only the members of objects are compared. */
+function hasPrintedForm(union: AvroUnionType, json: unknown): boolean {
+  const bare = bareBranchOf(union, json);
+  if (!isPlainObject(json)) return bare !== undefined;
+  const named = namedBranchOf(union, json);
+  if (isUnionWrapped(union)) return named !== undefined;
+  const members = Object.entries(json);
   // Only these values are printed with the name of their branch.
-  const isText = typeof Object.values(inner as PlainObject)[0] === "string";
-  return isUnionWrapped(values) || (isText && named !== bareBranchOf(values, ""));
+  if (named !== undefined && typeof members[0]?.[1] === "string" && named !== bareBranchOf(union, "")) return true;
+  if (bare?.kind === "record" && members.length === 0) return bare.fields.length === 0;
+  return bare !== undefined && members.every(([name, inner]) => isBareValue(bare, name, inner));
 }
 
 export interface PrintedJsonForm {
