@@ -167,11 +167,13 @@ export class TaskTopology {
     }
   }
 
-  /** A record without a timestamp has -1. */
+  /** A record without a timestamp has -1. Its producer usually sets none at all, so only the first one is logged. */
   #withDefaultTimestamp(step: string, process: Process): Process {
+    let hasWarned = false;
     return (record) => {
       if (record.timestamp >= 0) return process(record);
-      this.#context.logger.warn(`${step} uses the time 0 for a record without a timestamp`);
+      if (!hasWarned) this.#context.logger.warn(`${step} uses the time 0 for records without a timestamp`);
+      hasWarned = true;
       process({ ...record, timestamp: 0 });
     };
   }

@@ -148,5 +148,6 @@ test("a record without a timestamp has the time 0 in windows, joins and versione
     const { values, warnings } = run(-1);
     assert.deepEqual(values, run(0).values);
     assert.match(`${warnings}`, /without a timestamp/);
+    assert.deepEqual(warnings, [...new Set(warnings)], "each step warns once");
   }
 });
