@@ -65,7 +65,8 @@ function extractField(): (text: string, path: string) => string | null {
     let json = readFirstJsonValue(text);
     for (const step of pathOf(path)) {
       if (json === undefined) return null;
-      json = splitJsonObject(json)?.get(step) ?? (/^\d+$/.test(step) ? splitJsonArray(json)?.[+step] : undefined);
+      json =
+        splitJsonObject(json)?.get(step) ?? (/^(?:\d+|-0+)$/.test(step) ? splitJsonArray(json)?.[+step] : undefined);
     }
     return json === undefined || json === "null" ? null : jsonToUnquotedText(json);
   };
@@ -82,7 +83,8 @@ function contains(type: SqlType | undefined): (text: string | null, value: SqlVa
 
 /** Numbers are compared by value, so 1.0 equals 1, and the order of fields does not matter. */
 function isSameJson(one: string, other: string): boolean {
-  const [left, right] = [parseDecimal(one), parseDecimal(other)];
+  // Zero may have an exponent that is too large to parse.
+  const [left, right] = [one, other].map((json) => parseDecimal(/^-?[0.]+e/i.test(json) ? "0" : json));
   if (left !== undefined && right !== undefined)
     return +one === +other && rescaleDecimalExactly(left, right.scale) === right.digits;
   if (one[0] !== other[0]) return false;
