@@ -309,3 +309,18 @@ test("an integer SUM that overflows is reported, and is exact again when the sum
     ],
   );
 });
+
+test("SQL reads and writes an Avro UUID of the type fixed as BYTES, and reads a time as any type of number", async (context) => {
+  const service = open(context);
+  const time = { type: "long", logicalType: "local-timestamp-micros" };
+  const schema = avroRecordSchema({
+    id: { type: "fixed", name: "U", size: 16, logicalType: "uuid" },
+    a: time,
+    b: time,
+  });
+  await produce(service, "AVRO", schema, { id: Buffer.alloc(16), a: 5, b: 6 });
+  const row = '["AAAAAAAAAAAAAAAAAAAAAA==",5.0,6.0]';
+  assert.deepEqual(await read(service, "(id BYTES, a DOUBLE, b DECIMAL(20, 1))", "AVRO"), [row]);
+  await executeStatements(service, "INSERT INTO s VALUES ('AAAAAAAAAAAAAAAAAAAAAA==', 5, 6);");
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM s;"), [row, row]);
+});

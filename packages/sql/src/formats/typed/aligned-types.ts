@@ -67,6 +67,7 @@ export function matchFieldsToColumns<F extends Field>(
   return matchFieldIndexes(fields, named).map((index) => fields[index]);
 }
 
+const numberKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "DOUBLE", "DECIMAL"];
 const physicalKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "BYTES", "STRUCT"];
 
 function viewOf(type: AnnotatedType, kind: SqlType["kind"]): AnnotatedType {
@@ -96,10 +97,11 @@ function scalarView(type: AnnotatedType, kind: SqlType["kind"]): AnnotatedType {
     return { kind: "struct", fields: [{ name: "value", type: { kind: type.kind } as AnnotatedType }] };
   const isText = encoding === "text" || (type.kind === "uuid" && encoding === undefined);
   if (isText && kind === "VARCHAR") return { kind: "string" };
+  if (type.kind === "uuid" && encoding === "bytes" && kind === "BYTES") return { kind: "bytes" };
   if (encoding === "number" && kind === "DOUBLE") return { kind: "float64" };
   if (type.kind !== "date" && !("digits" in type)) return type;
   // Text and messages have no unit. Nanoseconds in 64 bits would end in the year 2262.
   if (encoding === "text" || encoding === "message")
     return type.kind === "date" || kind === "VARCHAR" ? type : { ...type, digits: 3 };
-  return kind === "INT" || kind === "BIGINT" ? { kind: "int64" } : type;
+  return numberKinds.includes(kind) ? { kind: "int64" } : type;
 }
