@@ -1,5 +1,5 @@
 /** DELIMITED: the column values on one line. An empty value is NULL. */
-import { lossyTextWarnings } from "../values/insert-losses.ts";
+import { lossyPrimaryKeyWarnings } from "../values/insert-losses.ts";
 import { formatSqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { quoteCsvField, splitCsvLine } from "./csv.ts";
@@ -63,7 +63,7 @@ function fieldOf({ name, type }: FormatColumn, { check, report }: FormatReadOpti
       try {
         const value = read(text);
         if (check?.part === "primaryKey")
-          for (const loss of lossyTextWarnings(text, type, `\`${name}\``)) report?.(loss);
+          for (const loss of lossyPrimaryKeyWarnings(text, type, `\`${name}\``)) report?.(loss);
         return value;
       } catch {
         throw new Error(`\`${name}\` is ${formatSqlType(type)}, but the line has '${text.slice(0, 50)}'.`);

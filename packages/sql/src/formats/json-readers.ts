@@ -15,7 +15,7 @@ import {
   toBufferView,
 } from "@samsa/values";
 import { parseDecimal, rescaleDecimal } from "../values/decimals.ts";
-import { droppedFieldWarning, lossyTextWarnings } from "../values/insert-losses.ts";
+import { droppedFieldWarning, lossyPrimaryKeyWarnings, lossyTextWarnings } from "../values/insert-losses.ts";
 import { findEqualMapKey } from "../values/maps.ts";
 import { formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -249,6 +249,8 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
     }
     case "DOUBLE": {
       const readOther = otherReader(type, path, options);
+      if (options.check?.part === "primaryKey")
+        return (json) => (typeof json === "number" && isReadingExactNumbers() ? json : readOther(json));
       return (json) => (typeof json === "number" ? json : readOther(json));
     }
     case "DECIMAL": {
@@ -333,6 +335,8 @@ function otherReader(type: SqlType, path: string, { report, isInserted, check }:
   const readText = textValueParser(type);
   const isNumeric = type.kind !== "BOOLEAN" && type.kind !== "BYTES";
   const isWhole = type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
+  const findLosses =
+    check?.part === "primaryKey" ? lossyPrimaryKeyWarnings : isInserted === true ? lossyTextWarnings : undefined;
   /** Integers lose their fraction, as in ksqlDB. */
   const withoutFraction = (text: string): string => {
     const decimal = isWhole && /[.eE]/.test(text) ? parseDecimal(text) : undefined;
@@ -353,8 +357,7 @@ function otherReader(type: SqlType, path: string, { report, isInserted, check }:
     if (typeof text !== "string") throw wrong(path, type, json);
     try {
       const value = readText(text);
-      if (isInserted === true || check?.part === "primaryKey")
-        for (const loss of lossyTextWarnings(text, type, path)) report?.(loss);
+      if (findLosses !== undefined) for (const loss of findLosses(text, type, path)) report?.(loss);
       return value;
     } catch {
       throw wrong(path, type, json);

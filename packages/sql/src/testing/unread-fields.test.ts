@@ -151,3 +151,32 @@ test("a PROTOBUF_NOSR query reports a field whose type differs from its column's
   assert.match(write("12050d0000803f"), /^The field D has another type than its column/);
   assert.match(write("088080808010"), /4294967296 is outside the range/);
 });
+
+test("a SQL table warns of keys with more digits than a DOUBLE has", async (context) => {
+  const cases = {
+    "9007199254740993": true,
+    "0.10000000000000000001": true,
+    "9007199254740992": false,
+    "0.1": false,
+    "0.10000000000000001": false,
+    "1.50": false,
+    "1e23": false,
+    "3.3699954483123418e+35": false,
+    "123456789012345680000": false,
+  };
+  for (const format of ["JSON", "JSON_SR", "DELIMITED", "AVRO"]) {
+    const service = await open(
+      context,
+      "TABLE t (k DOUBLE PRIMARY KEY, n INT)",
+      `KEY_FORMAT = '${format}', VALUE_FORMAT = 'JSON'`,
+    );
+    const serialize = await registerTestSerializer(service, "other", "AVRO", '"long"');
+    for (const [text, isReported] of Object.entries(cases)) {
+      if (format === "AVRO" && !text.startsWith("9")) continue;
+      const key =
+        format === "AVRO" ? serialize(BigInt(text)) : Buffer.from(format === "JSON_SR" ? `\0\0\0\0\x01${text}` : text);
+      const expected = isReported ? `\`K\` is DOUBLE, so '${text}' is rounded.` : "";
+      assert.equal(reasonsAfter(service, key, json({})), expected, `${text} in ${format}`);
+    }
+  }
+});
