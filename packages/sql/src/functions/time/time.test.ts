@@ -204,3 +204,25 @@ test("WET and WEST have their own offset in the years in which their zones diffe
     "FORMAT_TIMESTAMP('1978-07-01T11:00', 'HH:mm VV', 'WEST')": "12:00 Europe/Lisbon",
   });
 });
+
+test("a zone name means the zone of the argument if that has the name at that time", () => {
+  for (const [text, zone, utcTime] of [
+    ["2021-07-01 12:00 MST", "America/Phoenix", "19:00"],
+    ["2021-07-01 12:00 Mountain Standard Time", "America/Phoenix", "19:00"],
+    ["2021-01-01 12:00 AEST", "Australia/Brisbane", "02:00"],
+    ["2021-07-01 12:00 CST", "Asia/Shanghai", "04:00"],
+    ["2021-07-01 12:00 GMT", "Europe/London", "12:00"],
+    ["2010-01-01 12:00 EST", "America/Cancun", "17:00"],
+    ["2021-11-07 01:30 MST", "America/Denver", "08:30"],
+    ["2021-07-01 12:00 MST", "UTC", "18:00"],
+    ["2021-07-01 12:00 MDT", "unused", "18:00"],
+  ] as const)
+    check({ [`FORMAT_TIMESTAMP(PARSE_TIMESTAMP('${text}', 'yyyy-MM-dd HH:mm z', '${zone}'), 'HH:mm')`]: utcTime });
+});
+
+test("FORMAT_TIMESTAMP names a zone without a name by its offset at that time", () => {
+  check({
+    "FORMAT_TIMESTAMP('2024-03-20T12:00', 'HH:mm z', 'Africa/Casablanca')": "12:00 GMT",
+    "FORMAT_TIMESTAMP('2024-07-20T12:00', 'HH:mm z', 'Africa/Casablanca')": "13:00 GMT+01:00",
+  });
+});

@@ -3,9 +3,10 @@
 import { LocalDate } from "@js-joda/core";
 import { reportValueLoss } from "../value-losses.ts";
 import {
+  findOffsetWithZoneName,
   findTimeZoneIdByName,
+  hasZoneName,
   parseTimeZone,
-  timeZoneDisplayName,
   utcOffsetOfLocalTime,
   utcOffsetSecondsAt,
 } from "./time-zones.ts";
@@ -108,16 +109,17 @@ export function resolveOffsetSeconds(fields: Fields, localMs: number, defaultZon
     written === undefined ? defaultZone : (findTimeZoneIdByName(written, defaultZone) ?? written),
   );
   const earlier = utcOffsetOfLocalTime(zone, localMs);
-  const name = fields.get("zoneName");
+  const name = fields.get("zoneName")?.toString();
   if (name === undefined) return earlier;
+  const own = fields.has("offset") ? undefined : findOffsetWithZoneName(defaultZone, localMs, name);
+  if (own !== undefined) return own;
   // Lisbon has not always had Western European time, nor have the Canary Islands. Where they differ, the name decides.
   const isWestern = /^WE(?:S?T$|STERN EUROPEAN )/i.test(written ?? "");
   if (isWestern && earlier !== utcOffsetOfLocalTime(parseTimeZone("Atlantic/Canary"), localMs))
-    return /^WEST$|SUMMER/.test(String(name)) ? 3600 : 0;
+    return /^WEST$|SUMMER/.test(name) ? 3600 : 0;
   const later = utcOffsetSecondsAt(zone, localMs + dayMs);
   if (later === earlier || utcOffsetSecondsAt(zone, localMs - later * 1000) !== later) return earlier;
-  const isNamed = [false, true].some((isFull) => timeZoneDisplayName(zone.id(), later, isFull).toUpperCase() === name);
-  return isNamed ? later : earlier;
+  return hasZoneName(zone.id(), later, name) ? later : earlier;
 }
 
 function numberOf(fields: Fields, letter: string, min: number, max: number): number | undefined {

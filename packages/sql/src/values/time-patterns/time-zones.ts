@@ -84,6 +84,24 @@ export function findTimeZoneIdByName(name: string, preferred?: string): string |
   return id;
 }
 
+/** Returns the offset of a local time if the zone has this name then. Phoenix has MST in summer, when Denver has not. */
+export function findOffsetWithZoneName(id: string, localMs: number, name: string): number | undefined {
+  try {
+    const zone = ZoneId.of(id);
+    const offset = utcOffsetOfLocalTime(zone, localMs);
+    // The names of former offsets are unknown.
+    if (![januaryMs, julyMs].some((ms) => utcOffsetSecondsAt(zone, ms) === offset)) return undefined;
+    return hasZoneName(id, offset, name) ? offset : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** `name` is an abbreviation or a full name, in upper case. */
+export function hasZoneName(id: string, offsetSeconds: number, name: string): boolean {
+  return [false, true].some((isFull) => timeZoneDisplayName(id, offsetSeconds, isFull).toUpperCase() === name);
+}
+
 /** Accepts `Europe/London`, `+02:00`, `UTC+2`, and the abbreviations above. */
 export function parseTimeZone(name: string): ZoneId {
   try {
@@ -145,5 +163,7 @@ function fullName(id: string, offsetSeconds: number): string {
     timeZoneName: "long",
   });
   const parts = writer.formatToParts(isWinter ? januaryMs : julyMs);
-  return parts.find(({ type }) => type === "timeZoneName")?.value ?? id;
+  const name = parts.find(({ type }) => type === "timeZoneName")?.value ?? id;
+  // A zone without a name has its offset in that month instead, which may be another one.
+  return /^GMT[+-]/.test(name) ? ZoneId.ofOffset("GMT", ZoneOffset.ofTotalSeconds(offsetSeconds)).id() : name;
 }
