@@ -82,3 +82,12 @@ test("--columns sets the types of JSON fields, and values that do not match are 
     { address: ["Oslo"], kafka_unfit: '{"placed":"soon","price":0.001,"address":{"zip":1.0}}' },
   ]);
 });
+
+test("a repeated name in a JSON record has its last value, as in Connect's JsonConverter, and JSON text keeps all", async () => {
+  for (const scans of [true, false]) {
+    const table = new MemoryTable({ scans, listedColumns: "n long, gone long, tags map<string,int>, text string" });
+    await table.send("{}");
+    await table.send('{"n":1,"n":2,"gone":1,"gone":null,"tags":{"a":1,"a":2},"text":{"a":1,"a":2}}');
+    assert.deepEqual(await table.rows(), [{}, { n: 2, tags: new Map([["a", 2]]), text: '{"a":1,"a":2}' }]);
+  }
+});
