@@ -3,7 +3,7 @@ import { partitionerNames, resolvePartitioner } from "@samsa/client/internals";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { withoutEncodingPrefix } from "../latest/key-encodings.ts";
 import { keepsOnlyLatestRows, type TableMetadata } from "../table/table-metadata.ts";
-import { earlierReleaseProperties } from "./forgotten-deletions.ts";
+import { earlierReleaseDatedBackMs, earlierReleaseProperties } from "./forgotten-deletions.ts";
 import { partitionPositionsOf } from "./positions.ts";
 import type { TopicReader } from "./topic-reader.ts";
 
@@ -83,11 +83,13 @@ export function appliedDeletionProperties(
 export async function earlierReleaseDeletionProperties(
   metadata: TableMetadata,
   reader: Pick<TopicReader, "offsetsAt" | "maxTimestamps" | "config">,
+  nowMs: number,
 ): Promise<Record<string, string>> {
   const applied = [...partitionPositionsOf(metadata)].filter(([, each]) => each.leaderEpoch < 0 && each.offset > 0);
   if (applied.length === 0 || !keepsOnlyLatestRows(metadata)) return {};
   const { latestMs, disorderMs } = appliedDeletionsOf(metadata);
-  const commitMs = metadata["last-updated-ms"];
+  // The commits of other engines and catalogs have their true time.
+  const commitMs = Math.min(nowMs, metadata["last-updated-ms"] + earlierReleaseDatedBackMs);
   const [laterOffsets, maxTimestamps] = [await reader.offsetsAt(commitMs + 1), await reader.maxTimestamps()];
   const raised = applied.map(([partition, { offset }]) => {
     const hasFutureTimestamp = (laterOffsets.get(partition) ?? offset) < offset;

@@ -1,14 +1,23 @@
 /**
  * An earlier release has stored nothing about its deletions, not even how far timestamps went back after them. If the
- * topic no longer has such a tombstone, only the broker's settings limit its timestamp.
+ * topic no longer has such a tombstone, only the broker's settings limit its timestamp: it was appended before the
+ * release's last commit, and before each snapshot that has a later row of its partition.
  */
+import { ObjectStoreError } from "@samsa/env";
+import { kafkaMetadataColumns } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
+import { readParquetInRowChunks } from "../files/read-parquet.ts";
 import type { LatestRowsTable } from "../latest/unchanged-values.ts";
-import type { TableMetadata } from "../table/table-metadata.ts";
+import { fileCreationMs } from "../table/file-names.ts";
+import { isDeleteManifest, readCurrentManifests } from "../table/live-files.ts";
+import { isSameSnapshotId, type TableMetadata } from "../table/table-metadata.ts";
 import type { TopicReader } from "./topic-reader.ts";
 
 const earlierReleaseProperty = "samsa.earlier.release";
+const appendedProperty = "samsa.appended.offsets";
 const forgottenProperty = "samsa.deletions.forgotten";
+/** An earlier release dated its commits and snapshots back by this time. */
+export const earlierReleaseDatedBackMs = 10_000;
 
 interface EarlierRelease {
   /** Those of which it has applied records. */
@@ -16,6 +25,12 @@ interface EarlierRelease {
   readonly lastCommitMs: number;
   /** How far a timestamp could be ahead of the broker's clock. */
   readonly aheadMs: number;
+}
+
+/** The records below these offsets were in the topic at that time. */
+interface AppendedOffsets {
+  readonly atMs: number;
+  readonly ends: Readonly<Record<number, number>>;
 }
 
 function earlierReleaseOf({ properties }: TableMetadata): EarlierRelease | undefined {
@@ -28,12 +43,13 @@ export function earlierReleaseProperties(metadata: TableMetadata, release: Earli
   return { [earlierReleaseProperty]: JSON.stringify({ ...release, partitions }) };
 }
 
-/** The properties that a commit of these records sets. Rejects like `TopicReader.ranges`. */
+/** The properties that a commit of these records sets. Rejects like `TopicReader.ranges`, or with `ObjectStoreError`. */
 export async function forgottenDeletionProperties(
-  { metadata, index }: LatestRowsTable,
+  table: LatestRowsTable,
   records: readonly DecodedRecord[],
   { reader, nowMs }: { readonly reader: Pick<TopicReader, "startOffsets" | "config">; readonly nowMs: number },
 ): Promise<Record<string, string>> {
+  const { metadata, index } = table;
   const release = earlierReleaseOf(metadata);
   if (release === undefined || metadata.properties[forgottenProperty] !== undefined) return {};
   const { partitions, lastCommitMs, aheadMs } = release;
@@ -51,9 +67,50 @@ export async function forgottenDeletionProperties(
   const shortened = partitions.filter((partition) => (starts.get(partition) ?? 0) > 0);
   const isCompacted = (await reader.config("cleanup.policy")).includes("compact");
   const compactedMs = isCompacted ? nowMs - Number(await reader.config("delete.retention.ms")) + aheadMs : -Infinity;
-  const mayBeDeleted = ({ partition, timestampMs }: DecodedRecord) =>
-    timestampMs < compactedMs || shortened.some((other) => other !== partition);
-  return inserted.some(mayBeDeleted) ? { [forgottenProperty]: "true" } : {};
+  const earliestMs = inserted.reduce((min, { timestampMs }) => Math.min(min, timestampMs), Infinity);
+  if (earliestMs < compactedMs) return { [forgottenProperty]: "true" };
+  const others = shortened.filter((other) => inserted.some(({ partition }) => partition !== other));
+  const rulesOutDeletions = ({ atMs, ends }: AppendedOffsets) =>
+    others.every((other) => atMs + aheadMs <= earliestMs && (starts.get(other) ?? 0) <= (ends[other] ?? 0));
+  if (rulesOutDeletions(JSON.parse(metadata.properties[appendedProperty] ?? '{"atMs":0,"ends":{}}'))) return {};
+  const appended = await readAppendedOffsets(table, earliestMs - aheadMs);
+  return rulesOutDeletions(appended)
+    ? { [appendedProperty]: JSON.stringify(appended) }
+    : { [forgottenProperty]: "true" };
+}
+
+/** Reads the rows of the last snapshot up to `latestMs`. Rejects if the store is unavailable. */
+async function readAppendedOffsets(
+  { warehouse, metadata }: LatestRowsTable,
+  latestMs: number,
+): Promise<AppendedOffsets> {
+  // A tag or a branch can be from before the table was replaced.
+  const { main: _, ...named } = metadata.refs;
+  const snapshot = metadata.snapshots.findLast(
+    ({ "snapshot-id": id, "timestamp-ms": ms }) =>
+      ms + earlierReleaseDatedBackMs <= latestMs &&
+      !Object.values(named).some((each) => isSameSnapshotId(each["snapshot-id"], id)),
+  );
+  if (snapshot === undefined) return { atMs: 0, ends: {} };
+  const ends: Record<number, number> = {};
+  try {
+    const manifests = await readCurrentManifests(warehouse, {
+      ...metadata,
+      "current-snapshot-id": snapshot["snapshot-id"],
+    });
+    for (const { data_file: file } of manifests.flatMap((each) => (isDeleteManifest(each) ? [] : each.entries))) {
+      if (fileCreationMs(file.file_path) === undefined) continue;
+      const bytes = await warehouse.read(file.file_path);
+      for (const [partitions = [], offsets = []] of readParquetInRowChunks(bytes, kafkaMetadataColumns.slice(0, 2)))
+        for (const [row, partition] of partitions.entries())
+          if (typeof partition === "number")
+            ends[partition] = Math.max(ends[partition] ?? 0, Number(offsets[row] ?? -1) + 1);
+    }
+  } catch (error) {
+    // The table does not need the files of old snapshots, so they may be missing.
+    if (error instanceof ObjectStoreError && error.problem === "unavailable") throw error;
+  }
+  return { atMs: snapshot["timestamp-ms"] + earlierReleaseDatedBackMs, ends };
 }
 
 export function forgottenDeletionWarning({ properties }: TableMetadata): string | undefined {

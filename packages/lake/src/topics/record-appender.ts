@@ -96,7 +96,7 @@ export class RecordAppender {
     const problem = unsupportedFeatureProblem(metadata) ?? rollbackProblem(metadata);
     if (problem !== undefined) throw new LakeError("refused", problem);
     const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
-    const history = await earlierReleaseDeletionProperties(metadata, reader);
+    const history = await earlierReleaseDeletionProperties(metadata, reader, clock.nowMs());
     const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
     const readStartMs = clock.nowMs();
     const read = await this.#read(withHistory, progress, listed);

@@ -224,16 +224,28 @@ for (const [cause, removeTombstone] of Object.entries(tombstoneRemovals)) {
   });
 }
 
-/** Makes one commit, without the properties about late records. */
+/** Makes one commit, dated back by ten seconds and without the properties about late records. */
 class EarlierReleaseVersions extends FileMetadataStore {
+  /** The age of its snapshot. */
+  ageMs = 0;
+  #hasCommitted = false;
+
+  override create(...[metadata]: Parameters<TableMetadataStore["create"]>) {
+    return super.create({ ...metadata, "last-updated-ms": metadata["last-updated-ms"] - 10_000 });
+  }
+
   override commit(...[version, change]: Parameters<TableMetadataStore["commit"]>) {
-    if (version.number > 1) return Promise.reject(new Error("stopped"));
+    const nowMs = change.nowMs - 10_000;
+    if (this.#hasCommitted) return Promise.reject(new Error("stopped"));
+    this.#hasCommitted = true;
     const updates = change.updates.map((update) => {
+      if (update.action === "add-snapshot")
+        return { ...update, snapshot: { ...update.snapshot, "timestamp-ms": nowMs - this.ageMs } };
       if (update.action !== "set-properties") return update;
       const kept = Object.entries(update.updates).filter(([name]) => name.startsWith("samsa.offset."));
       return { ...update, updates: Object.fromEntries(kept) };
     });
-    return super.commit(version, { ...change, updates });
+    return super.commit(version, { ...change, updates, nowMs });
   }
 }
 
@@ -284,6 +296,43 @@ for (const [name, configs, removed] of [
     await producer.send(topic, { partition: 1, key: "a", value: "{}" });
     assert.deepEqual((await writeTable(topic)).warnings, []);
     assert(await hasKey(topic, "a"));
+  });
+
+for (const [key, value] of [
+  ["message.timestamp.after.max.ms", "1000"],
+  ["message.timestamp.type", "LogAppendTime"],
+] as const)
+  test(`an Iceberg table of an earlier release warns of deleted keys if a tombstone of its last seconds was removed (${key}=${value})`, async () => {
+    const topic = `last-seconds-${value}`;
+    await admin.topics.create([{ name: topic, partitions: 2, configs: { [key]: value } }]);
+    await kafka.producer({ transactionalId: topic }).transaction(async (transaction) => {
+      await transaction.send(topic, { partition: 1, key: "a", value: "{}" });
+      await producer.send(topic, { partition: 0, key: "a", value: null });
+      await writeTable(topic, { versions: new EarlierReleaseVersions(warehouse, topic) });
+      await admin.records.delete([{ topic, partition: 0, offset: 1 }]);
+    });
+    while (!(await hasKey(topic, "a"))) await writeTable(topic);
+    assert.match((await writeTable(topic)).warnings.join(), /deleted keys/);
+  });
+
+for (const [removed, ageSeconds, warns] of [
+  [1, 4200, false],
+  [1, 3591, true],
+  [2, 4200, true],
+] as const)
+  test(`an Iceberg table of an earlier release ${warns ? "warns" : "does not warn"} of deleted keys if a snapshot of ${ageSeconds} seconds ago has 1 of ${removed} removed records`, async () => {
+    const topic = `snapshot-${removed}-${ageSeconds}`;
+    await admin.topics.create([{ name: topic, partitions: 2 }]);
+    for (const ageMs of [ageSeconds * 1000, 0]) {
+      await producer.send(topic, { partition: 0, key: `b${ageMs}`, value: "{}" });
+      await writeTable(topic, { versions: Object.assign(new EarlierReleaseVersions(warehouse, topic), { ageMs }) });
+    }
+    await admin.records.delete([{ topic, partition: 0, offset: removed }]);
+    for (const key of ["a", "c"]) {
+      await producer.send(topic, { partition: 1, key, value: "{}" });
+      assert.equal(/deleted keys/.test((await writeTable(topic)).warnings.join()), warns);
+      assert(await hasKey(topic, key));
+    }
   });
 
 test("an Iceberg table accepts an old record without a warning if no removed record can have been its key's tombstone", async () => {
