@@ -44,6 +44,15 @@ export function momentsOfSpread(count: number, sum: number, squares: number): Mo
   return [count, nonFinite, scale, x, 0n, distances + (x * x) / BigInt(count), 0n, 0n];
 }
 
+/** A column whose spread is within the rounding of its sums is constant, so it must not get a positive one. */
+export function withoutRoundingSpread([count, nonFinite, scale, x, y, xx, yy, xy]: Moments): Moments {
+  const lowered = (sum: bigint, squares: bigint): bigint => {
+    const spread = BigInt(count) * squares - sum * sum;
+    return spread > 0n && spread << 52n <= sum * sum ? squares - (squares >> 51n) - 1n : squares;
+  };
+  return [count, nonFinite, scale, x, y, lowered(x, xx), lowered(y, yy), xy];
+}
+
 /** Adds or subtracts the other moments. */
 export function combineMoments(one: Moments, by: 1 | -1, other: Moments): Moments {
   const scale = Math.max(one[2], other[2]);
@@ -75,7 +84,7 @@ export function spreadOf([count, nonFinite, scale, x, , xx]: Moments, power: 1 |
 export function correlationOf([count, nonFinite, , x, y, xx, yy, xy]: Moments): number {
   const n = BigInt(count);
   const [spreadX, spreadY, both] = [n * xx - x * x, n * yy - y * y, n * xy - x * y];
-  if (nonFinite > 0 || spreadX <= 0n || spreadY <= 0n) return Number.NaN;
+  if (count < 2 || nonFinite > 0 || spreadX <= 0n || spreadY <= 0n) return Number.NaN;
   return (both < 0n ? -1 : 1) * powerOfQuotient(both * both, spreadX * spreadY, 0.5);
 }
 

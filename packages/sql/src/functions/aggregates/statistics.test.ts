@@ -61,3 +61,16 @@ test("variance and correlation continue from a stored state of format version 1"
   assertClose(correlation.result(correlation.add([[3, 0]], pairs)), -0.5);
   assertClose(correlation.result(correlation.merge(correlation.add([[3, 0]]), pairs)), -0.5);
 });
+
+test("a constant column has no correlation in a stored state of format version 1", () => {
+  const { add, result } = correlation;
+  for (let cents = 1; cents < 50; cents++) {
+    const [x, y] = [cents / 100, 26.83];
+    const single = [1, x, y, x * x, y * y, x * y];
+    assert.equal(result(single), Number.NaN);
+    assert.equal(result(single.map((sum) => 2 * sum)), Number.NaN);
+    assert.equal(result(add([[x, 1]], single)), Number.NaN);
+    assert.equal(result(add([[1, y]], single)), Number.NaN);
+    assertClose(result(add([[1, 1]], single)), -1);
+  }
+});

@@ -12,6 +12,7 @@ import {
   momentsOfSpread,
   momentsOfSums,
   spreadOf,
+  withoutRoundingSpread,
 } from "./moments.ts";
 
 /** ksqlDB's calculation of one statistic. */
@@ -92,7 +93,7 @@ const roundedCorrelation: RoundedStatistic<Pairs> = {
   change: (pairs, by, x, y) => addPairs(pairs, [by, by * x, by * y, by * x * x, by * y * y, by * x * y]),
   merge: addPairs,
   result: ([count, x, y, xx, yy, xy]) => (count * xy - x * y) / Math.sqrt((count * xx - x * x) * (count * yy - y * y)),
-  toMoments: (pairs) => momentsOfSums(...pairs),
+  toMoments: (pairs) => withoutRoundingSpread(momentsOfSums(...pairs)),
 };
 
 function addPairs(one: Pairs, other: Pairs): Pairs {
