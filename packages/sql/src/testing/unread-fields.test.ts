@@ -156,6 +156,8 @@ test("a SQL table warns of keys with more digits than a DOUBLE has", async (cont
   const cases = {
     "9007199254740993": true,
     "0.10000000000000000001": true,
+    "1e-999999999": true,
+    "0e999999999": false,
     "9007199254740992": false,
     "0.1": false,
     "0.10000000000000001": false,

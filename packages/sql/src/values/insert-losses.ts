@@ -54,7 +54,8 @@ const printedDigitsMax = 100;
 /** Programs print a DOUBLE with the fewest digits that identify it, or with a fixed number of digits. */
 function isTextOfDouble(text: string): boolean {
   const given = parseDecimal(text.trim());
-  if (given === undefined) return true;
+  // NaN and Infinity are no decimals. Neither is a number whose exponent is far beyond those of a DOUBLE.
+  if (given === undefined) return !/[1-9][.\d]*e[+-]?\d{4}/i.test(text);
   const length = Math.min(String(given.digits).replace("-", "").length, printedDigitsMax);
   return [String(+text), (+text).toPrecision(length)].some((each) => {
     const printed = parseDecimal(each);
