@@ -226,3 +226,19 @@ test("FORMAT_TIMESTAMP names a zone without a name by its offset at that time", 
     "FORMAT_TIMESTAMP('2024-07-20T12:00', 'HH:mm z', 'Africa/Casablanca')": "13:00 GMT+01:00",
   });
 });
+
+test("PARSE_TIMESTAMP reads the names that FORMAT_TIMESTAMP prints for the same zone", () => {
+  for (const zone of ["Europe/Istanbul", "Asia/Taipei", "America/Santiago", "America/Miquelon", "Asia/Aqtobe"])
+    for (const time of ["2021-01-01 12:00", "2021-07-01 12:00"]) {
+      const pattern = `'yyyy-MM-dd z HH:mm', '${zone}'`;
+      const text = `FORMAT_TIMESTAMP('${time.replace(" ", "T")}', ${pattern})`;
+      check({ [`FORMAT_TIMESTAMP(PARSE_TIMESTAMP(${text}, ${pattern}), 'yyyy-MM-dd HH:mm')`]: time });
+    }
+});
+
+test("PARSE_TIMESTAMP reads a zone id that begins with an abbreviation", () => {
+  for (const letters of ["z", "VV"]) {
+    const parsed = `PARSE_TIMESTAMP('2021-07-01 12:00 EST5EDT', 'yyyy-MM-dd HH:mm ${letters}')`;
+    check({ [`FORMAT_TIMESTAMP(${parsed}, 'HH:mm')`]: "16:00" });
+  }
+});

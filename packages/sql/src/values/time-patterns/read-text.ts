@@ -2,13 +2,18 @@
 import { calendarNamesByLetter, isTextPatternField, namesForPatternWidth } from "./names.ts";
 import type { FieldPatternPart, TimePatternPart } from "./read-pattern.ts";
 import { setParsedField } from "./resolve-fields.ts";
-import { timeZonesByName } from "./time-zones.ts";
+import { timeZonesByName, unlistedZoneNames } from "./time-zones.ts";
 
 /** The parsed fields, by pattern letter; also `offset`, `zone` and `zoneName`. */
 export type ParsedTimeFields = Map<string, number | string>;
 
-/** Returns the index after the parsed text; undefined if it does not match. */
-export type TimeFieldParser = (text: string, at: number, fields: ParsedTimeFields) => number | undefined;
+/** Returns the index after the parsed text; undefined if it does not match. `zoneId` is the default zone. */
+export type TimeFieldParser = (
+  text: string,
+  at: number,
+  fields: ParsedTimeFields,
+  zoneId?: string,
+) => number | undefined;
 
 const digitsMax = 19;
 
@@ -18,10 +23,10 @@ export function compileTimePatternParser(parts: readonly TimePatternPart[]): Tim
     if (part.kind === "optional") return optionalReader(part.parts);
     return part.of === "zone" ? zoneReader(part, parts[index + 1]) : fieldReader(part, digitsBehind(parts, index));
   });
-  return (text, start, fields) => {
+  return (text, start, fields, zoneId) => {
     let at: number | undefined = start;
     for (const read of readers) {
-      at = read(text, at, fields);
+      at = read(text, at, fields, zoneId);
       if (at === undefined) return undefined;
     }
     return at;
@@ -38,9 +43,9 @@ function literalReader(literal: string): TimeFieldParser {
 
 function optionalReader(parts: readonly TimePatternPart[]): TimeFieldParser {
   const read = compileTimePatternParser(parts);
-  return (text, at, fields) => {
+  return (text, at, fields, zoneId) => {
     const found: ParsedTimeFields = new Map();
-    const end = read(text, at, found);
+    const end = read(text, at, found, zoneId);
     if (end === undefined) return at;
     for (const [letter, value] of found) setParsedField(fields, letter, value);
     return end;
@@ -158,12 +163,19 @@ const wordOfZone = /[A-Za-z][\w/+-]*(?::\d\d)*/y;
 function zoneReader({ letter }: FieldPatternPart, next: TimePatternPart | undefined): TimeFieldParser {
   if (letter !== "z" && letter !== "V") return readOffset;
   const isOffsetNext = next?.kind === "field" && next.of === "zone";
-  return (text, at, fields) => {
+  return (text, at, fields, zoneId) => {
     if (!isOffsetNext && /^(?:GMT|UTC)[+-]\d\d?(?!\d)/i.test(text.slice(at))) return readOffset(text, at, fields);
-    const end = readZone(text, at, fields);
+    const end = readUnlistedZoneName(text, at, fields, zoneId) ?? readZone(text, at, fields);
     if (letter === "z") fields.set("zoneName", text.slice(at, end).toUpperCase());
     return end;
   };
+}
+
+function readUnlistedZoneName(text: string, at: number, fields: ParsedTimeFields, zoneId = "UTC"): number | undefined {
+  const name = unlistedZoneNames(zoneId).find((each) => text.slice(at, at + each.length).toUpperCase() === each);
+  if (name === undefined) return undefined;
+  fields.set("zone", zoneId);
+  return at + name.length;
 }
 
 /** `PST`, `Pacific Standard Time`, `America/Los_Angeles`, or an offset. */
@@ -172,9 +184,11 @@ function readZone(text: string, at: number, fields: ParsedTimeFields): number | 
   const word = wordOfZone.exec(text)?.[0];
   if (word === undefined) return readOffset(text, at, fields);
   const rest = text.slice(at).toUpperCase();
-  const name = timeZonesByName.has(word.toUpperCase())
-    ? word
-    : zoneNamesLongestFirst.find((each) => rest.startsWith(each));
+  // Ids such as EST5EDT only begin with an abbreviation.
+  const name =
+    timeZonesByName.has(word.toUpperCase()) || /^.ST\d.DT$/.test(word)
+      ? word
+      : zoneNamesLongestFirst.find((each) => rest.startsWith(each));
   fields.set("zone", name ?? word);
   return at + (name ?? word).length;
 }

@@ -60,15 +60,15 @@ export class TimePattern {
 
   /** The zone applies if the text has none. */
   readTimestamp(text: string, zoneName = "UTC"): number {
-    const fields = this.#read(text);
+    const fields = this.#read(text, zoneName);
     const localMs = reportInexactTimestamp(resolveEpochDay(fields) * dayMs + resolveTimeOfDayMs(fields));
     return reportInexactTimestamp(localMs - resolveOffsetSeconds(fields, localMs, zoneName) * 1000);
   }
 
-  #read(text: string): ReadonlyMap<string, number | string> {
+  #read(text: string, zoneName?: string): ReadonlyMap<string, number | string> {
     this.#reader ??= compileTimePatternParser(this.#parts);
     const fields = new Map<string, number | string>();
-    const end = this.#reader(text, 0, fields);
+    const end = this.#reader(text, 0, fields, zoneName);
     if (end !== text.length) throw new Error(`'${text}' does not match the pattern '${this.#pattern}'.`);
     return fields;
   }

@@ -97,6 +97,18 @@ export function findOffsetWithZoneName(id: string, localMs: number, name: string
   }
 }
 
+/** Returns the full names of the zone that `timeZonesByName` lacks, in upper case. */
+export function unlistedZoneNames(id: string): string[] {
+  try {
+    const zone = ZoneId.of(id);
+    return [januaryMs, julyMs]
+      .map((ms) => timeZoneDisplayName(id, utcOffsetSecondsAt(zone, ms), true).toUpperCase())
+      .filter((name) => name.endsWith(" TIME") && !timeZonesByName.has(name));
+  } catch {
+    return [];
+  }
+}
+
 /** `name` is an abbreviation or a full name, in upper case. */
 export function hasZoneName(id: string, offsetSeconds: number, name: string): boolean {
   return [false, true].some((isFull) => timeZoneDisplayName(id, offsetSeconds, isFull).toUpperCase() === name);
