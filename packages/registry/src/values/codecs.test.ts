@@ -488,3 +488,8 @@ test("Avro JSON input is refused if it names a union branch, and has the value o
   for (const text of ['{"int":"5"}', '{"string":5}', '{"string":null}', '{"null":5}'])
     assert.throws(() => writeText(avro(["null", "string", "int"]), `{"a":${text}}`), /a is .*, but names the branch/);
 });
+
+test("a missing Protobuf list stays empty if every object inherits a method with its name", () => {
+  const source = proto("repeated int32 constructor = 1; repeated M has_own_property = 2;");
+  assert.deepEqual(write(source, {}), hex(""));
+});

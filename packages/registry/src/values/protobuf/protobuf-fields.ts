@@ -79,12 +79,15 @@ const namesOf = (field: protobuf.Field): readonly string[] => [
 
 const isEnumerable = (value: object, name: string): boolean => Object.prototype.propertyIsEnumerable.call(value, name);
 
+/** The library would write an inherited method, such as `constructor`, as the list with that name. */
+const emptyPrototype: object = Object.create(null);
+
 /** Throws if the value does not match the type. The message contains the position. */
 export function toProtobufMessage(type: protobuf.Type, value: unknown, path: string): Values {
   if (!hasFieldsOf(value, type.fieldsArray)) throw wrong(path, value, type.name);
   const isCanonical = Object.keys(value).every((name) => Object.hasOwn(type.fields, name));
   const values = isCanonical ? value : withCanonicalNames(type, value, path);
-  const message: { [name: string]: unknown } = {};
+  const message: { [name: string]: unknown } = Object.create(emptyPrototype);
   for (const { field, name, read, toMessage } of shapesOf(type)) {
     const each = read(values);
     if (each === undefined || each === null) continue;
