@@ -355,3 +355,18 @@ test("a subject whose schema refers to its own version is only deleted if no oth
   await assert.rejects(deleteAll(registry, "orders", true), /lists version 1 refers to it/);
   for (const subject of ["lists", "orders"]) await deleteAll(registry, subject, true);
 });
+
+test("a schema that another registry has deleted and stored again survives the takeover, in every spelling of its key", async () => {
+  const value = JSON.stringify({ subject: "a", version: 1, id: 1, schema: '"string"' });
+  const legacy = '{"subject": "a", "version": 1, "magic": 1, "keytype": "SCHEMA"}';
+  for (const key of [legacy, '{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}']) {
+    const topic = new FakeSchemasTopic();
+    topic.add([{ key: legacy, value }, ...[null, value].map((each) => ({ key, value: each }))]);
+    await using registry = await openTestRegistry(topic);
+    await register(registry, "b", order("b"));
+    assert.equal(registry.parts.state.version("a", 1)?.identified.id, 1);
+    await deleteAll(registry, "a", false);
+    await deleteAll(registry, "a", true);
+    assert.equal(keysOf(topic).includes(legacy), false);
+  }
+});

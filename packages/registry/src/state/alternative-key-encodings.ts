@@ -6,27 +6,28 @@
 export class LegacyRecordKeyTracker {
   /** Canonical spelling → other spellings whose last record is not a deletion. */
   readonly #others = new Map<string, Set<string>>();
-  /** Keys that must still be deleted, because only another spelling was deleted. */
-  readonly #left = new Set<string>();
+  /** Canonical spelling of a deleted key → the spellings that must still be deleted. */
+  readonly #left = new Map<string, Set<string>>();
 
-  get left(): ReadonlySet<string> {
-    return this.#left;
+  get left(): readonly string[] {
+    return [...this.#left.values()].flatMap((spellings) => [...spellings]);
   }
 
   stored(canonical: string, written: string): void {
-    this.#left.delete(written);
+    // A deletion in any spelling would delete the new value.
+    this.#left.delete(canonical);
     if (written === canonical) return;
     const others = this.#others.get(canonical) ?? new Set();
     this.#others.set(canonical, others.add(written));
   }
 
   deleted(canonical: string, written: string): void {
-    this.#left.delete(written);
-    const others = this.#others.get(canonical);
-    this.#others.delete(canonical);
-    for (const other of others ?? []) if (other !== written) this.#left.add(other);
     // There may be a value for the canonical spelling too.
-    if (written !== canonical) this.#left.add(canonical);
+    const left = this.#left.get(canonical) ?? new Set(this.of(canonical));
+    left.delete(written);
+    this.#others.get(canonical)?.delete(written);
+    if (left.size > 0) this.#left.set(canonical, left);
+    else for (const spellings of [this.#left, this.#others]) spellings.delete(canonical);
   }
 
   /** Returns all spellings to delete, the canonical one first. */

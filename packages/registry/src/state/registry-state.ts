@@ -113,7 +113,7 @@ export class RegistryState {
 
   /** The deletions that are missing because only another spelling of the key was deleted. */
   get missingDeletions(): SchemasTopicRecord[] {
-    return Array.from(this.#spellings.left, createTombstone);
+    return this.#spellings.left.map(createTombstone);
   }
 
   /** The record that preserves the highest ids when schemas are deleted. */
