@@ -6,7 +6,7 @@ import type { RegistryState } from "../state/registry-state.ts";
 import { computeSchemaGuid } from "../state/schema-guid.ts";
 import { schemaRecordValueToJson } from "../state/schema-value.ts";
 import type { SchemaContent, SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
-import { parseQualifiedSubject } from "../state/subject-name.ts";
+import { normalizeSubjectName, parseQualifiedSubject } from "../state/subject-name.ts";
 import { findIncompatibilities, incompatibleSchemaError } from "./check-compatibility.ts";
 import type { RegistryOperationResult } from "./operation-result.ts";
 import type { ParsedSchemaCache } from "./parsed-schema-cache.ts";
@@ -210,6 +210,8 @@ function registered({ version, identified: { id, guid } }: SchemaVersion): Regis
 /** Throws if the name cannot be that of a subject. Control characters have several spellings in JSON. */
 export function requireValidSubjectName(subject: string): void {
   const { subject: own } = parseQualifiedSubject(subject);
-  if (own === "" || subject.length > subjectCharactersMax || /\p{Cc}/u.test(subject) || !subject.isWellFormed())
+  // The state would replay a name such as `:.:a` as another subject.
+  const isAmbiguous = subject !== normalizeSubjectName(subject) || /\p{Cc}/u.test(subject) || !subject.isWellFormed();
+  if (own === "" || subject.length > subjectCharactersMax || isAmbiguous)
     throw new RegistryError(42208, `The specified subject '${subject.slice(0, 100)}' is not a valid subject.`);
 }

@@ -29,7 +29,7 @@ export function decodeSchemasTopicKey(text: string): SchemasTopicKey | undefined
       return typeof subject === "string" && typeof version === "number" ? { keytype, subject, version } : undefined;
     case "CONFIG":
     case "MODE":
-      return { keytype, subject: typeof subject === "string" ? subject : null };
+      return { keytype, subject: typeof subject === "string" && subject !== "" ? subject : null };
     case "DELETE_SUBJECT":
     case "CLEAR_SUBJECT":
       return typeof subject === "string" ? { keytype, subject } : undefined;

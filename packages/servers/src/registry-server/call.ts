@@ -49,6 +49,12 @@ export class RegistryRestRequest {
     return this.inContext(this.#params.subject ?? "");
   }
 
+  /** The beginning of the stored names that a list has. `:*:` stands for all contexts. */
+  get subjectPrefix(): string {
+    const prefix = this.#query.subjectPrefix ?? "";
+    return prefix === ":*:" ? "" : this.inContext(prefix);
+  }
+
   /** Returns the stored name of a subject. If it has no context, that of the path is used. */
   inContext(subject: string): string {
     const { context } = this.#params;

@@ -7,7 +7,8 @@ import { createAuthenticator } from "../login.ts";
 import { createRegistryServer } from "../server.ts";
 
 async function start(context: TestContext) {
-  const registry = await openTestRegistry(new FakeSchemasTopic());
+  const topic = new FakeSchemasTopic();
+  const registry = await openTestRegistry(topic);
   const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
   context.after(async () => {
     await server.close();
@@ -16,7 +17,7 @@ async function start(context: TestContext) {
   const url = await server.listen({ host: "127.0.0.1", port: 0 });
   const request = async (method: string, path: string, body?: object): Promise<unknown> =>
     (await fetch(url + path, { method, ...(body && { body: JSON.stringify(body) }) })).json();
-  return { url, request };
+  return { url, request, topic };
 }
 
 const record = (name: string, fields: Readonly<Record<string, string>>) => ({
@@ -64,4 +65,30 @@ test("a registry client keeps schema ids and references separate for each contex
   const bytes = Buffer.from(newer.encode({ ...value, note: { text: "x" } }) as Uint8Array);
   await team.prepare?.(bytes);
   assert.deepEqual(team.decode(bytes), value);
+});
+
+test("a subject whose name has the default context twice does not replace a version of another subject", async (context) => {
+  const { request } = await start(context);
+  await request("POST", "/subjects/a/versions", { schema: '"int"' });
+  for (const path of ["/subjects/:.::.:a", "/contexts/.::/subjects/.:a"])
+    await request("POST", `${path}/versions`, { schema: '"string"' });
+  assert.equal(await request("GET", "/schemas/ids/1/schema"), "int");
+});
+
+test("the settings of the default context have the record keys of the global ones", async (context) => {
+  const { request, topic } = await start(context);
+  assert.deepEqual(await request("GET", "/contexts/:.:/config"), { compatibilityLevel: "BACKWARD" });
+  const key = '{"keytype":"CONFIG","subject":"","magic":0}';
+  topic.add([{ key, value: '{"compatibilityLevel":"NONE"}' }]);
+  await request("DELETE", "/config");
+  assert.equal(topic.records.findLast((each) => each.key === key)?.value, null);
+});
+
+test("lists of subjects, schemas and versions in a context have only those of that context", async (context) => {
+  const { request } = await start(context);
+  for (const name of ["a", ":.team:ab"]) await request("POST", `/subjects/${name}/versions`, { schema: '"int"' });
+  assert.deepEqual(await request("GET", "/contexts/.team/subjects?subjectPrefix=a"), [":.team:ab"]);
+  assert.equal(((await request("GET", "/contexts/.team/schemas")) as unknown[]).length, 1);
+  for (const path of ["/schemas/ids/1/subjects?subject=:.team:", "/contexts/.team/schemas/ids/1/subjects?subject=ab"])
+    assert.deepEqual(await request("GET", path), [":.team:ab"]);
 });

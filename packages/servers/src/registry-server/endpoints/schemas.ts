@@ -1,5 +1,5 @@
 /** `/schemas`: finds schemas by id, as consumers do, and lists all of them. */
-import { RegistryError, type SchemaVersion, type SchemaWithId } from "@samsa/registry/server";
+import { parseQualifiedSubject, RegistryError, type SchemaVersion, type SchemaWithId } from "@samsa/registry/server";
 import type { RegistryRestRequest } from "../call.ts";
 import { RawJsonResponse, type RegistryRouteRegistration } from "../routes.ts";
 import { formatSchemaText, schemaContentResponse, versionResponse } from "../schema-response.ts";
@@ -7,10 +7,10 @@ import { formatSchemaText, schemaContentResponse, versionResponse } from "../sch
 export const serveSchemaRoutes: RegistryRouteRegistration = (route) => {
   route("GET", "/schemas", async (call) => {
     const { state } = call.parts;
-    const prefix = call.text("subjectPrefix") ?? "";
+    const prefix = call.subjectPrefix;
     const isDeletedShown = call.flag("deleted");
     const isOnlyLatest = call.flag("latestOnly");
-    const subjects = [...state.subjects].filter((name) => prefix === ":*:" || name.startsWith(prefix)).toSorted();
+    const subjects = [...state.subjects].filter((name) => name.startsWith(prefix)).toSorted();
     const visible = await call.permissions.visible(subjects, (name) => name);
     const versions = visible.flatMap((name) => {
       const shown = state.versionsOf(name).filter(({ isDeleted }) => isDeletedShown || !isDeleted);
@@ -60,10 +60,12 @@ async function isReadable({ permissions }: RegistryRestRequest, { versions }: Sc
 }
 
 async function readableVersions(call: RegistryRestRequest, { versions }: SchemaWithId): Promise<SchemaVersion[]> {
-  const requested = call.text("subject");
+  // A name such as `:.team:` only selects the context.
+  const requested = parseQualifiedSubject(call.text("subject") ?? "").subject;
   const isDeletedShown = call.flag("deleted");
   const shown = [...versions].filter(
-    ({ subject, isDeleted }) => (isDeletedShown || !isDeleted) && (requested === undefined || subject === requested),
+    ({ subject, isDeleted }) =>
+      (isDeletedShown || !isDeleted) && (requested === "" || parseQualifiedSubject(subject).subject === requested),
   );
   const visible = await call.permissions.visible(shown, ({ subject }) => subject);
   return visible.toSorted((a, b) => (a.subject === b.subject ? a.version - b.version : a.subject < b.subject ? -1 : 1));

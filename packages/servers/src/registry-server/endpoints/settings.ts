@@ -67,12 +67,10 @@ export const serveConfigAndModeRoutes: RegistryRouteRegistration = (route) => {
   }
 };
 
-/** Returns undefined for the global settings. */
+/** Returns undefined for the global settings, which are those of the default context. */
 async function settingsOf(call: RegistryRestRequest, permission: "DESCRIBE" | "WRITE"): Promise<string | undefined> {
-  const isOfSubject = call.param("subject") !== "" || call.param("context") !== "";
-  const subject = isOfSubject ? call.subject : undefined;
-  if (call.param("subject") !== "" && permission === "WRITE" && !call.subject.endsWith(":"))
-    requireValidSubjectName(call.subject);
+  const subject = call.subject || undefined;
+  if (subject !== undefined && permission === "WRITE" && !subject.endsWith(":")) requireValidSubjectName(subject);
   await call.permissions.require(permission, [subject]);
   return subject;
 }

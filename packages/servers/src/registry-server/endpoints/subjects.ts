@@ -4,17 +4,14 @@ import type { RegistryRouteRegistration } from "../routes.ts";
 import { authorizeSchemaRequest } from "../schema-request.ts";
 import { versionResponse } from "../schema-response.ts";
 
-/** All contexts. */
-const everything = ":*:";
-
 export const serveSubjectRoutes: RegistryRouteRegistration = (route) => {
   route("GET", "/subjects", async (call) => {
     const { state } = call.parts;
-    const prefix = call.text("subjectPrefix") ?? (call.param("context") === "" ? everything : call.inContext(""));
+    const prefix = call.subjectPrefix;
     const isOnlyDeleted = call.flag("deletedOnly");
     const isDeletedShown = call.flag("deleted") || isOnlyDeleted;
     const names = [...state.subjects].filter((name) => {
-      if (prefix !== everything && !name.startsWith(prefix)) return false;
+      if (!name.startsWith(prefix)) return false;
       const isDeleted = state.versionsOf(name).every((version) => version.isDeleted);
       return isDeleted ? isDeletedShown : !isOnlyDeleted;
     });
