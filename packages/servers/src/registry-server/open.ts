@@ -56,7 +56,8 @@ function basicAuthorizationOf({ sasl }: KafkaOptions): string | undefined {
 
 /** Throws `StartError` if the text is no address. */
 function endpointIn(text: string): { readonly host: string; readonly port: number } {
-  const url = URL.parse(`http://${text}`);
+  // A URL with the scheme http would drop the port 80.
+  const url = URL.parse(`tcp://${text.toLowerCase()}`);
   if (url === null || url.host !== text.toLowerCase() || url.port === "")
     throw new StartError(`--endpoint ${text} is not an address such as registry-1:8081.`);
   return { host: url.hostname.replace(/^\[|\]$/g, ""), port: Number(url.port) };
