@@ -4,6 +4,7 @@ import { RegistryApi } from "./client/registry-api.ts";
 import { RegistryError } from "./client/registry-error.ts";
 import { type RegistryOptions, resolveRegistryOptions } from "./client/registry-options.ts";
 import { type SchemaIdOrGuid, SchemaStore, type StoredSchema } from "./client/schema-store.ts";
+import type { AmbiguousJsonListener } from "./values/avro/avro-json.ts";
 import {
   base64TextsOf,
   decodeValueToJsonText,
@@ -24,23 +25,16 @@ export type JsonTextSerializer = (text: string) => Buffer;
 const subjectNotFound = 40401;
 const atOnce = { forMs: 0 };
 
-function refuse(problem: string): never {
-  throw new Error(problem);
-}
-
-/** Resolves with undefined if the registry has no such subject. Without `warn`, an ambiguous decimal is refused. */
+/** Resolves with undefined if the registry has no such subject. */
 export async function createJsonTextSerializer(
   options: RegistryOptions,
   subject: string,
-  warn?: (problem: string) => void,
+  onAmbiguous: AmbiguousJsonListener,
 ): Promise<JsonTextSerializer | undefined> {
   const latest = await latestSchema(createStore(options, options.logger), subject);
   if (latest === undefined) return undefined;
   const { encoder, prefix } = createSchemaWriter(latest, { message: undefined });
-  const parse = createJsonTextParser(latest.source, undefined, (digits, problem) => {
-    if (warn !== undefined) warn(problem);
-    else if (digits !== undefined) refuse(problem);
-  });
+  const parse = createJsonTextParser(latest.source, undefined, onAmbiguous);
   const slab = new SlabAllocator();
   return (text) => encoder.encode(parse(text), prefix, slab);
 }
@@ -56,6 +50,7 @@ export async function encodeEditedValue(
   subject: string,
   text: string,
   original: Buffer,
+  onAmbiguous: AmbiguousJsonListener,
 ): Promise<Buffer | undefined> {
   const store = createStore(options);
   const { key, rest } = readSchemaPrefix(original, undefined);
@@ -69,7 +64,7 @@ export async function encodeEditedValue(
   const { encoder, prefix } = createSchemaWriter(latest, { message });
   const shownBytes = base64TextsOf(source, rest);
   const parse = createJsonTextParser(latest.source, message, (digits, problem) => {
-    if (digits !== undefined && !shownBytes.has(digits)) refuse(problem);
+    if (digits === undefined || !shownBytes.has(digits)) onAmbiguous(digits, problem);
   });
   const edit = { text, value: parse(text), source: latest.source };
   requireEditPreservesStrings(source, rest, edit);

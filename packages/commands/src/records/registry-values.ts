@@ -80,7 +80,7 @@ export async function loadSchemaEncoders(
   logger: Logger,
 ): Promise<KeyValueEncoders> {
   const logged = new Set<string>();
-  const warn = (problem: string): void => {
+  const warn = (_: unknown, problem: string): void => {
     if (!logged.has(problem)) logger.warn(`A value may be wrong: ${problem}.`);
     logged.add(problem);
   };

@@ -49,8 +49,9 @@ export interface SchemaReader {
   /**
    * Encodes JSON with the newest schema of the subject. Rejects with KafkaError if it does not match. `original` is the
    * stored value that the JSON comes from. Without an edit it keeps its bytes, unless the subject has only other schemas.
+   * `warn` gets each place where the JSON has a second meaning.
    */
-  write(subject: string, json: string, original?: Buffer): Promise<Buffer>;
+  write(subject: string, json: string, original?: Buffer, warn?: (problem: string) => void): Promise<Buffer>;
 }
 
 /** A connector as the page lists it. */

@@ -35,9 +35,13 @@ export const produceRecord = defineApiOperation({
     const staleHeaders = Object.entries({ __key_schema_id: key, __value_schema_id: value })
       .filter(([, part]) => part !== null && typeof part === "object")
       .map(([name]) => name);
+    let warning: string | undefined;
+    const warn = (problem: string): void => {
+      warning ??= problem;
+    };
     const record = {
-      key: await encoded(context, key, { topic, part: "key" }),
-      value: await encoded(context, value, { topic, part: "value" }),
+      key: await encoded(context, key, { topic, part: "key" }, warn),
+      value: await encoded(context, value, { topic, part: "value" }, warn),
       headers: headers
         .filter(({ name }) => !staleHeaders.includes(name))
         .map((header) => ({ key: header.name, value: bytesOf(header.value, `header ${header.name}`) })),
@@ -46,7 +50,7 @@ export const produceRecord = defineApiOperation({
     const producer = context.kafka.producer({ requestBytesMax });
     try {
       const sent = await producer.send(topic, record);
-      return { partition: sent.partition, offset: sent.offset };
+      return { partition: sent.partition, offset: sent.offset, ...(warning !== undefined && { warning }) };
     } catch (error) {
       throw asProduceError(error);
     } finally {
@@ -59,10 +63,11 @@ async function encoded(
   { schemas }: ConsoleContext,
   given: Static<typeof partSchema>,
   { topic, part }: { readonly topic: string; readonly part: "key" | "value" },
+  warn: (problem: string) => void,
 ): Promise<Buffer | null> {
   if (given === null || typeof given === "string") return bytesOf(given, part);
   if (schemas === undefined) throw new KafkaError("BAD_VALUE", "This console has no schema registry.");
-  return schemas.write(`${topic}-${part}`, given.json, bytesOf(given.original ?? null, part) ?? undefined);
+  return schemas.write(`${topic}-${part}`, given.json, bytesOf(given.original ?? null, part) ?? undefined, warn);
 }
 
 function bytesOf(base64: string | null, what: string): Buffer | null {

@@ -17,6 +17,18 @@ test("a value with a JSON Schema keeps all digits of its numbers when it is deco
   assert.equal(schemas.read(bytes)?.text, json);
 });
 
+test("the console warns of JSON that is both an Avro map and a named branch, in a new and in an edited value", async (context) => {
+  const registry = new FakeRegistry();
+  const port = await registry.listen(createRealWorld({ logger: silentLogger }));
+  context.after(() => registry.close());
+  registry.add("tags-value", '["string",{"type":"map","values":"string"}]');
+  const schemas = createConsoleSchemaReader({ url: `http://127.0.0.1:${port}` }, false).schemas ?? assert.fail();
+  const warnings: string[] = [];
+  for (const original of [undefined, await schemas.write("tags-value", '"a"')])
+    await schemas.write("tags-value", '{"string":"b"}', original, (problem) => warnings.push(problem));
+  assert.equal(warnings.filter((each) => each.includes("is read as a map")).length, 2);
+});
+
 test("the console's schema reader fails if the registry refuses the login, but not for a schema that the user may not read", async (context) => {
   const registry = new FakeRegistry();
   const port = await registry.listen(createRealWorld({ logger: silentLogger }));

@@ -67,12 +67,16 @@ function schemaReader(options: RegistryOptions): SchemaReader {
   }
 
   return {
-    async write(subject, json, original) {
+    async write(subject, json, original, warn) {
+      const onAmbiguous = (decimalText: string | undefined, problem: string): void => {
+        if (decimalText !== undefined) throw new Error(problem);
+        warn?.(problem);
+      };
       try {
         const bytes =
           original === undefined
-            ? (await createJsonTextSerializer(options, subject))?.(json)
-            : await encodeEditedValue(options, subject, json, original);
+            ? (await createJsonTextSerializer(options, subject, onAmbiguous))?.(json)
+            : await encodeEditedValue(options, subject, json, original, onAmbiguous);
         if (bytes !== undefined) return bytes;
       } catch (error) {
         const reason = messageOf(error);

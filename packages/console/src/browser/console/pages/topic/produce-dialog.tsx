@@ -31,7 +31,7 @@ interface ProduceDialogProps {
 export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDraft, close, show }: ProduceDialogProps) {
   const [draft, setDraft] = useState<RecordDraft>(given);
   const [to, setTo] = useState(topic);
-  const [written, setWritten] = useState<RecordLocation & { readonly topic: string }>();
+  const [written, setWritten] = useState<RecordLocation & { readonly topic: string; readonly warning?: string }>();
   const [error, setError] = useState<Error>();
   const [isSending, setSending] = useState(false);
   /** Broken JSON is only written when the button is used again. */
@@ -112,6 +112,11 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
           </label>
         </div>
         {error !== undefined && <ErrorNotice error={error} />}
+        {written?.warning !== undefined && (
+          <p className="json-mistake warned" role="alert">
+            The record may be wrong: {written.warning}.
+          </p>
+        )}
         <div className="actions">
           <button type="submit" className="button main" disabled={isSending} title="Ctrl+Enter">
             {isSending ? "Writing …" : isWarned ? "Write it as it is" : "Write"}
