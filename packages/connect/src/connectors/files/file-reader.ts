@@ -122,6 +122,11 @@ export class FileReader {
     return this.isMissing && this.id === undefined && this.position === 0;
   }
 
+  /** Whether the file is open, or was in its folder when it was last looked for. */
+  get hasFile(): boolean {
+    return this.isOpen || !(this.isMissing || this.isGone);
+  }
+
   get isRotated(): boolean {
     return this.filename !== this.origin;
   }

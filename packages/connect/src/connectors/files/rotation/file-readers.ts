@@ -23,10 +23,18 @@ import {
   unfinishedFileWarning,
   unreadFileCopyWarning,
   unreadRestWarning,
+  unreadRotationWarning,
   unseenFilesWarning,
   unwatchedRotationWarning,
 } from "./lost-lines.ts";
-import { isRotatedFileName, renameCopyNameOf, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
+import {
+  guessOriginalName,
+  isRotatedFileName,
+  renameCopyNameOf,
+  rotatedNameMatcher,
+  stripCompressionSuffix,
+  stripRotationSuffix,
+} from "./rotated-names.ts";
 import { UnseenFileWatcher } from "./unseen-files.ts";
 
 /** So many files stay open between polls, so that their rest can be read after they are deleted. */
@@ -57,6 +65,8 @@ export class RotatingFileReaders {
   #noMatch: string | undefined;
   /** When the files were last listed and followed. */
   #followedMs = 0;
+  /** When the connector first looked for these files. Offsets store it. */
+  #sinceMs: number;
 
   constructor(setting: string, options: FileReaderOptions, context: Context) {
     this.#setting = setting;
@@ -70,15 +80,18 @@ export class RotatingFileReaders {
       isOwn: (filename) =>
         this.#isOwn(filename) && !(filename.endsWith(".tmp") && this.#readings.has(filename.slice(0, -4))),
       isFollowed: (from, to) =>
-        this.#pattern.includes(to) || (this.#readings.has(from) && stripRotationSuffix(to) === from),
+        this.#pattern.includes(to) || (stripRotationSuffix(to) === from && this.#isFollowed(from)),
     });
     const owner = { task: context.task.part ?? "0" };
     this.#status = new SourceProblemReporter(context, { owner, warn: createWarnOnce(context.logger), isFirst: false });
+    this.#sinceMs = context.clock.nowMs();
     for (const { partition, offset } of context.offsets ?? []) {
       const { filename } = partition;
       if (typeof filename !== "string") continue;
       const name = this.#pattern.includes(filename) ? filename : offset.origin;
-      if (typeof name !== "string" || !this.#isOwn(name)) continue;
+      if (typeof name !== "string" || !this.#pattern.includes(name)) continue;
+      if (typeof offset.sinceMs === "number") this.#sinceMs = Math.min(this.#sinceMs, offset.sinceMs);
+      if (!this.#isOwn(name)) continue;
       const reading = this.#add(filename, offset);
       if (offset.isFormerBehind !== true) continue;
       this.#status.addDifference(unfinishedFileWarning(filename));
@@ -97,7 +110,10 @@ export class RotatingFileReaders {
       const isFormerBehind = [...this.#nameless].some(
         (each) => each.isBehind && each.filename === batch.partition?.filename,
       );
-      yield isFormerBehind ? { ...batch, offset: { ...batch.offset, isFormerBehind } } : batch;
+      yield {
+        ...batch,
+        offset: { ...batch.offset, sinceMs: this.#sinceMs, ...(isFormerBehind && { isFormerBehind }) },
+      };
     }
     yield* this.#status.store();
     const problems = [this.#noMatch, this.#all.find(({ problem }) => problem)?.problem];
@@ -113,13 +129,22 @@ export class RotatingFileReaders {
     return [...this.#nameless, ...this.#readings.values()];
   }
 
+  /** Whether a reading would notice a rotation under this name. */
+  #isFollowed(filename: string): boolean {
+    const reading = this.#readings.get(filename);
+    if (reading?.isUnused) return this.#all.some(({ origin, hasFile }) => hasFile && origin === filename);
+    return reading?.hasFile === true;
+  }
+
   async *#poll(): Batches {
     try {
       const nowMs = this.#context.clock.nowMs();
       const files = await this.#list();
+      const added = new Set([...files.keys()].filter((name) => this.#isOwn(name) && !this.#isFollowed(name)));
       const displaced = await this.#displaced(files);
       if (displaced.length > 0) yield* this.#follow(displaced, files);
       this.#followedMs = nowMs;
+      if (added.size > 0) await this.#findUnreadRotations(added);
       await this.#addNew(files);
       await this.#findUnreadCopies(files);
       await this.#findHalfWrittenFiles(files);
@@ -170,6 +195,20 @@ export class RotatingFileReaders {
     for (const filename of this.#unseen.takeUnseen(new Set([...listed, ...open]))) {
       this.#context.logger.warn(`${filename} has changed, but no poll has found it`);
       this.#status.addDifference(unseenFilesWarning);
+    }
+  }
+
+  /** `added`: the names that no reading has followed. They may have had other files before these. */
+  async #findUnreadRotations(added: ReadonlySet<string>): Promise<void> {
+    for (const name of await this.#pattern.namesInFolder().catch(() => [])) {
+      const plain = stripCompressionSuffix(name);
+      const origin = guessOriginalName(plain);
+      if (origin === plain || !added.has(origin)) continue;
+      if (this.#pattern.includes(name) || this.#readings.get(name)?.hasFile) continue;
+      // A compressed file may have been read before it was compressed.
+      if (plain !== name && this.#readings.has(origin)) continue;
+      const { size = 0, modifiedMs = 0 } = (await this.#pattern.list([name])).get(name) ?? {};
+      if (size > 0 && modifiedMs > this.#sinceMs) this.#status.addDifference(unreadRotationWarning(origin, name));
     }
   }
 

@@ -817,3 +817,51 @@ test("the file source does not report a change of its folder's attributes as a m
   for (const _ of [1, 2]) await folder.pause();
   assert.equal(folder.problem, "");
 });
+
+test("the file source reports a log that is created and rotated before a poll has found its name", async () => {
+  for (const setting of ["app.log", "*.log", "app.log*"])
+    for (const isStopped of [false, true])
+      for (const hadFile of [false, true]) {
+        await using folder = new Folder(setting);
+        folder.write("app.log.9", "older than the connector\n");
+        folder.write(hadFile ? "app.log" : "other.log", "one\n");
+        await folder.poll();
+        fs.rmSync(folder.pathOf("app.log"), { force: true });
+        for (const _ of [1, 2, 3]) await folder.poll({ afterMs: 300_000 });
+        // A source without offsets starts like a new one.
+        if (isStopped && folder.offsets.size > 0) await folder.stop();
+        folder.write("app.log", "two\n");
+        folder.rename("app.log", "app.log.1");
+        folder.write("app.log", "three\n");
+        await folder.pause();
+        if (setting === "app.log*") assert.deepEqual([folder.values.includes("two"), folder.problem], [true, ""]);
+        else assert.match(folder.problem, /app\.log was rotated before .* lines of app\.log\.1 are missing/);
+      }
+});
+
+test("the file source reports unread rotated files of a new name, but not the numbered files of an inbox", async () => {
+  for (const [setting, other, isReported] of [
+    ["syslog", "syslog.1", true],
+    ["app.log", "app-2026-01-31.log", true],
+    ["app.log", "app.log.1.gz", true],
+    ["orders.csv", "orders-2.csv", false],
+  ] as const) {
+    await using folder = new Folder(setting);
+    await folder.poll();
+    for (const name of [other, setting]) folder.write(name, "one\n");
+    await folder.poll();
+    assert.equal(folder.problem.includes(`The lines of ${other} are missing`), isReported, other);
+  }
+});
+
+test("the file source reports a deleted log that returns and is rotated between two polls", onLinux, async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  fs.rmSync(folder.pathOf("app.log"));
+  for (const _ of [1, 2, 3, 4, 5, 6]) await folder.poll({ afterMs: 300_000 });
+  folder.write("app.log", "two\n");
+  folder.rename("app.log", "app.log.1");
+  for (const _ of [1, 2]) await folder.pause();
+  assert.match(folder.problem, /came and went/);
+});

@@ -88,6 +88,9 @@ export const unfinishedFileWarning = (filename: string): string =>
 export const unreadFileCopyWarning = (filename: string, copy: string): string =>
   `${filename} was copied and truncated before any of it was read. The lines of ${copy} are missing; add that file to the connector's files.`;
 
+export const unreadRotationWarning = (filename: string, rotated: string): string =>
+  `${filename} was rotated before a poll had found it. The lines of ${rotated} are missing; add that file to the connector's files.`;
+
 export const isRotationOf = (filename: string, origin: string): boolean =>
   filename !== origin &&
   (stripRotationSuffix(filename) === origin ||

@@ -5,6 +5,9 @@ export function stripRotationSuffix(filename: string): string {
   return /^(.*\.[a-z]+)[._-]\d[\d._T-]*$/is.exec(filename)?.[1] ?? filename;
 }
 
+/** Like `stripRotationSuffix`, but also for `syslog.1` and `app-1.log`, which can be the files of other programs. */
+export const guessOriginalName = (filename: string): string => filename.replace(/[._-]\d[\d._T-]*?(\.log)?$/, "$1");
+
 /** logrotate's renamecopy gives a file this name until it has copied it. */
 export const renameCopyNameOf = (original: string): string => `${original}.tmp`;
 
@@ -23,7 +26,9 @@ export function isRotatedFileName(filename: string, original: string): boolean {
   return filename !== original && rotatedNameMatcher([original])(filename) && shape(filename) === shape(original);
 }
 
+export const stripCompressionSuffix = (filename: string): string => filename.replace(/\.(?:gz|bz2|xz|zst|zip)$/, "");
+
 export function isCompressedFileName(filename: string, original: string): boolean {
-  const plain = filename.replace(/\.(?:gz|bz2|xz|zst|zip)$/, "");
+  const plain = stripCompressionSuffix(filename);
   return plain !== filename && isRotatedFileName(plain, original);
 }
