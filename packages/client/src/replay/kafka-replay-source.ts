@@ -20,14 +20,20 @@ const partRecordsMax = 1000;
 export function createKafkaReplaySource(kafka: Kafka, { check, ...settings }: KafkaReplayOptions): ReplaySource {
   const { name } = settings;
   let partitions: readonly number[] = [];
+  let topicId: string | undefined;
   return {
     name,
+    get topicId() {
+      return topicId;
+    },
     async open() {
       const [found] = await kafka.admin().topics.describe([name]);
       if (found?.error !== undefined && found.error.code !== "UNKNOWN_TOPIC_OR_PARTITION") throw found.error;
       const isNew = found?.error !== undefined && (await createTopic(kafka, settings));
       return whenKnown(kafka, async () => {
-        partitions = first(await kafka.admin().topics.describe([name])).partitions.map(({ partition }) => partition);
+        const topic = first(await kafka.admin().topics.describe([name]));
+        topicId = topic.id;
+        partitions = topic.partitions.map(({ partition }) => partition);
         if (!isNew) check?.({ partitions: partitions.length, cleanupPolicy: await cleanupPolicyOf(kafka, name) });
         return offsetsOf(kafka, name, partitions, "latest");
       });

@@ -27,6 +27,8 @@ export type EndOffsets = ReadonlyMap<number, number>;
 /** `createKafkaReplaySource` reads a topic of a cluster. Tests have one in memory. */
 export interface ReplaySource {
   readonly name: string;
+  /** The id that the last `open` has found. */
+  readonly topicId?: string | undefined;
   /** Creates the topic if it does not exist. Rejects if it is unsuitable. */
   open(): Promise<EndOffsets>;
   ends(): Promise<EndOffsets>;
@@ -42,11 +44,11 @@ export interface ReplayedTopicOptions {
   readonly replay: (record: ReplayedRecord) => void;
   /**
    * What follows when reading has failed. `clear` discards the state, and the topic is replayed again; `replayed`
-   * resolves when that has ended, and stays pending if the topic is closed. `stop` ends the replay, and returns
-   * the error for all callers that wait.
+   * resolves when that has ended, and stays pending if the topic is closed. `isRecreated`: the state is that of a topic
+   * with another id. `stop` ends the replay, and returns the error for all callers that wait.
    */
   readonly onFailure:
-    | { readonly clear: (replayed: Promise<void>) => void }
+    | { readonly clear: (replayed: Promise<void>, isRecreated: boolean) => void }
     | { readonly stop: (error: unknown) => Error };
   /** Returns the error for a caller that waits when the topic is closed, or when too many wait. */
   readonly errorFor: (reason: "closed" | "overloaded") => Error;
@@ -125,6 +127,7 @@ export class ReplayedTopic {
   async #follow(): Promise<void> {
     const { source, clock, logger, onFailure } = this.#options;
     const { signal } = this.#closing;
+    let replayedId = source.topicId;
     for (let isRetry = false; !signal.aborted; isRetry = true) {
       try {
         if (isRetry && "clear" in onFailure) {
@@ -134,7 +137,9 @@ export class ReplayedTopic {
           if (this.#hasReached(ends)) replayed.resolve();
           // It is first, so that other callers continue after its user.
           else this.#waiting.unshift({ ends, resolve: replayed.resolve, reject() {} });
-          onFailure.clear(replayed.promise);
+          const { topicId } = source;
+          onFailure.clear(replayed.promise, topicId !== replayedId);
+          void replayed.promise.then(() => (replayedId = topicId));
         }
         for await (const part of source.read(signal)) if (!signal.aborted) this.#replay(part);
       } catch (error) {

@@ -76,15 +76,15 @@ test("the offset store forgets an old tombstone, unless it deletes a copy of its
 
 test("a second replay notifies only the connectors whose last offsets are lost", async () => {
   const keyOf = (connector: string): string => JSON.stringify([connector, {}]);
-  const replays: [Record<string, number>, string[]][] = [
+  const replays: [timestamps: Record<string, number>, expected: string[], isRecreated?: boolean][] = [
     [{ first: 10, second: 20 }, []],
     [{ first: 10, second: 30 }, []],
     [{ first: 10, second: 15 }, ["second"]],
     [{ first: 10 }, ["second"]],
-    // The topic was deleted.
-    [{ first: 30 }, []],
+    [{}, ["first", "second"]],
+    [{ first: 30 }, [], true],
   ];
-  for (const [timestamps, expected] of replays) {
+  for (const [timestamps, expected, isRecreated] of replays) {
     const offsets = new SourceOffsetStore();
     const notified: string[] = [];
     for (const [connector, timestampMs] of Object.entries({ first: 10, second: 20 })) {
@@ -92,7 +92,7 @@ test("a second replay notifies only the connectors whose last offsets are lost",
       offsets.onRollback(connector, () => notified.push(connector));
     }
     const replayed = Promise.resolve();
-    offsets.clear(replayed);
+    offsets.clear(replayed, isRecreated);
     for (const [connector, timestampMs] of Object.entries(timestamps))
       offsets.replay(keyOf(connector), "{}", 0, timestampMs);
     await replayed;

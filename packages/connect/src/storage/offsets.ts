@@ -67,19 +67,16 @@ export class SourceOffsetStore {
   }
 
   /** Running sources still read their offsets, so only the result of a second replay counts. */
-  clear(replayed: Promise<void>): void {
+  clear(replayed: Promise<void>, isRecreated = false): void {
     const next = new SourceOffsetStore();
     this.#next = next;
     void replayed.then(() => {
       if (this.#next !== next) return;
       this.#next = undefined;
-      // A topic that was deleted has only newer records.
-      const newestMs = this.#timestamps().reduce((a, b) => Math.max(a, b), 0);
-      const isSameTopic = next.#timestamps().some((timestampMs) => timestampMs <= newestMs);
       const former = this.#connectors;
       this.#connectors = next.#connectors;
       for (const [listener, connector] of this.#rollbackListeners)
-        if (isSameTopic && this.#lacksAnyOf(connector, former.get(connector))) listener();
+        if (!isRecreated && this.#lacksAnyOf(connector, former.get(connector))) listener();
     });
   }
 
@@ -96,11 +93,6 @@ export class SourceOffsetStore {
       if (current === undefined) return newest?.offset !== undefined;
       return newest !== undefined && current.timestampMs < newest.timestampMs;
     });
-  }
-
-  #timestamps(): number[] {
-    const kept = [...this.#connectors.values()].flatMap((offsets) => [...offsets.values()].flat());
-    return kept.map(({ timestampMs }) => timestampMs);
   }
 
   /** Forgets the source partitions that were deleted before this time. Call it only when the whole topic is replayed. */

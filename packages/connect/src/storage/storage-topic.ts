@@ -14,7 +14,7 @@ export interface StorageTopicSettings {
 export interface StorageTopicReplayTarget {
   replay(key: string, value: string | undefined, partition: number, timestampMs?: number): void;
   /** The topic has lost records, so everything is replayed again. `replayed` resolves after that. */
-  clear(replayed: Promise<void>): void;
+  clear(replayed: Promise<void>, isRecreated: boolean): void;
 }
 
 /** Its `open` rejects with ConnectError if the records would be deleted after a while. */
@@ -44,7 +44,7 @@ export function createStorageTopic(
         logger.warn(`The record ${key.slice(0, 200)} of ${name} is ignored: ${messageWithCauses(error)}`);
       }
     },
-    onFailure: { clear: (replayed) => state.clear(replayed) },
+    onFailure: { clear: (replayed, isRecreated) => state.clear(replayed, isRecreated) },
     errorFor: (reason) =>
       new ConnectError(
         503,
