@@ -45,6 +45,8 @@ interface Stored {
 export interface ConfigStoreEvents {
   /** `hasOtherTasks`: their number is another one. */
   readonly changed: (connector: string, hasOtherTasks: boolean) => void;
+  /** The topic has lost all records of the connector, which nobody has deleted. */
+  readonly lost?: (connector: string) => void;
   readonly restart: (request: RestartRequest) => void;
   /** All workers shall log in this level. */
   readonly leveled: (logger: string, level: unknown) => void;
@@ -97,6 +99,7 @@ export class ConfigStore {
       this.#connectors = next.#connectors;
       this.#fencedFor = next.#fencedFor;
       const after = this.counts;
+      for (const name of before.keys()) if (!after.has(name) && !changed.has(name)) this.#events.lost?.(name);
       for (const name of changed) this.#events.changed(name, (before.get(name) ?? 0) !== (after.get(name) ?? 0));
     });
   }

@@ -40,6 +40,12 @@ export class WorkerLeader {
     lead.refresh();
   }
 
+  /** Unlike a deletion, it leaves what the connector has in the other system, such as a replication slot. */
+  forget(name: string): void {
+    void this.#leads.get(name)?.close();
+    this.#leads.delete(name);
+  }
+
   restart(name: string, onlyFailed: boolean): void {
     this.#leads.get(name)?.restart(onlyFailed);
   }

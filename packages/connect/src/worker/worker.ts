@@ -88,6 +88,7 @@ export class Worker {
       groupId,
       events: {
         changed: (name, hasOtherTasks) => this.#changed(name, hasOtherTasks),
+        lost: (name) => this.#lost(name),
         restart: (request) => this.#restart(request),
         leveled: (logger, text) => {
           const level = parseLoggerLevel(text);
@@ -252,6 +253,13 @@ export class Worker {
     this.#tasksOf(name).refresh();
     this.#leading.refresh(name);
     if (hasOtherTasks) this.group.rebalance();
+  }
+
+  #lost(name: string): void {
+    if (!this.#isOpen) return;
+    this.#logger.error(`The connector ${name} stops, because its stored configuration is lost. Create it again.`);
+    this.#tasksOf(name).refresh();
+    this.#leading.forget(name);
   }
 
   #assigned(): void {

@@ -1,11 +1,13 @@
 /** A node starts with an older copy of its data directory, so its log uses offsets and leader epochs a second time. */
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { appendFileSync, cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, silentLogger } from "@samsa/client";
+import { source } from "@samsa/connect/connector";
 import { openTestWorker, type TestWorker } from "@samsa/connect/testing";
 import { type RunningNode, startNode } from "samsa";
 import { freePorts } from "../targets.ts";
@@ -105,6 +107,46 @@ describe("connectors after a restore", { concurrency: 3 }, () => {
     await node.restore();
     await has("abc");
     await eventually(() => assert.match(traceOf(opened), /get those records twice/));
+  });
+
+  test("a running source starts again if the restored offsets topic is empty", async () => {
+    await using node = await startRestorableNode();
+    await using opened = await openTestWorker(node.address);
+    const file = join(node.folder, "orders.txt");
+    const has = (text: string) => eventually(async () => assert.equal(await readOrders(opened), text));
+    await opened.worker.configure("orders", { "connector.class": "file-source", topic: "orders", file });
+    await opened.reaches("orders", "RUNNING", 0);
+    await node.copy();
+    appendFileSync(file, "a\nb\n");
+    await has("ab");
+    await node.restore();
+    await has("ab");
+    await eventually(() => assert.match(traceOf(opened), /get those records twice/));
+  });
+
+  test("a worker stops a connector that the restored configurations lack, without the cleanup of a deletion", async () => {
+    const events: string[] = [];
+    const idle = source({
+      config: {},
+      async *read({ signal }) {
+        await once(signal, "abort");
+        events.push("stopped");
+        yield* [];
+      },
+      remove: async () => void events.push("removed"),
+    });
+    await using node = await startRestorableNode();
+    await using opened = await openTestWorker(node.address, { connectors: { idle } });
+    const create = async (): Promise<void> => {
+      await opened.worker.configure("orders", { "connector.class": "idle" });
+      await opened.reaches("orders", "RUNNING", 0);
+    };
+    await node.copy();
+    await create();
+    await node.restore();
+    await eventually(() => assert.deepEqual(events, ["stopped"]));
+    await create();
+    assert.deepEqual(events, ["stopped"]);
   });
 
   test("a sink with auto.offset.reset=latest gets the new records of a restored log that was equally long", async () => {
