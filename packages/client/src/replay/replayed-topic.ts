@@ -2,7 +2,8 @@
  * A topic that is the state of a server: created if it is missing, replayed from its first record, and then followed.
  * Writing and fencing are up to its user.
  *
- * Invariant: when `caughtUp` resolves, every record that was committed before the call has been replayed.
+ * Invariant: when `caughtUp` resolves, every record that was committed before the call has been replayed, and the
+ * state has none that the topic is known to have lost.
  */
 import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 
@@ -61,6 +62,7 @@ interface Waiting {
 }
 
 const retryMs = 1000;
+const outdatedPollMs = 100;
 /** Callers may wait for offsets that are never written. Above this number, the oldest one is rejected. */
 const waitingMax = 10_000;
 
@@ -69,6 +71,8 @@ export class ReplayedTopic {
   readonly #closing = new AbortController();
   readonly #positions = new Map<number, number>();
   #waiting: Waiting[] = [];
+  /** Set from a failure until the end of the replay after it. Each failure has its own object. */
+  #failure: object | undefined;
   /** Why nothing is replayed any more. */
   #end: Error | undefined;
 
@@ -93,7 +97,17 @@ export class ReplayedTopic {
   }
 
   async caughtUp(): Promise<void> {
-    await this.#reach(await this.#options.source.ends());
+    const { source, clock } = this.#options;
+    for (;;) {
+      const positions = [...this.#positions];
+      const ends = await source.ends();
+      await this.#reach(ends);
+      // The ends can show a loss before the reader notices it.
+      const isShorter = positions.some(([partition, position]) => (ends.get(partition) ?? position) < position);
+      if (!isShorter && this.#failure === undefined) return;
+      await sleep(clock, outdatedPollMs, { signal: this.#closing.signal });
+      if (this.#end !== undefined) throw this.#end;
+    }
   }
 
   /** Resolves when all records of partition 0 before the offset are replayed. */
@@ -139,7 +153,12 @@ export class ReplayedTopic {
           else this.#waiting.unshift({ ends, resolve: replayed.resolve, reject() {} });
           const { topicId } = source;
           onFailure.clear(replayed.promise, topicId !== replayedId);
-          void replayed.promise.then(() => (replayedId = topicId));
+          const failure = this.#failure;
+          void replayed.promise.then(() => {
+            if (this.#failure !== failure) return;
+            this.#failure = undefined;
+            replayedId = topicId;
+          });
         }
         for await (const part of source.read(signal)) if (!signal.aborted) this.#replay(part);
       } catch (error) {
@@ -148,6 +167,7 @@ export class ReplayedTopic {
         logger.error(`Replaying ${source.name} failed and starts again: ${messageOf(error)}`);
         // The state may contain records that the topic has lost, so nobody is caught up until it is replayed.
         this.#positions.clear();
+        this.#failure = {};
         await sleep(clock, retryMs);
       }
     }

@@ -109,6 +109,25 @@ describe("connectors after a restore", { concurrency: 3 }, () => {
     await eventually(() => assert.match(traceOf(opened), /get those records twice/));
   });
 
+  test("a source task that starts just after a restore continues at its restored offset", async () => {
+    await using node = await startRestorableNode();
+    await using opened = await openTestWorker(node.address, { sessionTimeoutMs: 30_000 });
+    const file = join(node.folder, "orders.txt");
+    const has = (text: string) => eventually(async () => assert.equal(await readOrders(opened), text));
+    appendFileSync(file, "a\n");
+    await opened.worker.configure("orders", { "connector.class": "file-source", topic: "orders", file });
+    await has("a");
+    await node.copy();
+    appendFileSync(file, "b\n");
+    await has("ab");
+    await opened.worker.storage.ofSources.caughtUp();
+    await node.start("copy", 0);
+    await opened.worker.restartTask("orders", 0);
+    appendFileSync(file, "c\n");
+    await node.start("copy");
+    await has("abc");
+  });
+
   test("a running source starts again if the restored offsets topic is empty", async () => {
     await using node = await startRestorableNode();
     await using opened = await openTestWorker(node.address);
