@@ -1,6 +1,7 @@
 /** Reads the committed records of all partitions of a topic, for `ReplayedTopic`. */
 import { sleep } from "@samsa/env";
 import type { ConsumedPartitionState } from "../consumer/reading/partition-state.ts";
+import { ReplacedLogDetector } from "../consumer/reading/replaced-logs.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { createTopic, type ReplayedTopicSettings } from "./create-topic.ts";
@@ -107,6 +108,7 @@ async function* readFrom(
       arrived: wake,
       outOfRange: lost(`The topic ${topic} was deleted, or its records were.`),
       truncated: lost(`The last records of ${topic} were lost.`),
+      replacedLogs: new ReplacedLogDetector(kafka.cluster),
       failed: fail,
     },
   );

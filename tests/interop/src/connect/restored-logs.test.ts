@@ -29,10 +29,11 @@ class RestorableNode implements AsyncDisposable {
     return `127.0.0.1:${this.#port}`;
   }
 
-  async start(directory: "data" | "copy", port = this.#port): Promise<void> {
+  async start(directory: "data" | "copy", port = this.#port): Promise<string> {
     await this.#node?.stop();
     const options = { port, directory: join(this.folder, directory), topics: { orders: 1 }, logger: silentLogger };
     this.#node = await startNode(options);
+    return this.#node.bootstrapServers;
   }
 
   async copy(): Promise<void> {
@@ -126,6 +127,25 @@ describe("connectors after a restore", { concurrency: 3 }, () => {
     appendFileSync(file, "c\n");
     await node.start("copy");
     await has("abc");
+  });
+
+  test("a running source goes back if other workers have made the restored offsets topic longer", async () => {
+    await using node = await startRestorableNode();
+    await using opened = await openTestWorker(node.address);
+    const file = join(node.folder, "orders.txt");
+    const has = (text: string) => eventually(async () => assert.equal(await readOrders(opened), text));
+    appendFileSync(file, "a\n");
+    await opened.worker.configure("orders", { "connector.class": "file-source", topic: "orders", file });
+    await has("a");
+    await node.copy();
+    appendFileSync(file, "b\n");
+    await has("ab");
+    await opened.worker.storage.ofSources.caughtUp();
+    await using other = new Kafka({ brokers: await node.start("copy", 0), logger: silentLogger });
+    const offsets = Array.from({ length: 20 }, (_, at) => ({ key: '["other",{}]', value: "{}", partition: at % 2 }));
+    await other.producer().send("connect-offsets", offsets);
+    await node.start("copy");
+    await has("ab");
   });
 
   test("a running source starts again if the restored offsets topic is empty", async () => {
