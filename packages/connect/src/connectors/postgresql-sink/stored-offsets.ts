@@ -97,9 +97,10 @@ export class SinkOffsetsTable {
    */
   async unwritten(sql: ISql, records: readonly SinkRecord[]): Promise<readonly SinkRecord[]> {
     const next = new Map<string, number>();
-    const partitions = new Map(records.map((record) => [nameOf(record), record]));
+    // The first record of a partition has its lowest offset.
+    const partitions = new Map(records.toReversed().map((record) => [nameOf(record), record]));
     // Always in the same order, so that two tasks do not wait for each other.
-    for (const [name, { originalTopic, partition, topicId }] of [...partitions].toSorted(([a], [b]) =>
+    for (const [name, { originalTopic, partition, topicId, offset }] of [...partitions].toSorted(([a], [b]) =>
       a < b ? -1 : 1,
     )) {
       const [row] = await sql.unsafe<StoredSinkOffset[]>(
@@ -108,9 +109,10 @@ export class SinkOffsetsTable {
            RETURNING ${storedColumns}`,
         [this.#connector, originalTopic, partition, topicId],
       );
-      if (row === undefined || !records.some((each) => each.offset < row.offset && nameOf(each) === name)) continue;
+      if (row === undefined || offset >= row.offset) continue;
       if (!(await this.#resetIfLost(sql, row))) next.set(name, row.offset);
     }
+    if (next.size === 0) return records;
     return records.filter((record) => record.offset >= (next.get(nameOf(record)) ?? 0));
   }
 
