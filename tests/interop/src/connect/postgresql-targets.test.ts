@@ -40,6 +40,14 @@ const typed = (type: string, v: unknown): KeyAndValue => [
   { op: "c", source: { columns: type }, before: null, after: { v } },
 ];
 
+/** A change event of a table with the key id. */
+const event = (op: "c" | "u" | "d", row: { readonly id: number; readonly v?: unknown }): KeyAndValue => [
+  { id: row.id },
+  { op, source: {}, before: null, after: op === "d" ? null : row },
+];
+
+const truncation: KeyAndValue = [null, { op: "t", source: {}, before: null, after: null }];
+
 const cases: Readonly<Record<string, () => Promise<void>>> = {
   async "a field with a long name is stored, and fields whose cut names are equal are refused"() {
     const name = "é".repeat(40);
@@ -313,7 +321,85 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       "ALTER TABLE secured ENABLE ROW LEVEL SECURITY; CREATE POLICY reads ON secured FOR SELECT USING (true)",
     );
     await append("secured", [[{ id: 1 }, null]]);
-    await statusMatches(worker, "secured", /^RUNNING Deletions in public.secured have no effect/);
+    await statusMatches(worker, "secured", /^RUNNING Row-level security .* public.secured/);
+  },
+
+  async "the status says if the policies of row-level security exclude a row from a change"() {
+    const cases = [
+      ["FOR SELECT USING (true)", event("u", { id: 1, v: 2 })],
+      ["FOR UPDATE USING (true)", event("u", { id: 1, v: 2 })],
+      ["FOR SELECT USING (true)", event("d", { id: 1 })],
+      ["FOR SELECT USING (true)", truncation],
+      ["USING (v = 1)", event("d", { id: 1 })],
+    ] as const;
+    await sql.unsafe("CREATE USER clerk; GRANT ALL ON samsa_connect_offsets, samsa_connect_tables TO clerk");
+    for (const [at, [policy, record]] of cases.entries()) {
+      const table = `policed${at}`;
+      await sql.unsafe(`CREATE TABLE ${table} (id int, v int); INSERT INTO ${table} VALUES (1, 1);
+        GRANT ALL ON ${table} TO clerk; ALTER TABLE ${table} ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON ${table} ${policy};
+        CREATE POLICY adds ON ${table} FOR INSERT WITH CHECK (true); CREATE POLICY drafts ON ${table} FOR DELETE USING (v = 0)`);
+      await copy(table, [record], { url: url.replace("//postgres", "//clerk") });
+    }
+    for (const at of [0, 1, 2, 3]) await statusMatches(worker, `policed${at}`, /^RUNNING Row-level security/);
+    await tableEquals("policed4", []);
+    assert.equal(await statusOf(worker, "policed4"), "RUNNING");
+  },
+
+  async "changes of a table leave the rows of the tables that inherit from it"() {
+    await sql.unsafe(`CREATE TABLE cities (id int, v int); CREATE TABLE capitals () INHERITS (cities);
+      INSERT INTO capitals VALUES (1, 0), (2, 0), (3, 0)`);
+    await copy("cities", [truncation, event("d", { id: 1 }), event("c", { id: 2, v: 1 })]);
+    await tableEquals("cities", ["(1,0)", "(2,0)", "(2,1)", "(3,0)"]);
+  },
+
+  async "changes reach the child table into which a trigger moves rows, unless a topic writes to that table"() {
+    await sql.unsafe(`CREATE TABLE routed (id int, v int); CREATE TABLE routed1 () INHERITS (routed);
+      CREATE FUNCTION route() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO routed1 SELECT NEW.*; RETURN NULL; END';
+      CREATE TRIGGER route BEFORE INSERT ON routed FOR EACH ROW EXECUTE FUNCTION route(); INSERT INTO routed VALUES (1, 0), (2, 0)`);
+    await copy("routed", [event("d", { id: 1 }), event("u", { id: 2, v: 1 })]);
+    await tableEquals("routed", ["(2,1)"]);
+    await copy("routed1", [event("c", { id: 3, v: 0 })]);
+    await tableEquals("routed", ["(2,1)", "(3,0)"]);
+    await append("routed", [truncation, event("c", { id: 4, v: 0 })]);
+    await tableEquals("routed", ["(2,1)", "(3,0)", "(4,0)"]);
+  },
+
+  async "a row that is inserted again gets its new identity, and the status names an identity that cannot be updated"() {
+    await sql.unsafe(`CREATE TABLE numbered (id int PRIMARY KEY, v int GENERATED ALWAYS AS IDENTITY);
+      INSERT INTO numbered VALUES (1), (2)`);
+    await copy("numbered", [event("d", { id: 1 }), event("c", { id: 1, v: 3 }), event("u", { id: 2, v: 2 })]);
+    await tableEquals("numbered", ["(1,3)", "(2,2)"]);
+    assert.equal(await statusOf(worker, "numbered"), "RUNNING");
+    await append("numbered", [event("u", { id: 2, v: 4 })]);
+    await statusMatches(worker, "numbered", /^RUNNING The column v .* GENERATED ALWAYS/);
+  },
+
+  async "an update without a key finds a number with another scale, and the status says if it finds no row"() {
+    await sql.unsafe("CREATE TABLE scaled (v numeric); INSERT INTO scaled VALUES (1), (2), (2.0)");
+    const update = (before: string, after: string): KeyAndValue => [
+      null,
+      { op: "u", source: { columns: "numeric" }, before: { v: before }, after: { v: after } },
+    ];
+    await copy("scaled", [update("1.00", "3.00"), update("2.0", "4")]);
+    await tableEquals("scaled", ["(2)", "(3.00)", "(4)"]);
+    assert.equal(await statusOf(worker, "scaled"), "RUNNING");
+    await append("scaled", [update("5", "6")]);
+    await statusMatches(worker, "scaled", /^RUNNING .* has no row with the old values/);
+  },
+
+  async "a domain of bits gets its leading zeros, and a type may be named constructor"() {
+    await sql.unsafe(`CREATE DOMAIN flags AS bit(12); CREATE TYPE constructor AS ENUM ('a');
+      CREATE TABLE flagged (v flags); CREATE TABLE teams (v constructor)`);
+    await copy("flagged", [typed("bit(12)", "BQA=")]);
+    await copy("teams", [[null, { v: "a" }]]);
+    await Promise.all([tableEquals("flagged", ["(000000000101)"]), tableEquals("teams", ["(a)"])]);
+  },
+
+  async "a widened column keeps its collation"() {
+    await sql.unsafe(`CREATE TABLE collated (v varchar(1) COLLATE "POSIX")`);
+    await copy("collated", [typed("text", "ab")]);
+    await tableEquals("collated", ["(ab)"]);
+    assert.equal((await sql.unsafe("SELECT pg_collation_for(v) AS name FROM collated"))[0]?.name, '"POSIX"');
   },
 };
 

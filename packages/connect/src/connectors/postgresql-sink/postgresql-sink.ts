@@ -124,6 +124,7 @@ export const postgresqlSink = sink({
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
       decodesKeys,
       isCompacted: (topic) => isTopicCompacted(context.kafka, topic),
+      isAnyWritten: (transaction, targets) => writers.isAnyWritten(transaction, targets),
       isEvolving: config["schema.evolution"] === "basic",
       report,
     };

@@ -69,6 +69,13 @@ export class TableWriters {
     }
   }
 
+  /** Whether a topic is known to have written to one of the tables. */
+  async isAnyWritten(sql: ISql, targets: readonly TableName[]): Promise<boolean> {
+    if (!this.#isAvailable) return false;
+    const names = JSON.stringify(targets.map(quoteTableName));
+    return (await sql.unsafe(`SELECT FROM ${table} WHERE $1::text::jsonb ? target LIMIT 1`, [names])).length > 0;
+  }
+
   async #problemOf(sql: ISql, target: TableName, change: RowChange): Promise<string | undefined> {
     const { originalTopic: topic, partition } = change.record;
     if (hasMergedTables(change, this.#options.format)) return mergedTablesReason;

@@ -18,6 +18,8 @@ export interface TargetTableOptions {
   readonly decodesKeys: boolean;
   /** Whether the topic keeps only the last record of each key. */
   isCompacted(topic: string): Promise<boolean>;
+  /** Whether a topic has written to one of the tables. */
+  isAnyWritten(sql: TransactionSql, tables: readonly TableName[]): Promise<boolean>;
   /** Whether tables and columns are created and widened. */
   readonly isEvolving: boolean;
   /** For the status: the table may differ from its topic. */
@@ -38,6 +40,8 @@ export interface TargetColumn extends ColumnType {
   readonly isKey: boolean;
   /** ON CONFLICT cannot use a deferrable key. */
   readonly isKeyDeferrable: boolean;
+  /** The quoted name; null for a type without collations. */
+  readonly collation: string | null;
   /** Different texts can be equal. */
   readonly hasNondeterministicCollation: boolean;
 }
@@ -48,12 +52,13 @@ export type TargetColumns = ReadonlyMap<string, TargetColumn>;
 export async function readTargetColumns(sql: TransactionSql, table: TableName): Promise<TargetColumns> {
   const rows = await sql.unsafe<(Omit<TargetColumn, "length"> & { column: string; length: number | null })[]>(
     `SELECT a.attname AS column, CASE WHEN b.is_array THEN '_' ELSE '' END || t.typname AS name,
-            t.typtype = 'c' AS "isComposite", NULLIF(a.atttypmod, -1) AS length,
+            t.typtype = 'c' AS "isComposite", NULLIF(b.modifier, -1) AS length,
             format_type(a.atttypid, a.atttypmod) AS "typeText", a.attgenerated <> '' AS "isGenerated",
             format_type(b.type, b.modifier) || CASE WHEN b.is_array THEN '[]' ELSE '' END AS "baseTypeText",
             a.attidentity = 'a' AS "isAlwaysIdentity", NOT COALESCE(i.indimmediate, true) AS "isKeyDeferrable",
             a.attnotnull AND NOT a.atthasdef AND a.attidentity = '' AS "isRequired",
-            EXISTS (SELECT FROM pg_collation WHERE oid = a.attcollation AND NOT collisdeterministic) AS "hasNondeterministicCollation",
+            c.collnamespace::regnamespace || '.' || quote_ident(c.collname) AS collation,
+            c.collisdeterministic IS FALSE AS "hasNondeterministicCollation",
             COALESCE(a.attnum = ANY((i.indkey::int2[])[0:i.indnkeyatts - 1]), false) AS "isKey"
        FROM pg_attribute a CROSS JOIN LATERAL (
          WITH RECURSIVE bases (type, modifier, is_array, depth) AS (
@@ -62,6 +67,7 @@ export async function readTargetColumns(sql: TransactionSql, table: TableName): 
              FROM bases JOIN pg_type ON oid = type WHERE typtype = 'd' OR typinput = 'array_in'::regproc)
          SELECT * FROM bases ORDER BY depth DESC LIMIT 1) b
        JOIN pg_type t ON t.oid = b.type
+       LEFT JOIN pg_collation c ON c.oid = a.attcollation
        LEFT JOIN pg_index i ON i.indrelid = a.attrelid AND i.indisprimary
       WHERE a.attrelid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`,
     [quoteTableName(table)],
@@ -136,9 +142,12 @@ export async function createOrAlterTable(
   const actions = [
     ...definitions.map((definition) => `ADD COLUMN IF NOT EXISTS ${definition}`),
     ...[...widened].map(([name, type]) => {
+      const column = columns.get(name);
+      // Without COLLATE, the column would get the default collation.
+      const collation = column?.collation ? ` COLLATE ${column.collation}` : "";
       // A direct cast turns the real 0.1 into the double 0.10000000149011612, and gives a numeric only six digits.
-      const isReal = columns.get(name)?.name.endsWith("float4");
-      return `ALTER COLUMN ${quoteIdentifier(name)} TYPE ${type}${isReal ? ` USING ${quoteIdentifier(name)}::text::${type}` : ""}`;
+      const isReal = column?.name.endsWith("float4");
+      return `ALTER COLUMN ${quoteIdentifier(name)} TYPE ${type}${collation}${isReal ? ` USING ${quoteIdentifier(name)}::text::${type}` : ""}`;
     }),
   ];
   await sql.unsafe(`ALTER TABLE ${quoteTableName(table)} ${actions.join(", ")}`);

@@ -21,7 +21,13 @@ async function reported(
   const table = new TargetTable(
     { schema: "public", table: "items" },
     {
-      ...{ isPlaceholder: () => false, decodesKeys: true, isCompacted: async () => false, isEvolving: true },
+      ...{
+        isPlaceholder: () => false,
+        decodesKeys: true,
+        isAnyWritten: async () => false,
+        isCompacted: async () => false,
+        isEvolving: true,
+      },
       report: (problem) => problems.push(problem),
     },
   );
@@ -69,6 +75,7 @@ async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> 
     {
       isPlaceholder: (value) => value === "same",
       decodesKeys: true,
+      isAnyWritten: async () => false,
       isCompacted: async () => false,
       isEvolving: true,
       report() {},
@@ -137,7 +144,14 @@ async function writeToNewTable(key: unknown, value: unknown): Promise<string> {
   };
   const table = new TargetTable(
     { schema: "public", table: "items" },
-    { isPlaceholder: () => false, decodesKeys: true, isCompacted: async () => false, isEvolving: true, report() {} },
+    {
+      isPlaceholder: () => false,
+      decodesKeys: true,
+      isAnyWritten: async () => false,
+      isCompacted: async () => false,
+      isEvolving: true,
+      report() {},
+    },
   );
   const record = { topic: "items", key: { value: key }, value: { value }, headers: [] };
   await table.apply({ unsafe } as unknown as TransactionSql, [
@@ -176,7 +190,14 @@ test("a tombstone whose untyped key has scale and value deletes both the object 
     };
     const table = new TargetTable(
       { schema: "public", table: "items" },
-      { isPlaceholder: () => false, decodesKeys: true, isCompacted: async () => false, isEvolving: true, report() {} },
+      {
+        isPlaceholder: () => false,
+        decodesKeys: true,
+        isAnyWritten: async () => false,
+        isCompacted: async () => false,
+        isEvolving: true,
+        report() {},
+      },
     );
     const record = { topic: "items", key: { value: { id } }, value: { value: null }, headers: [] };
     await table.apply({ unsafe } as unknown as TransactionSql, [

@@ -3,7 +3,7 @@ import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { physicalTableFieldName } from "../../connector/source-table.ts";
-import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
+import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import {
   defaultKeyColumnName,
   type Row,
@@ -16,6 +16,7 @@ import { hasConflictingKeyField, missingPrimaryKeyErrorText, primaryKeyError } f
 import { isDecimalGuessed } from "./rounding.ts";
 import { RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
+import { readTableRules, reportCascadingDeletions, rowSecurityWarning } from "./table-rules.ts";
 import {
   createOrAlterTable,
   readTargetColumns,
@@ -51,8 +52,12 @@ export class TargetTable {
         );
       return;
     }
-    if (isFirst || changes.some(isDeleting)) await this.#checkDeletions(sql, changes);
-    const statements = new RowWriteStatements(sql, this.name, this.#columns, this.#options.report);
+    const { report } = this.#options;
+    if (isFirst || changes.some(isDeleting)) await reportCascadingDeletions(sql, this.name, report);
+    const rules = await readTableRules(sql, this.name, this.#options);
+    if (rules.isUnreadable && changes.some((each) => isDeleting(each) || (each.isEnvelope && each.key !== undefined)))
+      report(rowSecurityWarning(this.name));
+    const statements = new RowWriteStatements(sql, { name: this.name, columns: this.#columns, rules }, report);
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
     if (truncatedAt >= 0) await statements.deleteAll();
     for (const run of this.#runsOf(changes.slice(truncatedAt + 1))) {
@@ -164,12 +169,17 @@ export class TargetTable {
       return this.#applyKeyed(statements, key, changes.slice(half));
     }
     // An envelope has all columns of its source, and a deletion could cascade.
-    if (changes.some(({ isEnvelope }) => isEnvelope)) deleted.clear();
-    // A plain row that returns after its deletion must not keep the old values of the columns that it omits.
+    const isComplete = changes.some(({ isEnvelope }) => isEnvelope);
+    // A row that returns after its deletion must not keep the old values of the columns that an update leaves.
+    const keepsOldValues = (row: Row): boolean =>
+      !this.#hasPlaceholder(row) &&
+      [...this.#columns].some(([name, { isGenerated, isAlwaysIdentity }]) =>
+        row.has(name) ? isAlwaysIdentity && !key.includes(name) : !isGenerated && !isComplete,
+      );
     await statements.delete(
       key,
       [...newest].flatMap(([identity, { key, row }]) =>
-        row === undefined || replaced.has(identity) || (deleted.has(identity) && this.#omitsColumns(row)) ? [key] : [],
+        row === undefined || replaced.has(identity) || (deleted.has(identity) && keepsOldValues(row)) ? [key] : [],
       ),
     );
     const rows = [...newest.values()].flatMap(({ row }) => (row === undefined ? [] : [row]));
@@ -183,6 +193,7 @@ export class TargetTable {
       else if ((await statements.updateOrInsert(key, names, group)) > 0 && isPartial && !isTemporary) {
         this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
       }
+      await statements.verifyIdentities(key, names, group);
     }
     await statements.verifyStoredKeys(key, rows);
   }
@@ -217,12 +228,6 @@ export class TargetTable {
         );
       }),
     );
-  }
-
-  /** False if the row needs a large value of the stored one. */
-  #omitsColumns(row: Row): boolean {
-    if (this.#hasPlaceholder(row)) return false;
-    return [...this.#columns].some(([name, { isGenerated }]) => !isGenerated && !row.has(name));
   }
 
   /** A column or a large value that this change left out may be in the one before. */
@@ -274,29 +279,6 @@ export class TargetTable {
   async #read(sql: TransactionSql): Promise<void> {
     this.#columns = await readTargetColumns(sql, this.name);
     this.#primaryKey = [...this.#columns].filter(([, { isKey }]) => isKey).map(([name]) => name);
-  }
-
-  /** Row-level security lets DELETE succeed without deleting anything. */
-  async #checkDeletions(sql: TransactionSql, changes: readonly RowChange[]): Promise<void> {
-    const denials = await sql.unsafe(
-      `SELECT WHERE row_security_active(to_regclass($1)) AND NOT EXISTS (
-         SELECT FROM pg_policy, unnest(polroles) role WHERE polrelid = to_regclass($1) AND polpermissive
-            AND polcmd IN ('*', 'd') AND (role = 0 OR pg_has_role(role, 'USAGE')))`,
-      [quoteTableName(this.name)],
-    );
-    if (denials.length > 0 && changes.some(isDeleting))
-      this.#options.report(
-        `Deletions in ${formatTableName(this.name)} have no effect, because row-level security has no DELETE policy for the user. Add one, or give the user BYPASSRLS, and reset the offsets.`,
-      );
-    const cascades = await sql.unsafe(
-      `SELECT FROM pg_constraint WHERE confrelid = to_regclass($1) AND confdeltype IN ('c', 'n', 'd')
-          AND current_setting('session_replication_role') <> 'replica'`,
-      [quoteTableName(this.name)],
-    );
-    if (cascades.length === 0) return;
-    this.#options.report(
-      `Deletions in ${formatTableName(this.name)} cascade to other tables, whose topics may be ahead. session.replication.role=replica prevents that.`,
-    );
   }
 }
 
