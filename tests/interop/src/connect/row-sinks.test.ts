@@ -361,12 +361,25 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     }
   },
 
+  async "a document without a key that another program has just deleted is written again, and an updated one is kept"() {
+    await send("db.purged", [{ after: { id: 1 } }, { after: { id: 2 } }]);
+    await add("purged-1", "opensearch", "db.purged");
+    await eventuallyEquals(async () => Object.keys(await documents("purged")).length, 2);
+    await worker.call("DELETE", "/connectors/purged-1");
+    await search("DELETE", "purged/_doc/db.purged-0-0");
+    await search("PUT", "purged/_doc/db.purged-0-1", { id: 3 });
+    await add("purged-2", "opensearch", "db.purged");
+    await eventuallyEquals(() => documents("purged"), { "db.purged-0-0": { id: 1 }, "db.purged-0-1": { id: 3 } });
+    assert.equal(await statusOf(worker, "purged-2"), "RUNNING");
+  },
+
   async "documents without a key have offsets as versions if an ingest pipeline can change their ids"() {
     await search("PUT", "_ingest/pipeline/empty", { processors: [] });
     await search("PUT", "piped", { settings: { default_pipeline: "empty" } });
     await send("db.piped", [{ after: { id: 1 } }]);
     await add("piped", "opensearch", "db.piped");
     await eventuallyEquals(async () => (await search<Fields>("GET", "piped/_doc/db.piped-0-0"))._version, 1);
+    await worker.daemon.printed(/The index piped cannot be read by id/);
   },
 
   async "the status reports a record without a key whose document of the first release has other content"() {

@@ -8,7 +8,8 @@ export interface DocumentRevision {
 }
 
 export interface BulkAction {
-  readonly action: "index" | "delete";
+  /** `create` ignores the version, and is refused if the document exists. */
+  readonly action: "index" | "create" | "delete";
   readonly index: string;
   readonly id: string;
   /** A write with a lower version than the document's is refused with 409. */
@@ -47,7 +48,8 @@ const documentErrors: ReadonlySet<unknown> = new Set([
 const documentReasons = /immense term|^mapper \[|^can't merge|^Limit of (?:total fields|mapping depth)|^object field/i;
 
 /** The server takes a version or a sequence number, not both. With the latter it raises the stored version by one. */
-export function bulkConditionOf({ version, replaces }: BulkAction): object {
+export function bulkConditionOf({ action, version, replaces }: BulkAction): object {
+  if (action === "create") return {};
   if (typeof replaces === "object")
     return { if_seq_no: replaces.sequenceNumber, if_primary_term: replaces.primaryTerm };
   return { version, version_type: replaces === "deleted" ? "external" : "external_gte" };
@@ -75,6 +77,6 @@ function resultOf({ action, index, version }: BulkAction, { status, result, erro
   const isOfDocument =
     documentErrors.has(error?.type) ||
     (error?.type === "illegal_argument_exception" && documentReasons.test(String(error.reason)));
-  if (status === 400 && action === "index" && isOfDocument) return { type: "refused", reason };
+  if (status === 400 && action !== "delete" && isOfDocument) return { type: "refused", reason };
   throw new Error(`The index ${index} responds with ${status}: ${reason}`);
 }

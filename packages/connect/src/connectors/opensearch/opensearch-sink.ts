@@ -163,7 +163,7 @@ class SearchWriter {
         versioned.push(retarget(write, target));
     }
     const outdated = await this.#send(versioned);
-    await this.#sendDisplaced(outdated);
+    await this.#resendWithoutKey(outdated);
     // The later version can be that of another row with the same text of its key, even of a deleted one.
     const contested = [...outdated.keys()].filter(
       ({ name, escapedName = name, document }) => escapedName !== name && document !== undefined,
@@ -188,16 +188,22 @@ class SearchWriter {
     }
   }
 
-  /** Writes the records without a key whose ids have the version of another record, as deleted documents do for a while. */
-  async #sendDisplaced(outdated: ReadonlyMap<VersionedWrite, number>): Promise<void> {
-    const displaced = [...outdated].filter(
-      ([{ change }, version]) => change.key === undefined && isVersionOfOtherRecord(version, change.record),
-    );
-    await this.#send(
-      displaced.map(([write]) =>
-        retarget(write, this.#indexOf(write.change).displace(write.change.record, this.#store.report)),
-      ),
-    );
+  /**
+   * A deleted document keeps its version for a while. A record without a key gets another id if that version is of another
+   * record. Otherwise its document is created, unless it exists because another program has updated it.
+   */
+  async #resendWithoutKey(outdated: ReadonlyMap<VersionedWrite, number>): Promise<void> {
+    const displaced: VersionedWrite[] = [];
+    const repeated: VersionedWrite[] = [];
+    for (const [write, version] of outdated) {
+      const { key, record } = write.change;
+      if (key !== undefined) continue;
+      if (!isVersionOfOtherRecord(version, record)) repeated.push(write);
+      else displaced.push(retarget(write, this.#indexOf(write.change).displace(record, this.#store.report)));
+    }
+    await this.#send(displaced);
+    if (repeated.length > 0) await this.#context.confirmOwnership();
+    await this.#send(repeated, "create");
   }
 
   /** Returns the writes that no later record replaces, each with the document that it overwrites. */
@@ -265,10 +271,13 @@ class SearchWriter {
   }
 
   /** Returns the writes that are outdated, with the versions of their documents. */
-  async #send(writes: readonly VersionedWrite[]): Promise<Map<VersionedWrite, number>> {
+  async #send(
+    writes: readonly VersionedWrite[],
+    storing: "index" | "create" = "index",
+  ): Promise<Map<VersionedWrite, number>> {
     const results = await this.#api.bulk(
       writes.map(({ name, version, replaces, document }) => {
-        const action = document === undefined ? "delete" : "index";
+        const action = document === undefined ? "delete" : storing;
         return { action, ...splitDocumentName(name), version, replaces, document: document && printJson(document) };
       }),
     );

@@ -21,6 +21,7 @@ import {
   readDocuments,
   unreadableDocument,
 } from "../row-names/row-writes.ts";
+import { createWarnOnce } from "../warn-once.ts";
 import { documentIdOfKey, documentIdWithoutKey } from "./document-names.ts";
 import { inferIndexFieldMapping, toSearchableValue } from "./field-types.ts";
 import type { IndexMapping, OpenSearchApi } from "./search-api.ts";
@@ -54,6 +55,9 @@ const reusedOffsetsWarning = (index: string): string =>
 
 const otherContentWarning = (index: string): string =>
   `The index ${index} had documents without a key with other content than the records at their offsets. Unless transforms or other programs have changed them, the broker has lost records, and the index has only one document for each of these offsets.`;
+
+const unreadableIndexWarning = (index: string): string =>
+  `The index ${index} cannot be read by id, because of permissions, an ingest pipeline, an alias of several indexes, or a server without _mget. If the broker continues from an older copy of its data directory, give the sink a new index, or new records without a key replace the documents of lost ones.`;
 
 /** A version must be above 0. */
 export const documentVersionOf = (generation: number, offset: number): number =>
@@ -89,6 +93,7 @@ export class OpenSearchIndex {
   readonly #context: Context;
   #generations: Generations = {};
   #readMs = 0;
+  readonly #warnOnce: (text: string) => void;
   /** The mappings of the fields that were written; undefined for those that are left to the server. */
   readonly #fields = new Map<string, unknown>();
 
@@ -96,6 +101,7 @@ export class OpenSearchIndex {
     this.name = name;
     this.#api = api;
     this.#context = context;
+    this.#warnOnce = createWarnOnce(context.logger);
   }
 
   /** Creates the index if it is missing. */
@@ -162,6 +168,7 @@ export class OpenSearchIndex {
     });
     const wanted = new Set(candidates.flatMap(({ ids, routedIds }) => [...ids, ...routedIds]));
     const versions = await this.#api.versionsIfReadable(this.name, [...wanted]);
+    if (versions === undefined) this.#warnOnce(unreadableIndexWarning(this.name));
     const unverified = new Map<string, Write>();
     const targets = candidates.map(
       ({ write, unreadId, ids, routedIds, versionMin, number }): [Write, DocumentTarget] => {
