@@ -39,6 +39,15 @@ test("the HTTP sink reports an unresponsive endpoint after 10 seconds and delive
   assert.deepEqual([reports, requests], [["10 service has not responded for 10 s."], 2]);
 });
 
+test("the HTTP sink logs that a restore repeats idempotency keys, unless they have a fingerprint", async () => {
+  for (const hasFingerprint of [false, true]) {
+    const lines: string[] = [];
+    const config = { url: "http://service", "idempotency.fingerprint": hasFingerprint };
+    await httpSink.open?.({ config, logger: { info: (line: string) => lines.push(line) } } as never);
+    assert.equal(lines.join().includes("idempotency.fingerprint=true"), !hasFingerprint);
+  }
+});
+
 test("the HTTP sink refuses a text body with half of a surrogate pair", () => {
   const record = { value: { value: "cut \ud83d" } };
   assert.throws(() => buildRequestBody([record as never], "value", false), /half of a surrogate pair/);

@@ -76,6 +76,9 @@ const quotedLengthMax = 500;
 /** How much of a response is read. */
 const responseBytesMax = 64 * 1024;
 
+const repeatedKeysNotice =
+  "If the broker continues from an older copy of its data directory, new records get the idempotency keys of lost ones. idempotency.fingerprint=true prevents that.";
+
 type Content = Pick<HttpRequest, "method" | "headers" | "body">;
 type HttpContext = SinkContext<typeof definitions>;
 
@@ -85,6 +88,7 @@ export const httpSink = sink({
   open(context): FingerprintingSink {
     const { config } = context;
     const service = new HttpService(context);
+    if (!config["idempotency.fingerprint"]) context.logger.info(repeatedKeysNotice);
     // After a refused record the worker hands over the others once more.
     const sent = new WeakSet<SinkRecord>();
     return {
