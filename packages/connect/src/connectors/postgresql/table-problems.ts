@@ -44,6 +44,19 @@ export function partlyPublishedKeyWarnings(
   ];
 }
 
+/** `requested`: the columns in `message.key.columns`. A table that has none of them keeps its own key. */
+export function missingKeyColumnWarnings(
+  table: TableName,
+  columns: readonly CatalogColumn[],
+  requested: readonly string[] = [],
+): string[] {
+  const missing = requested.filter((name) => !columns.some((column) => column.name === name));
+  if (missing.length === 0 || missing.length === requested.length) return [];
+  return [
+    `${formatTableName(table)} has no column ${missing.join(" or ")}, so its records have only a part of their key, and copies can merge different rows. Write the exact names in message.key.columns.`,
+  ];
+}
+
 export function partitionWarnings(table: PostgresTableInfo, published: PublicationEntry | undefined): string[] {
   const name = formatTableName(table);
   const warnings = table.partitionsWithoutWal.map(

@@ -196,8 +196,8 @@ export function listColumns(database: PostgresDatabase, tableIds: readonly numbe
 /** The stream waits meanwhile. */
 const lockTimeoutMs = 1000;
 const lockNotAvailable = "55P03";
-/** PostgreSQL's errors for a missing privilege, and for a table or schema that does not exist. */
-const unreadableCodes: ReadonlySet<unknown> = new Set(["42501", "42P01", "3F000"]);
+/** PostgreSQL's errors for a missing privilege, and for a table, schema or column that does not exist. */
+const unreadableCodes: ReadonlySet<unknown> = new Set(["42501", "42P01", "3F000", "42703"]);
 
 /** Returns the first row of a query, or undefined if its table cannot be read. */
 export async function queryRowIfReadable(

@@ -93,32 +93,65 @@ export class TypeCatalog {
 /** Lower ids belong to PostgreSQL's own types. */
 const firstUserTypeId = 16_384;
 
-/**
- * Describes the enumerations and composite types that each type consists of. An entry disappears when ALTER TYPE changes
- * the text of stored values: a label is renamed, or an attribute is added or dropped. New labels only add entries.
- */
+/** The user's types `id` that each type `root` of the array consists of, including itself. */
+const withTypeParts = (roots: string): string => `WITH RECURSIVE parts (root, id) AS (
+    SELECT id, id FROM unnest(${roots}) id
+    UNION SELECT root, part FROM parts JOIN pg_type t ON t.oid = id,
+                 unnest(ARRAY[typbasetype, typelem] || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid)
+                        || CASE WHEN typtype IN ('r', 'm') THEN ARRAY(SELECT rngsubtype FROM pg_range r
+                             WHERE id IN (rngtypid, (to_jsonb(r)->>'rngmultitypid')::oid)) END) part
+           WHERE part >= ${firstUserTypeId})`;
+
+export interface TypeVersion {
+  /**
+   * Describes its enumerations and composite types. An entry disappears when ALTER TYPE may have changed the text of
+   * stored values: a label is renamed, or an attribute is added or dropped.
+   */
+  readonly entries: readonly string[];
+  /** Null if they are inside the text of a composite type or a range. A new label then counts as renamed, too. */
+  readonly labels: readonly string[] | null;
+}
+
 export async function readTypeVersions(
   database: PostgresDatabase,
   typeIds: readonly number[],
-): Promise<ReadonlyMap<number, readonly string[]>> {
+): Promise<ReadonlyMap<number, TypeVersion>> {
   const ids = [...new Set(typeIds)].filter((id) => id >= firstUserTypeId);
   if (ids.length === 0) return new Map();
-  const rows = await database.query<{ id: number; versions: string[] }>(
-    `WITH RECURSIVE parts (root, id) AS (
-       SELECT id, id FROM unnest(string_to_array($1, ',')::oid[]) id
-       UNION SELECT root, part FROM parts JOIN pg_type t ON t.oid = id,
-                    unnest(ARRAY[typbasetype, typelem] || ARRAY(SELECT rngsubtype FROM pg_range WHERE rngtypid = id)
-                           || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid)) part
-              WHERE part >= ${firstUserTypeId})
-     SELECT root::int8::float8 AS id, json_agg(version) AS versions FROM (
-       SELECT root, concat(id, ':', e.xmin::text, ':', count(*)) AS version
-         FROM parts JOIN pg_enum e ON enumtypid = id GROUP BY root, id, e.xmin::text
-       UNION ALL SELECT root, concat(id, ':', max(attnum), ':', count(*))
+  const rows = await database.query<TypeVersion & { id: number }>(
+    `${withTypeParts("string_to_array($1, ',')::oid[]")},
+     nested AS (SELECT root FROM parts JOIN pg_type t ON t.oid = id WHERE typtype IN ('c', 'r', 'm')),
+     labels AS (SELECT root, id, e.xmin::text AS writer, enumlabel FROM parts JOIN pg_enum e ON enumtypid = id)
+     SELECT root::int8::float8 AS id, json_agg(entry) FILTER (WHERE entry IS NOT NULL) AS entries,
+            json_agg(label) FILTER (WHERE label IS NOT NULL) AS labels FROM (
+       SELECT root, concat(id, ':', writer, ':', count(*)) AS entry, NULL::name AS label FROM labels GROUP BY root, id, writer
+       UNION ALL SELECT root, concat(count(*)), NULL FROM labels WHERE root IN (TABLE nested) GROUP BY root
+       UNION ALL SELECT root, NULL, enumlabel FROM labels WHERE root NOT IN (TABLE nested)
+       UNION ALL SELECT root, concat(id, ':', max(attnum), ':', count(*)), NULL
          FROM parts JOIN pg_type t ON t.oid = id JOIN pg_attribute ON attrelid = typrelid AND attnum > 0 AND NOT attisdropped
         GROUP BY root, id) versions GROUP BY root`,
     [ids.join()],
   );
-  return new Map(rows.map(({ id, versions }) => [id, versions]));
+  return new Map(rows.map(({ id, ...version }) => [id, version]));
+}
+
+/** Returns the ids of the tables whose columns or types were altered after the oldest change that the slot retains. */
+export async function findTablesAlteredSinceSlot(
+  database: PostgresDatabase,
+  tableIds: readonly number[],
+  slot: string,
+): Promise<ReadonlySet<number>> {
+  const rows = await database.query<{ id: number }>(
+    `${withTypeParts("ARRAY(SELECT reltype FROM pg_class WHERE oid = ANY(string_to_array($1, ',')::oid[]))")}
+     SELECT DISTINCT r.typrelid::int8::float8 AS id
+       FROM parts JOIN pg_type r ON r.oid = root JOIN pg_type t ON t.oid = id,
+            LATERAL (SELECT xmin FROM pg_enum WHERE enumtypid = id UNION ALL SELECT xmin FROM pg_attribute
+                      WHERE attrelid = t.typrelid AND attnum > 0 AND NOT (attisdropped AND id = root)) part (writer)
+      WHERE writer <> t.xmin
+        AND age(writer) BETWEEN 0 AND (SELECT age(catalog_xmin) FROM pg_replication_slots WHERE slot_name = $2)`,
+    [tableIds.join(), slot],
+  );
+  return new Set(rows.map(({ id }) => id));
 }
 
 /**

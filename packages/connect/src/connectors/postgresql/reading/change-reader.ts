@@ -10,6 +10,7 @@ import type { ReplicationMessage } from "../connections/replication-stream.ts";
 import type { PgoutputChange, PgoutputMessage } from "../pgoutput.ts";
 import type { PartialTransaction, PostgresSourcePosition } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
+import type { EnumLabels } from "./enum-labels.ts";
 import type { NewPartitionChecks } from "./new-partition-checks.ts";
 import type { PendingChangeBuffer } from "./pending-changes.ts";
 import type { TableMappings } from "./table-mappings.ts";
@@ -20,6 +21,7 @@ export interface WalChangeReaderOptions {
   readonly pending: PendingChangeBuffer;
   readonly truncateChecks: TruncateChecks;
   readonly newPartitionChecks: NewPartitionChecks;
+  readonly labels: EnumLabels;
   readonly writesTruncates: boolean;
   unfinished(): readonly string[];
   untilVisible(transactionId: number): Promise<unknown>;
@@ -70,18 +72,19 @@ export class WalChangeReader {
       }
       if (message.type === "begin" && shapes.hasRenamed) await shapes.applyNames(message.commitLsn);
       if (message.type === "commit" && truncateChecks.isDue) {
-        if (truncateChecks.needsSurvey) yield { ...(await this.#batch()), needsSurvey: true };
+        if (truncateChecks.needsSurvey) yield* this.#batches({ needsSurvey: true });
         await truncateChecks.noteCommit();
       }
       if (message.type === "commit" && newPartitionChecks.isDue) await newPartitionChecks.noteCommit();
       if (message.type === "relation") {
         if (this.#transaction !== undefined) await untilVisible(this.#transaction.transactionId);
         await shapes.announce(message.relation);
-        newPartitionChecks.noteAnnouncement(message.relation.id, this.#transaction?.transactionId ?? 0);
+        for (const checks of [truncateChecks, newPartitionChecks])
+          checks.noteAnnouncement(message.relation.id, this.#transaction?.transactionId ?? 0);
       } else this.#take(message, lsn);
-      if (pending.isFull) yield await this.#batch();
+      if (pending.isFull) yield* this.#batches();
     }
-    yield await this.#batch();
+    yield* this.#batches();
   }
 
   /** Repeats the checks of tables that were locked. */
@@ -93,6 +96,13 @@ export class WalChangeReader {
   /** The position behind the last batch. */
   get position(): PostgresSourcePosition {
     return { ...this.#yielded, unfinished: this.#options.unfinished() };
+  }
+
+  /** The position does not pass a label before a survey has stored it. */
+  async *#batches(last: Pick<ChangeBatch, "needsSurvey"> = {}): AsyncGenerator<ChangeBatch> {
+    if (this.#options.labels.hasUnknown)
+      yield { records: [], position: this.position, newestChangeMs: undefined, needsSurvey: true };
+    yield { ...(await this.#batch()), ...last };
   }
 
   async #batch(): Promise<ChangeBatch> {
@@ -107,7 +117,6 @@ export class WalChangeReader {
     switch (message.type) {
       case "begin":
         this.#transaction = { ...message, changes: 0 };
-        this.#options.newPartitionChecks.noteBegin(message.transactionId);
         return;
       case "commit":
         this.#newestChangeMs = this.#transaction && Number(this.#transaction.committedUs / 1000n);
@@ -128,6 +137,7 @@ export class WalChangeReader {
   #passed(lsn: bigint): void {
     if (lsn > this.#lsn) this.#lsn = lsn;
     this.#options.truncateChecks.notePosition(lsn);
+    this.#options.newPartitionChecks.notePosition(lsn);
   }
 
   #current(): Transaction {
@@ -147,7 +157,8 @@ export class WalChangeReader {
     const isWritten = this.#isResumed(transaction, lsn);
     if (shape === undefined) return;
     this.#options.truncateChecks.noteChange(shape.tableId, change, transaction.transactionId);
-    this.#options.newPartitionChecks.noteChange(shape.tableId, change);
+    this.#options.newPartitionChecks.noteChange(shape, change);
+    this.#options.labels.noteChange(shape, change);
     if (isWritten) this.#options.pending.skip(shape, change, transaction.transactionId);
     else this.#options.pending.add(shape, change, this.#origin(transaction, lsn));
   }

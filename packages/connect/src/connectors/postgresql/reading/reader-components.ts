@@ -99,6 +99,7 @@ export function createPostgresReaderComponents(
   const changes = new WalChangeReader(position, {
     shapes,
     pending,
+    labels: survey.labels,
     addDifference,
     truncateChecks: new TruncateChecks({ database, survey, status, untilVisible }),
     newPartitionChecks: new NewPartitionChecks({ database, survey, status, untilVisible }),

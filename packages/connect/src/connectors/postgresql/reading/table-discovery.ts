@@ -26,7 +26,7 @@ import {
   type PostgresTableInfo,
   type TableName,
 } from "../catalog/table-catalog.ts";
-import { readTypeVersions } from "../catalog/type-catalog.ts";
+import { findTablesAlteredSinceSlot, readTypeVersions } from "../catalog/type-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import type { PgoutputRelation } from "../pgoutput.ts";
 import type { Publication, PublicationEntry } from "../replication/publication.ts";
@@ -38,6 +38,7 @@ import {
   droppedTablePartitionWarning,
   droppedTableWarning,
   interruptedSnapshotWarning,
+  missingKeyColumnWarnings,
   missingReadPrivilegeProblem,
   type PublicationContext,
   partitionWarnings,
@@ -51,6 +52,7 @@ import {
   unpublishableTableProblem,
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
+import { EnumLabels } from "./enum-labels.ts";
 import {
   type AlterTableChecks,
   type CurrentTableDefinition,
@@ -114,6 +116,7 @@ export class TableDiscovery {
   readonly #truncations = new Map<number, string>();
   /** The ids of truncated tables whose rows are going to be counted. That finds what their new files could hide. */
   readonly awaitingCount = new Set<number>();
+  readonly labels = new EnumLabels();
 
   constructor(context: SourceContext<typeof postgresSettingDefinitions>, options: TableDiscoveryOptions) {
     this.#context = context;
@@ -208,7 +211,7 @@ export class TableDiscovery {
   async *run(position: () => SourceBatch, { isFirst } = { isFirst: false }): AsyncGenerator<SourceBatch> {
     const { loading, status } = this.#options;
     const requests = new Map(this.#context.takeSnapshotRequests?.().map((request) => [request.table, request]));
-    const { states, publisher, existing } = await this.#read();
+    const { states, publisher, existing } = await this.#read(!isFirst && this.#known.tables === undefined);
     if (!isFirst) this.#reportRemovedRows(states, existing);
     if (!isFirst) this.#reportAlteredPublication(publisher);
     const unfinished = loading.unfinished.join();
@@ -242,6 +245,7 @@ export class TableDiscovery {
       const cause = found ?? (request && "it was requested");
       if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
       problems.push(...partlyPublishedKeyWarnings(table, state.columns, published?.columns));
+      problems.push(...missingKeyColumnWarnings(table, state.columns, this.#customKeyOf(name)));
       problems.push(...partitionWarnings(table, published));
       if (earlier?.id === table.id && earlier.entry !== null) this.#reportNewFiles(table, earlier);
       if (earlier?.id !== table.id) this.#newlyNamed.add(table.id);
@@ -339,8 +343,8 @@ export class TableDiscovery {
     else if (hiddenPartitions.length === 0) reportUnlessTruncated(rewritten, rewrittenTableWarning(table));
   }
 
-  /** `existing`: the names of all tables, also of those that are not read. */
-  async #read(): Promise<{
+  /** `existing`: the names of all tables, also of those that are not read. `isAdopting`: see `adopted`. */
+  async #read(isAdopting: boolean): Promise<{
     readonly states: readonly CurrentTableDefinition[];
     readonly publisher: PublicationContext;
     readonly existing: ReadonlySet<string>;
@@ -366,9 +370,21 @@ export class TableDiscovery {
     );
     const tables = all.filter(this.#isRead);
     const columns = Map.groupBy(catalog, ({ tableId }) => tableId);
+    const relabelledTypes = this.labels.noteSurvey(typeVersions);
+    const altered = isAdopting
+      ? await findTablesAlteredSinceSlot(database, [...columns.keys()], settings["slot.name"])
+      : undefined;
     const states = tables.map((table): CurrentTableDefinition => {
       const { id: entry = null, partitionEntries } = publication.of(table) ?? {};
-      return { table, columns: columns.get(table.id) ?? [], typeVersions, entry, partitionEntries };
+      return {
+        table,
+        columns: columns.get(table.id) ?? [],
+        typeVersions,
+        relabelledTypes,
+        isAlteredUnseen: altered?.has(table.id) === true,
+        entry,
+        partitionEntries,
+      };
     });
     return { states, publisher: { settings, user, publication }, existing: new Set(all.map(formatTableName)) };
   }
@@ -407,14 +423,15 @@ export class TableDiscovery {
       );
     }
     if (table.isToPublish) return "it is not published yet";
-    if (table.published === undefined || !this.#takesSnapshots) return undefined;
-    if (earlier === undefined || earlier.id !== table.id) return "it is new";
-    if (isRepublished(earlier, state)) return "its entry in the publication is new";
-    if (hasNewKey) return this.#context.config["snapshot.on.alter"] ? "its key has changed" : undefined;
+    if (table.published === undefined) return undefined;
+    if (earlier?.id !== table.id) return this.#takesSnapshots ? "it is new" : undefined;
+    if (isRepublished(earlier, state)) return this.#takesSnapshots ? "its entry in the publication is new" : undefined;
+    const readsAgain = this.#takesSnapshots && this.#context.config["snapshot.on.alter"];
+    if (hasNewKey) return readsAgain ? "its key has changed" : undefined;
     const alteration = await describeTableAlteration(earlier, state, this.#alterationChecks(table));
-    if (alteration === undefined || this.#context.config["snapshot.on.alter"]) return alteration;
+    if (alteration === undefined || readsAgain) return alteration;
     status.addDifference(
-      `The records of ${name} may be outdated, because ${alteration}. Reset the offsets to read it again; with snapshot.on.alter=true that happens by itself.`,
+      `The records of ${name} may be outdated, because ${alteration}. Read it again with samsa connect snapshot; with snapshot.on.alter=true and snapshot.mode=initial that happens by itself.`,
     );
     return undefined;
   }

@@ -1,5 +1,6 @@
 /** What is stored about a table, to find out later whether its topic still has all its rows. */
 import type { CatalogColumn, CatalogRelation, PostgresTableInfo, TablePartition } from "../catalog/table-catalog.ts";
+import type { TypeVersion } from "../catalog/type-catalog.ts";
 import type { PublicationVersion } from "../replication/publication.ts";
 
 /** `version` is null if a rewrite changes it by itself, as it does for a column that was added with a default. */
@@ -22,7 +23,7 @@ export interface TableFingerprint {
   readonly placement?: string | null;
   /** Also those that were dropped, since a sink keeps their values. */
   readonly columns: readonly ColumnMark[];
-  /** See `readTypeVersions`. By the ids of its columns' types. */
+  /** See `TypeVersion.entries`. By the ids of its columns' types. */
   readonly types?: Readonly<Record<number, readonly string[] | undefined>>;
   /** The positions of the key's columns. */
   readonly key: readonly number[];
@@ -49,7 +50,11 @@ export interface CurrentTableDefinition {
   readonly table: PostgresTableInfo;
   readonly columns: readonly CatalogColumn[];
   /** Of all tables, by the types' ids. */
-  readonly typeVersions: ReadonlyMap<number, readonly string[]>;
+  readonly typeVersions: ReadonlyMap<number, TypeVersion>;
+  /** The ids of the types that lack a label which a change has had. */
+  readonly relabelledTypes: ReadonlySet<number>;
+  /** It has no fingerprint yet, and its columns or types may have changed since the stored position. */
+  readonly isAlteredUnseen: boolean;
   readonly entry: string | null;
   /** The entries of partitions that are not published like the table, by the partitions' ids. */
   readonly partitionEntries: ReadonlyMap<number, string> | undefined;
@@ -66,7 +71,7 @@ export function tableFingerprintOf(
   const relations = new Set(table.isPartitioned ? table.partitions.flatMap(({ ancestors }) => ancestors) : [table]);
   const types = columns
     .filter(({ typeId }) => typeVersions.has(typeId))
-    .map(({ typeId }) => [typeId, typeVersions.get(typeId)]);
+    .map(({ typeId }) => [typeId, typeVersions.get(typeId)?.entries.toSorted()]);
   return {
     id: table.id,
     fileId: table.fileId,
@@ -140,8 +145,13 @@ function hasNewFiles(earlier: TableFingerprint, table: PostgresTableInfo): boole
 }
 
 /** Whether ALTER TYPE has changed the text of stored values. */
-function isTypeAltered(earlier: TableFingerprint, { typeVersions }: CurrentTableDefinition, typeId: number): boolean {
-  return earlier.types?.[typeId]?.some((version) => !typeVersions.get(typeId)?.includes(version)) === true;
+function isTypeAltered(
+  earlier: TableFingerprint,
+  { typeVersions, relabelledTypes }: CurrentTableDefinition,
+  typeId: number,
+): boolean {
+  const isGone = (entry: string): boolean => !typeVersions.get(typeId)?.entries.includes(entry);
+  return relabelledTypes.has(typeId) || earlier.types?.[typeId]?.some(isGone) === true;
 }
 
 /** `text` and `varchar`, whose values and schemas are the same. */
@@ -186,6 +196,7 @@ export async function describeTableAlteration(
   { isWritten, isEmpty }: AlterTableChecks,
 ): Promise<string | undefined> {
   const { table, columns, partitionEntries } = current;
+  if (current.isAlteredUnseen) return "a column or its type was altered before the connector stored its definition";
   const known = new Set(earlier.partitions.map(([id]) => id));
   const newLevelsOf = newLevelFinder(earlier);
   for (const partition of table.partitions.filter(({ id }) => !known.has(id))) {

@@ -24,7 +24,7 @@ interface RowCounts {
   readonly all: number;
   /** The rows that the truncating transaction has written. */
   readonly own: number;
-  /** Some rows may not be from the stream, because a rewrite has copied them or an attached partition has brought them. */
+  /** Equal counts prove nothing, because a rewrite or an attached partition may have replaced rows of the stream. */
   readonly hasCopies: boolean;
   readonly visibility: SnapshotVisibility;
   /** The counted transactions have committed before this position. */
@@ -35,6 +35,8 @@ interface Check {
   readonly transactionId: number;
   /** The rows that the table has according to the stream. */
   rows: number;
+  /** How often the transaction has announced each relation for its changes. A new file is announced before its first change. */
+  readonly announcements: Map<number, number>;
   /** Undefined until the truncating transaction ends. */
   counted?: RowCounts | "locked";
 }
@@ -76,14 +78,23 @@ export class TruncateChecks {
     status.withdrawDifferences(String(tableId));
     if (this.#tableOf(tableId) === undefined) return;
     survey.awaitingCount.add(tableId);
-    this.#checks.set(tableId, { transactionId, rows: 0 });
+    this.#checks.set(tableId, { transactionId, rows: 0, announcements: new Map() });
     this.#isDue = true;
   }
 
-  noteChange(tableId: number, { type }: PgoutputChange, transactionId: number): void {
+  noteAnnouncement(relationId: number, transactionId: number): void {
+    for (const { announcements, transactionId: own } of this.#checks.values())
+      if (own === transactionId) announcements.set(relationId, (announcements.get(relationId) ?? 0) + 1);
+  }
+
+  noteChange(tableId: number, { type, relationId }: PgoutputChange, transactionId: number): void {
     const check = this.#checks.get(tableId);
-    if (check !== undefined && (typeof check.counted !== "object" || check.counted.visibility.contains(transactionId)))
+    if (check === undefined) return;
+    if (typeof check.counted !== "object" || check.counted.visibility.contains(transactionId))
       check.rows += addedRows[type];
+    // The TRUNCATE itself can have announced it.
+    if (check.transactionId === transactionId && !check.announcements.has(relationId))
+      check.announcements.set(relationId, 1);
   }
 
   /** Called at the end of the truncating transaction, after a survey. */
@@ -110,7 +121,7 @@ export class TruncateChecks {
     const { transactionId, rows } = check;
     const table = this.#tableOf(tableId);
     await untilVisible(transactionId);
-    const counts = table && (await countRows(database, table, transactionId));
+    const counts = table && (await countRows(database, table, check));
     if (counts !== "locked") survey.awaitingCount.delete(tableId);
     const isEqual =
       check.counted === undefined &&
@@ -140,27 +151,51 @@ const canHideChanges = ({ published }: DiscoveredTable): boolean =>
 const indexesOfTable = "ARRAY(SELECT indexrelid FROM pg_index WHERE indrelid = c.oid)";
 
 /**
+ * Whether the table `c` may have been rewritten unnoticed. TRUNCATE gives it and its first index consecutive file ids. A
+ * rewrite takes two ids for types in between, but so can other sessions.
+ */
+const mayBeRewritten = `c.reltoastrelid = 0 AND c.relfilenode <> c.oid AND NOT EXISTS (
+    SELECT FROM pg_class k WHERE k.oid = ANY(${indexesOfTable}) AND k.relfilenode::int8 - c.relfilenode::int8 IN (1, 2))`;
+
+/**
  * Whether a rewrite may have copied the rows `t` of the table `c`. It writes the catalogue's rows of the table and of all
  * its indexes after them, so an older one of those disproves it, as does one from the truncating transaction `$1`. But a
  * transaction that alters the table looks older than its subtransaction that has rewritten it.
  */
-const isCopied = `c.reltoastrelid = 0 AND (t.command IS NOT NULL OR t.writer <> $1::text::xid) AND NOT EXISTS (
+const isCopied = `${mayBeRewritten} AND (t.command IS NOT NULL OR t.writer <> $1::text::xid) AND NOT EXISTS (
     SELECT FROM pg_class k WHERE k.oid = ANY(c.oid || ${indexesOfTable})
        AND CASE WHEN k.xmin = t.writer THEN k.cmin::text::int8 < t.command
                 WHEN k.oid = c.oid AND t.writer IN (SELECT xmin FROM pg_class WHERE oid = ANY(${indexesOfTable})) THEN false
                 ELSE k.xmin = $1::text::xid OR age(k.xmin) > age(t.writer) AND t.writer <> $1::text::xid END)`;
 
-/** Whether the rows `t` were in their partition `c` before it, or a table above it, was attached. `$2` lists those. */
-const isBroughtAlong = `EXISTS (
+/** Whether the partition `c`, or a table above it, has an attachment `h` that meets the condition. `$2` lists those. */
+const isAttachedWith = (condition: string): string => `EXISTS (
     SELECT FROM pg_inherits h WHERE h.inhrelid = ANY(string_to_array($2, ',')::oid[])
-       AND h.inhrelid IN (SELECT pg_partition_ancestors(c.oid)) AND age(h.xmin) BETWEEN 0 AND age(t.writer)
-       AND (h.xmin <> t.writer OR h.cmin::text::int8 > t.command))`;
+       AND h.inhrelid IN (SELECT pg_partition_ancestors(c.oid)) AND (${condition}))`;
+
+/** Whether the rows `t` were in their partition before it was attached. */
+const isBroughtAlong = isAttachedWith(
+  "age(h.xmin) BETWEEN 0 AND age(t.writer) AND (h.xmin <> t.writer OR h.cmin::text::int8 > t.command)",
+);
+
+/** Later updates remove the traces in such rows, so only the catalogue can rule them out. */
+const mayHaveUnsentRows = `${mayBeRewritten}
+    OR ${isAttachedWith("c.relfilenode = c.oid OR age(h.xmin) BETWEEN 0 AND age($1::text::xid)")}`;
+
+/** Whether all changes of `c` since the TRUNCATE have gone to its current file. `$3`: the announcements by the ids. */
+const hasKeptFile = `c.relfilenode = c.oid OR CASE COALESCE($3::text::jsonb->>c.oid::text, '0')
+    WHEN '0' THEN c.xmin = $1::text::xid
+    WHEN '1' THEN c.oid IN (SELECT id FROM written WHERE writer = $1::text::xid AND command IS NOT NULL)
+    ELSE false END`;
+
+const listIds = (relations: readonly { readonly id: number }[]): string =>
+  [...new Set(relations.map(({ id }) => id))].join();
 
 /** Returns undefined if the rows cannot be read. A row's `cmin` is overwritten by an attempt to update or delete it. */
 async function countRows(
   database: PostgresDatabase,
   table: DiscoveredTable,
-  transactionId: number,
+  { transactionId, announcements }: Check,
 ): Promise<RowCounts | "locked" | undefined> {
   const moment = "pg_current_snapshot(), pg_current_wal_insert_lsn()";
   const current = await findRootTable(database, table.id);
@@ -170,14 +205,23 @@ async function countRows(
     ? undefined
     : await queryRowIfReadable(
         database,
-        `SELECT ${moment}, sum(t.rows), sum(t.rows) FILTER (WHERE t.writer = $1::text::xid),
-                bool_or(${isCopied} OR ${isBroughtAlong})
-           FROM (SELECT tableoid AS id, xmin AS writer, count(*) AS rows,
-                        min(cmin::text::int8) FILTER (WHERE xmax = '0') AS command
-                   FROM ${current.isPartitioned ? "" : "ONLY "}${quoteTableName(current)}
-                  WHERE ${await readPublicationRowFilter(database, table, table.published)} GROUP BY 1, 2) t
-           JOIN pg_class c ON c.oid = t.id`,
-        [String(transactionId), [...new Set(attached.map(({ id }) => id))].join()],
+        `WITH written AS (
+           SELECT tableoid AS id, xmin AS writer, count(*) AS rows,
+                  min(cmin::text::int8) FILTER (WHERE xmax = '0') AS command
+             FROM ${current.isPartitioned ? "" : "ONLY "}${quoteTableName(current)}
+            WHERE ${await readPublicationRowFilter(database, table, table.published)} GROUP BY 1, 2),
+         leaves AS (SELECT unnest(string_to_array($4, ',')::oid[]) UNION SELECT id FROM written)
+         SELECT ${moment}, sum(t.rows), sum(t.rows) FILTER (WHERE t.writer = $1::text::xid),
+                bool_or(${isCopied} OR ${isBroughtAlong}),
+                (SELECT bool_or(${mayHaveUnsentRows}) AND NOT bool_and(${hasKeptFile})
+                   FROM pg_class c WHERE c.oid IN (TABLE leaves))
+           FROM written t JOIN pg_class c ON c.oid = t.id`,
+        [
+          String(transactionId),
+          listIds(attached),
+          JSON.stringify(Object.fromEntries(announcements)),
+          listIds(leavesOf(table)),
+        ],
       );
   if (found === undefined) {
     // The size of a table needs no privilege.
@@ -185,11 +229,11 @@ async function countRows(
     for (const { id } of leavesOf(table)) if (!(await isTableEmpty(database, id))) return undefined;
   }
   if (typeof found !== "object") return found;
-  const [visible, lsn, all, own, copied] = found;
+  const [visible, lsn, all, own, ...doubts] = found;
   return {
     all: Number(all ?? 0),
     own: Number(own ?? 0),
-    hasCopies: copied === "t",
+    hasCopies: doubts.includes("t"),
     visibility: new SnapshotVisibility(visible ?? "0:0:"),
     untilLsn: parseLsn(lsn ?? "0/0"),
   };
