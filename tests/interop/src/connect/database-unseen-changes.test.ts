@@ -172,4 +172,11 @@ cases.set("the status names a column of message.key.columns that its table lacks
   assert.match(await shop.status(), /public.plain has no column ID/);
 });
 
+cases.set("the status names a listed partition and a listed table without a WAL", async (create) => {
+  const shop = await start(create, { "table.include.list": "public.marks,public.la.*,public.low,public\\.cache" });
+  await runAndResume(shop, ["CREATE UNLOGGED TABLE cache (id int); CREATE VIEW latest AS SELECT 1"]);
+  assert.match(await shop.status(), /"public.cache is not read[^\\]*\\npublic.low is a partition/);
+  assert.doesNotMatch(await shop.status(), /latest/);
+});
+
 testDatabaseCases("the PostgreSQL source corrects or reports changes that leave few traces", cases);

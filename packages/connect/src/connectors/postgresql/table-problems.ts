@@ -9,7 +9,7 @@ import {
   type TableName,
 } from "./catalog/table-catalog.ts";
 import type { PublicationEntry, PublicationState } from "./replication/publication.ts";
-import { addsTablesToPublication, type PostgresSettings } from "./settings.ts";
+import { addsTablesToPublication, capturedTableFilter, type PostgresSettings } from "./settings.ts";
 
 export const rowLevelSecurityProblem = (table: TableName, user: string): string =>
   `row-level security hides rows of ${formatTableName(table)} from ${user}: ALTER ROLE ${quoteIdentifier(user)} BYPASSRLS`;
@@ -68,6 +68,21 @@ export function partitionWarnings(table: PostgresTableInfo, published: Publicati
       `The partitions of ${name} are published with different column lists, and snapshots have only their common columns. Give all of them the same list.`,
     );
   return warnings;
+}
+
+export const relationWithoutWalWarning = (table: TableName): string =>
+  `${formatTableName(table)} is not read, because it is a view, or an unlogged or foreign table. Make it a logged table, or remove it from table.include.list.`;
+
+/** `tables`: all of the database. The partitions of an excluded table are left out on purpose. */
+export function listedPartitionWarnings(tables: readonly PostgresTableInfo[], settings: PostgresSettings): string[] {
+  const isRead = capturedTableFilter(settings);
+  const isAllowed = capturedTableFilter({ ...settings, "schema.include.list": [], "table.include.list": [] });
+  return tables.flatMap((table) => {
+    const levels = isRead(table) || !isAllowed(table) ? [] : table.partitions.flatMap(({ ancestors }) => ancestors);
+    const listed = levels.find(isRead);
+    if (listed === undefined) return [];
+    return `${formatTableName(listed)} is a partition, so it gets no snapshot, and its changes can be missing. Add ${formatTableName(table)} to the include lists instead.`;
+  });
 }
 
 export interface PublicationContext {

@@ -155,6 +155,16 @@ export async function listTables(database: PostgresDatabase): Promise<PostgresTa
   });
 }
 
+/** The views, foreign tables and unlogged tables with these names in any case. The WAL lacks their changes. */
+export function findRelationsWithoutWal(database: PostgresDatabase, names: readonly string[]): Promise<TableName[]> {
+  return database.query<TableName>(
+    `SELECT nspname AS schema, relname AS table FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+      WHERE (relkind IN ('v', 'm', 'f') OR relkind IN ('r', 'p') AND relpersistence = 'u') AND NOT relispartition
+        AND lower(nspname || '.' || relname) IN (SELECT lower(jsonb_array_elements_text($1::text::jsonb)))`,
+    [JSON.stringify(names)],
+  );
+}
+
 export interface CatalogTableState extends TableName {
   readonly id: number;
   readonly isPartitioned: boolean;

@@ -19,6 +19,7 @@ import type { SourceProblemReporter } from "../../source-status.ts";
 import {
   type CatalogColumn,
   type CatalogRelation,
+  findRelationsWithoutWal,
   formatTableName,
   isTableEmpty,
   listColumns,
@@ -38,12 +39,14 @@ import {
   droppedTablePartitionWarning,
   droppedTableWarning,
   interruptedSnapshotWarning,
+  listedPartitionWarnings,
   missingKeyColumnWarnings,
   missingReadPrivilegeProblem,
   type PublicationContext,
   partitionWarnings,
   partlyPublishedKeyWarnings,
   redefinedPrimaryKeyWarning,
+  relationWithoutWalWarning,
   replicaIdentityProblem,
   rewrittenTableWarning,
   temporaryColumnWarning,
@@ -211,12 +214,12 @@ export class TableDiscovery {
   async *run(position: () => SourceBatch, { isFirst } = { isFirst: false }): AsyncGenerator<SourceBatch> {
     const { loading, status } = this.#options;
     const requests = new Map(this.#context.takeSnapshotRequests?.().map((request) => [request.table, request]));
-    const { states, publisher, existing } = await this.#read(!isFirst && this.#known.tables === undefined);
-    if (!isFirst) this.#reportRemovedRows(states, existing);
+    const { states, publisher, all } = await this.#read(!isFirst && this.#known.tables === undefined);
+    if (!isFirst) this.#reportRemovedRows(states, new Set(all.map(formatTableName)));
     if (!isFirst) this.#reportAlteredPublication(publisher);
     const unfinished = loading.unfinished.join();
     const marks = new Map<string, TableFingerprint>();
-    const problems = unpublishedOperationWarnings(publisher);
+    const problems = [...unpublishedOperationWarnings(publisher), ...(await this.#unreadRelationWarnings(all))];
     const readable: DiscoveredTable[] = [];
     for (const state of states) {
       const name = formatTableName(state.table);
@@ -321,6 +324,14 @@ export class TableDiscovery {
     }
   }
 
+  /** A view that only matches a wildcard is not meant. */
+  async #unreadRelationWarnings(all: readonly PostgresTableInfo[]): Promise<string[]> {
+    const { config } = this.#context;
+    const names = config["table.include.list"].map((pattern) => pattern.replaceAll("\\", ""));
+    const withoutWal = names.length === 0 ? [] : await findRelationsWithoutWal(this.#options.database, names);
+    return [...withoutWal.map(relationWithoutWalWarning), ...listedPartitionWarnings(all, config)];
+  }
+
   /** Its options can change and change back between two surveys. */
   #reportAlteredPublication({ settings, publication }: PublicationContext): void {
     const marks = [...(this.#known.tables?.values() ?? [])];
@@ -343,11 +354,11 @@ export class TableDiscovery {
     else if (hiddenPartitions.length === 0) reportUnlessTruncated(rewritten, rewrittenTableWarning(table));
   }
 
-  /** `existing`: the names of all tables, also of those that are not read. `isAdopting`: see `adopted`. */
+  /** `all` also has the tables that are not read. `isAdopting`: see `adopted`. */
   async #read(isAdopting: boolean): Promise<{
     readonly states: readonly CurrentTableDefinition[];
     readonly publisher: PublicationContext;
-    readonly existing: ReadonlySet<string>;
+    readonly all: readonly PostgresTableInfo[];
   }> {
     const { database, user } = this.#options;
     const settings = this.#context.config;
@@ -386,7 +397,7 @@ export class TableDiscovery {
         partitionEntries,
       };
     });
-    return { states, publisher: { settings, user, publication }, existing: new Set(all.map(formatTableName)) };
+    return { states, publisher: { settings, user, publication }, all };
   }
 
   /** The most recent ones first. Their deletions are lost, which the status reports if they are read again. */
