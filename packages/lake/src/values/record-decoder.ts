@@ -75,6 +75,7 @@ export class RecordDecoder {
   readonly #headers = new TypesHeaderReader();
   readonly #plans = new Memo<RecordFieldTypes>();
   readonly #keyTypes = new Memo<StructType>();
+  readonly #mapTypes = new Memo<StructType>();
   readonly #connectTypes = new Memo<Type>();
   readonly #sourceTypes = new Memo<Pick<RecordTypes, "envelope" | "value"> | undefined>();
   readonly #placeholderTests = new Memo<(plain: unknown) => boolean>();
@@ -142,10 +143,25 @@ export class RecordDecoder {
   #read(record: RawRecord, value: SchemaDecodedValue | undefined): ReadValue {
     if (value === undefined) return this.#payloadOf(decodeJsonValue(record.value));
     if ("json" in value) return { ...decodeJsonValue(value.json), schema: value.type, hasSchema: true };
-    const struct = asStructType(value.type);
+    const struct = asStructType(value.type) ?? this.#structTypeOfObject(value.type, value.plain);
     const text = () => printJson(value.plain);
     if (struct === undefined) return { ...decodeJsonValue(Buffer.from(text())), schema: value.type, hasSchema: true };
-    return { fields: structFieldsOf(value.plain, struct), schema: value.type, isDecoded: true, hasSchema: true, text };
+    return { fields: structFieldsOf(value.plain, struct), schema: struct, isDecoded: true, hasSchema: true, text };
+  }
+
+  /** An Avro map has a field for each of its keys. A union without names has at most one branch for objects. */
+  #structTypeOfObject(schema: Type, plain: unknown): StructType | undefined {
+    if (!isPlainObject(plain)) return undefined;
+    for (const type of schema.kind === "union" ? schema.branches.map((branch) => branch.type) : [schema]) {
+      if (type.kind === "struct") return type;
+      if (type.kind !== "map" || type.encoding === "entries") continue;
+      const names = Object.keys(plain);
+      return this.#mapTypes.get([type, JSON.stringify(names)], () => ({
+        kind: "struct",
+        fields: names.map((name) => ({ name, type: type.values })),
+      }));
+    }
+    return undefined;
   }
 
   /** Connect's JsonConverter can write a schema into each record. */

@@ -179,6 +179,23 @@ test("a timestamp declared with --columns uses the schema's time unit if the rec
   assert.deepEqual(await table.rows(), Array(3).fill({ at: 2000 }));
 });
 
+test("the fields of an Avro value keep their types and branches if the value is a map or a record in a union", async () => {
+  const price = { type: "bytes", logicalType: "decimal", precision: 4, scale: 2 };
+  const bytes = Buffer.of(1, 2);
+  for (const [listedColumns, type, value, cell] of [
+    ["", price, bytes, 258n],
+    ["a struct<bytes binary, string string>", ["bytes", "string"], bytes, [bytes, null]],
+    ["", ["double", "string"], Number.NaN, [Number.NaN, null]],
+    ["a long", ["long", "string"], 2n ** 62n + 1n, 2n ** 62n + 1n],
+  ] as const) {
+    const table = new MemoryTable({ listedColumns });
+    const map = { type: "map", values: type };
+    const schemas = [map, ["string", map], ["string", avroRecord("A", { a: type })]];
+    await table.send(...schemas.map((schema) => ({ value: table.encoder("AVRO", schema)({ a: value }) })));
+    assert.deepEqual(await table.rows(), Array(3).fill({ a: cell }));
+  }
+});
+
 test("a timestamp declared with --columns takes its unit from patternProperties, and goes to kafka_unfit if the unit is ambiguous", async () => {
   const table = new MemoryTable({ listedColumns: "at timestamptz" });
   const at = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
