@@ -77,6 +77,22 @@ test("a time string that loses digits in a column of text or numbers is also kep
   assert.deepEqual(await rowInEarlierColumn(1, "timestamptz as text", nanos), { v: 123_456, ...unfit(nanos) });
 });
 
+test("a time string in a union, list or struct is also kept in kafka_unfit if a column of text or numbers cuts it", async () => {
+  const [nanos, cut] = ["1970-01-01T00:00:00.123456789Z", "1970-01-01T00:00:00.123456Z"];
+  const time = { type: "string", "connect.name": "io.debezium.time.ZonedTimestamp" };
+  const struct = (name: string, type: unknown) => ({ type: "record", name: "S", fields: [{ name, type }] });
+  const listOf = (items: unknown) => ({ type: "array", items });
+  for (const [before, first, after, value, cell] of [
+    ["string", "a", [time, "int"], nanos, cut],
+    ["long", 1, [time, "int"], nanos, 123_456],
+    [["string", "int"], "a", [time, "int"], nanos, [cut, null]],
+    ["string", "a", listOf(time), [nanos], JSON.stringify([cut])],
+    ["string", "a", struct("at", time), { at: nanos }, JSON.stringify({ at: cut })],
+    [listOf(struct("AT", "long")), [], listOf(struct("at", time)), [{ at: nanos }], [[123_456]]],
+  ])
+    assert.deepEqual(await rowsAfterChange([before, first], [after, value]), [{ v: cell, ...unfit(value) }]);
+});
+
 test("a long column stores a time string in the unit of its declared type", async () => {
   assert.deepEqual(await rowInEarlierColumn(1, "timestamptz(3)", "1970-01-01T00:00:02Z"), { v: 2000 });
 });

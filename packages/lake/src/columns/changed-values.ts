@@ -8,6 +8,7 @@ import {
   isNestedType,
   isPlainObject,
   isRawJsonNumber,
+  mapTypeMembers,
   matchFieldIndexes,
   type Type,
   UnconvertibleValue,
@@ -111,8 +112,8 @@ function nestedTest(source: Type, target: Type): ValueTest | undefined {
  * nanoseconds, because `samsa tables` names such columns.
  */
 export function createTimeTruncationCheck(source: Type, target: Type): ValuePredicate | undefined {
-  const declared = timeDigits(source, target);
-  if (declared.length + timeDigits(target).length === 0) return undefined;
+  const declared = convertedTimeDigits(source, target);
+  if (declared.length + listTimeDigits(target).length === 0) return undefined;
   const digits = declared.length === 0 ? 6 : Math.min(...declared);
   if (digits === 9) return undefined;
   const pattern = new RegExp(String.raw`\d\d:\d\d[.,]\d{${digits}}0*[1-9]`);
@@ -124,21 +125,29 @@ export function createTimeTruncationCheck(source: Type, target: Type): ValuePred
   return isCut;
 }
 
-/** Only the members that `within` has count, which also ends the walk of a shared or recursive type. */
-function timeDigits(type: Type, within: Type = type): readonly number[] {
-  if (type.kind === "list") return within.kind === "list" ? timeDigits(type.items, within.items) : [];
-  if (type.kind === "map")
-    return within.kind === "map"
-      ? [...timeDigits(type.keys, within.keys), ...timeDigits(type.values, within.values)]
-      : [];
-  if (type.kind === "json" && type.content) return timeDigits(type.content, within);
-  if (!isNestedType(type)) {
-    const keepsText = type.encoding === "text" && within.kind === "string";
-    return "digits" in type && !keepsText ? [type.digits] : [];
-  }
-  const others = new Map(structOrUnionFieldsOf(within)?.map((field) => [field.name, field.type]));
-  return (structOrUnionFieldsOf(type) ?? []).flatMap(({ name, type: member }) => {
-    const other = others.get(name);
-    return other === undefined ? [] : timeDigits(member, other);
+/** The digits of the times that are converted for `target`. Text that stays as it is does not count. */
+function convertedTimeDigits(type: Type, target: Type): readonly number[] {
+  if (type.kind === "list" && target.kind === "list") return convertedTimeDigits(type.items, target.items);
+  if (type.kind === "map" && target.kind === "map")
+    return [...convertedTimeDigits(type.keys, target.keys), ...convertedTimeDigits(type.values, target.values)];
+  if (type.kind === "struct" && target.kind === "struct")
+    return matchFieldIndexes(type.fields, target.fields).flatMap((index, position) => {
+      const [field, column] = [type.fields[index], target.fields[position]];
+      return field && column ? convertedTimeDigits(field.type, column.type) : [];
+    });
+  return !isNestedType(type) && type.encoding === "text" && target.kind === "string" ? [] : listTimeDigits(type);
+}
+
+/** The fractional digits of the times at any depth of the type. */
+export function listTimeDigits(type: Type, seen = new Set<Type>()): readonly number[] {
+  if (seen.has(type)) return [];
+  seen.add(type);
+  if (type.kind === "json" && type.content) return listTimeDigits(type.content, seen);
+  if (!isNestedType(type)) return "digits" in type ? [type.digits] : [];
+  const digits = new Set<number>();
+  mapTypeMembers(type, (member) => {
+    for (const each of listTimeDigits(member, seen)) digits.add(each);
+    return member;
   });
+  return [...digits];
 }

@@ -1,5 +1,5 @@
 /** What a table's readers should know about its records. Commits store it in properties, and `samsa tables` shows it. */
-import { isNestedType, mapTypeMembers, type Type } from "@samsa/values";
+import { listTimeDigits } from "../columns/changed-values.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
 import { binaryKeyCollisionWarning } from "../latest/key-encodings.ts";
@@ -34,7 +34,7 @@ export function commitWarningProperties(
 ): Record<string, string> {
   const cut = new Set<string>(JSON.parse(properties[cutProperty] ?? "[]"));
   for (const types of countRecordsByFieldTypes(records).keys())
-    for (const [name, type] of types) if (names.has(name) && hasNanoseconds(type)) cut.add(name);
+    for (const [name, type] of types) if (names.has(name) && listTimeDigits(type).includes(9)) cut.add(name);
   const unapplied = records.reduce((sum, { isUnapplied }) => sum + Number(isUnapplied === true), 0);
   const truncation = partitions > 1 ? records.findLast(({ isTruncation }) => isTruncation === true) : undefined;
   const keyForms = keyFormsAfter(properties[keyFormsProperty] ?? "[]", records);
@@ -56,18 +56,6 @@ function keyFormsAfter(stored: string, records: readonly DecodedRecord[]): strin
   for (const { keyForm = "" } of keyed.sort((one, other) => one.timestampMs - other.timestampMs))
     if (forms.size < 2) forms.add(keyForm.slice(0, keyFormLengthMax));
   return JSON.stringify([...forms]);
-}
-
-function hasNanoseconds(type: Type, seen = new Set<Type>()): boolean {
-  if (!isNestedType(type)) return "digits" in type && type.digits === 9;
-  if (seen.has(type)) return false;
-  seen.add(type);
-  let found = false;
-  mapTypeMembers(type, (member) => {
-    found ||= hasNanoseconds(member, seen);
-    return member;
-  });
-  return found;
 }
 
 export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
