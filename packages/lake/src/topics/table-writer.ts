@@ -171,17 +171,25 @@ export class TableWriter {
     return this.#exclusively(async () => {
       this.#appender.reset();
       const starts = await this.#reader.availableStartOffsets();
-      const version = (await this.versions.load()) ?? (await this.#create());
-      const keepsMapping = !upgrade && topicOfTable(version.metadata)?.topicId === this.#options.topicId;
-      const empty = this.#empty(starts, keepsMapping ? typeMappingVersionOf(version.metadata) : 2);
-      const kept = Object.entries(version.metadata.properties).filter(([name]) => retentionProperty.test(name));
-      await this.versions.replace(version, {
-        ...empty,
-        properties: { ...Object.fromEntries(kept), ...empty.properties },
-      });
-      // Retention waits again for the records that the old table had.
-      this.#options.committed(new Map());
+      for (let conflicts = 0; ; conflicts++) {
+        try {
+          await this.#replaceNewestVersion(starts, upgrade);
+          // Retention waits again for the records that the old table had.
+          return this.#options.committed(new Map());
+        } catch (error) {
+          if (!(error instanceof LakeError) || error.problem !== "conflict" || conflicts === conflictsMax) throw error;
+        }
+      }
     });
+  }
+
+  async #replaceNewestVersion(starts: ReadonlyMap<number, number>, upgrade: boolean): Promise<void> {
+    const version = (await this.versions.load()) ?? (await this.#create());
+    const keepsMapping = !upgrade && topicOfTable(version.metadata)?.topicId === this.#options.topicId;
+    const empty = this.#empty(starts, keepsMapping ? typeMappingVersionOf(version.metadata) : 2);
+    const kept = Object.entries(version.metadata.properties).filter(([name]) => retentionProperty.test(name));
+    const properties = { ...Object.fromEntries(kept), ...empty.properties };
+    await this.versions.replace(version, { ...empty, properties });
   }
 
   /** Resolves when the table has every record that was committed in the topic before the call. */
