@@ -10,7 +10,7 @@ import { readParquetInRowChunks } from "../files/read-parquet.ts";
 import type { LatestRowsTable } from "../latest/unchanged-values.ts";
 import { fileCreationMs } from "../table/file-names.ts";
 import { isDeleteManifest, readCurrentManifests } from "../table/live-files.ts";
-import { isSameSnapshotId, type TableMetadata } from "../table/table-metadata.ts";
+import { committedOffsetsOf, isSameSnapshotId, type TableMetadata } from "../table/table-metadata.ts";
 import type { TopicReader } from "./topic-reader.ts";
 
 const earlierReleaseProperty = "samsa.earlier.release";
@@ -47,7 +47,10 @@ export function earlierReleaseProperties(metadata: TableMetadata, release: Earli
 export async function forgottenDeletionProperties(
   table: LatestRowsTable,
   records: readonly DecodedRecord[],
-  { reader, nowMs }: { readonly reader: Pick<TopicReader, "startOffsets" | "config">; readonly nowMs: number },
+  {
+    reader,
+    nowMs,
+  }: { readonly reader: Pick<TopicReader, "startOffsets" | "offsetsAt" | "config">; readonly nowMs: number },
 ): Promise<Record<string, string>> {
   const { metadata, index } = table;
   const release = earlierReleaseOf(metadata);
@@ -73,10 +76,27 @@ export async function forgottenDeletionProperties(
   const rulesOutDeletions = ({ atMs, ends }: AppendedOffsets) =>
     others.every((other) => atMs + aheadMs <= earliestMs && (starts.get(other) ?? 0) <= (ends[other] ?? 0));
   if (rulesOutDeletions(JSON.parse(metadata.properties[appendedProperty] ?? '{"atMs":0,"ends":{}}'))) return {};
-  const appended = await readAppendedOffsets(table, earliestMs - aheadMs);
+  const appended = await confirmedByTopic(await readAppendedOffsets(table, earliestMs - aheadMs), metadata, reader);
   return rulesOutDeletions(appended)
     ? { [appendedProperty]: JSON.stringify(appended) }
     : { [forgottenProperty]: "true" };
+}
+
+/**
+ * Rows can have the offsets of another topic, if an engine has copied them or the table was replaced. So an offset counts
+ * only if the table has reached it, and if the topic has a record there that is dated before the snapshot.
+ */
+async function confirmedByTopic(
+  { atMs, ends }: AppendedOffsets,
+  metadata: TableMetadata,
+  reader: Pick<TopicReader, "offsetsAt">,
+): Promise<AppendedOffsets> {
+  const laterOffsets = await reader.offsetsAt(atMs + 1);
+  const confirmed = Array.from(committedOffsetsOf(metadata), ([partition, offset]) => {
+    const end = ends[partition] ?? 0;
+    return [partition, end > offset ? 0 : Math.min(end, (laterOffsets.get(partition) ?? Infinity) - 1)];
+  });
+  return { atMs, ends: Object.fromEntries(confirmed) };
 }
 
 /** Reads the rows of the last snapshot up to `latestMs`. Rejects if the store is unavailable. */

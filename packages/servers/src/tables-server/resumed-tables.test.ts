@@ -318,13 +318,14 @@ for (const [key, value] of [
 for (const [removed, ageSeconds, warns] of [
   [1, 4200, false],
   [1, 3591, true],
-  [2, 4200, true],
+  [3, 4200, true],
 ] as const)
-  test(`an Iceberg table of an earlier release ${warns ? "warns" : "does not warn"} of deleted keys if a snapshot of ${ageSeconds} seconds ago has 1 of ${removed} removed records`, async () => {
+  test(`an Iceberg table of an earlier release ${warns ? "warns" : "does not warn"} of deleted keys if a snapshot of ${ageSeconds} seconds ago has 2 records and ${removed} were removed`, async () => {
     const topic = `snapshot-${removed}-${ageSeconds}`;
     await admin.topics.create([{ name: topic, partitions: 2 }]);
     for (const ageMs of [ageSeconds * 1000, 0]) {
-      await producer.send(topic, { partition: 0, key: `b${ageMs}`, value: "{}" });
+      for (const key of ["b", "d"])
+        await producer.send(topic, { partition: 0, key, value: "{}", timestamp: Date.now() - ageMs });
       await writeTable(topic, { versions: Object.assign(new EarlierReleaseVersions(warehouse, topic), { ageMs }) });
     }
     await admin.records.delete([{ topic, partition: 0, offset: removed }]);
@@ -333,6 +334,31 @@ for (const [removed, ageSeconds, warns] of [
       assert.equal(/deleted keys/.test((await writeTable(topic)).warnings.join()), warns);
       assert(await hasKey(topic, key));
     }
+  });
+
+for (const [newRecords, ageMs] of [
+  [4, 0],
+  [1, 7_200_000],
+] as const)
+  test(`an Iceberg table of an earlier release warns of deleted keys if an old snapshot has the offsets of another topic (new records: ${newRecords})`, async () => {
+    const topic = `foreign-rows-${newRecords}`;
+    const versions = (ageMs: number) => Object.assign(new EarlierReleaseVersions(warehouse, topic), { ageMs });
+    await admin.topics.create([topic, `${topic}-before`].map((name) => ({ name, partitions: 2 })));
+    for (const key of "bcd") await producer.send(`${topic}-before`, { partition: 0, key, value: "{}" });
+    await writeTable(`${topic}-before`, { versions: versions(4_200_000) });
+    const store = new FileMetadataStore(warehouse, topic);
+    const before = (await store.load()) ?? assert.fail();
+    await writeTable(topic, { rebuild: true, versions: Object.assign(versions(0), { commit: () => assert.fail() }) });
+    const replaced = (await store.load()) ?? assert.fail();
+    await store.replace(replaced, { ...replaced.metadata, snapshots: before.metadata.snapshots });
+    const timestamp = Date.now() + 600_000;
+    await producer.send(topic, { partition: 0, key: "a", value: null, timestamp });
+    for (let index = 0; index < newRecords; index++)
+      await producer.send(topic, { partition: 0, key: "e", value: "{}", timestamp: Date.now() - ageMs });
+    await writeTable(topic, { versions: versions(0) });
+    await admin.records.delete([{ topic, partition: 0, offset: 1 }]);
+    await producer.send(topic, { partition: 1, key: "a", value: "{}", timestamp: timestamp - 300_000 });
+    assert.match((await writeTable(topic)).warnings.join(), /deleted keys/);
   });
 
 test("an Iceberg table accepts an old record without a warning if no removed record can have been its key's tombstone", async () => {
@@ -362,6 +388,22 @@ async function startBroker(nodeId: number) {
     },
   });
 }
+
+test("a rebuild of an Iceberg table succeeds if another node commits meanwhile", async () => {
+  const topic = "contested";
+  await admin.topics.create([{ name: topic }]);
+  await producer.send(topic, { key: "a", value: "{}" });
+  class OvertakenVersions extends FileMetadataStore {
+    #commit: Promise<unknown> | undefined;
+
+    override async replace(...change: Parameters<TableMetadataStore["replace"]>) {
+      this.#commit ??= writeTable(topic);
+      await this.#commit;
+      return super.replace(...change);
+    }
+  }
+  assert.equal((await writeTable(topic, { rebuild: true, versions: new OvertakenVersions(warehouse, topic) })).rows, 1);
+});
 
 test("an Iceberg table in a cluster warns of lost tombstones if its rebuild outlasts delete.retention.ms", async () => {
   const topic = "rebuilt";
