@@ -242,3 +242,15 @@ test("PARSE_TIMESTAMP reads a zone id that begins with an abbreviation", () => {
     check({ [`FORMAT_TIMESTAMP(${parsed}, 'HH:mm')`]: "16:00" });
   }
 });
+
+test("PARSE_TIMESTAMP reads a zone name that begins with an abbreviation", () => {
+  const parsed = "PARSE_TIMESTAMP('2021-07-01 12:00 West Africa Time', 'yyyy-MM-dd HH:mm zzzz')";
+  check({ [`FORMAT_TIMESTAMP(${parsed}, 'HH:mm')`]: "11:00" });
+});
+
+test("in a repeated hour, the zone name selects an offset of the zone in the argument", () => {
+  for (const [name, time] of Object.entries({ EEST: "20:15", EET: "21:15" })) {
+    const parsed = `PARSE_TIMESTAMP('2025-10-25 23:15 ${name}', 'yyyy-MM-dd HH:mm z', 'Asia/Beirut')`;
+    check({ [`FORMAT_TIMESTAMP(${parsed}, 'HH:mm')`]: time });
+  }
+});

@@ -185,10 +185,7 @@ function readZone(text: string, at: number, fields: ParsedTimeFields): number | 
   if (word === undefined) return readOffset(text, at, fields);
   const rest = text.slice(at).toUpperCase();
   // Ids such as EST5EDT only begin with an abbreviation.
-  const name =
-    timeZonesByName.has(word.toUpperCase()) || /^.ST\d.DT$/.test(word)
-      ? word
-      : zoneNamesLongestFirst.find((each) => rest.startsWith(each));
+  const name = /^.ST\d.DT$/.test(word) ? word : zoneNamesLongestFirst.find((each) => rest.startsWith(each));
   fields.set("zone", name ?? word);
   return at + (name ?? word).length;
 }

@@ -88,10 +88,13 @@ export function findTimeZoneIdByName(name: string, preferred?: string): string |
 export function findOffsetWithZoneName(id: string, localMs: number, name: string): number | undefined {
   try {
     const zone = ZoneId.of(id);
-    const offset = utcOffsetOfLocalTime(zone, localMs);
     // The names of former offsets are unknown.
-    if (![januaryMs, julyMs].some((ms) => utcOffsetSecondsAt(zone, ms) === offset)) return undefined;
-    return hasZoneName(id, offset, name) ? offset : undefined;
+    const named = [januaryMs, julyMs].map((ms) => utcOffsetSecondsAt(zone, ms));
+    // A clock change repeats an hour with a second offset.
+    const valid = named.filter((offset) => utcOffsetSecondsAt(zone, localMs - offset * 1000) === offset);
+    return [utcOffsetOfLocalTime(zone, localMs), ...valid].find(
+      (offset) => named.includes(offset) && hasZoneName(id, offset, name),
+    );
   } catch {
     return undefined;
   }
