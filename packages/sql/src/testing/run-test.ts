@@ -31,6 +31,9 @@ export interface SqlTestOutcome {
   readonly otherMessage?: string;
 }
 
+/** The number of asserted records, by the records of a topic. A recreated topic has other ones. */
+type ReadCounts = Map<readonly TestTopicRecord[], number>;
+
 /** Nesting of RUN SCRIPT, since scripts may run themselves. */
 const scriptDepthMax = 10;
 
@@ -42,7 +45,7 @@ export async function runSqlTest(
 ): Promise<SqlTestOutcome> {
   const { name, text, failure: expected } = test;
   const service = new TestService(functions);
-  const read = new Map<string, number>();
+  const read: ReadCounts = new Map();
   const runOne = async (statement: Statement, depth: number): Promise<void> => {
     if (statement.type === "assert values") assertValues(statement, service, functions, read);
     else if (statement.type === "assert source") assertSource(statement, service, functions);
@@ -60,7 +63,8 @@ export async function runSqlTest(
   };
   const failure = await runAll(text, 0).then(() => undefined, messageOf);
   await service.close();
-  if (expected === undefined) return { name, failure };
+  const reports = new Set(service.problems.map(({ doing, reason }) => `While ${doing}: ${reason}`));
+  if (expected === undefined) return { name, failure: failure && [failure, ...reports].join("\n") };
   if (failure === undefined) return { name, failure: "The test expects an error, but there was none." };
   const { error, message } = expected;
   if (message === undefined || failure.includes(message)) return { name, failure: undefined };
@@ -73,19 +77,20 @@ export async function runSqlTest(
   };
 }
 
-/** Throws StatementError unless the next record of the topic has these values. `read` counts the records read by topic. */
+/** Throws StatementError unless the next record of the topic has these values. */
 function assertValues(
   statement: AssertValuesStatement,
   service: TestService,
   functions: FunctionRegistry,
-  read: Map<string, number>,
+  read: ReadCounts,
 ): void {
   const source = findSource(statement.source, service.catalogue);
-  const position = read.get(source.topic) ?? 0;
-  const record = service.records(source.topic)[position];
+  const records = service.records(source.topic);
+  const position = read.get(records) ?? 0;
+  const record = records[position];
   if (record === undefined)
     throw new StatementError(statement, `${source.name} has only ${position} records, but another one was expected.`);
-  read.set(source.topic, position + 1);
+  read.set(records, position + 1);
   const { isDeletion, values } = statement;
   const columns = columnsOfAssertion(statement, source);
   if (columns.length !== values.length)
@@ -95,7 +100,12 @@ function assertValues(
       statement,
       `Record ${position + 1} of ${source.name} ${isDeletion ? "is no deletion" : "has no value"}.`,
     );
-  const row = valuesOf(record, source);
+  let row: Map<string, SqlValue>;
+  try {
+    row = valuesOf(record, source);
+  } catch (error) {
+    throw new StatementError(statement, `Record ${position + 1} of ${source.name} cannot be read: ${messageOf(error)}`);
+  }
   const context = createPlanContext(service.catalogue, functions);
   for (const [index, column] of columns.entries()) {
     const expression = values[index];

@@ -324,3 +324,21 @@ test("SQL reads and writes an Avro UUID of the type fixed as BYTES, and reads a 
   await executeStatements(service, "INSERT INTO s VALUES ('AAAAAAAAAAAAAAAAAAAAAA==', 5, 6);");
   assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM s;"), [row, row]);
 });
+
+test("a SQL test starts a deleted topic anew, and its failure shows the reported rows", async () => {
+  const functions = createFunctionRegistry(createSimulation({ seed: 1 }).world("sql"), []);
+  const run = async (text: string) =>
+    (await runSqlTest({ name: "", text, failure: undefined }, functions, String)).failure;
+  const create = (name: string, type: string, format: string) =>
+    `CREATE STREAM ${name} (v ${type}) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='${format}');`;
+  const first = `${create("s", "INT", "AVRO")} INSERT INTO s VALUES (1); INSERT INTO s VALUES (2); ASSERT VALUES s VALUES (1);`;
+  const second = `${create("s", "VARCHAR", "PROTOBUF")} INSERT INTO s VALUES ('a'); ASSERT VALUES s VALUES ('a');`;
+  assert.equal(await run(`${first} DROP STREAM s DELETE TOPIC; ${second}`), undefined);
+  const unfit = `${create("s", "BIGINT", "JSON")} ${create("r", "INT", "JSON")} CREATE STREAM o AS SELECT * FROM r;
+    INSERT INTO s VALUES (3000000000);`;
+  assert.match(
+    String(await run(`${unfit} ASSERT VALUES o VALUES (1);`)),
+    /only 0 records.*\nWhile .*`V` .*3000000000/s,
+  );
+  assert.match(String(await run(`${unfit} ASSERT VALUES r VALUES (1);`)), /^Line 2.*Record 1 of R cannot be read/);
+});

@@ -137,6 +137,7 @@ export class TestService {
     };
     const applied = applyStatement(statement, this.catalogue, options);
     this.#number++;
+    if (applied.deletedTopic !== undefined) this.#topics.delete(applied.deletedTopic);
     const before = this.catalogue.queries;
     this.catalogue = applied.catalogue;
     for (const [id, query] of applied.catalogue.queries) if (before.get(id) !== query) this.#start(query);
