@@ -16,7 +16,7 @@ import {
   rowTypeOfEnvelope,
 } from "@samsa/values";
 import type { ChangeEnvelopeKind } from "../sources/source.ts";
-import { createRowFormat } from "./create-format.ts";
+import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
 import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
 import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
 import { structTypeOfColumns } from "./typed/sql-types.ts";
@@ -37,6 +37,8 @@ export function hasMongoDocumentStrings(plain: unknown): boolean {
 /** The metadata of a record, in addition to its row. */
 export interface ChangeEventMetadata {
   operation: ChangeOperation | undefined;
+  /** Whether the value is null, or is the null that a converter has serialized. */
+  isTombstone: boolean;
   /** The indexes of the value columns that have Debezium's placeholder. They are NULL in the row. */
   readonly unchanged: number[];
   /** The values that did not arrive equal. */
@@ -94,20 +96,27 @@ export function changeEventValueReader(
   const report = (loss: string): void => void notes.losses.add(loss);
   const ignored = [operationColumnName, ...keys.map(({ name }) => name.toUpperCase())];
   const check = { part: "value", ignored, hasAllFields: true } as const;
-  const read = createDocumentRowReader(columns, true, {
-    written: types?.value,
-    guard: guardOf(types, notes),
-    report,
-    check,
-  });
-  if (envelope === "UNWRAPPED") return (bytes, row, from, origin) => read(documentOf(bytes, origin), row, from);
+  const read = createDocumentRowReader(
+    columns,
+    envelope === "DEBEZIUM" || hasWrappedColumns(settings, columns, "value"),
+    {
+      written: types?.value,
+      guard: guardOf(types, notes),
+      report,
+      check,
+    },
+  );
   const fields = ["before", "after"].map((name) => ({ name, type: structTypeOfColumns(columns) }));
   const rowTypeOf = memoizeByType((type: AnnotatedType | undefined) => ({
     row: type && rowTypeOfEnvelope(type.withEncodings?.({ kind: "struct", fields }) ?? type),
   }));
   const operationAt = columns.findIndex(({ name }) => name === operationColumnName);
   return (bytes, row, from, origin) => {
-    const { plain, type, isJson, replacedText } = documentOf(bytes, origin);
+    const document = documentOf(bytes, origin);
+    const { plain, type, isJson, replacedText } = document;
+    notes.isTombstone = plain === null;
+    if (notes.isTombstone) return;
+    if (envelope === "UNWRAPPED") return read(document, row, from);
     if (!isDebeziumEnvelope(plain) || !isChangeOperation(plain.op))
       throw new Error("The value is not a change event in Debezium's envelope.");
     notes.operation = plain.op;

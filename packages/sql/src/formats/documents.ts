@@ -18,6 +18,8 @@ export interface DecodedDocument {
   /** The same object for all records with the same schema; undefined without one. */
   readonly type: AnnotatedType | undefined;
   readonly isJson: boolean;
+  /** Whether the JSON was `{ schema, payload }`. */
+  readonly hasPayload?: boolean;
   /** A text whose invalid UTF-8 has become U+FFFD. */
   readonly replacedText?: string | undefined;
 }
@@ -99,17 +101,19 @@ const anyJson: Type = { kind: "json", encoding: "inline" };
 /** Partitions of one topic can be at different versions of a table. */
 const connectSchemasMax = 16;
 
-/** Parses JSON. Kafka Connect's JsonConverter writes `{ schema, payload }` by default, which gives the payload a type. */
+/** Parses JSON. Kafka Connect's JsonConverter writes `{ schema, payload }` by default. The schema can be null. */
 export function createJsonDocumentParser(): (bytes: Buffer) => DecodedDocument {
   const types = new BoundedMap<string, Type>(connectSchemasMax);
   return (bytes) => {
     const plain = parseExactJson(bytes);
-    if (!isPlainObject(plain) || !isPlainObject(plain.schema) || !("payload" in plain) || Object.keys(plain).length > 2)
-      return { plain, type: undefined, isJson: true };
+    const isPair = isPlainObject(plain) && "payload" in plain && Object.keys(plain).length === 2;
+    if (isPair && plain.schema === null)
+      return { plain: plain.payload, type: undefined, isJson: true, hasPayload: true };
+    if (!isPair || !isPlainObject(plain.schema)) return { plain, type: undefined, isJson: true };
     const text = JSON.stringify(plain.schema);
     const type = types.get(text) ?? typeOfConnectSchema(plain.schema);
     types.set(text, type);
-    return { plain: plain.payload, type, isJson: true };
+    return { plain: plain.payload, type, isJson: true, hasPayload: true };
   };
 }
 

@@ -45,7 +45,7 @@ export interface RowReader {
 
 export function createRowReader(source: DataSource): RowReader {
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
-  const notes: ChangeEventMetadata = { operation: undefined, unchanged: [], losses: new Set() };
+  const notes: ChangeEventMetadata = { operation: undefined, isTombstone: false, unchanged: [], losses: new Set() };
   const decodersFor = memoizeByTypesHeader(source, (types) => decodersOf(source, types, notes));
   const headersAt = columnsWithRole(source, "value").length;
   const timeAt = headersAt + headerColumns.length;
@@ -58,6 +58,7 @@ export function createRowReader(source: DataSource): RowReader {
     notes,
     read(key, value, headers = noHeaders) {
       notes.operation = undefined;
+      notes.isTombstone = value === undefined;
       if (notes.unchanged.length > 0) notes.unchanged.length = 0;
       if (notes.losses.size > 0) notes.losses.clear();
       const decoders = decodersFor(headers);

@@ -92,9 +92,9 @@ export class SourceChangeDecoder {
     const doing = `reading the time of a record of ${this.#source.topic}`;
     try {
       const row = this.#timeReader.read(key, value, headers);
-      const { operation } = this.#timeReader.notes;
+      const { operation, isTombstone } = this.#timeReader.notes;
       // These changes usually have no columns but the key.
-      if (operation === "d" || operation === "t") return recordTimeMs;
+      if (isTombstone || operation === "d" || operation === "t") return recordTimeMs;
       takeValueLosses();
       const timeMs = Number(this.#time.evaluate(row));
       logValueLosses(this.#time.text, this.#log);
@@ -132,7 +132,7 @@ export class SourceChangeDecoder {
   }
 
   #ofDatabase(
-    { key: given, value, headers }: SourceRecord,
+    { key: given, headers }: SourceRecord,
     row: SqlValue[],
     previous: ((key: SerializedKey) => Row | undefined) | undefined,
   ): RowChange | undefined {
@@ -146,10 +146,10 @@ export class SourceChangeDecoder {
       }
       if (key === null || row.slice(keysAt, keysAt + this.#keyCount).includes(null))
         throw new Error("The record's key has no value for a column of the PRIMARY KEY.");
-      if (value === null || notes.operation === "d") return { key, row: null };
+      if (notes.isTombstone || notes.operation === "d") return { key, row: null };
     }
     // In an envelope, the tombstone repeats the deletion before it.
-    if (value === null) return envelope === "DEBEZIUM" ? undefined : { key, row: null };
+    if (notes.isTombstone) return envelope === "DEBEZIUM" ? undefined : { key, row: null };
     const before = key === null || notes.unchanged.length === 0 ? undefined : previous?.(key);
     for (const index of notes.unchanged) {
       row[index] = before?.[index] ?? null;

@@ -1,5 +1,5 @@
 /** Names the columns of a stream or table that do not get everything that its topic has. */
-import type { Type } from "@samsa/values";
+import { isPlainObject, type Type } from "@samsa/values";
 import { hasWrappedColumns } from "../../formats/create-format.ts";
 import {
   hasMongoDocumentStrings,
@@ -26,7 +26,8 @@ export async function findColumnWarnings(
   const hasFields = valueFormat.schemas !== undefined || envelope !== undefined;
   const hasTimes = valueFormat.name === "JSON" && columns.some(({ type }) => formatSqlType(type).includes("TIME"));
   if (!(hasFields || hasTimes) || !hasWrappedColumns(valueFormat, columns, "value")) return [];
-  const found = await new TopicTypeDetector(topic, await recordsOf(topic), registry).of("value", valueFormat);
+  const types = new TopicTypeDetector(topic, await recordsOf(topic), registry);
+  const found = await types.of("value", valueFormat);
   const needsRows = envelope === "DEBEZIUM" || (envelope !== undefined && source.kind === "TABLE");
   if (needsRows && hasMongoDocumentStrings(found?.plain)) return [mongoDocumentStringsErrorText];
   const type = envelope === "DEBEZIUM" ? found?.row : found?.type;
@@ -34,13 +35,29 @@ export async function findColumnWarnings(
   const fields = matchFieldsToColumns(type.fields, columns);
   const cut = columns.filter((column, index) => isCut(fields[index]?.type, column.type));
   const missing = hasFields ? columns.filter((_, index) => fields[index] === undefined) : [];
+  const hidden = await keysWithOtherValues(source, types, found?.plain);
   const names = (list: typeof columns): string => list.map(({ name }) => name).join(", ");
   return [
     ...(cut.length === 0 ? [] : [`Times are cut to milliseconds in ${names(cut)}. A VARCHAR column keeps all digits.`]),
+    ...hidden.map(
+      (name) =>
+        `${name} is read from the key, but the newest value has another ${name}. List the columns without KEY to read that.`,
+    ),
     ...(missing.length === 0
       ? []
       : [`The newest schema of ${topic} has no field for ${names(missing)}, which is NULL.`]),
   ];
+}
+
+/** A key column hides the value's field of the same name, which usually repeats it. */
+async function keysWithOtherValues(source: DataSource, types: TopicTypeDetector, value: unknown): Promise<string[]> {
+  const names = new Set(columnsWithRole(source, "key").map(({ name }) => name));
+  if (!isPlainObject(value) || !Object.keys(value).some((name) => names.has(name.toUpperCase()))) return [];
+  const key = (await types.of("key", source.keyFormat))?.plain;
+  return Object.entries(isPlainObject(key) ? key : {})
+    .filter(([name, own]) => typeof own !== "object" && typeof value[name] === typeof own && value[name] !== own)
+    .map(([name]) => name.toUpperCase())
+    .filter((name) => names.has(name));
 }
 
 function isCut(type: Type | undefined, column: SqlType): boolean {

@@ -117,11 +117,12 @@ async function envelopeOf(
 ): Promise<ChangeEnvelopeKind | undefined> {
   if (value.row !== undefined)
     return columns.some(({ name }) => name.name === "AFTER" || name.name === "BEFORE") ? undefined : "DEBEZIUM";
+  const ofKey = await types.of("key", { name: keyFormat });
   // A database's row repeats the fields of its key, and the result of a query does not.
-  const key = fieldsOf(types.header?.key ?? (await types.of("key", { name: keyFormat }))?.type) ?? [];
+  const key = fieldsOf(types.header?.key ?? ofKey?.type) ?? [];
   const names = new Set(fieldsOf(value.type)?.map(({ name }) => name));
   const repeatsKey = key.length > 0 && key.every(({ name }) => names.has(name));
-  return value.hasPayload === true || repeatsKey ? "UNWRAPPED" : undefined;
+  return value.hasPayload === true || ofKey?.hasPayload === true || repeatsKey ? "UNWRAPPED" : undefined;
 }
 
 const fieldsOf = (type: Type | undefined) => (type?.kind === "struct" ? type.fields : undefined);

@@ -48,8 +48,10 @@ export class TopicTypeDetector {
   readonly #records: readonly SampleRecord[];
   readonly #registry: SchemaRegistry;
 
-  /** `records`: the newest first. */
-  constructor(topic: string, records: readonly SampleRecord[], registry: SchemaRegistry) {
+  /** `samples`: the newest first. */
+  constructor(topic: string, samples: readonly SampleRecord[], registry: SchemaRegistry) {
+    // A null payload is a tombstone.
+    const records = samples.filter(({ value }) => tryParseJson(value)?.plain !== null);
     // A truncate record has neither key nor row.
     this.newest = records.find(({ key }) => key !== null) ?? records[0];
     this.#topic = topic;
@@ -100,25 +102,26 @@ export class TopicTypeDetector {
   }
 
   #ofJson(part: RecordPart): DetectedKeyOrValueType | undefined {
-    const documentOf = createJsonDocumentParser();
-    const documents = this.#records.map(({ [part]: bytes }) => {
-      try {
-        return bytes === null ? undefined : documentOf(bytes);
-      } catch {
-        return undefined;
-      }
-    });
+    const documents = this.#records.map((record) => tryParseJson(record[part]));
     const [newest] = documents;
     if (newest === undefined) return undefined;
-    if (newest.type !== undefined)
-      return { ...this.#withHeader(part, { ...newest, format: "JSON" }), hasPayload: true };
+    const { plain, hasPayload = false } = newest;
+    if (newest.type !== undefined) return { ...this.#withHeader(part, { ...newest, format: "JSON" }), hasPayload };
     const plains = documents.map((document) => document?.plain);
     const declared = this.header?.[part];
-    if (part === "key" || !isDebeziumEnvelope(newest.plain))
-      return { format: "JSON", type: overlaid(typeOfJson(plains), declared), row: undefined, plain: newest.plain };
+    if (part === "key" || !isDebeziumEnvelope(plain))
+      return { format: "JSON", type: overlaid(typeOfJson(plains), declared), row: undefined, plain, hasPayload };
     const rows = plains.filter(isDebeziumEnvelope).map(({ after, before }) => after ?? before);
-    const row = overlaid(typeOfJson(rows), declared ?? rowTypeOfOldEnvelope(newest.plain));
-    return { format: "JSON", type: debeziumEnvelopeType(row), row, plain: newest.plain };
+    const row = overlaid(typeOfJson(rows), declared ?? rowTypeOfOldEnvelope(plain));
+    return { format: "JSON", type: debeziumEnvelopeType(row), row, plain };
+  }
+}
+
+function tryParseJson(bytes: Buffer | null): DecodedDocument | undefined {
+  try {
+    return bytes === null ? undefined : createJsonDocumentParser()(bytes);
+  } catch {
+    return undefined;
   }
 }
 

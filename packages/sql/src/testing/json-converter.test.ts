@@ -1,0 +1,78 @@
+/** Streams and tables over topics that Kafka Connect's JsonConverter has written with `schemas.enable=true`. */
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { findColumnWarnings } from "../service/schemas/column-warnings.ts";
+import { executeStatements, openTestService } from "./open-test-service.ts";
+import { queryRowsAsJson } from "./schema-records.ts";
+import type { TestService } from "./test-service.ts";
+
+const struct = (...names: string[]) => ({ type: "struct", fields: names.map((field) => ({ field, type: "int32" })) });
+const keyOf = (id: number) => ({ schema: struct("id"), payload: { id } });
+const rowOf = (id: number, n: number) => ({ schema: struct("id", "n"), payload: { id, n } });
+const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
+
+async function open(context: TestContext, create: string, ...records: [unknown, unknown][]): Promise<TestService> {
+  const service = openTestService();
+  context.after(() => service.close());
+  for (const [key, value] of records)
+    service.write("t", { key: key === null ? null : json(key), value: json(value), timestamp: 1 });
+  await executeStatements(service, create);
+  return service;
+}
+
+async function assertRows(service: TestService, ...rows: string[]): Promise<void> {
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), rows);
+  assert.deepEqual(service.problems, []);
+}
+
+const [createStream, createTable] = [
+  "CREATE STREAM t WITH (KAFKA_TOPIC='t');",
+  "CREATE TABLE t WITH (KAFKA_TOPIC='t');",
+];
+
+test("a null payload deletes the row of a table", async (context) => {
+  for (const tombstone of [{ schema: null, payload: null }, { schema: struct("id", "n"), payload: null }, null])
+    for (const more of ["", ", TIMESTAMP='n'"]) {
+      const create = `CREATE TABLE t (id INT PRIMARY KEY, n BIGINT) WITH (KAFKA_TOPIC='t'${more});`;
+      const records: [unknown, unknown][] = [1, 2].map((id) => [keyOf(id), rowOf(id, 5)]);
+      await assertRows(await open(context, create, ...records, [keyOf(1), tombstone]), "[2,5]");
+    }
+});
+
+test("a payload without a schema is the row", async (context) => {
+  const key = { schema: null, payload: null };
+  const value = { schema: null, payload: { id: 1, n: 5 } };
+  await assertRows(await open(context, createStream, [key, value]), "[null,1,5]");
+  const listed = "CREATE STREAM t (id INT, n INT) WITH (KAFKA_TOPIC='t');";
+  await assertRows(await open(context, listed, [null, value]), "[1,5]");
+});
+
+test("a key is unwrapped also if the value has no schema", async (context) => {
+  for (const create of [createStream, createTable])
+    await assertRows(await open(context, create, [keyOf(1), { n: 5 }], [keyOf(2), { n: 6 }]), "[1,5]", "[2,6]");
+});
+
+test("a payload without fields is a single column with WRAP_SINGLE_VALUE = FALSE", async (context) => {
+  const create = "CREATE STREAM t WITH (KAFKA_TOPIC='t', WRAP_SINGLE_VALUE=FALSE);";
+  await assertRows(await open(context, create, [null, { schema: { type: "string" }, payload: "a" }]), '["a"]');
+});
+
+test("a stream without ENVELOPE reports once that its columns miss the payload", async (context) => {
+  for (const [columns, count] of Object.entries({ "id INT": 1, "payload STRUCT<id INT>": 0 })) {
+    const create = `CREATE STREAM t (${columns}) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='JSON');`;
+    const service = await open(context, create, [null, rowOf(1, 5)], [null, { id: 2 }], [null, rowOf(3, 5)]);
+    await queryRowsAsJson(service, "SELECT * FROM t;");
+    assert.equal(service.problems.filter(({ reason }) => reason.includes("ENVELOPE = 'UNWRAPPED'")).length, count);
+  }
+});
+
+test("CREATE warns if a key column hides a field with another value", async (context) => {
+  for (const id of [1, 9]) {
+    const service = await open(context, createStream, [keyOf(id), rowOf(1, 5)]);
+    const source = service.catalogue.sources.get("T");
+    assert(source !== undefined);
+    const records = [{ key: json(keyOf(id)), value: json(rowOf(1, 5)), headers: [] }];
+    const warnings = await findColumnWarnings(source, service.registry, async () => records);
+    assert.match(String(warnings), id === 1 ? /^$/ : /ID is read from the key/);
+  }
+});
