@@ -5,7 +5,7 @@ import { fastJsonRowReader } from "./fast-json-reader.ts";
 import { mayLoseFractionAsDouble, readJsonWithExactRetry } from "./json-digits.ts";
 import { jsonFieldsReader, jsonValueReader, needsWriterSchemaType } from "./json-readers.ts";
 import { jsonFieldsWriter, jsonValueWriter } from "./json-writers.ts";
-import { createFieldRenameDetector } from "./renamed-fields.ts";
+import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatColumn, FormatReadOptions, RowFormat } from "./row-format.ts";
 
 import { schemaMismatchReports } from "./typed/unread-fields.ts";
@@ -28,7 +28,7 @@ export function jsonFormat(
   const needsDigits = (text: string) =>
     isTyped || (hasDecimals && /[\d.]{16}/.test(text)) || mayLoseFractionAsDouble(text);
   if (single !== undefined) return bareValue(single, needsDigits, options);
-  const detectRenames = createFieldRenameDetector(columns, "", options);
+  const detectRenames = withPayloadReport(createFieldRenameDetector(columns, "", options), columns, options);
   const readPlain = isTyped || isChecked ? undefined : fastJsonRowReader(columns, detectRenames);
   const read = jsonFieldsReader(columns, "", options, detectRenames);
   const write = jsonFieldsWriter(columns);
@@ -39,6 +39,22 @@ export function jsonFormat(
       readJsonWithExactRetry(text, needsDigits(text), (json) => read(json ?? {}, row, from));
     },
     encode: write,
+  };
+}
+
+/** Reports once that the rows are in the `{ schema, payload }` of Kafka Connect's JsonConverter. */
+function withPayloadReport(
+  detectRenames: FieldRenameDetector | undefined,
+  columns: readonly FormatColumn[],
+  { report }: FormatReadOptions,
+): FieldRenameDetector | undefined {
+  if (report === undefined || columns.some(({ name }) => name.toUpperCase() === "PAYLOAD")) return detectRenames;
+  let isReported = false;
+  return (names) => {
+    detectRenames?.(names);
+    if (isReported || names.join() !== "schema,payload") return;
+    isReported = true;
+    report("The row is in the field payload, which no column reads. Add ENVELOPE = 'UNWRAPPED'.");
   };
 }
 

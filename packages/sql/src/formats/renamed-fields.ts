@@ -24,12 +24,7 @@ export function createFieldRenameDetector(
   const unreadNumbers = new Map<string, number>();
   /** For each column, the number of unread fields when it first appeared or was last reported. */
   const knownCounts = new Map<string, number>();
-  let reportsPayload = columnPath === "" && !columnNames.has("PAYLOAD");
   return (names) => {
-    if (reportsPayload && names.join() === "schema,payload") {
-      reportsPayload = false;
-      report("The row is in the field payload, which no column reads. Add ENVELOPE = 'UNWRAPPED'.");
-    }
     const present = new Set(names.map((name) => name.toUpperCase()));
     const others = names.filter(
       (name) => !columnNames.has(name.toUpperCase()) && !isFieldIgnored(check, columnPath, name),

@@ -76,3 +76,13 @@ test("CREATE warns if a key column hides a field with another value", async (con
     assert.match(String(warnings), id === 1 ? /^$/ : /ID is read from the key/);
   }
 });
+
+test("a payload that no column reads is also reported with the header samsa.types", async (context) => {
+  for (const type of ["int32", "decimal(5,2)"]) {
+    const service = await open(context, "CREATE STREAM t (n DOUBLE) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='JSON');");
+    const headers = [{ key: "samsa.types", value: json({ topic: "t", value: `struct<n ${type}>` }) }];
+    service.write("t", { key: null, value: json(rowOf(1, 5)), headers, timestamp: 1 });
+    await queryRowsAsJson(service, "SELECT * FROM t;");
+    assert.match(String(service.problems[0]?.reason), /ENVELOPE = 'UNWRAPPED'/);
+  }
+});
