@@ -5,7 +5,6 @@ import { RegistryState } from "../state/registry-state.ts";
 import { computeSchemaGuid } from "../state/schema-guid.ts";
 import { schemaRecordValueToJson } from "../state/schema-value.ts";
 import type { SchemaVersion } from "../state/stored-schema.ts";
-import { normalizeSubjectName } from "../state/subject-name.ts";
 import type { RegistryOperationResult } from "./operation-result.ts";
 
 export interface RestoreResult {
@@ -65,6 +64,6 @@ function recordOf({ subject, version, identified, isDeleted }: SchemaVersion): S
 function isMissingSetting(state: RegistryState, record: SchemasTopicRecord): boolean {
   const key = decodeSchemasTopicKey(record.key);
   if (key?.keytype !== "CONFIG" && key?.keytype !== "MODE") return false;
-  const subject = key.subject === null ? undefined : normalizeSubjectName(key.subject);
+  const subject = key.subject ?? undefined;
   return (key.keytype === "CONFIG" ? state.config(subject) : state.mode(subject)) === undefined;
 }

@@ -2,6 +2,7 @@
  * The keys of the records in `_schemas`. Compaction compares bytes, so they are written exactly as Confluent's registry
  * and Karapace write them.
  */
+import { normalizeSubjectName } from "../state/subject-name.ts";
 
 export type SchemasTopicKey =
   | { readonly keytype: "SCHEMA"; readonly subject: string; readonly version: number }
@@ -21,18 +22,19 @@ export function encodeSchemasTopicKey(key: SchemasTopicKey): string {
   }
 }
 
-/** Reads any spelling. Returns undefined for other types of records, which some registries have. */
+/** Reads any spelling, also of the subject. Returns undefined for other types of records, which some registries have. */
 export function decodeSchemasTopicKey(text: string): SchemasTopicKey | undefined {
-  const { keytype, subject, version } = (JSON.parse(text) ?? {}) as Record<string, unknown>;
+  const { keytype, subject: written, version } = (JSON.parse(text) ?? {}) as Record<string, unknown>;
+  const subject = typeof written === "string" ? normalizeSubjectName(written) : undefined;
   switch (keytype) {
     case "SCHEMA":
-      return typeof subject === "string" && typeof version === "number" ? { keytype, subject, version } : undefined;
+      return subject !== undefined && typeof version === "number" ? { keytype, subject, version } : undefined;
     case "CONFIG":
     case "MODE":
-      return { keytype, subject: typeof subject === "string" && subject !== "" ? subject : null };
+      return { keytype, subject: subject || null };
     case "DELETE_SUBJECT":
     case "CLEAR_SUBJECT":
-      return typeof subject === "string" ? { keytype, subject } : undefined;
+      return subject !== undefined ? { keytype, subject } : undefined;
     case "NOOP":
       return { keytype };
     default:

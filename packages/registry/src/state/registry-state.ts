@@ -10,7 +10,7 @@ import { LegacyRecordKeyTracker } from "./alternative-key-encodings.ts";
 import { computeSchemaGuid } from "./schema-guid.ts";
 import { readSchemaRecordValue, type SchemaRecordValue } from "./schema-value.ts";
 import type { SchemaVersion, SchemaWithId } from "./stored-schema.ts";
-import { defaultSchemaContext, normalizeSubjectName, parseQualifiedSubject } from "./subject-name.ts";
+import { defaultSchemaContext, parseQualifiedSubject } from "./subject-name.ts";
 
 interface Identified extends SchemaWithId {
   readonly versions: Set<SchemaVersion>;
@@ -149,16 +149,16 @@ export class RegistryState {
         return;
       }
       case "CONFIG":
-        this.#configs.set(settingsSubject(key.subject), value);
+        this.#configs.set(key.subject ?? everySubject, value);
         return;
       case "MODE":
-        if (typeof value.mode === "string") this.#modes.set(settingsSubject(key.subject), value.mode);
+        if (typeof value.mode === "string") this.#modes.set(key.subject ?? everySubject, value.mode);
         return;
       case "DELETE_SUBJECT":
-        this.#deleteSoftly(normalizeSubjectName(key.subject), Number(value.version));
+        this.#deleteSoftly(key.subject, Number(value.version));
         return;
       case "CLEAR_SUBJECT":
-        for (const { subject, version, isDeleted } of this.versionsOf(normalizeSubjectName(key.subject)))
+        for (const { subject, version, isDeleted } of this.versionsOf(key.subject))
           if (isDeleted) this.#remove(subject, version);
         return;
       case "NOOP":
@@ -168,13 +168,12 @@ export class RegistryState {
   }
 
   #delete(key: SchemasTopicKey): void {
-    if (key.keytype === "SCHEMA") this.#remove(normalizeSubjectName(key.subject), key.version);
-    else if (key.keytype === "CONFIG") this.#configs.delete(settingsSubject(key.subject));
-    else if (key.keytype === "MODE") this.#modes.delete(settingsSubject(key.subject));
+    if (key.keytype === "SCHEMA") this.#remove(key.subject, key.version);
+    else if (key.keytype === "CONFIG") this.#configs.delete(key.subject ?? everySubject);
+    else if (key.keytype === "MODE") this.#modes.delete(key.subject ?? everySubject);
   }
 
-  #storeSchema({ subject: written, version, id, guid: given, content, isDeleted }: SchemaRecordValue): void {
-    const subject = normalizeSubjectName(written);
+  #storeSchema({ subject, version, id, guid: given, content, isDeleted }: SchemaRecordValue): void {
     this.#remove(subject, version);
     const { context: name } = parseQualifiedSubject(subject);
     const context = this.#context(name);
@@ -250,8 +249,4 @@ function addContent(context: Context, contentId: string, schema: Identified): vo
 
 function newContext(): Context {
   return { ids: new Map(), contents: new Map(), highestId: 0 };
-}
-
-function settingsSubject(subject: string | null): string {
-  return subject === null ? everySubject : normalizeSubjectName(subject);
 }
