@@ -49,10 +49,18 @@ export class RegistryRestRequest {
     return this.inContext(this.#params.subject ?? "");
   }
 
-  /** The beginning of the stored names that a list has. `:*:` stands for all contexts. */
-  get subjectPrefix(): string {
+  /** The stored names that match `subjectPrefix` and the context in the path. `:*:` stands for all contexts. */
+  get listedSubjects(): string[] {
     const prefix = this.#query.subjectPrefix ?? "";
-    return prefix === ":*:" ? "" : this.inContext(prefix);
+    const names = [...this.parts.state.subjects];
+    if (prefix.startsWith(":*:"))
+      return names.filter((name) => parseQualifiedSubject(name).subject.startsWith(prefix.slice(3)));
+    const stored = this.inContext(prefix);
+    const matching = names.filter((name) => name.startsWith(stored));
+    if (this.#params.context === undefined && stored === prefix) return matching;
+    // Names in the default context have no prefix that would exclude the others.
+    const { context } = parseQualifiedSubject(stored);
+    return matching.filter((name) => parseQualifiedSubject(name).context === context);
   }
 
   /** Returns the stored name of a subject. If it has no context, that of the path is used. */

@@ -92,3 +92,23 @@ test("lists of subjects, schemas and versions in a context have only those of th
   for (const path of ["/schemas/ids/1/subjects?subject=:.team:", "/contexts/.team/schemas/ids/1/subjects?subject=ab"])
     assert.deepEqual(await request("GET", path), [":.team:ab"]);
 });
+
+test("a subject prefix selects only the default context if it names it, and all contexts after :*:", async (context) => {
+  const { request } = await start(context);
+  for (const name of ["a", "b", ":.team:ab"]) await request("POST", `/subjects/${name}/versions`, { schema: '"int"' });
+  for (const path of ["/subjects?subjectPrefix=:.:", "/contexts/:.:/subjects"])
+    assert.deepEqual(await request("GET", path), ["a", "b"]);
+  assert.deepEqual(await request("GET", "/subjects?subjectPrefix=:*:a"), [":.team:ab", "a"]);
+  assert.deepEqual(await request("GET", "/subjects"), [":.team:ab", "a", "b"]);
+});
+
+test("a deletion also removes the records whose keys name the default context", async (context) => {
+  const { request, topic } = await start(context);
+  const stored = [
+    { key: '{"keytype":"CONFIG","subject":":.:","magic":0}', value: '{"compatibilityLevel":"NONE"}' },
+    { key: '{"keytype":"SCHEMA","subject":":.:a","version":1,"magic":1}', value: '{"id":1,"schema":"\\"int\\""}' },
+  ];
+  topic.add(stored);
+  for (const path of ["/config", "/subjects/a", "/subjects/a?permanent=true"]) await request("DELETE", path);
+  for (const { key } of stored) assert.equal(topic.records.findLast((each) => each.key === key)?.value, null);
+});

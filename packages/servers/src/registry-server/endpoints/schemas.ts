@@ -7,10 +7,9 @@ import { formatSchemaText, schemaContentResponse, versionResponse } from "../sch
 export const serveSchemaRoutes: RegistryRouteRegistration = (route) => {
   route("GET", "/schemas", async (call) => {
     const { state } = call.parts;
-    const prefix = call.subjectPrefix;
     const isDeletedShown = call.flag("deleted");
     const isOnlyLatest = call.flag("latestOnly");
-    const subjects = [...state.subjects].filter((name) => name.startsWith(prefix)).toSorted();
+    const subjects = call.listedSubjects.toSorted();
     const visible = await call.permissions.visible(subjects, (name) => name);
     const versions = visible.flatMap((name) => {
       const shown = state.versionsOf(name).filter(({ isDeleted }) => isDeletedShown || !isDeleted);

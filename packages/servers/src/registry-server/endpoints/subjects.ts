@@ -7,11 +7,9 @@ import { versionResponse } from "../schema-response.ts";
 export const serveSubjectRoutes: RegistryRouteRegistration = (route) => {
   route("GET", "/subjects", async (call) => {
     const { state } = call.parts;
-    const prefix = call.subjectPrefix;
     const isOnlyDeleted = call.flag("deletedOnly");
     const isDeletedShown = call.flag("deleted") || isOnlyDeleted;
-    const names = [...state.subjects].filter((name) => {
-      if (!name.startsWith(prefix)) return false;
+    const names = call.listedSubjects.filter((name) => {
       const isDeleted = state.versionsOf(name).every((version) => version.isDeleted);
       return isDeleted ? isDeletedShown : !isOnlyDeleted;
     });
