@@ -67,12 +67,21 @@ export async function runStandaloneGateway(options: GatewayCommandOptions): Prom
   });
 }
 
+/** An IPv6 address keeps its brackets. Throws `StartError`. */
+export function parseMetricsAddress(text: string): { readonly hostname: string; readonly port: number } {
+  const address = /^\d+$/.test(text) ? `127.0.0.1:${text}` : text;
+  const url = URL.parse(`http://${address}`);
+  // A URL with the scheme http drops the port 80.
+  const port = url?.port || URL.parse(`tcp://${address}`)?.port;
+  if (url === null || !port)
+    throw new StartError(`--metrics ${text} is neither a port nor an address such as 0.0.0.0:9404.`);
+  return { hostname: url.hostname, port: Number(port) };
+}
+
 /** Returns a function that closes the port. */
 async function serveMetrics(address: string | undefined, gateway: WebGateway): Promise<() => void> {
   if (address === undefined) return () => {};
-  const url = URL.parse(`http://${/^\d+$/.test(address) ? `127.0.0.1:${address}` : address}`);
-  if (url === null || url.port === "")
-    throw new StartError(`--metrics ${address} is neither a port nor an address such as 0.0.0.0:9404.`);
+  const { hostname, port } = parseMetricsAddress(address);
   const server = createMonitoringServer({
     node: {
       async *metrics(metrics) {
@@ -81,11 +90,11 @@ async function serveMetrics(address: string | undefined, gateway: WebGateway): P
       clientMetrics: () => undefined,
       reasonsAgainstReadiness: () => [],
     },
-    access: { token: undefined, isSecured: false, names: isLoopback(url.hostname) ? [] : undefined },
+    access: { token: undefined, isSecured: false, names: isLoopback(hostname) ? [] : undefined },
   });
   await new Promise<void>((resolve, reject) => {
     server.on("error", reject);
-    server.listen({ host: url.hostname.replace(/^\[|\]$/g, ""), port: Number(url.port) }, resolve);
+    server.listen({ host: hostname.replace(/^\[|\]$/g, ""), port }, resolve);
   });
   return () => {
     server.close();
