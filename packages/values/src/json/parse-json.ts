@@ -35,7 +35,10 @@ export function parseExactJson(json: string | Uint8Array, numbers: "exact" | "te
 /** A double prints every number with at most 15 digits and an exponent of two digits as the same number. */
 const roundedNumber = new RegExp(`${"[\\d.]".repeat(16)}|\\d[eE][+-]?\\d\\d\\d`);
 
-/** Like `parseJson`, but a number that a double would round is a RawJsonNumber. `12.30` is the number 12.3. */
+/**
+ * Like `parseJson`, but a number that a double would round is a RawJsonNumber. `12.30` is the number 12.3. A double only
+ * prints as the same number: the integer of `1.790000000123457e18` is `BigInt(String(value))`, not `BigInt(value)`.
+ */
 export function parseLosslessJson(json: string | Uint8Array): unknown {
   if (typeof json !== "string") return scan(json, "lossless");
   if (!roundedNumber.test(json)) return parseRoundedJson(json);
