@@ -12,9 +12,9 @@ import { type Clock, createRealWorld, type Logger } from "@samsa/env";
 import { RegistryApi } from "./client/registry-api.ts";
 import { type RegistryOptions, resolveRegistryOptions } from "./client/registry-options.ts";
 import { SchemaStore, type StoredSchema } from "./client/schema-store.ts";
+import { parseQualifiedSubject } from "./records/subject-name.ts";
 import { toPortableSchemaText } from "./schemas/json-text.ts";
 import type { SchemaReference, SchemaType } from "./schemas/schema.ts";
-import { parseQualifiedSubject } from "./state/subject-name.ts";
 import { createRegistryValueType } from "./values/registry-value.ts";
 import { createSchemaWriter } from "./values/schema-writer.ts";
 

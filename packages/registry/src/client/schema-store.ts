@@ -3,8 +3,8 @@
  * changes.
  */
 import { BoundedMap, type Clock } from "@samsa/env";
+import { defaultSchemaContext, formatQualifiedSubject, parseQualifiedSubject } from "../records/subject-name.ts";
 import type { SchemaReference, SchemaSource, SchemaType } from "../schemas/schema.ts";
-import { defaultSchemaContext, formatQualifiedSubject, parseQualifiedSubject } from "../state/subject-name.ts";
 import type { RegistryApi, RetryOptions } from "./registry-api.ts";
 import { RegistryError } from "./registry-error.ts";
 

@@ -1,9 +1,10 @@
 /** References between schemas: the texts that a schema needs, and the schemas that refer to it. */
+
+import { formatQualifiedSubject, normalizeSubjectName, parseQualifiedSubject } from "../records/subject-name.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { SchemaReference } from "../schemas/index.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import type { SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
-import { formatQualifiedSubject, normalizeSubjectName, parseQualifiedSubject } from "../state/subject-name.ts";
 
 /** The maximum number of direct and indirect references. */
 const dependenciesMax = 1000;

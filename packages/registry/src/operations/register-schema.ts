@@ -1,12 +1,12 @@
 /** Registers a schema under a subject, or returns the existing version. */
 import { createStoredRecord } from "../records/stored-record.ts";
+import { normalizeSubjectName, parseQualifiedSubject } from "../records/subject-name.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { SchemaReference, SchemaType } from "../schemas/index.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import { computeSchemaGuid } from "../state/schema-guid.ts";
 import { schemaRecordValueToJson } from "../state/schema-value.ts";
 import type { SchemaContent, SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
-import { normalizeSubjectName, parseQualifiedSubject } from "../state/subject-name.ts";
 import { findIncompatibilities, incompatibleSchemaError } from "./check-compatibility.ts";
 import type { RegistryOperationResult } from "./operation-result.ts";
 import type { ParsedSchemaCache } from "./parsed-schema-cache.ts";

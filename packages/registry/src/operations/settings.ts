@@ -3,9 +3,9 @@
  * or else from the global ones.
  */
 import { createStoredRecord, type JsonObject } from "../records/stored-record.ts";
+import { defaultSchemaContext, formatQualifiedSubject, parseQualifiedSubject } from "../records/subject-name.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { RegistryState } from "../state/registry-state.ts";
-import { defaultSchemaContext, formatQualifiedSubject, parseQualifiedSubject } from "../state/subject-name.ts";
 import type { RegistryOperationResult } from "./operation-result.ts";
 
 export const compatibilityLevels = [

@@ -2,7 +2,7 @@
  * The keys of the records in `_schemas`. Compaction compares bytes, so they are written exactly as Confluent's registry
  * and Karapace write them.
  */
-import { normalizeSubjectName } from "../state/subject-name.ts";
+import { normalizeSubjectName } from "./subject-name.ts";
 
 export type SchemasTopicKey =
   | { readonly keytype: "SCHEMA"; readonly subject: string; readonly version: number }

@@ -29,14 +29,14 @@ export {
   setMode,
 } from "../operations/settings.ts";
 export type { JsonObject } from "../records/stored-record.ts";
-export { RegistryError } from "../registry-error.ts";
-export type { SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
 export {
   defaultSchemaContext,
   formatQualifiedSubject,
   normalizeSubjectName,
   parseQualifiedSubject,
-} from "../state/subject-name.ts";
+} from "../records/subject-name.ts";
+export { RegistryError } from "../registry-error.ts";
+export type { SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
 export { type OpenRegistryOptions, openRegistry } from "./open-registry.ts";
 export { type RegistryAddress, registryUrlOf } from "./primary-election.ts";
 export { NotPrimaryError, RegistryService } from "./registry.ts";

@@ -3,7 +3,7 @@
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerFromOptions } from "@samsa/client/internals";
 import { createRealWorld, messageOf } from "@samsa/env";
-import { defaultSchemasTopic } from "../state/subject-name.ts";
+import { defaultSchemasTopic } from "../records/subject-name.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
 import { createSchemasTopic } from "../storage/schemas-topic.ts";
 import { electPrimary, type RegistryAddress } from "./primary-election.ts";

@@ -2,7 +2,7 @@
 import type { Kafka } from "@samsa/client";
 import { type RestoreResult, restoreSchemas } from "../operations/restore-schemas.ts";
 import type { SchemasTopicRecord } from "../records/stored-record.ts";
-import { defaultSchemasTopic } from "../state/subject-name.ts";
+import { defaultSchemasTopic } from "../records/subject-name.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
 import { createSchemasTopic } from "../storage/schemas-topic.ts";
 

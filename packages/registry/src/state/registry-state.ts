@@ -6,11 +6,11 @@
 import { parseRoundedJson } from "@samsa/values";
 import { decodeSchemasTopicKey, encodeSchemasTopicKey, type SchemasTopicKey } from "../records/record-key.ts";
 import { createTombstone, type JsonObject, type SchemasTopicRecord } from "../records/stored-record.ts";
+import { defaultSchemaContext, parseQualifiedSubject } from "../records/subject-name.ts";
 import { LegacyRecordKeyTracker } from "./alternative-key-encodings.ts";
 import { computeSchemaGuid } from "./schema-guid.ts";
 import { readSchemaRecordValue, type SchemaRecordValue } from "./schema-value.ts";
 import type { SchemaVersion, SchemaWithId } from "./stored-schema.ts";
-import { defaultSchemaContext, parseQualifiedSubject } from "./subject-name.ts";
 
 interface Identified extends SchemaWithId {
   readonly versions: Set<SchemaVersion>;
