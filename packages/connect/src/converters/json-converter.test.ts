@@ -59,3 +59,11 @@ test("the JSON converter writes a Date as its schema's logical type, and names t
   );
   await assert.rejects(written({ type: "int32" }, null), /a\[0\]: null is not allowed/);
 });
+
+test("the JSON converter reads an int64 beyond 2^53 exactly if it has an exponent or a fraction of zeros", () => {
+  const converter = new JsonConverter({ hasSchemas: true, decimals: "BASE64", replacesNull: false });
+  for (const number of ["1.790000000123457e18", "1790000000123457000.0"]) {
+    const bytes = Buffer.from(`{"schema":{"type":"int64"},"payload":${number}}`);
+    assert.equal(converter.fromBytes("t", bytes).value, 1_790_000_000_123_457_000n);
+  }
+});

@@ -5,7 +5,14 @@ import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
 import { decimalBytesToText, decimalScaleOf, formatDecimalAtScale } from "./decimals.ts";
 import { toJsonValue } from "./json-values.ts";
-import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "./value-mappers.ts";
+import {
+  listMapper,
+  mapEntriesOf,
+  structMapper,
+  toBytes,
+  toPrintedInteger,
+  type ValueMapper,
+} from "./value-mappers.ts";
 
 const schemaTexts = new WeakMap<Schema, string>();
 
@@ -80,6 +87,8 @@ function presentDecoder(schema: Schema, replacesNull: boolean): ValueMapper {
   switch (schema.type) {
     case "bytes":
       return toBytes;
+    case "int64":
+      return toPrintedInteger;
     case "float":
     case "double":
       return (value) =>

@@ -119,3 +119,7 @@ export function dateValueMapper({ type, name }: Schema): ValueMapper {
     return multiplyAdd(ms, 10 ** (named.digits - 3), 0);
   };
 }
+
+/** JSON's `1.790000000123457e18` is parsed as a double that prints these digits, but is another integer. */
+export const toPrintedInteger: ValueMapper = (value) =>
+  typeof value === "number" && Math.abs(value) >= 2 ** 53 && Math.abs(value) < 1e21 ? BigInt(String(value)) : value;

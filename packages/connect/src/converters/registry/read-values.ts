@@ -8,7 +8,14 @@ import {
   throwIfUnconvertible,
 } from "@samsa/values";
 import { decimalBytesToText, formatDecimalAtScale } from "../decimals.ts";
-import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "../value-mappers.ts";
+import {
+  listMapper,
+  mapEntriesOf,
+  structMapper,
+  toBytes,
+  toPrintedInteger,
+  type ValueMapper,
+} from "../value-mappers.ts";
 import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
 
 /** `isAvro`: the form of a value determines the branch of its union. Other unions are left as they are. */
@@ -55,7 +62,7 @@ function presentReaderOf(type: AnnotatedType, isAvro: boolean): ValueMapper {
         return type.kind === "float32" && typeof value === "number" ? shortestFloat32(value) : value;
       };
     default: {
-      if (type.encoding !== "message") return same;
+      if (type.encoding !== "message") return type.kind.endsWith("int64") || "digits" in type ? toPrintedInteger : same;
       const decode = createDecoder(type, typeOfDecodedValues(type));
       return (value) => throwIfUnconvertible(decode(value));
     }
