@@ -362,6 +362,101 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await tableEquals("routed", ["(2,1)", "(3,0)"]);
     await append("routed", [truncation, event("c", { id: 4, v: 0 })]);
     await tableEquals("routed", ["(2,1)", "(3,0)", "(4,0)"]);
+    await statusMatches(worker, "routed", /^RUNNING .* does not show/);
+  },
+
+  async "an update reaches the child table into which a trigger has moved the row of a parent with a primary key"() {
+    await sql.unsafe(`CREATE TABLE sorted (id int PRIMARY KEY, v int); CREATE TABLE sorted1 () INHERITS (sorted);
+      CREATE FUNCTION sort() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO sorted1 SELECT NEW.*; RETURN NULL; END';
+      CREATE TRIGGER sort BEFORE INSERT ON sorted FOR EACH ROW EXECUTE FUNCTION sort(); INSERT INTO sorted VALUES (1, 0)`);
+    await copy("sorted", [event("u", { id: 1, v: 1 })]);
+    await tableEquals("sorted", ["(1,1)"]);
+    assert.equal(await statusOf(worker, "sorted"), "RUNNING");
+  },
+
+  async "changes reach the first child table, which a trigger creates after an insertion of the same batch"() {
+    await sql.unsafe(`CREATE TABLE grown (v int);
+      CREATE FUNCTION grow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN CREATE TABLE IF NOT EXISTS grown1 () INHERITS (grown);
+        INSERT INTO grown1 SELECT NEW.*; DELETE FROM ONLY grown WHERE v = NEW.v; RETURN NULL; END';
+      CREATE TRIGGER grow AFTER INSERT ON grown FOR EACH ROW EXECUTE FUNCTION grow()`);
+    const update = (v: number): KeyAndValue => [null, { op: "u", source: {}, before: { v }, after: { v: v + 1 } }];
+    await copy("grown", [typed("integer", 1), update(1)]);
+    await tableEquals("grown", ["(2)"]);
+    await append("grown", [update(2)]);
+    await tableEquals("grown", ["(3)"]);
+  },
+
+  async "changes leave the child tables if the triggers of the parent cannot move rows"() {
+    await sql.unsafe(`CREATE TABLE stamped (id int PRIMARY KEY, v int); CREATE TABLE stamped1 () INHERITS (stamped);
+      CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.v = 7; RETURN NEW; END';
+      CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+      CREATE TRIGGER stamp BEFORE INSERT ON stamped FOR EACH ROW EXECUTE FUNCTION stamp();
+      CREATE TRIGGER audit AFTER INSERT ON stamped FOR EACH ROW EXECUTE FUNCTION audit(); INSERT INTO stamped1 VALUES (1, 0)`);
+    await copy("stamped", [truncation, event("c", { id: 2 })]);
+    await tableEquals("stamped", ["(1,0)", "(2,7)"]);
+    assert.equal(await statusOf(worker, "stamped"), "RUNNING");
+  },
+
+  async "changes reach the chunks of a TimescaleDB hypertable, which has no trigger"() {
+    await sql.unsafe(`CREATE SCHEMA _timescaledb_internal; CREATE TABLE metrics (id int, v int);
+      CREATE TABLE _timescaledb_internal._hyper_1_1_chunk () INHERITS (metrics);
+      INSERT INTO _timescaledb_internal._hyper_1_1_chunk VALUES (1, 0), (2, 0)`);
+    await copy("metrics", [event("d", { id: 1 }), event("u", { id: 2, v: 1 })]);
+    await tableEquals("metrics", ["(2,1)"]);
+  },
+
+  async "a view gets changes with a key, and the status explains why it gets no deletion without one"() {
+    await sql.unsafe(
+      "CREATE TABLE base (id int, v int); INSERT INTO base VALUES (1, 0), (2, 0); CREATE VIEW facade AS TABLE base",
+    );
+    const transient = [event("c", { id: 3, v: 0 }), event("d", { id: 3 })];
+    await copy("facade", [event("d", { id: 1 }), [{ id: 1 }, null], event("u", { id: 2, v: 1 }), ...transient]);
+    await tableEquals("base", ["(2,1)"]);
+    assert.equal(await statusOf(worker, "facade"), "RUNNING");
+    await append("facade", [[null, { op: "d", source: {}, before: { id: 2, v: 1 }, after: null }]]);
+    await statusMatches(worker, "facade", /is a view/);
+  },
+
+  async "the status says if the condition of a view or of a policy hides the row of a change"() {
+    await sql.unsafe("CREATE USER guest; GRANT ALL ON samsa_connect_offsets, samsa_connect_tables TO guest");
+    const checks = [event("u", { id: 1, v: 0 }), event("d", { id: 1 })].map(async (record, at) => {
+      await sql.unsafe(`CREATE TABLE hidden${at} (id int, v int); INSERT INTO hidden${at} VALUES (1, 0);
+        CREATE VIEW shown${at} AS SELECT * FROM hidden${at} WHERE v > 0;
+        GRANT ALL ON hidden${at} TO guest; ALTER TABLE hidden${at} ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY own ON hidden${at} USING (v > 0) WITH CHECK (true)`);
+      await copy(`shown${at}`, [record]);
+      await copy(`hidden${at}`, [record], { url: url.replace("//postgres", "//guest") });
+      for (const name of ["shown", "hidden"]) await statusMatches(worker, name + at, /^RUNNING .* does not show/);
+    });
+    await Promise.all(checks);
+  },
+
+  async "a foreign table gets changes, unless they would also hit rows in other partitions of its remote table"() {
+    await sql.unsafe(`CREATE EXTENSION postgres_fdw; CREATE TABLE whole (id int, v int);
+      CREATE SERVER own FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '127.0.0.1', port '${new URL(url).port}', dbname 'postgres');
+      CREATE USER MAPPING FOR postgres SERVER own OPTIONS (user 'postgres');
+      CREATE TABLE split (id int, v int) PARTITION BY LIST (id);
+      CREATE TABLE split1 PARTITION OF split FOR VALUES IN (1); CREATE TABLE split2 PARTITION OF split DEFAULT`);
+    for (const name of ["whole", "split"]) {
+      await sql.unsafe(`CREATE FOREIGN TABLE far_${name} (id int, v int) SERVER own OPTIONS (table_name '${name}');
+        INSERT INTO ${name} VALUES (1, 0), (2, 0)`);
+      await copy(`far_${name}`, [event("c", { id: 3, v: 0 })]);
+      await tableEquals(name, ["(1,0)", "(2,0)", "(3,0)"]);
+      await append(`far_${name}`, [event("d", { id: 1 }), event("u", { id: 3, v: 1 })]);
+    }
+    await tableEquals("whole", ["(2,0)", "(3,1)"]);
+    await statusMatches(worker, "far_split", /postgres_fdw/).finally(() =>
+      tableEquals("split", ["(1,0)", "(2,0)", "(3,0)"]),
+    );
+  },
+
+  async "the status names an update or a deletion that has neither a key nor old values"() {
+    const checks = Object.entries({ u: { v: 1 }, d: null }).map(async ([op, after]) => {
+      await sql.unsafe(`CREATE TABLE blind_${op} (v int); INSERT INTO blind_${op} VALUES (0)`);
+      await copy(`blind_${op}`, [[null, { op, source: {}, before: null, after }]]);
+      await statusMatches(worker, `blind_${op}`, /^RUNNING .* has no row with the old values/);
+    });
+    await Promise.all(checks);
   },
 
   async "a row that is inserted again gets its new identity, and the status names an identity that cannot be updated"() {

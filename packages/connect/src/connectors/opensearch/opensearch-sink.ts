@@ -133,7 +133,7 @@ class SearchWriter {
     const nameOf = (text: string): string => joinDocumentName(index.name, documentIdOfKey(text));
     const { key, record } = change;
     await index.generationOf(record);
-    if (key === undefined && change.isEnvelope && (change.before !== undefined || change.row === undefined)) {
+    if (key === undefined && change.altersRow) {
       this.#report(
         `The table of ${change.topic} has no key, so the index ${index.name} keeps the earlier documents of rows that are updated or deleted. Add a primary key, or set message.key.columns in the source.`,
       );

@@ -14,7 +14,7 @@ import {
 import { missingToastValuesWarning, supersededHeaderName } from "../row-changes/row-settings.ts";
 import { hasConflictingKeyField, missingPrimaryKeyErrorText, primaryKeyError } from "./key-problem.ts";
 import { isDecimalGuessed } from "./rounding.ts";
-import { RowWriteStatements } from "./row-statements.ts";
+import { missingRowWarning, RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
 import { readTableRules, reportCascadingDeletions, rowSecurityWarning } from "./table-rules.ts";
 import {
@@ -130,6 +130,8 @@ export class TargetTable {
     const replaced = new Set<string>();
     /** Rows that a later record deletes. */
     const superseded = new Set<string>();
+    /** The keys of the rows that an envelope deletes, and that earlier batches should have written. */
+    const expected: Row[] = [];
     const put = (change: RowChange, candidates: readonly (Row | undefined)[], row: Row | undefined): void => {
       const values = this.#keyValues(change, key, candidates);
       const identity = printJson(
@@ -138,6 +140,7 @@ export class TargetTable {
         ),
       );
       const before = newest.get(identity)?.row;
+      if (row === undefined && change.isEnvelope && !newest.has(identity)) expected.push(values);
       newest.delete(identity);
       if (row === undefined) superseded.delete(identity);
       else if (change.record.headers.some(({ key }) => key === supersededHeaderName)) superseded.add(identity);
@@ -176,6 +179,7 @@ export class TargetTable {
       [...this.#columns].some(([name, { isGenerated, isAlwaysIdentity }]) =>
         row.has(name) ? isAlwaysIdentity && !key.includes(name) : !isGenerated && !isComplete,
       );
+    await statements.verifyVisible(key, expected);
     await statements.delete(
       key,
       [...newest].flatMap(([identity, { key, row }]) =>
@@ -183,7 +187,11 @@ export class TargetTable {
       ),
     );
     const rows = [...newest.values()].flatMap(({ row }) => (row === undefined ? [] : [row]));
-    const canUpsert = key === this.#primaryKey && !this.#columns.get(key[0] ?? "")?.isKeyDeferrable;
+    const { mayMoveRows, includesChildren } = statements.rules;
+    const canUpsert =
+      key === this.#primaryKey &&
+      !this.#columns.get(key[0] ?? "")?.isKeyDeferrable &&
+      !(mayMoveRows && includesChildren);
     const temporary = new Set([...superseded].map((identity) => newest.get(identity)?.row));
     for (const [text, group] of Map.groupBy(rows, (row) => JSON.stringify([this.#namesIn(row), temporary.has(row)]))) {
       const [names, isTemporary] = JSON.parse(text) as [string[], boolean];
@@ -196,6 +204,7 @@ export class TargetTable {
       await statements.verifyIdentities(key, names, group);
     }
     await statements.verifyStoredKeys(key, rows);
+    await statements.verifyVisible(key, rows);
   }
 
   /** A tombstone does not show whether a text column has its key as a decimal or as an object, so it deletes both. */
@@ -243,7 +252,9 @@ export class TargetTable {
   async #applyKeyless(statements: RowWriteStatements, changes: readonly RowChange[]): Promise<void> {
     let names: readonly string[] = [];
     let rows: Row[] = [];
-    for (const { before, row, isEnvelope } of changes) {
+    for (const { key, before, row, isEnvelope, altersRow } of changes) {
+      if (altersRow && key === undefined && before === undefined)
+        this.#options.report(missingRowWarning(formatTableName(this.name)));
       // The tombstone after an envelope has nothing more to delete.
       this.#hasPlainRows = row === undefined ? this.#hasPlainRows : !isEnvelope;
       if (row === undefined && !isEnvelope && this.#hasPlainRows) {

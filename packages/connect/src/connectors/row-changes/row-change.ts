@@ -45,6 +45,8 @@ export interface RowChange {
   readonly isTruncate: boolean;
   /** The record is Debezium's envelope, so its key identifies a row of the source. */
   readonly isEnvelope: boolean;
+  /** The record is the envelope of an update or a deletion. */
+  readonly altersRow?: boolean;
   readonly record: SinkRecord;
 }
 
@@ -98,6 +100,7 @@ export function sinkRecordToRowChange(record: SinkRecord, decodesKeys: boolean):
     ...common,
     isEnvelope: true,
     isTruncate: op === "t",
+    altersRow: op === "u" || op === "d",
     source: parseSourceTable(source),
     row: op === "d" ? undefined : envelopeRow("after", after),
     before: key === undefined ? envelopeRow("before", before) : undefined,
