@@ -12,6 +12,12 @@ export interface KafkaReplayOptions extends ReplayedTopicSettings {
   readonly check?: (topic: { readonly partitions: number; readonly cleanupPolicy: string }) => void;
 }
 
+interface Comparison {
+  readonly detector: ReplacedLogDetector;
+  /** Set while the topic is read. Resolves to true, and makes reading fail, if the log of a partition is replaced. */
+  run: (() => Promise<boolean>) | undefined;
+}
+
 /** Brokers learn of a new topic a little later than the controller. */
 const newTopicTimeoutMs = 30_000;
 const newTopicPauseMs = 100;
@@ -22,6 +28,7 @@ export function createKafkaReplaySource(kafka: Kafka, { check, ...settings }: Ka
   const { name } = settings;
   let partitions: readonly number[] = [];
   let topicId: string | undefined;
+  const comparison: Comparison = { detector: new ReplacedLogDetector(kafka.cluster), run: undefined };
   return {
     name,
     get topicId() {
@@ -40,11 +47,13 @@ export function createKafkaReplaySource(kafka: Kafka, { check, ...settings }: Ka
       });
     },
     ends: () => offsetsOf(kafka, name, partitions, "latest"),
+    isReplaced: async () => (await comparison.run?.()) === true,
     async *read(signal) {
       yield* readFrom(
         kafka,
         name,
         await whenKnown(kafka, () => offsetsOf(kafka, name, partitions, "earliest")),
+        comparison,
         signal,
       );
     },
@@ -91,6 +100,7 @@ async function* readFrom(
   kafka: Kafka,
   topic: string,
   starts: ReadonlyMap<number, number>,
+  comparison: Comparison,
   signal: AbortSignal,
 ): AsyncGenerator<ReplayedBatch, void, undefined> {
   if (signal.aborted) return;
@@ -102,19 +112,27 @@ async function* readFrom(
     wake();
   };
   const lost = (reason: string) => () => fail(new KafkaError("OFFSET_OUT_OF_RANGE", reason));
+  const truncated = lost(`The last records of ${topic} were lost.`);
   const reader = kafka.partitionReader(
     { isolation: "read_committed" },
     {
       arrived: wake,
       outOfRange: lost(`The topic ${topic} was deleted, or its records were.`),
-      truncated: lost(`The last records of ${topic} were lost.`),
-      replacedLogs: new ReplacedLogDetector(kafka.cluster),
+      truncated,
+      replacedLogs: comparison.detector,
       failed: fail,
     },
   );
   signal.addEventListener("abort", wake);
   try {
     const states = Array.from(starts, ([partition, offset]) => reader.add({ topic, partition, offset }));
+    comparison.run = async () => {
+      const isReplaced = (await Promise.all(states.map((state) => comparison.detector.isReplaced(state)))).includes(
+        true,
+      );
+      if (isReplaced) truncated();
+      return isReplaced;
+    };
     while (!signal.aborted) {
       arrival = Promise.withResolvers();
       if (failure !== undefined) throw failure.error;
@@ -124,6 +142,7 @@ async function* readFrom(
       await arrival.promise;
     }
   } finally {
+    comparison.run = undefined;
     signal.removeEventListener("abort", wake);
     reader.close();
   }

@@ -33,6 +33,8 @@ export interface ReplaySource {
   /** Creates the topic if it does not exist. Rejects if it is unsuitable. */
   open(): Promise<EndOffsets>;
   ends(): Promise<EndOffsets>;
+  /** Whether the topic has other records than those that were read. `read` then throws. */
+  isReplaced?(): Promise<boolean>;
   /** Yields all records in order, and new ones until the signal is aborted. Throws if the topic has lost records. */
   read(signal: AbortSignal): AsyncIterable<ReplayedBatch>;
 }
@@ -104,7 +106,7 @@ export class ReplayedTopic {
       await this.#reach(ends);
       // The ends can show a loss before the reader notices it.
       const isShorter = positions.some(([partition, position]) => (ends.get(partition) ?? position) < position);
-      if (!isShorter && this.#failure === undefined) return;
+      if (!isShorter && !(await source.isReplaced?.()) && this.#failure === undefined) return;
       await sleep(clock, outdatedPollMs, { signal: this.#closing.signal });
       if (this.#end !== undefined) throw this.#end;
     }

@@ -71,6 +71,11 @@ export class FetchSession {
     return { sessionId: this.#id, sessionEpoch: this.epoch, hasIds: this.#hasIds, positions, forgotten };
   }
 
+  /** Whether the broker has opened the session, and no request has failed since. */
+  get isOpen(): boolean {
+    return this.epoch !== openingEpoch;
+  }
+
   /** Starts a new session with all partitions. */
   #begin(requested: readonly ConsumedPartitionState[]): void {
     this.identity = {};
@@ -90,7 +95,7 @@ export class FetchSession {
    */
   handleResponse({ errorCode: code, sessionId }: FetchResponse): boolean {
     if (code !== errorCode.NONE) {
-      const wasOpen = this.epoch !== openingEpoch;
+      const wasOpen = this.isOpen;
       this.lost();
       if (code === errorCode.FETCH_SESSION_ID_NOT_FOUND) this.#id = noSession;
       if (wasOpen && sessionCodes.has(code)) return false;

@@ -10,7 +10,7 @@ import { ReplacedLogDetector } from "./replaced-logs.ts";
 
 let node: RunningNode;
 before(async () => {
-  node = await startNode({ topics: { orders: 1, events: 1 } });
+  node = await startNode({ topics: { orders: 1, events: 1, visits: 1 } });
 });
 after(() => node?.stop());
 
@@ -50,4 +50,33 @@ test("a reader continues with a warning if a broker without fetch sessions retur
   assert.equal(state.take()?.value?.toString(), "new");
   assert.match(warnings.join(), /before offset 1 of events-0 has changed/);
   reader.close();
+});
+
+test("another batch before the position is a replaced log if the broker has offered a fetch session before", async () => {
+  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  const producer = kafka.producer();
+  await producer.send("visits", { value: "old" });
+  const replacedLogs = new ReplacedLogDetector(kafka.cluster);
+  let event = Promise.withResolvers<string>();
+  const reader = kafka.partitionReader(
+    {},
+    {
+      arrived: () => event.resolve("arrived"),
+      outOfRange: () => event.resolve("replaced"),
+      failed: (error) => event.reject(error),
+      replacedLogs,
+    },
+  );
+  const state = reader.add({ topic: "visits", partition: 0, offset: 0 });
+  await event.promise;
+  while (state.hasReady) state.take();
+  event = Promise.withResolvers();
+  replacedLogs.expect(state, 1, 0);
+  // The broker has restarted, and its session cache is full.
+  state.requested?.session.lost();
+  alterResponses(kafka, { Fetch: (response) => Object.assign(response, { sessionId: 0 }) });
+  await producer.send("visits", { value: "new" });
+  const outcome = await event.promise;
+  reader.close();
+  assert.equal(outcome, "replaced");
 });

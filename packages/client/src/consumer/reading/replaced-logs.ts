@@ -40,6 +40,8 @@ export class ReplacedLogDetector {
   /** The `identity` of the session in which each partition was compared. */
   readonly #compared = new WeakMap<ConsumedPartitionState, object>();
   readonly #notComparable = new WeakSet<ConsumedPartitionState>();
+  /** Whether the cluster has ever opened a fetch session. A later response without one comes from a full cache. */
+  #hasSessions = false;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -71,6 +73,7 @@ export class ReplacedLogDetector {
    * log is replaced, and a retriable one if that is still unknown. Never rejects.
    */
   async findErrors(response: FetchResponse, session: FetchSession): Promise<Map<FetchResponsePartitionData, number>> {
+    this.#hasSessions ||= response.sessionId !== 0;
     const due: [FetchResponsePartitionData, FetchSessionPartition][] = [];
     for (const { topic, topicId, partitions } of response.responses) {
       for (const data of partitions) {
@@ -87,7 +90,7 @@ export class ReplacedLogDetector {
         const [data, requested] = next;
         const matches = await this.#matchesLog(requested);
         if (matches === true) this.#compared.set(requested.state, session.identity);
-        else if (matches === false && response.sessionId === 0) this.#stopComparing(requested);
+        else if (matches === false && !this.#hasSessions) this.#stopComparing(requested);
         else if (matches === false) {
           errors.set(data, errorCode.OFFSET_OUT_OF_RANGE);
           // The fetcher asks twice, and the next response of this session would leave out an idle partition.
@@ -97,6 +100,14 @@ export class ReplacedLogDetector {
     };
     await Promise.all(Array.from({ length: Math.min(due.length, readsAtOnce) }, compareNext));
     return errors;
+  }
+
+  /** Compares at once, for callers that cannot wait for the next fetch session. Never rejects. */
+  async isReplaced(state: ConsumedPartitionState): Promise<boolean> {
+    const { requested, fetchOffset: offset } = state;
+    if (!this.#hasSessions || requested === undefined || offset === undefined) return false;
+    if (requested.session.isOpen && this.#compared.get(state) === requested.session.identity) return false;
+    return (await this.#matchesLog({ ...requested, offset })) === false;
   }
 
   /**
