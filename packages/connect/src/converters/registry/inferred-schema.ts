@@ -34,6 +34,7 @@ export function widenSchema(known: Schema | undefined, value: unknown, isSanitiz
   if (known?.type === "double") return known;
   if (known?.type === "float")
     return parseFloatExactly(printUnquotedJson(value), "float32") === undefined ? { type: "double", optional } : known;
+  if (known === undefined && Object.is(value, -0)) return { type: "double", optional };
   const isInteger = typeof value === "bigint" || Number.isSafeInteger(value);
   return isInteger ? among(known, ["int64", "int32", "int16", "int8"], "int64") : { type: "double", optional };
 }

@@ -2,6 +2,7 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import {
   createDecoder,
+  isPlainObject,
   isRawJsonNumber,
   printUnquotedJson,
   shortestFloat32,
@@ -18,38 +19,37 @@ import {
 } from "../value-mappers.ts";
 import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
 
-/** `isAvro`: the form of a value determines the branch of its union. Other unions are left as they are. */
-export function registryValueReader(type: AnnotatedType, isAvro: boolean): ValueMapper {
-  const change = presentReaderOf(withoutDebeziumLogicalType(type), isAvro);
+export function registryValueReader(type: AnnotatedType): ValueMapper {
+  const change = presentReaderOf(withoutDebeziumLogicalType(type));
   return (value) => (value === null || value === undefined ? null : change(value));
 }
 
 const same: ValueMapper = (value) => value;
 
-function presentReaderOf(type: AnnotatedType, isAvro: boolean): ValueMapper {
+function presentReaderOf(type: AnnotatedType): ValueMapper {
   switch (type.kind) {
     case "struct":
       return structMapper(
         type.fields.map(({ name, property = name, type }) => ({
           from: property,
           to: name,
-          change: registryValueReader(type, isAvro),
+          change: registryValueReader(type),
         })),
       );
     case "list":
-      return listMapper(registryValueReader(type.items, isAvro));
+      return listMapper(registryValueReader(type.items));
     case "map": {
-      const read = registryValueReader(type.values, isAvro);
+      const read = registryValueReader(type.values);
       const entriesOf = (value: unknown): (readonly [unknown, unknown])[] =>
         Array.isArray(value) ? value.map((entry) => [entry.key, entry.value]) : mapEntriesOf(value);
       return (value) => Object.fromEntries(entriesOf(value).map(([key, item]) => [printUnquotedJson(key), read(item)]));
     }
     case "union":
-      return isAvro ? avroUnionReader(type) : same;
+      return type.encoding === "named" || type.hasDistinctForms ? avroUnionReader(type) : jsonBranchReader(type);
     case "decimal": {
       // The declared precision is not checked, because the text has room for all digits.
       const { scale, encoding } = type;
-      if (encoding === "message") return presentReaderOf({ kind: "numeric", encoding }, isAvro);
+      if (encoding === "message") return presentReaderOf({ kind: "numeric", encoding });
       return (value) =>
         encoding === "bytes" ? decimalBytesToText(toBytes(value), scale) : formatDecimalAtScale(value, scale);
     }
@@ -71,20 +71,58 @@ function presentReaderOf(type: AnnotatedType, isAvro: boolean): ValueMapper {
 
 function avroUnionReader({ branches, encoding }: Extract<AnnotatedType, { kind: "union" }>): ValueMapper {
   if (encoding === "named") {
-    const readers = new Map(
-      branches.map(({ name, property = name, type }) => [property, registryValueReader(type, true)]),
-    );
+    const readers = new Map(branches.map(({ name, property = name, type }) => [property, registryValueReader(type)]));
     return (value) =>
       Object.fromEntries(mapEntriesOf(value).map(([name, each]) => [name, (readers.get(String(name)) ?? same)(each)]));
   }
   const readers = new Map(
-    branches.map(({ type }) => [formOfType(withoutDebeziumLogicalType(type)), registryValueReader(type, true)]),
+    branches.map(({ type }) => [formOfType(withoutDebeziumLogicalType(type)), registryValueReader(type)]),
   );
   return (value) => {
     if (typeof value !== "object") return value;
     return (readers.get(ArrayBuffer.isView(value) ? "bytes" : Array.isArray(value) ? "list" : "object") ?? same)(value);
   };
 }
+
+/** Within a union of JSON Schema, a value keeps its form and all properties. Only base64 decimals and integers are read. */
+function jsonBranchReader(given: AnnotatedType): ValueMapper {
+  const type = withoutDebeziumLogicalType(given);
+  switch (type.kind) {
+    case "union": {
+      // The branches have the names of JSON's types.
+      const readers = new Map(type.branches.map(({ name, type }) => [name, jsonBranchReader(type)]));
+      return (value) =>
+        (readers.get(Array.isArray(value) ? "array" : typeof value === "number" ? "integer" : typeof value) ?? same)(
+          value,
+        );
+    }
+    case "struct":
+      return propertiesReader(new Map(type.fields.map(({ name, type }) => [name, jsonBranchReader(type)])), same);
+    case "map": {
+      const read = jsonBranchReader(type.values);
+      if (type.encoding !== "entries") return propertiesReader(new Map(), read);
+      return itemsReader(propertiesReader(new Map([["value", read]]), same));
+    }
+    case "list":
+      return itemsReader(jsonBranchReader(type.items));
+    default:
+      return type.kind === "int64" || "digits" in type || (type.kind === "decimal" && type.encoding === "bytes")
+        ? registryValueReader(type)
+        : same;
+  }
+}
+
+const itemsReader =
+  (read: ValueMapper): ValueMapper =>
+  (value) =>
+    Array.isArray(value) ? value.map(read) : value;
+
+const propertiesReader =
+  (readers: ReadonlyMap<string, ValueMapper>, other: ValueMapper): ValueMapper =>
+  (value) =>
+    isPlainObject(value)
+      ? Object.fromEntries(Object.entries(value).map(([name, each]) => [name, (readers.get(name) ?? other)(each)]))
+      : value;
 
 /** A union whose values do not name their branch has at most one branch of each form. */
 function formOfType(type: AnnotatedType): "bytes" | "list" | "object" | undefined {

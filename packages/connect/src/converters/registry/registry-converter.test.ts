@@ -553,3 +553,41 @@ test("the Protobuf converter reports fields that the record's schema lacks, only
   await assert.rejects(lossOf(80, 5, 10, 0), /the field a has another type/);
   assert.equal(await lossOf(8, 1), undefined);
 });
+
+test("the JSON Schema converter reads decimals and large integers in a union exactly, and keeps the rest as it is", async () => {
+  const price = { type: "string", title: `${connect}Decimal`, "connect.parameters": { scale: "2" } };
+  const [text, integer] = [{ type: "string" }, { type: "integer" }];
+  const card = { type: "object", properties: { price, id: integer } };
+  const large = 1_790_000_000_123_457_000n;
+  const cases = [
+    [[price, integer], '"1234"', "-26588.24", [0, -2658824n]],
+    [[price, integer], "1.790000000123457e18", large, [1, large]],
+    [[{ ...price, type: "number" }, text], "12.3", 12.3, [0, 1230n]],
+    [[{ ...price, type: "number" }, text], '"007"', "007", [1, "007"]],
+    [[text, { type: "array", items: integer }], "[1.790000000123457e18]", [large], [1, [large]]],
+    [[text, card], '{"price":"BM4=","note":null}', { price: "12.30", note: null }, [1, [1230n, null]]],
+    [
+      [text, { type: "object", additionalProperties: price }],
+      '{"a":"BM4="}',
+      { a: "12.30" },
+      [1, new Map([["a", 1230n]])],
+    ],
+  ] as const;
+  for (const [at, [oneOf, json, value, decoded]] of cases.entries()) {
+    const id = registry.add(`one-of-${at}-value`, JSON.stringify({ oneOf }), { schemaType: "JSON" });
+    const read = await readWithId("json-schema", id, [...Buffer.from(json)]);
+    assert.deepEqual([read.value, createDecoder(read.logical!)(read.value)], [value, decoded]);
+  }
+});
+
+test("the Avro converter does not declare a string as a decimal if their union has both", async () => {
+  const price = { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 };
+  const read = await readWithId("avro", registry.add("codes-value", JSON.stringify([price, "string"])), [2, 4, 48, 55]);
+  assert.deepEqual(createDecoder(read.logical!, { kind: "string" })(read.value), "07");
+});
+
+test("the Avro converter keeps the sign of -0 in a new field of a schemaless value", async () => {
+  const converter = converterNamed("avro");
+  const bytes = await converter.toBytes("signed-zero", { value: { change: -0 } });
+  assert.deepEqual((await converter.fromBytes("signed-zero", bytes)).value, { change: -0 });
+});

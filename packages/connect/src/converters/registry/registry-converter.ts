@@ -86,10 +86,7 @@ export class RegistryConverter implements Converter {
 
 /** If Connect has no schema for a field, such as a union, the record has none, and `logical` has the types. */
 function readerFor(type: AnnotatedType, format: string | undefined): Reader {
-  const [schema, change] = [
-    registryTypeToConnectSchema(type),
-    registryValueReader(type, (format ?? "AVRO") === "AVRO"),
-  ];
+  const [schema, change] = [registryTypeToConnectSchema(type), registryValueReader(type)];
   const described = schema === undefined ? { schema, logical: typeOfDecodedValues(type) } : { schema };
   const findLoss = createConversionLossCheck(type, format === "JSON");
   return (plain) => {

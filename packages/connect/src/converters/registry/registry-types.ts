@@ -132,8 +132,17 @@ export function typeOfDecodedValues(type: AnnotatedType): Type {
       return type.base
         ? typeOfDecodedValues(type.base)
         : { kind: "map", keys: type.keys, values: typeOfDecodedValues(type.values) };
-    case "union":
-      return { ...type, branches: type.branches.map((each) => ({ ...each, type: typeOfDecodedValues(each.type) })) };
+    case "union": {
+      const branches = type.branches.map((each) =>
+        each.type.kind === "decimal" && each.type.encoding === "number"
+          ? each
+          : { ...each, type: typeOfDecodedValues(each.type) },
+      );
+      // Beside a string, the text of a decimal is only text. Otherwise the string 007 would be read as a number.
+      const hasString = type.encoding !== "named" && branches.some((each) => each.type.kind === "string");
+      const isText = (branch: Type): boolean => branch.kind === "decimal" && branch.encoding === "text";
+      return { ...type, branches: branches.filter((each) => !hasString || !isText(each.type)) };
+    }
     case "decimal":
       return { kind: "decimal", precision: type.precision, scale: type.scale, encoding: "text" };
     case "numeric":
