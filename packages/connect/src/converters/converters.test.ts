@@ -25,6 +25,12 @@ test("the float and double converters refuse a number that they would round, unl
   assert.ok(write("float", { schema: { type: "float" }, value: 1 / 3 }));
 });
 
+test("the long converter refuses a schemaless double whose printed digits are not its integer", () => {
+  const converter = numberConverters.find(({ names }) => names[0] === "long")?.create({}, {} as ConverterContext);
+  assert.throws(() => converter?.toBytes("", { value: 1.790000000123457e18 }), /may be rounded/);
+  for (const value of [7, 1e18, 1_790_000_000_123_457_000n]) assert.ok(converter?.toBytes("", { value }));
+});
+
 test("the default converter reads an object as plain JSON if its schema field is not a Connect schema", () => {
   const value = { schema: { type: "object" }, payload: { a: 1 } };
   assert.deepEqual(read(value), { value });

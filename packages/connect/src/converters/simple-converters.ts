@@ -2,6 +2,7 @@
 import { createDecoder, normalizeInteger, shortestFloat32, throwIfUnconvertible, toBufferView } from "@samsa/values";
 import type { SchemaType } from "../connector/index.ts";
 import { type Converter, type ConverterPlugin, defineConverterPlugin } from "./converter.ts";
+import { throwConversionError, toPrintedInteger } from "./value-mappers.ts";
 import { valueToTextBytes } from "./value-text.ts";
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -102,6 +103,8 @@ function isOfType(value: unknown, type: SchemaType): boolean {
   return typeof value === "number" && (type === "float" || type === "double" || Number.isInteger(value));
 }
 
+const printsItsInteger = (value: number): boolean => BigInt(toPrintedInteger(value) as number) === BigInt(value);
+
 const floatKinds: Partial<Record<SchemaType, "float32" | "float64">> = { float: "float32", double: "float64" };
 
 function numberConverter({ type, size, write, read }: NumberFormat & { readonly type: SchemaType }): Converter {
@@ -116,6 +119,8 @@ function numberConverter({ type, size, write, read }: NumberFormat & { readonly 
         throw new Error(
           `The converter can only write values of the type ${type}. Cast the value, or choose another converter.`,
         );
+      if (type === "int64" && schema === undefined && !printsItsInteger(value as number))
+        throwConversionError(value, "is a double, which may be rounded. Write it without a point or an exponent");
       const decodeFloat = schema?.type.startsWith("int") ? ofInteger : ofNumber;
       if (decodeFloat !== undefined && schema?.type !== type) throwIfUnconvertible(decodeFloat(value));
       const bytes = Buffer.alloc(size);

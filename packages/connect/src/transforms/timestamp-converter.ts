@@ -77,7 +77,7 @@ function timeMsOf(data: Data, forms: TimeForms): number {
   const offset = isDeclared && number < 0 ? nanosecondsPerMs - 1n : 0n;
   let timeMs: number;
   if (type?.kind === "date") timeMs = Number(number) * dayMs;
-  else if (typeof value === "bigint" || Number.isInteger(value))
+  else if (typeof value === "bigint" || Number.isSafeInteger(value))
     timeMs = Number((BigInt(number) * unit - offset) / nanosecondsPerMs);
   else timeMs = timeMsOfFraction(printJson(value), unit);
   if (!Number.isSafeInteger(timeMs)) throw notTime();

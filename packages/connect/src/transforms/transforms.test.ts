@@ -656,3 +656,8 @@ test("Cast gives a Date the same integer as its milliseconds", () => {
   const cast = chainOf({ type: "Cast", spec: "int32" });
   assert.equal(written(cast(recordOf(new Date(2 ** 40 + 5)))), "5");
 });
+
+test("TimestampConverter reads nanoseconds that JSON has with an exponent by their digits", () => {
+  const convert = chainOf({ type: "TimestampConverter", "target.type": "Timestamp", "unix.precision": "nanoseconds" });
+  assert.equal(written(convert(recordOf(parseLosslessJson("1.790000000121e18")))), "1790000000121");
+});
