@@ -493,3 +493,9 @@ test("a missing Protobuf list stays empty if every object inherits a method with
   const source = proto("repeated int32 constructor = 1; repeated M has_own_property = 2;");
   assert.deepEqual(write(source, {}), hex(""));
 });
+
+test("JSON Schema validation names the fault of a nullable value instead of asking for null", () => {
+  const list = { type: "array", items: { type: "string" } };
+  assert.throws(() => write(json({ oneOf: [{ type: "null" }, list] }), [1]), /\/0: must be string/);
+  assert.throws(() => write(json({ type: "null" }), 1), /must be null/);
+});

@@ -79,7 +79,9 @@ function compile(source: SchemaSource, options: Options): JsonValidator {
   return (value, length) => {
     stepsLeft = freeSteps + stepsPerCharacter * length;
     const isValid = isBacktracking ? withTimeout(() => validate(value)) : validate(value);
-    return isValid ? undefined : formatValidationError(validate.errors?.[0]);
+    if (isValid) return undefined;
+    // The first alternative of an optional value is often null, which is not what the writer meant.
+    return formatValidationError(validate.errors?.find(({ params }) => params.type !== "null") ?? validate.errors?.[0]);
   };
 }
 
