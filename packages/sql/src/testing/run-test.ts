@@ -110,7 +110,10 @@ function assertValues(
   for (const [index, column] of columns.entries()) {
     const expression = values[index];
     if (expression === undefined) continue;
-    const expected = evaluateForColumn(expression, column, context);
+    const losses = new Set<string>();
+    const expected = evaluateForColumn(expression, column, context, losses);
+    const [unknownField] = /^.* has no field [^,]*/m.exec([...losses].join("\n")) ?? [];
+    if (unknownField !== undefined) throw new StatementError(expression, `${unknownField}.`);
     const actual = row.get(column.name) ?? null;
     if (isSameValue(expected, actual)) continue;
     const shown = actual === null ? "NULL" : formatSqlValue(actual, column.type);

@@ -342,3 +342,11 @@ test("a SQL test starts a deleted topic anew, and its failure shows the reported
   );
   assert.match(String(await run(`${unfit} ASSERT VALUES r VALUES (1);`)), /^Line 2.*Record 1 of R cannot be read/);
 });
+
+test("ASSERT VALUES fails if the expected STRUCT has a field that the column lacks", async () => {
+  const functions = createFunctionRegistry(createSimulation({ seed: 1 }).world("sql"), []);
+  const text = `CREATE STREAM s (v STRUCT<a INT>) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='JSON');
+    INSERT INTO s VALUES (STRUCT(a := 1)); ASSERT VALUES s VALUES (STRUCT(a := 1, b := 2));`;
+  const { failure } = await runSqlTest({ name: "", text, failure: undefined }, functions, String);
+  assert.match(String(failure), /V has no field B/);
+});
