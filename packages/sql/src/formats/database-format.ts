@@ -16,6 +16,9 @@ import {
   rowTypeOfEnvelope,
 } from "@samsa/values";
 import type { ChangeEnvelopeKind } from "../sources/source.ts";
+import { isSameValue } from "../values/comparing.ts";
+import type { Row, SqlValue } from "../values/sql-value.ts";
+import { formatSqlValue } from "../values/value-text.ts";
 import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
 import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
 import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
@@ -84,28 +87,27 @@ export function changeEventKeyReader(
   };
 }
 
-/** The reader adds to `notes`. A deletion has the row of `before`. */
+/** The reader adds to `notes`, and expects the key columns in the row, from `keysAt`. A deletion has the row of `before`. */
 export function changeEventValueReader(
   settings: FormatSettings,
   { keys, columns }: Readonly<Record<"keys" | "columns", readonly FormatColumn[]>>,
   envelope: ChangeEnvelopeKind,
-  { types, notes }: ReaderOptions,
+  { types, notes, keysAt }: ReaderOptions & { readonly keysAt: number },
 ): Decode {
   const documentOf = documentsOf(settings);
   if (documentOf === undefined) throw new Error(`ENVELOPE needs JSON or a format with a schema, not ${settings.name}.`);
   const report = (loss: string): void => void notes.losses.add(loss);
   const ignored = [operationColumnName, ...keys.map(({ name }) => name.toUpperCase())];
   const check = { part: "value", ignored, hasAllFields: true } as const;
-  const read = createDocumentRowReader(
-    columns,
-    envelope === "DEBEZIUM" || hasWrappedColumns(settings, columns, "value"),
-    {
-      written: types?.value,
-      guard: guardOf(types, notes),
-      report,
-      check,
-    },
-  );
+  const isWrapped = envelope === "DEBEZIUM" || hasWrappedColumns(settings, columns, "value");
+  const options = { written: types?.value, guard: guardOf(types, notes), report, check };
+  const readColumns = createDocumentRowReader(columns, isWrapped, options);
+  const checkKeys = isWrapped && keys.length > 0 ? hiddenFieldCheck(keys, types, report) : undefined;
+  const read: typeof readColumns = (document, row, from) => {
+    readColumns(document, row, from);
+    // The row of a deletion can have defaults instead of its values.
+    if (notes.operation !== "d") checkKeys?.(document, row, keysAt);
+  };
   const fields = ["before", "after"].map((name) => ({ name, type: structTypeOfColumns(columns) }));
   const rowTypeOf = memoizeByType((type: AnnotatedType | undefined) => ({
     row: type && rowTypeOfEnvelope(type.withEncodings?.({ kind: "struct", fields }) ?? type),
@@ -126,6 +128,38 @@ export function changeEventValueReader(
     else if (plain.op !== "d" && plain.op !== "t")
       throw new Error(`The change event with op '${plain.op}' has no row in its field 'after'.`);
     if (operationAt >= 0) row[from + operationAt] = plain.op;
+  };
+}
+
+/** A key column hides the value's field of the same name. Reports such a field unless it repeats the key. */
+function hiddenFieldCheck(
+  keys: readonly FormatColumn[],
+  types: RecordTypes | undefined,
+  report: (loss: string) => void,
+): (document: DecodedDocument, row: Row, keysAt: number) => void {
+  const isPlaceholder = placeholderPredicate(types?.placeholder);
+  const reportField = (index: number, text: string): null => {
+    report(`${keys[index]?.name} is read from the key, but the value has another one: ${text}`);
+    return null;
+  };
+  const readFields = createDocumentRowReader(keys, true, {
+    written: types?.value,
+    guard: (read, index) => (plain) => {
+      try {
+        return isPlaceholder(plain) ? null : read(plain);
+      } catch (error) {
+        return reportField(index, messageOf(error));
+      }
+    },
+  });
+  const fields: SqlValue[] = keys.map(() => null);
+  return (document, row, keysAt) => {
+    readFields(document, fields.fill(null), 0);
+    for (const [index, { type }] of keys.entries()) {
+      const field = fields[index] ?? null;
+      if (field !== null && !isSameValue(field, row[keysAt + index] ?? null))
+        reportField(index, formatSqlValue(field, type));
+    }
   };
 }
 

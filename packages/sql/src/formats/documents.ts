@@ -59,6 +59,12 @@ export function createDocumentRowReader(
   options: JsonReaderOptions,
 ): (document: DecodedDocument, row: SqlValue[], from: number) => void {
   const single = isWrapped ? undefined : columns[0];
+  const intoRow = (given: (plain: unknown) => SqlValue): ColumnsReader => {
+    const read = options.guard?.(given, 0) ?? given;
+    return (plain, row, from) => {
+      row[from] = read(plain);
+    };
+  };
   const ofJson = memoizeByType((schema): ColumnsReader => {
     const own = {
       ...options,
@@ -90,12 +96,6 @@ export function createDocumentRowReader(
   };
 }
 
-function intoRow(read: (plain: unknown) => SqlValue): ColumnsReader {
-  return (plain, row, from) => {
-    row[from] = read(plain);
-  };
-}
-
 const anyJson: Type = { kind: "json", encoding: "inline" };
 
 /** Partitions of one topic can be at different versions of a table. */
@@ -109,7 +109,8 @@ export function createJsonDocumentParser(): (bytes: Buffer) => DecodedDocument {
     const isPair = isPlainObject(plain) && "payload" in plain && Object.keys(plain).length === 2;
     if (isPair && plain.schema === null)
       return { plain: plain.payload, type: undefined, isJson: true, hasPayload: true };
-    if (!isPair || !isPlainObject(plain.schema)) return { plain, type: undefined, isJson: true };
+    if (!isPair || !isPlainObject(plain.schema) || !isConnectTypeName(plain.schema.type))
+      return { plain, type: undefined, isJson: true };
     const text = JSON.stringify(plain.schema);
     const type = types.get(text) ?? typeOfConnectSchema(plain.schema);
     types.set(text, type);
@@ -124,6 +125,9 @@ const connectTypes: ReadonlyMap<unknown, Type> = new Map<string, Type>([
   ["float", { kind: "float32" }],
   ["double", { kind: "float64" }],
 ]);
+
+const isConnectTypeName = (name: unknown): boolean =>
+  connectTypes.has(name) || name === "struct" || name === "array" || name === "map";
 
 /** The nesting is limited by the parser of JSON. */
 function typeOfConnectSchema(schema: unknown): Type {

@@ -48,7 +48,7 @@ function withPayloadReport(
   columns: readonly FormatColumn[],
   { report }: FormatReadOptions,
 ): FieldRenameDetector | undefined {
-  if (report === undefined || columns.some(({ name }) => name.toUpperCase() === "PAYLOAD")) return detectRenames;
+  if (report === undefined || columns.some(({ name }) => /^(schema|payload)$/i.test(name))) return detectRenames;
   let isReported = false;
   return (names) => {
     detectRenames?.(names);

@@ -46,11 +46,16 @@ export interface RowReader {
 export function createRowReader(source: DataSource): RowReader {
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
   const notes: ChangeEventMetadata = { operation: undefined, isTombstone: false, unchanged: [], losses: new Set() };
-  const decodersFor = memoizeByTypesHeader(source, (types) => decodersOf(source, types, notes));
   const headersAt = columnsWithRole(source, "value").length;
   const timeAt = headersAt + headerColumns.length;
   const keysAt = timeAt + 3;
   const width = keysAt + columnsWithRole(source, "key").length + (source.window === undefined ? 0 : 2);
+  const decodersFor = memoizeByTypesHeader(source, (types) => decodersOf(source, types, notes, keysAt));
+  // Kafka Connect's JsonConverter writes a deletion as `null` if the record has a schema.
+  const isDeletedByNull =
+    source.kind === "TABLE" &&
+    source.valueFormat.name === "JSON" &&
+    hasWrappedColumns(source.valueFormat, columnsWithRole(source, "value"), "value");
   return {
     keysAt,
     timeAt,
@@ -58,15 +63,17 @@ export function createRowReader(source: DataSource): RowReader {
     notes,
     read(key, value, headers = noHeaders) {
       notes.operation = undefined;
-      notes.isTombstone = value === undefined;
+      notes.isTombstone =
+        value === undefined || (isDeletedByNull && value.length === jsonNull.length && jsonNull.equals(value));
       if (notes.unchanged.length > 0) notes.unchanged.length = 0;
       if (notes.losses.size > 0) notes.losses.clear();
       const decoders = decodersFor(headers);
       const row = new Array<SqlValue>(width).fill(null);
-      if (value !== undefined) decoders.value(toBufferView(value), row, 0, recordOriginFromHeaders("value", headers));
-      if (key === null) return row;
-      decoders.key?.(toBufferView(keyWithoutWindow(key)), row, keysAt, recordOriginFromHeaders("key", headers));
-      if ("startMs" in key) {
+      if (key !== null)
+        decoders.key?.(toBufferView(keyWithoutWindow(key)), row, keysAt, recordOriginFromHeaders("key", headers));
+      if (value !== undefined && !notes.isTombstone)
+        decoders.value(toBufferView(value), row, 0, recordOriginFromHeaders("value", headers));
+      if (key !== null && "startMs" in key) {
         row[width - 2] = key.startMs;
         row[width - 1] = key.endMs;
       }
@@ -82,6 +89,7 @@ export function createRowReader(source: DataSource): RowReader {
 }
 
 const noHeaders: readonly RecordHeader[] = [];
+const jsonNull = Buffer.from("null");
 
 interface Decoders {
   /** Undefined without key columns. */
@@ -117,7 +125,12 @@ export function declaredKeyType(source: DataSource, types: RecordTypes | undefin
   return isBare ? (field?.type ?? types?.key) : types?.key;
 }
 
-function decodersOf(source: DataSource, types: RecordTypes | undefined, notes: ChangeEventMetadata): Decoders {
+function decodersOf(
+  source: DataSource,
+  types: RecordTypes | undefined,
+  notes: ChangeEventMetadata,
+  keysAt: number,
+): Decoders {
   const { keyFormat, valueFormat, envelope } = source;
   const [keys, values] = [columnsWithRole(source, "key"), columnsWithRole(source, "value")];
   if (envelope !== undefined)
@@ -126,7 +139,7 @@ function decodersOf(source: DataSource, types: RecordTypes | undefined, notes: C
         keys.length === 0
           ? undefined
           : changeEventKeyReader(keyFormat, keys, { types, notes, isPrimary: source.kind === "TABLE" }),
-      value: changeEventValueReader(valueFormat, { keys, columns: values }, envelope, { types, notes }),
+      value: changeEventValueReader(valueFormat, { keys, columns: values }, envelope, { types, notes, keysAt }),
     };
   const report = (loss: string): void => void notes.losses.add(loss);
   const ofValue = types?.envelope !== undefined && types.value ? debeziumEnvelopeType(types.value) : types?.value;

@@ -122,8 +122,9 @@ export class SourceChangeDecoder {
       if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
       const ownKey = key && (this.#normalizeKey?.(key, headers, this.#addLoss) ?? this.#keyOf(key, row));
       this.#reportLosses();
-      if (ownKey === null && value !== null && this.#source.kind === "TABLE") this.#report(keylessRowWarning);
-      return { key: ownKey, row: value === null ? null : row };
+      const { isTombstone } = this.#reader.notes;
+      if (ownKey === null && !isTombstone && this.#source.kind === "TABLE") this.#report(keylessRowWarning);
+      return { key: ownKey, row: isTombstone ? null : row };
     } catch (error) {
       this.#reportLosses();
       this.#report(messageOf(error));

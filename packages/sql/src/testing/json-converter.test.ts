@@ -9,7 +9,7 @@ import type { TestService } from "./test-service.ts";
 const struct = (...names: string[]) => ({ type: "struct", fields: names.map((field) => ({ field, type: "int32" })) });
 const keyOf = (id: number) => ({ schema: struct("id"), payload: { id } });
 const rowOf = (id: number, n: number) => ({ schema: struct("id", "n"), payload: { id, n } });
-const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
+const json = (value: unknown): Buffer => (Buffer.isBuffer(value) ? value : Buffer.from(JSON.stringify(value)));
 
 async function open(context: TestContext, create: string, ...records: [unknown, unknown][]): Promise<TestService> {
   const service = openTestService();
@@ -85,4 +85,69 @@ test("a payload that no column reads is also reported with the header samsa.type
     await queryRowsAsJson(service, "SELECT * FROM t;");
     assert.match(String(service.problems[0]?.reason), /ENVELOPE = 'UNWRAPPED'/);
   }
+});
+
+test("the JSON null deletes the row of a table without ENVELOPE", async (context) => {
+  for (const more of ["", ", TIMESTAMP='n'"]) {
+    const create = `CREATE TABLE t (id INT PRIMARY KEY, n BIGINT) WITH (KAFKA_TOPIC='t', FORMAT='JSON'${more});`;
+    await assertRows(await open(context, create, [1, { n: 5 }], [2, { n: 6 }], [1, null]), "[2,6]");
+  }
+});
+
+test("keys that look like numbers are inferred as text, unless a listed key column is a number", async (context) => {
+  const keys = ["007", "1.10", "1.1"];
+  const service = await open(
+    context,
+    createTable,
+    ...keys.map((key): [Buffer, unknown] => [Buffer.from(key), rowOf(1, 5)]),
+  );
+  await assertRows(service, ...keys.map((key) => `["${key}",1,5]`));
+  const listed = "CREATE TABLE t (id INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='t');";
+  await assertRows(await open(context, listed, [1, rowOf(1, 5)]), "[1,5]");
+});
+
+test("a key with a null payload does not decide the key columns", async (context) => {
+  const noKey = { schema: { type: "string" }, payload: null };
+  const service = await open(context, createStream, [keyOf(1), { n: 5 }], [noKey, { n: 6 }]);
+  await assertRows(service, "[1,5]", "[null,6]");
+});
+
+test("an inferred ROWKEY gets another name if the value has that field", async (context) => {
+  const service = await open(context, createStream, ["a", { rowkey: "b" }]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT rowkey_1, rowkey FROM t;"), ['["a","b"]']);
+});
+
+test("a query reports each record in which a key column hides another value", async (context) => {
+  const records: [unknown, unknown][] = [
+    [null, { id: 7, n: 5 }],
+    [{ id: 1 }, { ID: 8, n: 5 }],
+    [{ id: 2 }, { id: "x", n: 5 }],
+    [{ id: 3 }, { n: 5 }],
+    [{ id: 4 }, { id: 4, n: 5 }],
+  ];
+  const service = await open(context, createStream, ...records);
+  assert.equal((await queryRowsAsJson(service, "SELECT * FROM t;")).length, 5);
+  assert.equal(service.problems.length, 3);
+  for (const [index, value] of ["7", "8", '"x"'].entries())
+    assert.match(String(service.problems[index]?.reason), new RegExp(`ID is read from the key.* ${value}`));
+});
+
+test("other JSON with the fields schema and payload is read as it is", async (context) => {
+  await assertRows(await open(context, createStream, [null, { schema: { v: 2 }, payload: 1 }]), '["{\\"v\\":2}",1]');
+  const schema = "CREATE STREAM t (schema VARCHAR) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='JSON');";
+  await assertRows(await open(context, schema, [null, { schema: "v1", payload: 1 }]), '["v1"]');
+});
+
+test("a listed column PAYLOAD is the converter's payload, unless the row has that field", async (context) => {
+  const create = (type: string) => `CREATE STREAM t (payload ${type}) WITH (KAFKA_TOPIC='t');`;
+  await assertRows(await open(context, create("STRUCT<n INT>"), [keyOf(1), rowOf(1, 5)]), '[{"N":5}]');
+  const outbox = { schema: struct("payload"), payload: { payload: 5 } };
+  await assertRows(await open(context, create("INT"), [null, outbox]), "[5]");
+});
+
+test("a payload without fields that does not fit its column is NULL", async (context) => {
+  const create = "CREATE STREAM t (n INT) WITH (KAFKA_TOPIC='t', WRAP_SINGLE_VALUE=FALSE);";
+  const service = await open(context, create, [null, { schema: { type: "string" }, payload: "a" }]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), ["[null]"]);
+  assert.equal(service.problems.length, 1);
 });

@@ -79,13 +79,15 @@ async function completed(
     throw new Error(nothingFound(create.name.name, topic, valueFormat, types));
   }
   const envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
-  const key = needsKeys ? await keyOf(types, { ...given, ...(keyFormat && { keyFormat }) }, envelope) : undefined;
+  const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope);
+  const key = needsKeys
+    ? await keyOf(create, types, { ...given, ...(keyFormat && { keyFormat }) }, envelope, all)
+    : undefined;
   const listed = new Set(create.columns.map(({ name }) => name.name));
   // A listed column with the name of a key field is the copy in the value.
   const takesKeys = !hasKeys && key?.columns.every(({ name }) => !listed.has(name)) === true;
   const keys = takesKeys ? key.columns : [];
   for (const { name } of keys) listed.add(name);
-  const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope);
   const values = all.filter(({ name }) => !listed.has(name));
   const isSingle = values.length === 1 && formats.isWrapped === false && given.isWrapped === undefined;
   const properties = {
@@ -115,8 +117,10 @@ async function envelopeOf(
   types: TopicTypeDetector,
   keyFormat: FormatName | undefined,
 ): Promise<ChangeEnvelopeKind | undefined> {
-  if (value.row !== undefined)
-    return columns.some(({ name }) => name.name === "AFTER" || name.name === "BEFORE") ? undefined : "DEBEZIUM";
+  const isListed = (column: string): boolean => columns.some(({ name }) => name.name === column);
+  const hasPayloadField = fieldsOf(value.row ?? value.type)?.some(({ name }) => name.toUpperCase() === "PAYLOAD");
+  if (value.hasPayload === true && isListed("PAYLOAD") && hasPayloadField !== true) return undefined;
+  if (value.row !== undefined) return isListed("AFTER") || isListed("BEFORE") ? undefined : "DEBEZIUM";
   const ofKey = await types.of("key", { name: keyFormat });
   // A database's row repeats the fields of its key, and the result of a query does not.
   const key = fieldsOf(types.header?.key ?? ofKey?.type) ?? [];
@@ -156,9 +160,11 @@ interface InferredKey {
 
 /** Undefined if the topic has no keys that can be columns. */
 async function keyOf(
+  { columns }: CreateSource,
   types: TopicTypeDetector,
   { keyFormat: name, keySchemaId: schemaId, keyFullName: fullName, window }: SourceProperties,
   envelope: ChangeEnvelopeKind | undefined,
+  values: readonly StructField[],
 ): Promise<InferredKey | undefined> {
   const { header, newest } = types;
   if (header?.window !== undefined && window === undefined)
@@ -168,12 +174,17 @@ async function keyOf(
     return { format: "KAFKA", columns: columnsOfFields(named, { keepsCase: true }) };
   const found = await types.of("key", { name, schemaId, fullName });
   const bytes = newest?.key ?? undefined;
-  // The text 123 is also JSON, but more likely a string of the format KAFKA.
-  const isText = found?.format === "JSON" && !name && !envelope && !header?.key && !/^["{]/.test(`${bytes}`);
+  // Only an ENVELOPE reads a payload.
+  if (found?.hasPayload === true && envelope === undefined) return undefined;
+  let keyName = "ROWKEY";
+  for (let number = 1; values.some((column) => column.name === keyName); number++) keyName = `ROWKEY_${number}`;
+  // The text 1.10 is also JSON, but more likely a string of the format KAFKA, which differs from 1.1.
+  const isTyped = envelope !== undefined && columns.some((each) => isKey(each) && each.dataType.type !== "VARCHAR");
+  const isText = found?.format === "JSON" && !name && !isTyped && !header?.key && !/^(["{]|null$)/.test(`${bytes}`);
   if (found === undefined || isText) {
     const isString =
       (name ?? "KAFKA") === "KAFKA" && bytes !== undefined && tryDecodePrintableText(bytes) !== undefined;
-    return isString ? { format: "KAFKA", columns: [{ name: "ROWKEY", type: varcharType }] } : undefined;
+    return isString ? { format: "KAFKA", columns: [{ name: keyName, type: varcharType }] } : undefined;
   }
   const { format, type, plain } = found;
   const options = { isKey: true, keepsCase: schemaId !== undefined };
@@ -182,7 +193,7 @@ async function keyOf(
   const fields = isNamed ? named : envelope !== undefined || format === "PROTOBUF" ? fieldsOf(type) : undefined;
   return {
     format,
-    columns: fields ? columnsOfFields(fields, options) : [{ name: "ROWKEY", type: sqlTypeOfValueType(type, options) }],
+    columns: fields ? columnsOfFields(fields, options) : [{ name: keyName, type: sqlTypeOfValueType(type, options) }],
   };
 }
 

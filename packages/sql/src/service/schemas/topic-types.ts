@@ -53,7 +53,7 @@ export class TopicTypeDetector {
     // A null payload is a tombstone.
     const records = samples.filter(({ value }) => tryParseJson(value)?.plain !== null);
     // A truncate record has neither key nor row.
-    this.newest = records.find(({ key }) => key !== null) ?? records[0];
+    this.newest = records.find(({ key }) => key !== null && tryParseJson(key)?.plain !== null) ?? records[0];
     this.#topic = topic;
     this.#records = records.slice(this.newest === undefined ? 0 : records.indexOf(this.newest));
     this.#registry = registry;
@@ -113,7 +113,7 @@ export class TopicTypeDetector {
       return { format: "JSON", type: overlaid(typeOfJson(plains), declared), row: undefined, plain, hasPayload };
     const rows = plains.filter(isDebeziumEnvelope).map(({ after, before }) => after ?? before);
     const row = overlaid(typeOfJson(rows), declared ?? rowTypeOfOldEnvelope(plain));
-    return { format: "JSON", type: debeziumEnvelopeType(row), row, plain };
+    return { format: "JSON", type: debeziumEnvelopeType(row), row, plain, hasPayload };
   }
 }
 
