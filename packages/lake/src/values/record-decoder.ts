@@ -35,6 +35,7 @@ import {
   asStructType,
   type RecordFieldTypes,
   resolveFieldTypes,
+  rowTypeOfEnvelope,
   structFieldsOf,
   typeOfConnectSchema,
   withInferredTimeEncodings,
@@ -76,6 +77,7 @@ export class RecordDecoder {
   readonly #plans = new Memo<RecordFieldTypes>();
   readonly #keyTypes = new Memo<StructType>();
   readonly #mapTypes = new Memo<StructType>();
+  readonly #envelopeTypes = new Memo<StructType>();
   readonly #connectTypes = new Memo<Type>();
   readonly #sourceTypes = new Memo<Pick<RecordTypes, "envelope" | "value"> | undefined>();
   readonly #placeholderTests = new Memo<(plain: unknown) => boolean>();
@@ -164,6 +166,15 @@ export class RecordDecoder {
     return undefined;
   }
 
+  /** The schema of a decoded envelope, whose row can be a map or a record in a union, too. */
+  #withRowAsStruct({ schema, fields }: ReadValue): Type | undefined {
+    const row = rowTypeOfEnvelope(schema);
+    const type = row && !asStructType(row) ? this.#structTypeOfObject(row, fields?.get("after")) : undefined;
+    return type
+      ? this.#envelopeTypes.get([type], () => ({ kind: "struct", fields: [{ name: "after", type }] }))
+      : schema;
+  }
+
   /** Connect's JsonConverter can write a schema into each record. */
   #payloadOf(value: ReadValue): ReadValue {
     const [schema, payload] = [value.fields?.get("schema"), value.fields?.get("payload")];
@@ -174,7 +185,7 @@ export class RecordDecoder {
 
   #withTypes(record: RawRecord, value: ReadValue): DecodedValue {
     const { isLatest, listed } = this.#options;
-    const { schema, isDecoded = false, text, hasSchema = false } = value;
+    const { isDecoded = false, text, hasSchema = false } = value;
     const header = this.#headerOf(record);
     const operation = value.fields && operationOf(value.fields, record);
     const isRow = isLatest && operation !== undefined;
@@ -188,6 +199,7 @@ export class RecordDecoder {
     if (isRow && operation === "d") return { fields: undefined, text, hasSchema, isTombstone: true, keyForm };
     const key = header?.envelope !== undefined && !isLatest ? undefined : this.#keyOf(record, header);
     const declared = header ?? (operation && this.#ofSourceColumns(value.fields as FieldValues));
+    const schema = isRow && isDecoded ? this.#withRowAsStruct(value) : value.schema;
     const { struct, types } = this.#plans.get([schema, declared, key?.type, isRow], () =>
       resolveFieldTypes({ schema, declared, key: key?.type, isRow, isJson: !isDecoded }, listed),
     );
@@ -246,17 +258,19 @@ function withOriginalBytes(decoded: DecodedValue, { value }: RawRecord): Decoded
   const original = { base64: value?.toString("base64") };
   if (decoded.fields === undefined) return { ...decoded, text: () => original };
   const fields = withUnfitText(decoded.fields);
-  if ([...fields.values()].some((each) => each instanceof UnconvertibleFieldValue))
+  // A map's key whose value is null has only a type, but it can have replaced another key.
+  const hasReplacedName = [...(decoded.types?.keys() ?? [])].some((name) => name.includes("\ufffd"));
+  if (hasReplacedName || [...fields.values()].some((each) => each instanceof UnconvertibleFieldValue))
     fields.set("kafka_value", new UnconvertibleFieldValue(original));
   return { ...decoded, fields };
 }
 
-/** The decoders do not report which strings were invalid, so each field with U+FFFD is unconvertible. */
+/** The decoders do not report which strings were invalid, so each field with U+FFFD in its name or value is unconvertible. */
 function withUnfitText(fields: FieldValues): Map<string, unknown> {
-  const isReplaced = (value: unknown) =>
-    !(value instanceof UnconvertibleFieldValue) && printJson(value).includes("\ufffd");
+  const isReplaced = (name: string, value: unknown) =>
+    !(value instanceof UnconvertibleFieldValue) && (name + printJson(value)).includes("\ufffd");
   return new Map(
-    Array.from(fields, ([name, value]) => [name, isReplaced(value) ? new UnconvertibleFieldValue(value) : value]),
+    Array.from(fields, ([name, value]) => [name, isReplaced(name, value) ? new UnconvertibleFieldValue(value) : value]),
   );
 }
 

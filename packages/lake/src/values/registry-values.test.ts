@@ -145,6 +145,20 @@ test("an Avro key with invalid UTF-8 is in kafka_unfit, and its bytes are in kaf
   assert.deepEqual(await table.rows("kafka_key"), [row]);
 });
 
+for (const mapping of [1, 2] as const)
+  test(`an Avro map whose keys have invalid UTF-8 goes to kafka_unfit with the record's bytes (mapping version ${mapping})`, async () => {
+    for (const last of [2, null]) {
+      const table = new MemoryTable({ mapping });
+      const value = table.encoder("AVRO", { type: "map", values: ["null", "int"] })({ n: 3, X: 1, Y: last });
+      value[value.indexOf("X")] = 0xe8;
+      value[value.indexOf("Y")] = 0xe9;
+      await table.send({ value });
+      const [{ kafka_unfit: unfit, ...cells } = {}] = await table.rows();
+      assert.deepEqual(cells, { n: 3 });
+      assert.deepEqual(JSON.parse(String(unfit)).kafka_value, { base64: value.toString("base64") });
+    }
+  });
+
 test("a recursive type is stored as JSON text from the first recursion on", async () => {
   const table = new MemoryTable();
   const encode = table.encoder("AVRO", avroRecord("Node", { n: "int", next: ["null", "Node"] }));
@@ -177,6 +191,35 @@ test("a timestamp declared with --columns uses the schema's time unit if the rec
   ];
   await table.send(...encoders.map((encode) => ({ value: encode({ at: 2 }) })));
   assert.deepEqual(await table.rows(), Array(3).fill({ at: 2000 }));
+});
+
+test("a timestamp declared with --columns uses the schema's time unit if an envelope's row is a map, a union or an anyOf", async () => {
+  const table = new MemoryTable({ isLatest: true, listedColumns: "at timestamptz" });
+  const at = { type: "integer", title: "org.apache.kafka.connect.data.Timestamp" };
+  const anyOf = (properties: object) => ({ anyOf: [{ properties }, { properties: { b: {} } }] });
+  const schemas = [
+    { properties: { after: { type: "object", additionalProperties: at } } },
+    { properties: { after: { type: ["object", "string"], properties: { at } } } },
+    { properties: { after: anyOf({ at }) } },
+    anyOf({ after: { properties: { at } } }),
+  ];
+  const envelope = { op: "c", source: {}, after: { at: 2 } };
+  await table.send(...schemas.map((schema) => ({ value: table.encoder("JSON", schema)(envelope) })));
+  assert.deepEqual(await table.rows(), Array(4).fill({ at: 2000 }));
+});
+
+test("the fields of an Avro envelope's row keep their types if the row is a map or a record in a union", async () => {
+  const at = { type: "long", logicalType: "timestamp-millis" };
+  const mapOf = (values: unknown) => ({ type: "map", values });
+  for (const listedColumns of ["", "at timestamptz"]) {
+    const table = new MemoryTable({ isLatest: true, listedColumns });
+    const schemas = [mapOf(at), ["null", "string", avroRecord("A", { at })]].map((after) =>
+      avroRecord("Envelope", { op: "string", source: mapOf("string"), after }),
+    );
+    const encoders = [...schemas, mapOf(["string", mapOf(at)])].map((schema) => table.encoder("AVRO", schema));
+    await table.send(...encoders.map((encode) => ({ value: encode({ op: "c", source: {}, after: { at: 2 } }) })));
+    assert.deepEqual(await table.rows(), Array(3).fill({ at: 2000 }));
+  }
 });
 
 test("the fields of an Avro value keep their types and branches if the value is a map or a record in a union", async () => {

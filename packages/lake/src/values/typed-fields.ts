@@ -63,10 +63,11 @@ export function resolveFieldTypes(
   const schema = given && withListedEncodings(given, listed, isRow);
   const value =
     declared?.value && (declared.envelope === undefined ? declared.value : debeziumEnvelopeType(declared.value));
-  const whole = asStructType(schema && value ? withDeclaredTypes(schema, value) : (schema ?? value));
-  const struct = isRow ? asStructType(whole?.fields.find(({ name }) => name === "after")?.type) : whole;
+  const whole = schema && value ? withDeclaredTypes(schema, value) : (schema ?? value);
+  const row = isRow ? rowTypeOfEnvelope(whole) : whole;
+  const struct = asStructType(row);
   const types = new Map<string, Type>();
-  const fields = struct?.fields ?? (isRow || schema === undefined ? [] : listedFieldsOf(schema, listed));
+  const fields = struct?.fields ?? (row === undefined ? [] : namedFieldsOf(row, [...listed.keys()]));
   for (const { name, type: own } of [...(key?.fields ?? []), ...fields]) {
     const type = expandedForColumn(own, listed.get(name), isJson);
     const isUntyped = isJson && type.kind === "json" && type.encoding === "inline";
@@ -85,12 +86,16 @@ function withListedEncodings(schema: AnnotatedType, listed: FieldTypes, isRow: b
   return schema.withEncodings?.(isRow ? { kind: "struct", fields: [{ name: "after", type: row }] } : row) ?? schema;
 }
 
-/** The types of the listed fields in a value that is no struct, but a map, a union or a choice of objects. */
-function listedFieldsOf(schema: AnnotatedType, listed: FieldTypes): readonly Field[] {
+export function rowTypeOfEnvelope(envelope: Type | undefined): Type | undefined {
+  return envelope && namedFieldsOf(envelope, ["after"]).at(-1)?.type;
+}
+
+/** The types of these fields in a value that can be a struct, a map, a union or a choice of objects. */
+function namedFieldsOf(schema: AnnotatedType, names: readonly string[]): readonly Field[] {
   const type = schema.expand?.() ?? schema;
-  if (type.kind === "union") return type.branches.flatMap((branch) => listedFieldsOf(branch.type, listed));
-  if (type.kind === "map") return Array.from(listed.keys(), (name) => ({ name, type: type.values }));
-  return type.kind === "struct" ? type.fields.filter(({ name }) => listed.has(name)) : [];
+  if (type.kind === "union") return type.branches.flatMap((branch) => namedFieldsOf(branch.type, names));
+  if (type.kind === "map") return names.map((name) => ({ name, type: type.values }));
+  return type.kind === "struct" ? type.fields.filter(({ name }) => names.includes(name)) : [];
 }
 
 /** Integers and JSON inside a schema, such as a recursion, get names and units as far as the listed type reaches. */
