@@ -6,12 +6,14 @@
 import { ObjectStoreError } from "@samsa/env";
 import { kafkaMetadataColumns } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
+import { timestampCell } from "../columns/table-rows.ts";
 import { readParquetInRowChunks } from "../files/read-parquet.ts";
 import type { LatestRowsTable } from "../latest/unchanged-values.ts";
 import { fileCreationMs } from "../table/file-names.ts";
 import { isDeleteManifest, readCurrentManifests } from "../table/live-files.ts";
-import { committedOffsetsOf, isSameSnapshotId, type TableMetadata } from "../table/table-metadata.ts";
-import type { TopicReader } from "./topic-reader.ts";
+import { isSameSnapshotId, type TableMetadata } from "../table/table-metadata.ts";
+import type { PartitionPosition, TableProgress } from "./positions.ts";
+import type { TopicReader, TopicReadOptions } from "./topic-reader.ts";
 
 const earlierReleaseProperty = "samsa.earlier.release";
 const appendedProperty = "samsa.appended.offsets";
@@ -33,6 +35,17 @@ interface AppendedOffsets {
   readonly ends: Readonly<Record<number, number>>;
 }
 
+/** The row with the highest offset of each partition in a snapshot of that time. */
+interface LastRows {
+  readonly atMs: number;
+  readonly rows: ReadonlyMap<number, { readonly offset: number; readonly timestamp: unknown }>;
+}
+
+interface TopicAccess extends Pick<TopicReadOptions, "decoder"> {
+  readonly reader: Pick<TopicReader, "startOffsets" | "read" | "config">;
+  readonly progress: TableProgress;
+}
+
 function earlierReleaseOf({ properties }: TableMetadata): EarlierRelease | undefined {
   return JSON.parse(properties[earlierReleaseProperty] ?? "null") ?? undefined;
 }
@@ -47,12 +60,11 @@ export function earlierReleaseProperties(metadata: TableMetadata, release: Earli
 export async function forgottenDeletionProperties(
   table: LatestRowsTable,
   records: readonly DecodedRecord[],
-  {
-    reader,
-    nowMs,
-  }: { readonly reader: Pick<TopicReader, "startOffsets" | "offsetsAt" | "config">; readonly nowMs: number },
+  topic: TopicAccess,
+  nowMs: number,
 ): Promise<Record<string, string>> {
   const { metadata, index } = table;
+  const { reader } = topic;
   const release = earlierReleaseOf(metadata);
   if (release === undefined || metadata.properties[forgottenProperty] !== undefined) return {};
   const { partitions, lastCommitMs, aheadMs } = release;
@@ -76,7 +88,7 @@ export async function forgottenDeletionProperties(
   const rulesOutDeletions = ({ atMs, ends }: AppendedOffsets) =>
     others.every((other) => atMs + aheadMs <= earliestMs && (starts.get(other) ?? 0) <= (ends[other] ?? 0));
   if (rulesOutDeletions(JSON.parse(metadata.properties[appendedProperty] ?? '{"atMs":0,"ends":{}}'))) return {};
-  const appended = await confirmedByTopic(await readAppendedOffsets(table, earliestMs - aheadMs), metadata, reader);
+  const appended = await confirmedByTopic(await readLastRows(table, earliestMs - aheadMs), starts, topic);
   return rulesOutDeletions(appended)
     ? { [appendedProperty]: JSON.stringify(appended) }
     : { [forgottenProperty]: "true" };
@@ -84,26 +96,30 @@ export async function forgottenDeletionProperties(
 
 /**
  * Rows can have the offsets of another topic, if an engine has copied them or the table was replaced. So an offset counts
- * only if the table has reached it, and if the topic has a record there that is dated before the snapshot.
+ * only if the topic still has the row's record.
  */
 async function confirmedByTopic(
-  { atMs, ends }: AppendedOffsets,
-  metadata: TableMetadata,
-  reader: Pick<TopicReader, "offsetsAt">,
+  { atMs, rows }: LastRows,
+  starts: ReadonlyMap<number, number>,
+  { reader, decoder, progress }: TopicAccess,
 ): Promise<AppendedOffsets> {
-  const laterOffsets = await reader.offsetsAt(atMs + 1);
-  const confirmed = Array.from(committedOffsetsOf(metadata), ([partition, offset]) => {
-    const end = ends[partition] ?? 0;
-    return [partition, end > offset ? 0 : Math.min(end, (laterOffsets.get(partition) ?? Infinity) - 1)];
-  });
-  return { atMs, ends: Object.fromEntries(confirmed) };
+  const from = new Map<number, PartitionPosition>();
+  for (const [partition, { offset }] of rows)
+    if (offset >= (starts.get(partition) ?? 0) && offset < (progress.offsets.get(partition) ?? 0))
+      from.set(partition, { offset, leaderEpoch: -1 });
+  const { records, offsets } = await reader.read(from, { decoder, rows: from.size });
+  if ([...from].some(([partition, { offset }]) => offsets.get(partition) === offset))
+    throw new Error("The broker returns no earlier records. Remote storage may be unavailable; see the broker's log.");
+  const ends: Record<number, number> = {};
+  for (const { partition, offset, timestampMs } of records) {
+    const row = rows.get(partition);
+    if (row?.offset === offset && row.timestamp === timestampCell(timestampMs)) ends[partition] = offset + 1;
+  }
+  return { atMs, ends };
 }
 
 /** Reads the rows of the last snapshot up to `latestMs`. Rejects if the store is unavailable. */
-async function readAppendedOffsets(
-  { warehouse, metadata }: LatestRowsTable,
-  latestMs: number,
-): Promise<AppendedOffsets> {
+async function readLastRows({ warehouse, metadata }: LatestRowsTable, latestMs: number): Promise<LastRows> {
   // A tag or a branch can be from before the table was replaced.
   const { main: _, ...named } = metadata.refs;
   const snapshot = metadata.snapshots.findLast(
@@ -111,8 +127,8 @@ async function readAppendedOffsets(
       ms + earlierReleaseDatedBackMs <= latestMs &&
       !Object.values(named).some((each) => isSameSnapshotId(each["snapshot-id"], id)),
   );
-  if (snapshot === undefined) return { atMs: 0, ends: {} };
-  const ends: Record<number, number> = {};
+  const rows = new Map<number, { readonly offset: number; readonly timestamp: unknown }>();
+  if (snapshot === undefined) return { atMs: 0, rows };
   try {
     const manifests = await readCurrentManifests(warehouse, {
       ...metadata,
@@ -121,16 +137,19 @@ async function readAppendedOffsets(
     for (const { data_file: file } of manifests.flatMap((each) => (isDeleteManifest(each) ? [] : each.entries))) {
       if (fileCreationMs(file.file_path) === undefined) continue;
       const bytes = await warehouse.read(file.file_path);
-      for (const [partitions = [], offsets = []] of readParquetInRowChunks(bytes, kafkaMetadataColumns.slice(0, 2)))
-        for (const [row, partition] of partitions.entries())
-          if (typeof partition === "number")
-            ends[partition] = Math.max(ends[partition] ?? 0, Number(offsets[row] ?? -1) + 1);
+      const chunks = readParquetInRowChunks(bytes, kafkaMetadataColumns.slice(0, 3));
+      for (const [partitions = [], offsets = [], timestamps = []] of chunks)
+        for (const [row, partition] of partitions.entries()) {
+          const offset = Number(offsets[row] ?? -1);
+          if (typeof partition === "number" && offset > (rows.get(partition)?.offset ?? -1))
+            rows.set(partition, { offset, timestamp: timestamps[row] });
+        }
     }
   } catch (error) {
     // The table does not need the files of old snapshots, so they may be missing.
     if (error instanceof ObjectStoreError && error.problem === "unavailable") throw error;
   }
-  return { atMs: snapshot["timestamp-ms"] + earlierReleaseDatedBackMs, ends };
+  return { atMs: snapshot["timestamp-ms"] + earlierReleaseDatedBackMs, rows };
 }
 
 export function forgottenDeletionWarning({ properties }: TableMetadata): string | undefined {

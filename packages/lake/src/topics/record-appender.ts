@@ -187,7 +187,12 @@ export class RecordAppender {
       const records = await fillUnchangedValues(table, current.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
         this.#rowsMax *= 2;
-        const forgotten = await forgottenDeletionProperties(table, records, { reader, nowMs: clock.nowMs() });
+        const forgotten = await forgottenDeletionProperties(
+          table,
+          records,
+          { reader, decoder, progress },
+          clock.nowMs(),
+        );
         return { ...all, ...read, records, properties: { ...keyed.properties, ...current.properties, ...forgotten } };
       }
       this.#rowsMax = Math.ceil(all.records.length / 4);

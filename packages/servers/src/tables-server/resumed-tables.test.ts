@@ -339,6 +339,7 @@ for (const [removed, ageSeconds, warns] of [
 for (const [newRecords, ageMs] of [
   [4, 0],
   [1, 7_200_000],
+  [5, 7_200_000],
 ] as const)
   test(`an Iceberg table of an earlier release warns of deleted keys if an old snapshot has the offsets of another topic (new records: ${newRecords})`, async () => {
     const topic = `foreign-rows-${newRecords}`;
