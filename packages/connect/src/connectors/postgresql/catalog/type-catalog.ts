@@ -108,9 +108,16 @@ export interface TypeVersion {
    * stored values: a label is renamed, or an attribute is added or dropped.
    */
   readonly entries: readonly string[];
-  /** Null if they are inside the text of a composite type or a range. A new label then counts as renamed, too. */
-  readonly labels: readonly string[] | null;
+  /**
+   * Each with the transaction that has added or renamed it, or null if it is as old as its type. Null if they are inside
+   * the text of a composite type or a range. A new label then counts as renamed, too.
+   */
+  readonly labels: readonly (readonly [label: string, writer: string | null])[] | null;
 }
+
+/** Whether the label `e` was created with its type `t`. No ALTER TYPE writes the dependency of the type's array again. */
+const isFromCreateType = `EXISTS (
+    SELECT FROM pg_depend d WHERE d.classid = 'pg_type'::regclass AND d.objid = t.typarray AND d.xmin = e.xmin)`;
 
 export async function readTypeVersions(
   database: PostgresDatabase,
@@ -121,12 +128,14 @@ export async function readTypeVersions(
   const rows = await database.query<TypeVersion & { id: number }>(
     `${withTypeParts("string_to_array($1, ',')::oid[]")},
      nested AS (SELECT root FROM parts JOIN pg_type t ON t.oid = id WHERE typtype IN ('c', 'r', 'm')),
-     labels AS (SELECT root, id, e.xmin::text AS writer, enumlabel FROM parts JOIN pg_enum e ON enumtypid = id)
+     labels AS (SELECT root, id, e.xmin::text AS writer,
+                       json_build_array(enumlabel, CASE WHEN age(e.xmin) > 0 AND NOT ${isFromCreateType} THEN e.xmin::text END) AS label
+                  FROM parts JOIN pg_enum e ON enumtypid = id JOIN pg_type t ON t.oid = id)
      SELECT root::int8::float8 AS id, json_agg(entry) FILTER (WHERE entry IS NOT NULL) AS entries,
             json_agg(label) FILTER (WHERE label IS NOT NULL) AS labels FROM (
-       SELECT root, concat(id, ':', writer, ':', count(*)) AS entry, NULL::name AS label FROM labels GROUP BY root, id, writer
+       SELECT root, concat(id, ':', writer, ':', count(*)) AS entry, NULL::json AS label FROM labels GROUP BY root, id, writer
        UNION ALL SELECT root, concat(count(*)), NULL FROM labels WHERE root IN (TABLE nested) GROUP BY root
-       UNION ALL SELECT root, NULL, enumlabel FROM labels WHERE root NOT IN (TABLE nested)
+       UNION ALL SELECT root, NULL, label FROM labels WHERE root NOT IN (TABLE nested)
        UNION ALL SELECT root, concat(id, ':', max(attnum), ':', count(*)), NULL
          FROM parts JOIN pg_type t ON t.oid = id JOIN pg_attribute ON attrelid = typrelid AND attnum > 0 AND NOT attisdropped
         GROUP BY root, id) versions GROUP BY root`,

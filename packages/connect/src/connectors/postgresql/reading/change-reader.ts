@@ -156,9 +156,9 @@ export class WalChangeReader {
     const shape = this.#options.shapes.ofRelation(change.relationId, "change");
     const isWritten = this.#isResumed(transaction, lsn);
     if (shape === undefined) return;
-    this.#options.truncateChecks.noteChange(shape.tableId, change, transaction.transactionId);
+    this.#options.truncateChecks.noteChange(shape, change, transaction.transactionId);
     this.#options.newPartitionChecks.noteChange(shape, change);
-    this.#options.labels.noteChange(shape, change);
+    this.#options.labels.noteChange(shape, change, transaction.transactionId);
     if (isWritten) this.#options.pending.skip(shape, change, transaction.transactionId);
     else this.#options.pending.add(shape, change, this.#origin(transaction, lsn));
   }

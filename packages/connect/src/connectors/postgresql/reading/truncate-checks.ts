@@ -13,12 +13,16 @@ import { findRootTable, isTableEmpty, queryRowIfReadable, quoteTableName } from 
 import type { PostgresDatabase } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
 import type { PgoutputChange } from "../pgoutput.ts";
+import type { PostgresTableMapping } from "../records/table-mapping.ts";
 import { readPublicationRowFilter } from "../replication/publication.ts";
 import { SnapshotVisibility } from "../snapshot-visibility.ts";
 import { changedAfterTruncateWarning } from "../table-problems.ts";
+import { StreamedRows } from "./streamed-rows.ts";
 import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 
 const addedRows = { insert: 1, update: 0, delete: -1 } as const;
+/** The tables that are being checked share it. */
+const streamedRowsBytesMax = 32 * 1024 * 1024;
 
 interface RowCounts {
   readonly all: number;
@@ -26,6 +30,8 @@ interface RowCounts {
   readonly own: number;
   /** Equal counts prove nothing, because a rewrite or an attached partition may have replaced rows of the stream. */
   readonly hasCopies: boolean;
+  /** A TRUNCATE of a partition may have removed as many rows as were added without changes. */
+  readonly mayBeTruncated: boolean;
   readonly visibility: SnapshotVisibility;
   /** The counted transactions have committed before this position. */
   readonly untilLsn: bigint;
@@ -35,6 +41,8 @@ interface Check {
   readonly transactionId: number;
   /** The rows that the table has according to the stream. */
   rows: number;
+  /** Undefined if PostgreSQL sends each TRUNCATE of the table. */
+  readonly streamed: StreamedRows | undefined;
   /** How often the transaction has announced each relation for its changes. A new file is announced before its first change. */
   readonly announcements: Map<number, number>;
   /** Undefined until the truncating transaction ends. */
@@ -76,9 +84,11 @@ export class TruncateChecks {
   begin(tableId: number, transactionId: number): void {
     const { survey, status } = this.#options;
     status.withdrawDifferences(String(tableId));
-    if (this.#tableOf(tableId) === undefined) return;
+    const table = this.#tableOf(tableId);
+    if (table === undefined) return;
     survey.awaitingCount.add(tableId);
-    this.#checks.set(tableId, { transactionId, rows: 0, announcements: new Map() });
+    const streamed = table.published?.hiddenPartitions.length ? new StreamedRows() : undefined;
+    this.#checks.set(tableId, { transactionId, rows: 0, streamed, announcements: new Map() });
     this.#isDue = true;
   }
 
@@ -87,11 +97,14 @@ export class TruncateChecks {
       if (own === transactionId) announcements.set(relationId, (announcements.get(relationId) ?? 0) + 1);
   }
 
-  noteChange(tableId: number, { type, relationId }: PgoutputChange, transactionId: number): void {
-    const check = this.#checks.get(tableId);
+  noteChange(shape: PostgresTableMapping, change: PgoutputChange, transactionId: number): void {
+    const { type, relationId } = change;
+    const check = this.#checks.get(shape.tableId);
     if (check === undefined) return;
-    if (typeof check.counted !== "object" || check.counted.visibility.contains(transactionId))
+    if (typeof check.counted !== "object" || check.counted.visibility.contains(transactionId)) {
       check.rows += addedRows[type];
+      check.streamed?.note(shape, change, streamedRowsBytesMax / this.#checks.size);
+    }
     // The TRUNCATE itself can have announced it.
     if (check.transactionId === transactionId && !check.announcements.has(relationId))
       check.announcements.set(relationId, 1);
@@ -109,16 +122,17 @@ export class TruncateChecks {
 
   /** All transactions before `lsn` are read. */
   notePosition(lsn: bigint): void {
-    for (const [tableId, { rows, counted }] of this.#checks) {
+    for (const [tableId, { rows, counted, streamed }] of this.#checks) {
       if (typeof counted !== "object" || lsn < counted.untilLsn) continue;
       this.#checks.delete(tableId);
-      if (rows === counted.all) this.#options.status.withdrawDifferences(`${tableId}:count`);
+      if (rows === counted.all && !(counted.mayBeTruncated && streamed?.hasUnknown))
+        this.#options.status.withdrawDifferences(`${tableId}:count`);
     }
   }
 
   async #count(tableId: number, check: Check): Promise<void> {
     const { database, survey, status, untilVisible } = this.#options;
-    const { transactionId, rows } = check;
+    const { transactionId, rows, streamed } = check;
     const table = this.#tableOf(tableId);
     await untilVisible(transactionId);
     const counts = table && (await countRows(database, table, check));
@@ -127,6 +141,7 @@ export class TruncateChecks {
       check.counted === undefined &&
       typeof counts === "object" &&
       !counts.hasCopies &&
+      !(counts.mayBeTruncated && streamed?.hasUnknown) &&
       counts.own === rows &&
       leavesOf(table).every(({ version }) => version === String(transactionId));
     if (table !== undefined && !isEqual) status.addDifference(changedAfterTruncateWarning(table), `${tableId}:count`);
@@ -213,8 +228,8 @@ async function countRows(
          leaves AS (SELECT unnest(string_to_array($4, ',')::oid[]) UNION SELECT id FROM written)
          SELECT ${moment}, sum(t.rows), sum(t.rows) FILTER (WHERE t.writer = $1::text::xid),
                 bool_or(${isCopied} OR ${isBroughtAlong}),
-                (SELECT bool_or(${mayHaveUnsentRows}) AND NOT bool_and(${hasKeptFile})
-                   FROM pg_class c WHERE c.oid IN (TABLE leaves))
+                (SELECT bool_or(${mayHaveUnsentRows}) FROM pg_class c WHERE c.oid IN (TABLE leaves)),
+                (SELECT bool_and(${hasKeptFile}) FROM pg_class c WHERE c.oid IN (TABLE leaves))
            FROM written t JOIN pg_class c ON c.oid = t.id`,
         [
           String(transactionId),
@@ -229,11 +244,12 @@ async function countRows(
     for (const { id } of leavesOf(table)) if (!(await isTableEmpty(database, id))) return undefined;
   }
   if (typeof found !== "object") return found;
-  const [visible, lsn, all, own, ...doubts] = found;
+  const [visible, lsn, all, own, hasCopiedRows, mayHaveUnsent, hasKeptFiles] = found;
   return {
     all: Number(all ?? 0),
     own: Number(own ?? 0),
-    hasCopies: doubts.includes("t"),
+    hasCopies: hasCopiedRows === "t" || (mayHaveUnsent === "t" && hasKeptFiles === "f"),
+    mayBeTruncated: hasKeptFiles !== "t" || !leavesOf(table).every((each) => each.isAnnouncedAfterTruncate),
     visibility: new SnapshotVisibility(visible ?? "0:0:"),
     untilLsn: parseLsn(lsn ?? "0/0"),
   };
