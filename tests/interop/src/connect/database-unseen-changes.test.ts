@@ -66,6 +66,18 @@ for (const [event, transactions] of Object.entries({
     "TRUNCATE low; ALTER TABLE parted ATTACH PARTITION staged DEFAULT",
     "UPDATE parted SET v = 1",
   ],
+  "unsent rows are updated, and their partition is truncated": [
+    "TRUNCATE parted",
+    "ALTER TABLE low SET UNLOGGED; INSERT INTO parted VALUES (1); ALTER TABLE low SET LOGGED",
+    "UPDATE parted SET v = 1",
+    "TRUNCATE low",
+  ],
+  "unsent rows are deleted, and their partition is truncated": [
+    reload("parted"),
+    changeKeysUnlogged("low"),
+    "DELETE FROM parted",
+    "TRUNCATE low",
+  ],
 })) {
   cases.set(`the status names a table if after a TRUNCATE ${event}`, async (create) => {
     const shop = await start(create, { "table.exclude.list": "public.staged" });
@@ -89,6 +101,11 @@ for (const [event, transactions] of Object.entries({
 
 for (const [event, transactions] of Object.entries({
   "all rows of a reloaded table are updated": [reload("plain"), reload("parted"), "UPDATE plain SET v = 1"],
+  "the rows of a partitioned table are reloaded in a subtransaction and changed": [
+    inSubtransaction(`${reload("parted")}; UPDATE parted SET v = 1`),
+    "UPDATE parted SET id = 3 WHERE id = 2",
+    "DELETE FROM parted WHERE id = 3",
+  ],
   "a table without an index is reloaded and changed": [
     reload("keyless"),
     "UPDATE keyless SET v = 1 WHERE id = 1; ANALYZE keyless; INSERT INTO keyless VALUES (3)",
@@ -138,6 +155,13 @@ for (const [place, table, row] of [
   });
 }
 
+cases.set("a table is read again if a new label is used, renamed and added again", async (create) => {
+  const shop = await start(create);
+  await shop.addSink("items");
+  await runAndResume(shop, [addLabel, "INSERT INTO items VALUES (1, 'old')", renameLabel, addLabel]);
+  await shop.untilCopied("items");
+});
+
 cases.set("a table is not read again if a new label is used", async (create) => {
   const shop = await start(create);
   await runAndResume(shop, [addLabel, "INSERT INTO items VALUES (1, 'old', '{old,NULL}')"]);
@@ -177,6 +201,39 @@ cases.set("the status names a listed partition and a listed table without a WAL"
   await runAndResume(shop, ["CREATE UNLOGGED TABLE cache (id int); CREATE VIEW latest AS SELECT 1"]);
   assert.match(await shop.status(), /"public.cache is not read[^\\]*\\npublic.low is a partition/);
   assert.doesNotMatch(await shop.status(), /latest/);
+});
+
+const largeList = `CREATE TABLE routes (id int PRIMARY KEY, n int, stops point[]);
+  ALTER TABLE routes ALTER stops SET STORAGE EXTERNAL;
+  INSERT INTO routes SELECT id, 0, array_agg(point(x, id)) FROM generate_series(1, 2) id, generate_series(1, 500) x GROUP BY id`;
+
+cases.set("an unchanged large list of structs is queried, also if its row is gone", async (create) => {
+  const shop = await create(largeList);
+  await shop.configure();
+  await shop.addSink("routes");
+  await shop.untilCopied("routes");
+  await shop.sql.unsafe("UPDATE routes SET n = 1; DELETE FROM routes WHERE id = 2");
+  await shop.untilCopied("routes");
+});
+
+cases.set("the lag includes the log that PostgreSQL has not sent", async (create, { worker }) => {
+  const shop = await create(largeList);
+  await shop.configure();
+  await shop.operations("routes", "r2");
+  await shop.stop();
+  await shop.sql.unsafe("UPDATE routes SET id = 3 WHERE id = 2");
+  await shop.sql.unsafe("SELECT pg_logical_emit_message(true, 'test', repeat('x', 4000000))");
+  const behindBytes = async (): Promise<number> => {
+    const all = await worker.call("GET", "/connectors?expand=progress");
+    return (all as Record<string, { progress: { behind_bytes: number } }>)[shop.name]?.progress.behind_bytes ?? -1;
+  };
+  // The query for the large value waits for the lock.
+  await shop.sql.begin(async (transaction) => {
+    await transaction.unsafe("LOCK routes");
+    await shop.request("PUT", "/resume");
+    await eventually(async () => assert((await behindBytes()) > 4_000_000));
+  });
+  await eventually(async () => assert.equal(await behindBytes(), 0));
 });
 
 testDatabaseCases("the PostgreSQL source corrects or reports changes that leave few traces", cases);

@@ -88,6 +88,19 @@ export class PostgresDatabase {
   }
 }
 
+/** The decimal places of money in the user's other sessions. Those of the connector override `lc_monetary`. */
+export async function readMoneyScale(address: PostgresAddress, applicationName: string): Promise<number> {
+  const { default: postgres } = await import("postgres");
+  const options = sourceConnectionOptions(address, applicationName);
+  const sql = postgres({ ...options, max: 1, connection: { application_name: applicationName } });
+  try {
+    const [row] = await sql.unsafe<{ scale: number }[]>("SELECT scale(0::pg_catalog.money::numeric)");
+    return row?.scale ?? 2;
+  } finally {
+    await sql.end({ timeout: 0 });
+  }
+}
+
 async function connect(address: PostgresAddress, applicationName: string): Promise<Sql> {
   const { default: postgres } = await import("postgres");
   return postgres({ ...sourceConnectionOptions(address, applicationName), max: connectionsMax });

@@ -55,7 +55,7 @@ export class ReplicationStream {
   #wake: (() => void) | undefined;
   #failure: Error | undefined;
   #confirmedLsn: bigint;
-  /** How far PostgreSQL's log goes, as last reported. */
+  /** How far PostgreSQL has decoded its log, as last reported. */
   serverLsn: bigint;
   #timer: Timer | undefined;
 

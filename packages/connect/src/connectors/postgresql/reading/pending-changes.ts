@@ -1,5 +1,5 @@
 /** The changes of the next batch. They become records together, so that one query finds the values that they lack. */
-import type { SourceRecord } from "../../../connector/index.ts";
+import type { Schema, SourceRecord } from "../../../connector/index.ts";
 import { supersededHeaderName } from "../../row-changes/row-settings.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
 import { type ChangeOrigin, isKeyChanged, type PostgresRecordBuilder } from "../records/change-records.ts";
@@ -86,7 +86,11 @@ export class PendingChangeBuffer {
     const isNewRow =
       change.type === "insert" || hasNewIdentity || isKeyChanged(shape, change) || this.#options.loading.has(shape);
     return columns.flatMap(({ codec, isKey, isReselected }, index) =>
-      codec !== undefined && after[index] === undefined && (isNewRow || isKey || isReselected) ? [index] : [],
+      codec !== undefined &&
+      after[index] === undefined &&
+      (isNewRow || isKey || isReselected || !fitsPlaceholder(codec.schema))
+        ? [index]
+        : [],
     );
   }
 
@@ -102,13 +106,15 @@ export class PendingChangeBuffer {
     }
     return pending.flatMap(({ shape, change, origin, missing, isKeyHolder, isFound }) => {
       if (isKeyHolder && !isFound) return [];
-      const made =
-        change.type === "truncate" ? [records.ofTruncate(shape, origin)] : records.ofChange(shape, change, origin);
       const isSuperseded =
         isFound === false &&
         !skipped.has("u") &&
         !skipped.has("d") &&
         missing.some((index) => !shape.columns[index]?.isReselected);
+      const made =
+        change.type === "truncate"
+          ? [records.ofTruncate(shape, origin)]
+          : records.ofChange(shape, isSuperseded ? withNullsForStructs(shape, change) : change, origin);
       const marked = isSuperseded ? made.with(-1, markSuperseded(made.at(-1) as SourceRecord)) : made;
       const truncateRecord = (): SourceRecord => records.ofTruncate(shape, { ...origin, snapshot: "true" });
       return loading.admit({ shape, change, transactionId: origin.transactionId }, marked, truncateRecord);
@@ -126,6 +132,18 @@ export class PendingChangeBuffer {
       if ("after" in each.change) each.change = { ...each.change, after: completed[at] ?? each.change.after };
     }
   }
+}
+
+/** The placeholder is a text or its bytes. Converters refuse those in place of a struct, or of a nested list or map. */
+const fitsPlaceholder = ({ type, items }: Schema): boolean =>
+  type !== "struct" && !["struct", "array", "map"].includes(items?.type ?? "");
+
+function withNullsForStructs({ columns }: PostgresTableMapping, change: PgoutputChange): PgoutputChange {
+  if (change.type === "delete") return change;
+  const after = columns.map(({ codec }, index) =>
+    codec === undefined || fitsPlaceholder(codec.schema) ? change.after[index] : (change.after[index] ?? null),
+  );
+  return { ...change, after };
 }
 
 const markSuperseded = (record: SourceRecord): SourceRecord => ({

@@ -46,12 +46,13 @@ interface PartsOptions {
   readonly isFirst: boolean;
   readonly address: PostgresAddress;
   readonly version: string;
+  readonly moneyScale: number;
 }
 
 export function createPostgresReaderComponents(
   context: SourceContext<typeof postgresSettingDefinitions> & InternalSourceContext,
   { database, publication, user }: ReplicationContext,
-  { position, isFirst, address, version }: PartsOptions,
+  { position, isFirst, address, version, moneyScale }: PartsOptions,
 ): PostgresReaderComponents {
   const { config, name, clock, logger, sleep } = context;
   const prefix = topicPrefixOf(config, name);
@@ -62,7 +63,7 @@ export function createPostgresReaderComponents(
   const survey = new TableDiscovery(context, { database, publication, loading, status, user });
   const shapes = new TableMappings({
     database,
-    settings: shapeSettings(config, prefix),
+    settings: shapeSettings(config, prefix, moneyScale),
     survey,
     isRead: capturedTableFilter(config),
     addDifference,
@@ -111,11 +112,11 @@ export function createPostgresReaderComponents(
   return { loading, survey, status, shapes, records, changes };
 }
 
-function shapeSettings(config: PostgresSettings, prefix: string): TableMappingSettings {
+function shapeSettings(config: PostgresSettings, prefix: string, moneyScale: number): TableMappingSettings {
   return {
     prefix,
     // The settings allow only the names of modes.
-    modes: config as unknown as ValueHandlingModes,
+    modes: { ...(config as unknown as ValueHandlingModes), moneyScale },
     namesTypes: config["column.propagate.source.type"] !== "",
     includesUnknownTypes: config["include.unknown.datatypes"],
     reselectsGenerated: config["reselect.generated.columns"],

@@ -11,8 +11,9 @@ import { AsyncIteratorMerger } from "../../async-iterator-merger.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
 import type { PostgresAddress } from "../connections/address.ts";
-import { PostgresDatabase } from "../connections/database.ts";
+import { PostgresDatabase, readMoneyScale } from "../connections/database.ts";
 import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
+import { parseLsn } from "../lsn.ts";
 import { type PostgresSourcePosition, sourceOffsetToWalPosition, walPositionToSourceOffset } from "../position.ts";
 import { Publication, waitForRunningTransactions } from "../replication/publication.ts";
 import { ReplicationSlot } from "../replication/slot.ts";
@@ -65,6 +66,8 @@ export class PostgresSourceRun {
   #stream: ReplicationStream | undefined;
   #snapshotConnection: PostgresDatabase | undefined;
   #yieldedMs: number;
+  /** The end of the log at the last query. The stream only tells how far PostgreSQL has decoded it. */
+  #endLsn = 0n;
 
   constructor(context: Context, options: PostgresSourceRunOptions) {
     const { config, name, clock } = context;
@@ -97,7 +100,9 @@ export class PostgresSourceRun {
     this.#committedUnfinished = new Set(position.unfinished);
     try {
       const isFirst = stored === undefined;
-      const parts = createPostgresReaderComponents(context, this.#replication, { ...this.#options, position, isFirst });
+      const moneyScale = await readMoneyScale(this.#options.address, context.name);
+      const options = { ...this.#options, position, isFirst, moneyScale };
+      const parts = createPostgresReaderComponents(context, this.#replication, options);
       const loss = isFirst ? undefined : await possibleChangeLossWarning(this.#replication.slot, offset);
       if (loss !== undefined) parts.status.addDifference(loss);
       yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
@@ -121,6 +126,7 @@ export class PostgresSourceRun {
     try {
       this.#stream = stream;
       const running = { ...parts, stream };
+      await this.#measureLag(running);
       items.add(this.#received(running));
       items.add(this.#surveys());
       items.add(this.#snapshots(running));
@@ -134,7 +140,8 @@ export class PostgresSourceRun {
   }
 
   async *#take(item: Item, running: Running): AsyncGenerator<SourceBatch> {
-    const { stream, changes, survey, status } = running;
+    const { changes, survey, status } = running;
+    if (item.type === "survey") await this.#measureLag(running);
     const hasNewTable =
       item.type === "changes" &&
       item.received.some(({ message }) => message?.type === "relation" && survey.isNew(message.relation));
@@ -147,8 +154,8 @@ export class PostgresSourceRun {
     }
     if (item.type !== "changes") return;
     for await (const { records, position, newestChangeMs, needsSurvey } of changes.read(item.received)) {
-      const behindBytes = Number(stream.serverLsn - position.lsn);
-      this.#context.report({ behindBytes, ...(newestChangeMs === undefined ? {} : { newestChangeMs }) });
+      this.#reportLag(running);
+      if (newestChangeMs !== undefined) this.#context.report({ newestChangeMs });
       yield* status.store();
       if (records.length > 0 || this.#isIdle()) yield this.#batch(records, position);
       if (needsSurvey) yield* this.#survey(running);
@@ -158,6 +165,17 @@ export class PostgresSourceRun {
   async *#survey({ survey, changes, shapes }: Running): AsyncGenerator<SourceBatch> {
     yield* survey.run(() => this.#batch([], changes.position));
     await shapes.findRenamed();
+  }
+
+  async #measureLag(running: Running): Promise<void> {
+    const [end] = await this.#options.database.query<{ lsn: string }>("SELECT pg_current_wal_flush_lsn()::text AS lsn");
+    this.#endLsn = parseLsn(end?.lsn ?? "0/0");
+    this.#reportLag(running);
+  }
+
+  #reportLag({ stream, changes }: Running): void {
+    const { lsn } = changes.position;
+    this.#context.report({ behindBytes: Math.max(0, Number(this.#endLsn - lsn), Number(stream.serverLsn - lsn)) });
   }
 
   #isIdle(): boolean {

@@ -13,7 +13,7 @@ import {
   type ValueHandlingModes,
 } from "./codec.ts";
 import { arrayCodec, enumCodec, hstoreCodec } from "./composed.ts";
-import { moneyCodec, numericCodec } from "./numeric.ts";
+import { moneyCodec, numericCodec, withMoneyLoss } from "./numeric.ts";
 import { dateCodec, intervalCodec, timeCodec, timestampCodec, zonedTimeCodec, zonedTimestampCodec } from "./times.ts";
 
 type MakeCodec = (modifier: number, modes: ValueHandlingModes) => PostgresCodec;
@@ -37,7 +37,7 @@ const codecs: ReadonlyMap<string, MakeCodec> = new Map<string, MakeCodec>([
   ["float4", always(floatCodec)],
   ["float8", always(doubleCodec)],
   ["numeric", numericCodec],
-  ["money", (_, modes) => moneyCodec(modes)],
+  ["money", (_, modes) => withMoneyLoss(moneyCodec(modes), modes)],
   ["date", (_, modes) => dateCodec(modes)],
   ["time", timeCodec],
   ["timetz", always(zonedTimeCodec)],
@@ -52,7 +52,8 @@ const codecs: ReadonlyMap<string, MakeCodec> = new Map<string, MakeCodec>([
   ["ltree", always(semanticStringCodec("io.debezium.data.Ltree"))],
   ["hstore", (_, modes) => hstoreCodec(modes)],
   ["bytea", (_, modes) => byteaCodec(modes)],
-  ["bit", (modifier) => bitsCodec(modifier, false)],
+  // CREATE TABLE AS makes columns of bit without a length.
+  ["bit", (modifier, modes) => (modifier > 0 ? bitsCodec(modifier, false) : varbitCodec(modifier, modes))],
   ["varbit", varbitCodec],
   ["point", always(pointCodec)],
 ]);
@@ -60,7 +61,8 @@ const codecs: ReadonlyMap<string, MakeCodec> = new Map<string, MakeCodec>([
 /** PostgreSQL's text of the value. Debezium writes it as bytes. */
 export function unknownTypeCodec(modes: ValueHandlingModes): PostgresCodec {
   const isBytes = modes["binary.handling.mode"] === "bytes";
-  return isBytes ? { schema: { type: "bytes" }, read: (text) => Buffer.from(text) } : stringCodec;
+  const codec: PostgresCodec = isBytes ? { schema: { type: "bytes" }, read: (text) => Buffer.from(text) } : stringCodec;
+  return withMoneyLoss(codec, modes);
 }
 
 /** Undefined for types that Debezium leaves out, such as composite types and polygons. */

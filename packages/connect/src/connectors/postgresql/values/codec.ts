@@ -13,7 +13,7 @@ export interface PostgresCodec {
   lossOf?(text: string): string | undefined;
 }
 
-/** The settings that decide how values are written. All but the last are Debezium's. */
+/** The settings that decide how values are written. All but the last two are Debezium's. */
 export interface ValueHandlingModes {
   readonly "decimal.handling.mode": "precise" | "double" | "string";
   readonly "time.precision.mode":
@@ -27,6 +27,8 @@ export interface ValueHandlingModes {
   readonly "binary.handling.mode": "bytes" | "base64" | "base64-url-safe" | "hex";
   readonly "hstore.handling.mode": "json" | "map";
   readonly "varbit.handling.mode"?: "bytes" | "string";
+  /** The decimal places of money with the database's `lc_monetary`. */
+  readonly moneyScale?: number;
 }
 
 const plain = (type: Schema["type"], read: PostgresCodec["read"]): PostgresCodec => ({ schema: { type }, read });

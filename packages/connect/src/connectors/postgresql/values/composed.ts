@@ -81,7 +81,7 @@ class ArrayReader {
   }
 }
 
-const hstorePair = /"((?:[^"\\]|\\.)*)"=>(?:NULL|"((?:[^"\\]|\\.)*)")/g;
+const hstorePair = /"([^"\\]*(?:\\.[^"\\]*)*)"=>(?:NULL|"([^"\\]*(?:\\.[^"\\]*)*)")/g;
 const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, "$1");
 
 export function hstoreCodec(modes: ValueHandlingModes): PostgresCodec {

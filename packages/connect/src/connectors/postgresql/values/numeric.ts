@@ -48,6 +48,13 @@ export function moneyCodec(modes: ValueHandlingModes): PostgresCodec {
   return withLogicalType({ schema, read: amount }, decimalType(19, 2));
 }
 
+/** The stored integer counts other units than cents in currencies such as the yen. Composite types can have money, too. */
+export function withMoneyLoss(codec: PostgresCodec, { moneyScale = 2 }: ValueHandlingModes): PostgresCodec {
+  if (moneyScale === 2) return codec;
+  const loss = `are written with 2 decimal places, but money has ${moneyScale} with the database's lc_monetary. Multiply them by ${10 ** (2 - moneyScale)}, or convert the column to numeric.`;
+  return { ...codec, lossOf: (text) => (/\$[\d,]+\.\d\d/.test(text) ? loss : undefined) };
+}
+
 const decimal = (parameters: Readonly<Record<string, string>>): PostgresCodec => ({
   schema: { type: "bytes", name: logicalTypeNames.decimal, version: 1, parameters },
   read: (text) => (isNumber(text) ? text : null),

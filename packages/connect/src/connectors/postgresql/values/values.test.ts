@@ -6,7 +6,7 @@ import { encodedTypeOfConnectSchema } from "../../../connector/types.ts";
 import { toJsonValue } from "../../../converters/json-values.ts";
 import type { PostgresType } from "../catalog/type-catalog.ts";
 import type { ValueHandlingModes } from "./codec.ts";
-import { codecOfType } from "./codec-of-type.ts";
+import { codecOfType, unknownTypeCodec } from "./codec-of-type.ts";
 
 const debezium: ValueHandlingModes = {
   "decimal.handling.mode": "precise",
@@ -123,6 +123,25 @@ test("the PostgreSQL source keeps a varbit's leading zeros in string mode, and r
     [isLost("varbit", "11"), isLost("varbit[]", "{1,NULL}"), isLost("bit", "01", 2)],
     [false, false, false],
   );
+});
+
+test("a bit column without a length is read like a varbit", () => {
+  assert.equal(read("bit", "0101", { ...debezium, "varbit.handling.mode": "string" }), "0101");
+  assert.equal(read("bit", "101"), "BQ==");
+});
+
+test("money is reported if the database's currency does not have two decimal places", () => {
+  const yen = { ...readable, moneyScale: 0 };
+  assert.match(codecOfType(type("money[]"), -1, yen)?.lossOf?.("{$10.00}") ?? "", /Multiply them by 100,/);
+  assert.match(unknownTypeCodec({ ...readable, moneyScale: 3 }).lossOf?.("($0.05,a)") ?? "", /by 0.1,/);
+  assert.equal(unknownTypeCodec(yen).lossOf?.("(1,a)"), undefined);
+  assert.equal(codecOfType(type("money"), -1, { ...readable, moneyScale: 2 })?.lossOf?.("$10.00"), undefined);
+});
+
+test("an hstore value of 20 MB is read", () => {
+  const value = "x".repeat(20_000_000);
+  const entries = read("hstore", `"a"=>"${value}"`, { ...debezium, "hstore.handling.mode": "map" });
+  assert((entries as { a: string }).a === value);
 });
 
 test("a PostgreSQL value survives JSON encoding and decoding in every time and binary handling mode", () => {
