@@ -406,6 +406,19 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     assert.equal(await statusOf(worker, "rolled"), "RUNNING");
   },
 
+  async "the status names an alias of several indexes that gets a record with a key or a truncation"() {
+    const checks = [row(1, 1), { op: "d", key: { id: 1 } }, { op: "t" }].map(async (change, at) => {
+      const name = `spread${at}`;
+      for (const number of [1, 2])
+        await search("PUT", `${name}-${number}`, { aliases: { [name]: { is_write_index: number === 2 } } });
+      await search("PUT", `${name}-1/_doc/1`, { id: 1, changes: 0 });
+      await send(`db.${name}`, [change]);
+      await add(name, "opensearch", `db.${name}`);
+      await statusMatches(worker, name, /^RUNNING .* is an alias of several indexes/);
+    });
+    await Promise.all(checks);
+  },
+
   async "the status reports repeated records without a key whose ids in the first release had the routed topic"() {
     await send("eu.visits", [{ after: { id: 1, changes: 0 } }]);
     await search("PUT", "visits/_doc/visits-0-0", { id: 1, changes: 0 });

@@ -139,6 +139,7 @@ class SearchWriter {
       );
     }
     if (key === undefined) return [{ change, name: nameOf(index.idWithoutKey(record)), escapedName: undefined }];
+    index.reportIfAliasOfSeveral(this.#store.report);
     const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(defaultKeyColumnName);
     return changesWithRowNames(addsKey ? withKeyColumns(change) : change, key, nameOf);
   }
@@ -305,6 +306,7 @@ class SearchWriter {
       );
     }
     const version = documentVersionOf(await index.generationOf(record), record.offset);
+    index.reportIfAliasOfSeveral(this.#store.report);
     const others = (await index.topics()).filter((topic) => topic !== record.originalTopic);
     const partitions = this.#context.kafka.cluster.metadata.topics.get(record.originalTopic)?.partitions.length;
     const offsetOf = await index.offsetReader(record);

@@ -17,6 +17,8 @@ export interface IndexMapping {
   readonly dynamic?: unknown;
   readonly dynamic_templates?: readonly unknown[];
   readonly properties?: DocumentFields;
+  /** The name is an alias of several indexes, and this is the mapping of one of them. */
+  readonly isOfSeveral?: boolean;
 }
 
 interface DocumentName {
@@ -91,9 +93,9 @@ export class OpenSearchApi {
   /** Undefined if there is no such index. */
   async mapping(index: string): Promise<IndexMapping | undefined> {
     const { status, text } = await this.#request("GET", `${encodeURIComponent(index)}/_mapping`, undefined, missing);
-    const [first] =
+    const [first, second] =
       status === missing ? [] : Object.values(parseRoundedJson(text) as Record<string, { mappings?: IndexMapping }>);
-    return first && (first.mappings ?? {});
+    return first && { ...first.mappings, isOfSeveral: second !== undefined };
   }
 
   /** Replaces `_meta` as a whole. */

@@ -93,6 +93,7 @@ export class OpenSearchIndex {
   readonly #context: Context;
   #generations: Generations = {};
   #readMs = 0;
+  #isAliasOfSeveral = false;
   readonly #warnOnce: (text: string) => void;
   /** The mappings of the fields that were written; undefined for those that are left to the server. */
   readonly #fields = new Map<string, unknown>();
@@ -109,7 +110,8 @@ export class OpenSearchIndex {
     const cached = this.#generations[topic];
     const nowMs = this.#context.clock.monotonicMs();
     if (cached?.topicId === topicId && nowMs - this.#readMs < metaAgeMsMax) return cached.number;
-    const { _meta: meta = {}, properties = {} } = await this.#mapping();
+    const { _meta: meta = {}, properties = {}, isOfSeveral = false } = await this.#mapping();
+    this.#isAliasOfSeveral = isOfSeveral;
     const generations = generationsIn(meta);
     const known = generations[topic] ?? cached;
     const isSame = known?.topicId === topicId;
@@ -130,6 +132,14 @@ export class OpenSearchIndex {
   /** The topics that have written to the index, as of the last `generationOf`. */
   get knownTopics(): readonly string[] {
     return Object.keys(this.#generations);
+  }
+
+  /** Reports if updates and deletions can miss their documents. Call `generationOf` first. */
+  reportIfAliasOfSeveral(report: (problem: string) => void): void {
+    if (!this.#isAliasOfSeveral) return;
+    report(
+      `${this.name} is an alias of several indexes. Changes reach only its write index, so the others keep the documents of rows that are updated or deleted. Let the sink write to a single index without rollover.`,
+    );
   }
 
   /** Returns the id of a record without a key. Call `generationOf` first. */
