@@ -327,10 +327,9 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
   async "the status says if the policies of row-level security exclude a row from a change"() {
     const cases = [
       ["FOR SELECT USING (true)", event("u", { id: 1, v: 2 })],
-      ["FOR UPDATE USING (true)", event("u", { id: 1, v: 2 })],
       ["FOR SELECT USING (true)", event("d", { id: 1 })],
       ["FOR SELECT USING (true)", truncation],
-      ["USING (v = 1)", event("d", { id: 1 })],
+      ["USING (true)", event("d", { id: 1 })],
     ] as const;
     await sql.unsafe("CREATE USER clerk; GRANT ALL ON samsa_connect_offsets, samsa_connect_tables TO clerk");
     for (const [at, [policy, record]] of cases.entries()) {
@@ -340,38 +339,45 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
         CREATE POLICY adds ON ${table} FOR INSERT WITH CHECK (true); CREATE POLICY drafts ON ${table} FOR DELETE USING (v = 0)`);
       await copy(table, [record], { url: url.replace("//postgres", "//clerk") });
     }
-    for (const at of [0, 1, 2, 3]) await statusMatches(worker, `policed${at}`, /^RUNNING Row-level security/);
-    await tableEquals("policed4", []);
-    assert.equal(await statusOf(worker, "policed4"), "RUNNING");
+    for (const at of [0, 1, 2]) await statusMatches(worker, `policed${at}`, /^RUNNING Row-level security/);
+    await tableEquals("policed3", []);
+    assert.equal(await statusOf(worker, "policed3"), "RUNNING");
   },
 
-  async "changes of a table leave the rows of the tables that inherit from it"() {
+  async "changes of a table leave its child tables, and the status names a child with rows but without a topic"() {
     await sql.unsafe(`CREATE TABLE cities (id int, v int); CREATE TABLE capitals () INHERITS (cities);
-      INSERT INTO capitals VALUES (1, 0), (2, 0), (3, 0)`);
+      CREATE TABLE towns () INHERITS (cities)`);
+    await copy("capitals", [event("c", { id: 1, v: 0 }), event("c", { id: 2, v: 0 })]);
+    await tableEquals("cities", ["(1,0)", "(2,0)"]);
     await copy("cities", [truncation, event("d", { id: 1 }), event("c", { id: 2, v: 1 })]);
-    await tableEquals("cities", ["(1,0)", "(2,0)", "(2,1)", "(3,0)"]);
+    await tableEquals("cities", ["(1,0)", "(2,0)", "(2,1)"]);
+    assert.equal(await statusOf(worker, "cities"), "RUNNING");
+    await sql.unsafe("INSERT INTO towns VALUES (2, 0)");
+    await append("cities", [event("d", { id: 2 })]);
+    await statusMatches(worker, "cities", /^RUNNING .* cannot verify .* child tables/);
+    await tableEquals("cities", ["(1,0)", "(2,0)", "(2,0)"]);
   },
 
-  async "changes reach the child table into which a trigger moves rows, unless a topic writes to that table"() {
+  async "deletions reach the child table into which a trigger moves rows, unless a topic writes to that table"() {
     await sql.unsafe(`CREATE TABLE routed (id int, v int); CREATE TABLE routed1 () INHERITS (routed);
       CREATE FUNCTION route() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO routed1 SELECT NEW.*; RETURN NULL; END';
       CREATE TRIGGER route BEFORE INSERT ON routed FOR EACH ROW EXECUTE FUNCTION route(); INSERT INTO routed VALUES (1, 0), (2, 0)`);
-    await copy("routed", [event("d", { id: 1 }), event("u", { id: 2, v: 1 })]);
-    await tableEquals("routed", ["(2,1)"]);
+    await copy("routed", [event("d", { id: 1 })]);
+    await tableEquals("routed", ["(2,0)"]);
+    await statusMatches(worker, "routed", /^RUNNING .* cannot verify .* child tables/);
     await copy("routed1", [event("c", { id: 3, v: 0 })]);
-    await tableEquals("routed", ["(2,1)", "(3,0)"]);
-    await append("routed", [truncation, event("c", { id: 4, v: 0 })]);
-    await tableEquals("routed", ["(2,1)", "(3,0)", "(4,0)"]);
-    await statusMatches(worker, "routed", /^RUNNING .* does not show/);
+    await tableEquals("routed", ["(2,0)", "(3,0)"]);
+    await append("routed", [truncation, event("d", { id: 3 }), event("c", { id: 4, v: 0 })]);
+    await tableEquals("routed", ["(2,0)", "(3,0)", "(4,0)"]);
   },
 
-  async "an update reaches the child table into which a trigger has moved the row of a parent with a primary key"() {
-    await sql.unsafe(`CREATE TABLE sorted (id int PRIMARY KEY, v int); CREATE TABLE sorted1 () INHERITS (sorted);
-      CREATE FUNCTION sort() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO sorted1 SELECT NEW.*; RETURN NULL; END';
-      CREATE TRIGGER sort BEFORE INSERT ON sorted FOR EACH ROW EXECUTE FUNCTION sort(); INSERT INTO sorted VALUES (1, 0)`);
-    await copy("sorted", [event("u", { id: 1, v: 1 })]);
-    await tableEquals("sorted", ["(1,1)"]);
-    assert.equal(await statusOf(worker, "sorted"), "RUNNING");
+  async "updates and truncations leave the history that a trigger keeps in a child table"() {
+    await sql.unsafe(`CREATE TABLE audited (id int PRIMARY KEY, v int); CREATE TABLE history () INHERITS (audited);
+      CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO history SELECT NEW.*; RETURN NEW; END';
+      CREATE TRIGGER keep BEFORE INSERT ON audited FOR EACH ROW EXECUTE FUNCTION keep(); INSERT INTO audited VALUES (1, 0)`);
+    await copy("audited", [truncation, event("u", { id: 1, v: 1 })]);
+    await tableEquals("history", ["(1,0)", "(1,1)"]);
+    await statusMatches(worker, "audited", /^RUNNING .* cannot verify .* child tables/);
   },
 
   async "changes reach the first child table, which a trigger creates after an insertion of the same batch"() {
@@ -386,15 +392,17 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await tableEquals("grown", ["(3)"]);
   },
 
-  async "changes leave the child tables if the triggers of the parent cannot move rows"() {
-    await sql.unsafe(`CREATE TABLE stamped (id int PRIMARY KEY, v int); CREATE TABLE stamped1 () INHERITS (stamped);
-      CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.v = 7; RETURN NEW; END';
-      CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
-      CREATE TRIGGER stamp BEFORE INSERT ON stamped FOR EACH ROW EXECUTE FUNCTION stamp();
-      CREATE TRIGGER audit AFTER INSERT ON stamped FOR EACH ROW EXECUTE FUNCTION audit(); INSERT INTO stamped1 VALUES (1, 0)`);
-    await copy("stamped", [truncation, event("c", { id: 2 })]);
-    await tableEquals("stamped", ["(1,0)", "(2,7)"]);
-    assert.equal(await statusOf(worker, "stamped"), "RUNNING");
+  async "plain and partitioned tables with triggers get no warning"() {
+    await sql.unsafe(`CREATE TABLE stamped (id int PRIMARY KEY, v int); CREATE TABLE stamps (id int);
+      CREATE TABLE ranged (id int PRIMARY KEY, v int) PARTITION BY RANGE (id); CREATE TABLE ranged1 PARTITION OF ranged DEFAULT;
+      CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO stamps VALUES (NEW.id); NEW.v = 7; RETURN NEW; END'`);
+    for (const name of ["stamped", "ranged"]) {
+      await sql.unsafe(`CREATE TRIGGER stamp BEFORE INSERT ON ${name} FOR EACH ROW EXECUTE FUNCTION stamp();
+        INSERT INTO ${name} VALUES (1, 0)`);
+      await copy(name, [truncation, event("c", { id: 2 }), event("d", { id: 3 })]);
+      await tableEquals(name, ["(2,7)"]);
+      assert.equal(await statusOf(worker, name), "RUNNING");
+    }
   },
 
   async "changes reach the chunks of a TimescaleDB hypertable, which has no trigger"() {
@@ -403,6 +411,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       INSERT INTO _timescaledb_internal._hyper_1_1_chunk VALUES (1, 0), (2, 0)`);
     await copy("metrics", [event("d", { id: 1 }), event("u", { id: 2, v: 1 })]);
     await tableEquals("metrics", ["(2,1)"]);
+    assert.equal(await statusOf(worker, "metrics"), "RUNNING");
   },
 
   async "a view gets changes with a key, and the status explains why it gets no deletion without one"() {
@@ -412,21 +421,21 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     const transient = [event("c", { id: 3, v: 0 }), event("d", { id: 3 })];
     await copy("facade", [event("d", { id: 1 }), [{ id: 1 }, null], event("u", { id: 2, v: 1 }), ...transient]);
     await tableEquals("base", ["(2,1)"]);
-    assert.equal(await statusOf(worker, "facade"), "RUNNING");
     await append("facade", [[null, { op: "d", source: {}, before: { id: 2, v: 1 }, after: null }]]);
-    await statusMatches(worker, "facade", /is a view/);
+    await statusMatches(worker, "facade", /is a view, in which/);
   },
 
-  async "the status says if the condition of a view or of a policy hides the row of a change"() {
+  async "the status says once that a view or a policy can hide the rows of a change"() {
     await sql.unsafe("CREATE USER guest; GRANT ALL ON samsa_connect_offsets, samsa_connect_tables TO guest");
-    const checks = [event("u", { id: 1, v: 0 }), event("d", { id: 1 })].map(async (record, at) => {
-      await sql.unsafe(`CREATE TABLE hidden${at} (id int, v int); INSERT INTO hidden${at} VALUES (1, 0);
+    const checks = [event("d", { id: 1 }), [{ id: 1 }, null] as const, truncation].map(async (record, at) => {
+      await sql.unsafe(`CREATE TABLE hidden${at} (id int PRIMARY KEY, v int); INSERT INTO hidden${at} VALUES (1, 0);
         CREATE VIEW shown${at} AS SELECT * FROM hidden${at} WHERE v > 0;
         GRANT ALL ON hidden${at} TO guest; ALTER TABLE hidden${at} ENABLE ROW LEVEL SECURITY;
         CREATE POLICY own ON hidden${at} USING (v > 0) WITH CHECK (true)`);
       await copy(`shown${at}`, [record]);
       await copy(`hidden${at}`, [record], { url: url.replace("//postgres", "//guest") });
-      for (const name of ["shown", "hidden"]) await statusMatches(worker, name + at, /^RUNNING .* does not show/);
+      for (const name of ["shown", "hidden"])
+        await statusMatches(worker, name + at, /^RUNNING The sink cannot verify (?!.*cannot verify)/s);
     });
     await Promise.all(checks);
   },
@@ -445,9 +454,21 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       await append(`far_${name}`, [event("d", { id: 1 }), event("u", { id: 3, v: 1 })]);
     }
     await tableEquals("whole", ["(2,0)", "(3,1)"]);
-    await statusMatches(worker, "far_split", /postgres_fdw/).finally(() =>
+    await statusMatches(worker, "far_split", /so postgres_fdw could/).finally(() =>
       tableEquals("split", ["(1,0)", "(2,0)", "(3,0)"]),
     );
+    await sql.unsafe(`CREATE VIEW far_view AS TABLE far_split; CREATE TABLE far_parent (id int, v int) PARTITION BY LIST (id);
+      CREATE TABLE far_middle PARTITION OF far_parent DEFAULT PARTITION BY LIST (v);
+      CREATE FOREIGN TABLE far_part PARTITION OF far_middle DEFAULT SERVER own OPTIONS (table_name 'split')`);
+    for (const name of ["far_view", "far_parent"]) await copy(name, [[null, { id: 4, v: 0 }]]);
+    for (const name of ["far_whole", "far_view", "far_parent"])
+      await statusMatches(worker, name, /^RUNNING .* cannot verify .* foreign table/);
+  },
+
+  async "the status names a rule that replaces the sink's statements"() {
+    await sql.unsafe("CREATE TABLE ruled (id int); CREATE RULE keeps AS ON DELETE TO ruled DO INSTEAD NOTHING");
+    await copy("ruled", [event("d", { id: 1 })]);
+    await statusMatches(worker, "ruled", /^RUNNING .* cannot verify .* INSTEAD rule/);
   },
 
   async "the status names an update or a deletion that has neither a key nor old values"() {

@@ -124,7 +124,7 @@ export const postgresqlSink = sink({
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
       decodesKeys,
       isCompacted: (topic) => isTopicCompacted(context.kafka, topic),
-      isAnyWritten: (transaction, targets) => writers.isAnyWritten(transaction, targets),
+      filterWritten: (transaction, targets) => writers.filterWritten(transaction, targets),
       isEvolving: config["schema.evolution"] === "basic",
       report,
     };

@@ -51,9 +51,6 @@ const unchangedIdentityWarning = (table: string, name: string): string =>
 export const missingRowWarning = (table: string): string =>
   `${table} has no row with the old values of an update or deletion without a key, or the record lacks them, so it may keep outdated rows until the source copies the table again. Give the source's table a primary key.`;
 
-const hiddenRowWarning = (table: string): string =>
-  `${table} does not show a row that a record writes or deletes. If the condition of a view, a policy of row-level security or a trigger hides rows, their changes are lost or doubled. Let the sink write to the table that stores the rows, with a user who sees all of them.`;
-
 interface WrittenTable {
   readonly name: TableName;
   readonly columns: TargetColumns;
@@ -65,18 +62,21 @@ export class RowWriteStatements {
   readonly #table: string;
   /** The table in statements that find its rows. */
   readonly #stored: string;
-  readonly rules: TableRules;
+  /** The table in statements that delete single rows. */
+  readonly #deletable: string;
+  readonly #rules: TableRules;
   readonly #columns: TargetColumns;
-  /** Undefined unless row-level security applies to the user. */
+  /** Undefined unless the sink can see whether row-level security has prevented a change. */
   readonly #securityWarning: string | undefined;
   readonly #report: (problem: string) => void;
 
   constructor(sql: TransactionSql, { name, columns, rules }: WrittenTable, report: (problem: string) => void) {
     this.#report = report;
     this.#sql = sql;
-    this.rules = rules;
+    this.#rules = rules;
     this.#table = quoteTableName(name);
-    this.#stored = rules.includesChildren ? this.#table : `ONLY ${this.#table}`;
+    this.#stored = rules.ownsChildren ? this.#table : `ONLY ${this.#table}`;
+    this.#deletable = rules.deletesInChildren ? this.#table : this.#stored;
     this.#securityWarning = rules.hasRowSecurity ? rowSecurityWarning(name) : undefined;
     this.#columns = columns;
   }
@@ -115,7 +115,7 @@ export class RowWriteStatements {
   async delete(key: readonly string[], rows: readonly Row[]): Promise<void> {
     const isExact = this.#isExactKey(key);
     for (const [isEqual, group] of Map.groupBy(rows, (row) => equal(key, row))) {
-      const deletion = (given: string): string => `DELETE FROM ${this.#stored} t USING ${given} WHERE ${isEqual}`;
+      const deletion = (given: string): string => `DELETE FROM ${this.#deletable} t USING ${given} WHERE ${isEqual}`;
       await this.#requireDistinctCtids(key, group, isEqual);
       if (!isExact) await this.#run(key, group, (given) => `${deletion(given)} AND ${sameText(key)}`);
       if ((await this.#run(key, group, deletion)) > 0 && !isExact) this.#report(equalKeysWarning(this.#table));
@@ -132,21 +132,9 @@ export class RowWriteStatements {
     }
   }
 
-  /** Reports if one of the rows, which should exist, cannot be found. */
-  async verifyVisible(key: readonly string[], rows: readonly Row[]): Promise<void> {
-    if (!this.rules.mayHideRows || key.some((name) => this.#column(name).isGenerated)) return;
-    for (const [isEqual, group] of Map.groupBy(rows, (row) => equal(key, row))) {
-      const isMissing = `NOT EXISTS (SELECT FROM ${this.#stored} t WHERE ${isEqual})`;
-      if ((await this.#run(key, group, (given) => `SELECT FROM ${given} WHERE ${isMissing}`)) > 0)
-        this.#report(
-          this.rules.isUnreadable && this.#securityWarning ? this.#securityWarning : hiddenRowWarning(this.#table),
-        );
-    }
-  }
-
   /** postgres_fdw changes all remote rows with the ctid of a matching one, and those of different partitions can share it. */
   async #requireDistinctCtids(names: readonly string[], rows: readonly Row[], condition: string): Promise<void> {
-    if (!this.rules.usesPostgresFdw || !(await this.#hasMatch(names, rows, condition))) return;
+    if (!this.#rules.usesPostgresFdw || !(await this.#hasMatch(names, rows, condition))) return;
     const shared = await this.#sql.unsafe(`SELECT FROM ${this.#stored} GROUP BY ctid HAVING count(*) > 1 LIMIT 1`);
     if (shared.length === 0) return;
     throw new Error(
@@ -178,7 +166,7 @@ export class RowWriteStatements {
 
   /** Deletes one of the rows that equal this one. Values are compared as text, since `json` and others have no `=`. */
   async deleteOne(names: readonly string[], row: Row): Promise<void> {
-    if (this.rules.isView)
+    if (this.#rules.isView)
       throw new Error(
         `${this.#table} is a view, in which a row without a key cannot be updated or deleted. Let the sink write to its table, or give the source's table a primary key.`,
       );
@@ -200,8 +188,8 @@ export class RowWriteStatements {
     const deleted = await this.#run(
       names,
       [row],
-      (given) => `DELETE FROM ${this.#stored} d
-      USING (SELECT t.tableoid AS id, t.ctid AS place FROM ${this.#stored} t, ${given} WHERE ${isSame.join(" AND ")} LIMIT 1) f
+      (given) => `DELETE FROM ${this.#deletable} d
+      USING (SELECT t.tableoid AS id, t.ctid AS place FROM ${this.#deletable} t, ${given} WHERE ${isSame.join(" AND ")} LIMIT 1) f
       WHERE d.tableoid = f.id AND d.ctid = f.place`,
     );
     return deleted > 0;

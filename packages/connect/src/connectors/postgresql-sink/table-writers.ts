@@ -69,11 +69,14 @@ export class TableWriters {
     }
   }
 
-  /** Whether a topic is known to have written to one of the tables. */
-  async isAnyWritten(sql: ISql, targets: readonly TableName[]): Promise<boolean> {
-    if (!this.#isAvailable) return false;
-    const names = JSON.stringify(targets.map(quoteTableName));
-    return (await sql.unsafe(`SELECT FROM ${table} WHERE $1::text::jsonb ? target LIMIT 1`, [names])).length > 0;
+  /** Returns the tables to which a topic is known to have written. */
+  async filterWritten(sql: ISql, targets: readonly TableName[]): Promise<TableName[]> {
+    if (!this.#isAvailable || targets.length === 0) return [];
+    const rows = await sql.unsafe<{ target: string }[]>(`SELECT target FROM ${table} WHERE $1::text::jsonb ? target`, [
+      JSON.stringify(targets.map(quoteTableName)),
+    ]);
+    const written = new Set(rows.map(({ target }) => target));
+    return targets.filter((target) => written.has(quoteTableName(target)));
   }
 
   async #problemOf(sql: ISql, target: TableName, change: RowChange): Promise<string | undefined> {

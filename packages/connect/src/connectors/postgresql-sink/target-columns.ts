@@ -18,8 +18,8 @@ export interface TargetTableOptions {
   readonly decodesKeys: boolean;
   /** Whether the topic keeps only the last record of each key. */
   isCompacted(topic: string): Promise<boolean>;
-  /** Whether a topic has written to one of the tables. */
-  isAnyWritten(sql: TransactionSql, tables: readonly TableName[]): Promise<boolean>;
+  /** Returns the tables to which a topic has written. */
+  filterWritten(sql: TransactionSql, tables: readonly TableName[]): Promise<TableName[]>;
   /** Whether tables and columns are created and widened. */
   readonly isEvolving: boolean;
   /** For the status: the table may differ from its topic. */

@@ -6,6 +6,12 @@ import type { SinkRecord } from "../../connector/index.ts";
 import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { TargetTable } from "./target-table.ts";
 
+/** Returns the result of a query on a plain table with these columns. */
+function resultOf(query: string, columns: readonly object[]): readonly object[] {
+  if (query.includes("pg_inherits")) return [{ kind: "r", children: [] }];
+  return query.includes("pg_attribute") ? columns : [];
+}
+
 async function reported(
   primaryKey: readonly string[],
   key: unknown,
@@ -16,7 +22,7 @@ async function reported(
     ...{ column, name: type, typeText: type, baseTypeText: type, length: null },
     ...{ isGenerated: false, isKey: primaryKey.includes(column) },
   }));
-  const sql = { unsafe: async (text: string) => (text.includes("pg_attribute") ? columns : []) };
+  const sql = { unsafe: async (text: string) => resultOf(text, columns) };
   const problems: string[] = [];
   const table = new TargetTable(
     { schema: "public", table: "items" },
@@ -24,7 +30,7 @@ async function reported(
       ...{
         isPlaceholder: () => false,
         decodesKeys: true,
-        isAnyWritten: async () => false,
+        filterWritten: async () => [],
         isCompacted: async () => false,
         isEvolving: true,
       },
@@ -68,14 +74,14 @@ async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> 
   const statements: unknown[] = [];
   const unsafe = async (text: string, [rows = ""]: string[]) => {
     if (text.includes("jsonb_to_recordset")) statements.push([text.split(" ")[0], ...JSON.parse(rows)]);
-    return text.includes("pg_attribute") ? columns : [];
+    return resultOf(text, columns);
   };
   const table = new TargetTable(
     { schema: "public", table: "items" },
     {
       isPlaceholder: (value) => value === "same",
       decodesKeys: true,
-      isAnyWritten: async () => false,
+      filterWritten: async () => [],
       isCompacted: async () => false,
       isEvolving: true,
       report() {},
@@ -147,7 +153,7 @@ async function writeToNewTable(key: unknown, value: unknown): Promise<string> {
     {
       isPlaceholder: () => false,
       decodesKeys: true,
-      isAnyWritten: async () => false,
+      filterWritten: async () => [],
       isCompacted: async () => false,
       isEvolving: true,
       report() {},
@@ -186,14 +192,14 @@ test("a tombstone whose untyped key has scale and value deletes both the object 
     const unsafe = async (text: string, [rows = ""]: string[]) => {
       if (text.startsWith("DELETE") && !text.includes("ROW("))
         deleted.push(...JSON.parse(rows).map((row: { id: unknown }) => row.id));
-      return text.includes("pg_attribute") ? [column] : [];
+      return resultOf(text, [column]);
     };
     const table = new TargetTable(
       { schema: "public", table: "items" },
       {
         isPlaceholder: () => false,
         decodesKeys: true,
-        isAnyWritten: async () => false,
+        filterWritten: async () => [],
         isCompacted: async () => false,
         isEvolving: true,
         report() {},

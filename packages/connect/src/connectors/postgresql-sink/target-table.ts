@@ -16,7 +16,7 @@ import { hasConflictingKeyField, missingPrimaryKeyErrorText, primaryKeyError } f
 import { isDecimalGuessed } from "./rounding.ts";
 import { missingRowWarning, RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
-import { readTableRules, reportCascadingDeletions, rowSecurityWarning } from "./table-rules.ts";
+import { readTableRules, reportCascadingDeletions } from "./table-rules.ts";
 import {
   createOrAlterTable,
   readTargetColumns,
@@ -54,9 +54,11 @@ export class TargetTable {
     }
     const { report } = this.#options;
     if (isFirst || changes.some(isDeleting)) await reportCascadingDeletions(sql, this.name, report);
-    const rules = await readTableRules(sql, this.name, this.#options);
-    if (rules.isUnreadable && changes.some((each) => isDeleting(each) || (each.isEnvelope && each.key !== undefined)))
-      report(rowSecurityWarning(this.name));
+    const findsRows =
+      this.#primaryKey.length > 0 ||
+      changes.some((each) => isDeleting(each) || (each.isEnvelope && each.key !== undefined));
+    const rules = await readTableRules(sql, this.name, this.#options, findsRows);
+    if (rules.warning !== undefined) report(rules.warning);
     const statements = new RowWriteStatements(sql, { name: this.name, columns: this.#columns, rules }, report);
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
     if (truncatedAt >= 0) await statements.deleteAll();
@@ -130,8 +132,6 @@ export class TargetTable {
     const replaced = new Set<string>();
     /** Rows that a later record deletes. */
     const superseded = new Set<string>();
-    /** The keys of the rows that an envelope deletes, and that earlier batches should have written. */
-    const expected: Row[] = [];
     const put = (change: RowChange, candidates: readonly (Row | undefined)[], row: Row | undefined): void => {
       const values = this.#keyValues(change, key, candidates);
       const identity = printJson(
@@ -140,7 +140,6 @@ export class TargetTable {
         ),
       );
       const before = newest.get(identity)?.row;
-      if (row === undefined && change.isEnvelope && !newest.has(identity)) expected.push(values);
       newest.delete(identity);
       if (row === undefined) superseded.delete(identity);
       else if (change.record.headers.some(({ key }) => key === supersededHeaderName)) superseded.add(identity);
@@ -179,7 +178,6 @@ export class TargetTable {
       [...this.#columns].some(([name, { isGenerated, isAlwaysIdentity }]) =>
         row.has(name) ? isAlwaysIdentity && !key.includes(name) : !isGenerated && !isComplete,
       );
-    await statements.verifyVisible(key, expected);
     await statements.delete(
       key,
       [...newest].flatMap(([identity, { key, row }]) =>
@@ -187,11 +185,7 @@ export class TargetTable {
       ),
     );
     const rows = [...newest.values()].flatMap(({ row }) => (row === undefined ? [] : [row]));
-    const { mayMoveRows, includesChildren } = statements.rules;
-    const canUpsert =
-      key === this.#primaryKey &&
-      !this.#columns.get(key[0] ?? "")?.isKeyDeferrable &&
-      !(mayMoveRows && includesChildren);
+    const canUpsert = key === this.#primaryKey && !this.#columns.get(key[0] ?? "")?.isKeyDeferrable;
     const temporary = new Set([...superseded].map((identity) => newest.get(identity)?.row));
     for (const [text, group] of Map.groupBy(rows, (row) => JSON.stringify([this.#namesIn(row), temporary.has(row)]))) {
       const [names, isTemporary] = JSON.parse(text) as [string[], boolean];
@@ -204,7 +198,6 @@ export class TargetTable {
       await statements.verifyIdentities(key, names, group);
     }
     await statements.verifyStoredKeys(key, rows);
-    await statements.verifyVisible(key, rows);
   }
 
   /** A tombstone does not show whether a text column has its key as a decimal or as an object, so it deletes both. */
