@@ -46,7 +46,7 @@ test("Avro values are serialized to the same bytes as by Confluent's clients, an
   assert.deepEqual({ ...(await read(type, written)) }, { id: 7, note: "new" }, "numbers that fit stay numbers");
   const wrong: readonly (readonly [object, RegExp])[] = [
     [{ id: "7", note: null }, /^Error: id is "7"; the schema has long there/],
-    [{ id: 2 ** 53, note: null }, /^Error: id is 9007199254740992, which may be rounded \(a bigint is exact\)/],
+    [{ id: 2 ** 53, note: null }, /^Error: id is 9007199254740992, which may be rounded \(a bigint is exact/],
     [{ id: 7, note: { string: "new" } }, /^Error: note is an object; the schema has null or string there/],
   ];
   for (const [value, message] of wrong) assert.throws(() => type.encode(value as never), message);

@@ -31,7 +31,7 @@ export function describeValue(value: unknown): string {
   if (typeof value === "string")
     return `${JSON.stringify(value.slice(0, 60))}${value.isWellFormed() ? "" : ", with half of a surrogate pair"}`;
   if (Number.isInteger(value) && !Number.isSafeInteger(value) && Math.abs(value as number) <= 2 ** 64)
-    return `${value}, which may be rounded (a bigint is exact)`;
+    return `${value}, which may be rounded (a bigint is exact, and so is JSON without a point or an exponent)`;
   if (typeof value !== "object" || value === null) return String(value);
   if (isRawJsonNumber(value)) return value.rawJSON;
   if (Array.isArray(value)) return "a list";
