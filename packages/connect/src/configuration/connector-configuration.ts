@@ -107,8 +107,9 @@ export async function readConnectorConfiguration(
   errors.push(...chain.errors);
   const used: Record<string, SettingDefinitions[string]> = {};
   const rules: SettingRules[] = [connector.rules ?? {}, commonRules(chain.definitions)];
+  const hasCustomCode = !plugin.isBuiltIn || chain.hasCustomTransform;
   const converter = (setting: string, available: readonly ConverterPlugin[], defaultValue: Converter): Converter => {
-    const found = converterIn(setting, available, given, { defaults, registry, world });
+    const found = converterIn(setting, available, given, { defaults, registry, world }, hasCustomCode);
     if (found === undefined) return defaultValue;
     for (const [name, definition] of Object.entries(found.definitions)) used[`${setting}.${name}`] = definition;
     rules.push(rulesBehind(`${setting}.`, found.rules));
@@ -190,6 +191,7 @@ function converterIn(
   available: readonly ConverterPlugin[],
   given: RawSettings,
   { defaults, registry, world }: Pick<ConnectorConfigContext, "defaults" | "registry" | "world">,
+  hasCustomCode: boolean,
 ): FoundConverter | undefined {
   const isOwn = given.texts[setting] !== undefined;
   const settings = isOwn ? given : { written: defaults, texts: defaults };
@@ -214,7 +216,7 @@ function converterIn(
   const found = isOwn ? { definitions: plugin.config, rules: plugin.rules } : { definitions: {} };
   if (errors.length > 0) return { ...found, converter: undefined, errors };
   try {
-    const converter = plugin.create(values, { isKey: setting === "key.converter", world });
+    const converter = plugin.create(values, { isKey: setting === "key.converter", world, hasCustomCode });
     return { ...found, converter, errors };
   } catch (error) {
     return { ...found, converter: undefined, errors: [{ setting, message: messageWithCauses(error) }] };

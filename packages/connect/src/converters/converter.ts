@@ -15,6 +15,8 @@ export interface Converter {
 export interface ConverterContext {
   readonly isKey: boolean;
   readonly world: World;
+  /** A custom connector or transform can have made the values, so a number need not stand for the digits of JSON. */
+  readonly hasCustomCode?: boolean;
 }
 
 /** What a converter needs cannot be reached, such as a schema registry. The record is not to blame. */

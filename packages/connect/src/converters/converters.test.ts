@@ -1,6 +1,7 @@
 /** What the converters without a registry do with values that do not fit. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { createRealWorld, silentLogger } from "@samsa/env";
 import type { Data, Schema } from "../connector/index.ts";
 import type { ConverterContext } from "./converter.ts";
 import { decimalToBytes } from "./decimals.ts";
@@ -29,6 +30,16 @@ test("the long converter refuses a schemaless double whose printed digits are no
   const converter = numberConverters.find(({ names }) => names[0] === "long")?.create({}, {} as ConverterContext);
   assert.throws(() => converter?.toBytes("", { value: 1.790000000123457e18 }), /may be rounded/);
   for (const value of [7, 1e18, 1_790_000_000_123_457_000n]) assert.ok(converter?.toBytes("", { value }));
+});
+
+test("the long converter writes a custom connector's large double as its integer, and logs this once", () => {
+  const warnings: string[] = [];
+  const world = createRealWorld({ logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
+  const plugin = numberConverters.find(({ names }) => names[0] === "long");
+  const converter = plugin?.create({}, { isKey: false, world, hasCustomCode: true });
+  for (const value of [2 ** 60, -(2 ** 63)])
+    assert.equal((converter?.toBytes("", { value }) as Buffer | undefined)?.readBigInt64BE(), BigInt(value));
+  assert.equal(warnings.length, 1);
 });
 
 test("the default converter reads an object as plain JSON if its schema field is not a Connect schema", () => {

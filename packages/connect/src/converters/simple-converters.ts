@@ -1,7 +1,7 @@
 /** Text, bytes and single numbers, in the bytes that Kafka's own serializers write. */
 import { createDecoder, normalizeInteger, shortestFloat32, throwIfUnconvertible, toBufferView } from "@samsa/values";
 import type { SchemaType } from "../connector/index.ts";
-import { type Converter, type ConverterPlugin, defineConverterPlugin } from "./converter.ts";
+import { type Converter, type ConverterContext, type ConverterPlugin, defineConverterPlugin } from "./converter.ts";
 import { throwConversionError, toPrintedInteger } from "./value-mappers.ts";
 import { valueToTextBytes } from "./value-text.ts";
 
@@ -93,7 +93,7 @@ export const numberConverters: readonly ConverterPlugin[] = Object.entries(numbe
     names: [name.toLowerCase(), `org.apache.kafka.connect.converters.${name}Converter`],
     doc: `A single ${format.type} in the binary format of Kafka's serializer.`,
     config: {},
-    create: () => numberConverter(format),
+    create: (_, context) => numberConverter(format, context),
   }),
 );
 
@@ -107,7 +107,11 @@ const printsItsInteger = (value: number): boolean => BigInt(toPrintedInteger(val
 
 const floatKinds: Partial<Record<SchemaType, "float32" | "float64">> = { float: "float32", double: "float64" };
 
-function numberConverter({ type, size, write, read }: NumberFormat & { readonly type: SchemaType }): Converter {
+function numberConverter(
+  { type, size, write, read }: NumberFormat & { readonly type: SchemaType },
+  { hasCustomCode, world }: ConverterContext,
+): Converter {
+  let hasWarned = false;
   const kind = floatKinds[type];
   // They refuse a number that the type would round.
   const [ofNumber, ofInteger] =
@@ -119,8 +123,12 @@ function numberConverter({ type, size, write, read }: NumberFormat & { readonly 
         throw new Error(
           `The converter can only write values of the type ${type}. Cast the value, or choose another converter.`,
         );
-      if (type === "int64" && schema === undefined && !printsItsInteger(value as number))
-        throwConversionError(value, "is a double, which may be rounded. Write it without a point or an exponent");
+      if (type === "int64" && schema === undefined && !hasWarned && !printsItsInteger(value as number)) {
+        if (!hasCustomCode)
+          throwConversionError(value, "is a double, which may be rounded. Write it without a point or an exponent");
+        world.logger.warn(`The number ${value} is written as ${BigInt(value as number)}. Above 2^53, use bigints.`);
+        hasWarned = true;
+      }
       const decodeFloat = schema?.type.startsWith("int") ? ofInteger : ofNumber;
       if (decodeFloat !== undefined && schema?.type !== type) throwIfUnconvertible(decodeFloat(value));
       const bytes = Buffer.alloc(size);
