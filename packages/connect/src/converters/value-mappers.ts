@@ -1,10 +1,12 @@
 /** The parts from which converters compile the change of a whole value. They throw ConversionError. */
 import {
   ConversionError,
+  createDecoder,
   decodeTextToBytes,
   getOwnField,
   isMap,
   isPlainObject,
+  isRawJsonNumber,
   multiplyAdd,
   type PlainObject,
   setOwnField,
@@ -120,6 +122,15 @@ export function dateValueMapper({ type, name }: Schema): ValueMapper {
   };
 }
 
-/** JSON's `1.790000000123457e18` is parsed as a double that prints these digits, but is another integer. */
-export const toPrintedInteger: ValueMapper = (value) =>
-  typeof value === "number" && Math.abs(value) >= 2 ** 53 && Math.abs(value) < 1e21 ? BigInt(String(value)) : value;
+const decodeInt64 = createDecoder({ kind: "int64" });
+
+/**
+ * JSON's `1.790000000123457e18` is parsed as a double that prints these digits, but is another integer.
+ * `1790000000123456789.0` keeps its text, which databases refuse as an integer.
+ */
+export function toPrintedInteger(value: unknown): unknown {
+  if (typeof value === "number")
+    return Math.abs(value) >= 2 ** 53 && Math.abs(value) < 1e21 ? BigInt(String(value)) : value;
+  const integer = isRawJsonNumber(value) ? decodeInt64(value) : value;
+  return integer instanceof UnconvertibleValue ? value : integer;
+}

@@ -7,7 +7,7 @@ import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, type PlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
-import { valueTypeOfConnectData } from "../connector/types.ts";
+import { valueTypeOfConnectData, valueTypeOfConnectSchema } from "../connector/types.ts";
 import { isClassInstance, readFromProperties, toPlainForm } from "../converters/plain-forms.ts";
 import type { ReportProblem } from "./transform.ts";
 
@@ -180,11 +180,22 @@ export const structFieldsOf = (type: Type): readonly TypeField[] => (type.kind =
 
 const unknownField: Schema = { type: "string", optional: true };
 
+/** All values of a map have one type, so readers would take an added number of seconds for its milliseconds. */
+function withoutTimeMapSchema(data: Data, added: readonly NamedFieldData[]): Data {
+  const values = data.schema?.values;
+  if (values?.name === undefined || !values.type.startsWith("int")) return data;
+  if (added.every(({ schema, value }) => schema?.name === values.name || !/number|bigint/.test(typeof value)))
+    return data;
+  const type = valueTypeOfConnectSchema(values);
+  const fields = Object.keys(data.value as PlainObject).map((name) => ({ name, type }));
+  return { value: data.value, logical: { kind: "struct", fields } };
+}
+
 /** Adds fields, or replaces those with the same names, and so also their `logical`. */
 export function withFields(data: Data, added: readonly NamedFieldData[], schemas: TransformedSchemaCache): Data {
   const value = { ...(data.value as PlainObject) };
   for (const field of added) setOwnField(value, field.name, field.value);
-  return schemas.apply(data, value, {
+  return schemas.apply(withoutTimeMapSchema(data, added), value, {
     schema(schema) {
       if (schema.type !== "struct") return schema;
       const fields = new Map<string, SchemaField>((schema.fields ?? []).map((field) => [field.field, field]));

@@ -12,6 +12,7 @@ import type { Data, Schema } from "../connector/index.ts";
 import { dateSchema, timeSchema, timestampSchema } from "../connector/logical-names.ts";
 import { valueTypeOfConnectData } from "../connector/types.ts";
 import { isDate, toPlainForm } from "../converters/plain-forms.ts";
+import { toPrintedInteger } from "../converters/value-mappers.ts";
 import { isBlankText, numberOfObject } from "./cast-values.ts";
 import { type DatePattern, parseDatePattern } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
@@ -75,10 +76,11 @@ function timeMsOf(data: Data, forms: TimeForms): number {
   const unit = isDeclared ? 10n ** BigInt(9 - type.digits) : forms.unit;
   // Kafka rounds towards 1970, which can move an earlier time into the next day.
   const offset = isDeclared && number < 0 ? nanosecondsPerMs - 1n : 0n;
+  const integer = toPrintedInteger(value);
   let timeMs: number;
   if (type?.kind === "date") timeMs = Number(number) * dayMs;
-  else if (typeof value === "bigint" || Number.isSafeInteger(value))
-    timeMs = Number((BigInt(number) * unit - offset) / nanosecondsPerMs);
+  else if (typeof integer === "bigint" || Number.isSafeInteger(integer))
+    timeMs = Number((BigInt(integer as number | bigint) * unit - offset) / nanosecondsPerMs);
   else timeMs = timeMsOfFraction(printJson(value), unit);
   if (!Number.isSafeInteger(timeMs)) throw notTime();
   return timeMs;

@@ -661,3 +661,23 @@ test("TimestampConverter reads nanoseconds that JSON has with an exponent by the
   const convert = chainOf({ type: "TimestampConverter", "target.type": "Timestamp", "unix.precision": "nanoseconds" });
   assert.equal(written(convert(recordOf(parseLosslessJson("1.790000000121e18")))), "1790000000121");
 });
+
+test("TimestampConverter rounds nanoseconds before 1970 in the same way with and without an exponent", () => {
+  const convert = chainOf({ type: "TimestampConverter", "target.type": "Timestamp", "unix.precision": "nanoseconds" });
+  for (const json of ["-1.7900000001215e18", "-1790000000121500000"])
+    assert.equal(written(convert(recordOf(parseLosslessJson(json)))), "-1790000000121");
+});
+
+test("a map of timestamps loses its schema if TimestampConverter gives one of its values another unit", () => {
+  const convert = chainOf({
+    type: "TimestampConverter",
+    field: "a",
+    "target.type": "unix",
+    "unix.precision": "seconds",
+  });
+  const values = { type: "int64", name: "org.apache.kafka.connect.data.Timestamp" } as const;
+  const { value } =
+    convert({ ...recordOf(null), value: { schema: { type: "map", values }, value: { a: 5000 } } }) ?? {};
+  assert.deepEqual([value?.schema, value?.value], [undefined, { a: 5 }]);
+  assert.deepEqual(value?.logical, { kind: "struct", fields: [{ name: "a", type: { kind: "int64" } }] });
+});
