@@ -14,6 +14,10 @@ interface Annotations {
   readonly expand?: (() => AnnotatedType) | undefined;
   /** Only for a whole JSON Schema. Returns the type with the encodings that any keyword has for the members of `listed`. */
   readonly withEncodings?: ((listed: Type) => AnnotatedType) | undefined;
+  /** Only for a whole JSON Schema. Returns the type with `listBase64Decimals` in the parts that may need it. */
+  readonly withDecimalListers?: (() => AnnotatedType) | undefined;
+  /** Returns the scalars of a value that any keyword declares as a decimal in base64. */
+  readonly listBase64Decimals?: ((value: unknown) => unknown[]) | undefined;
 }
 
 /** Kafka Connect's converters add these to schemas, because Connect has more types than the formats. */
@@ -35,6 +39,8 @@ export interface AnnotatedMap extends MapType, Annotations {
   readonly keys: AnnotatedType;
   readonly values: AnnotatedType;
   readonly areValuesRequired?: boolean | undefined;
+  /** Its entries are Avro records with the property `connect.internal.type`. */
+  readonly hasMarkedEntries?: true;
 }
 
 export interface AnnotatedStruct extends StructType, Annotations {

@@ -62,6 +62,7 @@ function physicalTypeOf(type: SingleType, graph: Graph): AnnotatedType {
     case "array": {
       const items = avroToAnnotatedType(type.items, graph);
       const map = isMapEntry(type.items) ? entryStructToMapType(items) : undefined;
+      if (map !== undefined && isMarkedEntry(type.items)) return { ...map, hasMarkedEntries: true };
       return map ?? { kind: "list", items, areItemsRequired: !isNullable(type.items) };
     }
     case "map": {
@@ -77,11 +78,11 @@ function physicalTypeOf(type: SingleType, graph: Graph): AnnotatedType {
 
 /** Kafka Connect's representation of a map whose keys are nullable or not strings. */
 function isMapEntry(type: AvroType): boolean {
-  if (type.kind !== "record") return false;
-  return (
-    type.properties["connect.internal.type"] === "MapEntry" ||
-    avroFullName(type) === "io.confluent.connect.avro.MapEntry"
-  );
+  return isMarkedEntry(type) || (type.kind === "record" && avroFullName(type) === "io.confluent.connect.avro.MapEntry");
+}
+
+function isMarkedEntry(type: AvroType): boolean {
+  return type.kind === "record" && type.properties["connect.internal.type"] === "MapEntry";
 }
 
 function fieldOf(field: AvroField, graph: Graph): AnnotatedField {

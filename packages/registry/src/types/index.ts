@@ -25,7 +25,11 @@ export function schemaToAnnotatedType(source: SchemaSource, message?: readonly n
     const { root, documents } = parseJsonSchema(source);
     const type = new JsonSchemaTypeMapper(documents).expandableTypeOf(root);
     const finder = new JsonEncodingFinder(documents);
-    return { ...type, withEncodings: (listed) => finder.withEncodings(type, [[root, true]], listed) };
+    return {
+      ...type,
+      withEncodings: (listed) => finder.withEncodings(type, [[root, true]], listed),
+      withDecimalListers: () => finder.withDecimalListers(type, [root]),
+    };
   }
   const schema = parseProtobuf(source);
   return protobufToAnnotatedType(

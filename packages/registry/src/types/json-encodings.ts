@@ -7,7 +7,7 @@ import {
   type JsonSchemaObject,
   type JsonSchemaRefResolver,
 } from "../schemas/json/json-documents.ts";
-import { type AnnotatedField, type AnnotatedType, fallbackJsonType } from "./annotated-type.ts";
+import { type AnnotatedField, type AnnotatedType, fallbackJsonType, mapTypeToEntryStruct } from "./annotated-type.ts";
 import { connectDecimalTitle, decimalTypeOfJsonSchema } from "./json-types.ts";
 
 /** The schemas that may describe a value. True if one describes each such value. */
@@ -20,6 +20,8 @@ const typingKeywords = /^(type|title)$|properties$|items$|^contains$/i;
 const anyScalar = { type: ["number", "string"] };
 const entriesOf = (value: unknown) => Object.entries(isJsonSchemaObject(value) ? value : {});
 const isTime = (type: Type | undefined) => type !== undefined && (type.kind === "date" || "digits" in type);
+const isBase64Decimal = ({ title, type }: JsonSchemaObject) =>
+  title === connectDecimalTitle && [type].flat().includes("string");
 const unitOf = (type: Type) => ("digits" in type ? type.digits : type.kind);
 const branchTypesOf = (own: AnnotatedType) => (own.kind === "union" ? own.branches.map(({ type }) => type) : [own]);
 
@@ -40,12 +42,42 @@ export class JsonEncodingFinder {
     return result === type ? own : result;
   }
 
+  /** Adds `listBase64Decimals` to the unions, JSON and strings of `type`, whose values can have decimals that it lacks. */
+  withDecimalListers(type: AnnotatedType, schemas: readonly unknown[]): AnnotatedType {
+    const candidates = [...this.#withParts(schemas.map((schema) => [schema, false])).keys()];
+    const inner = (member: AnnotatedType, select: (schema: JsonSchemaObject) => unknown[]) =>
+      this.withDecimalListers(member, candidates.flatMap(select));
+    if (type.kind === "struct")
+      return {
+        ...type,
+        fields: type.fields.map((field) => ({
+          ...field,
+          type: inner(field.type, (schema) => propertySchemas(schema, field.name)),
+        })),
+      };
+    if (type.kind === "list") return { ...type, items: inner(type.items, itemSchemas) };
+    if (type.kind === "map")
+      return type.encoding === "entries"
+        ? { kind: "list", items: inner(mapTypeToEntryStruct(type), itemSchemas) }
+        : { ...type, values: inner(type.values, valueSchemas) };
+    const isOpen = type.kind === "union" || type.encoding === "inline";
+    if (!isOpen && (type.kind === "decimal" || !candidates.some(isBase64Decimal))) return type;
+    const listBase64Decimals = (value: unknown): unknown[] => {
+      const found: unknown[] = [];
+      this.forEachEncoding(schemas, value, "", (_type, scalar, _path, schema) => {
+        if (isBase64Decimal(schema)) found.push(scalar);
+      });
+      return found;
+    };
+    return { ...type, listBase64Decimals };
+  }
+
   /** Visits each scalar of a value with each time or decimal that it may be. Paths have no array indexes. */
   forEachEncoding(
     schemas: readonly unknown[],
     value: unknown,
     path: string,
-    visit: (type: AnnotatedType, value: unknown, path: string) => void,
+    visit: (type: AnnotatedType, value: unknown, path: string, schema: JsonSchemaObject) => void,
   ): void {
     const candidates = [...this.#withParts(schemas.map((schema) => [schema, false])).keys()];
     if (candidates.length === 0) return;
@@ -72,7 +104,7 @@ export class JsonEncodingFinder {
           title === connectDecimalTitle
             ? decimalTypeOfJsonSchema(schema, "string")
             : typeOfConnectLogicalName(String(title));
-        if (type !== undefined) visit(type, value, path);
+        if (type !== undefined) visit(type, value, path, schema);
       }
   }
 

@@ -46,3 +46,18 @@ function numbersByName(fields: readonly AnnotatedField[]): Map<string, number> {
   }
   return numbers;
 }
+
+/** Returns the path and the change of each field whose type differs from the one that its number has in `earlier`. */
+export function findRetypedFields(given: AnnotatedType, earlier: AnnotatedType, path = ""): [string, string][] {
+  const [type, before] = [withoutDebeziumLogicalType(given), withoutDebeziumLogicalType(earlier)];
+  if (type.kind === "list" && before.kind === "list") return findRetypedFields(type.items, before.items, path);
+  if (type.kind === "map" && before.kind === "map") return findRetypedFields(type.values, before.values, path);
+  if (type.kind === "struct" && before.kind === "struct")
+    return type.fields.flatMap(({ name, number, type: own }) => {
+      const known = before.fields.find((field) => field.number === number);
+      return known === undefined ? [] : findRetypedFields(own, known.type, path === "" ? name : `${path}.${name}`);
+    });
+  // Protobuf has no smaller integers.
+  const [from, to] = [before, type].map(({ kind }) => (kind === "int8" || kind === "int16" ? "int32" : kind));
+  return from === to || from === "json" ? [] : [[path, `from ${from} to ${to}`]];
+}

@@ -1,7 +1,8 @@
-/** Finds what `registryValueReader` leaves out of a value: properties that the schema does not name, parts of a millisecond, and the scale of decimals in recursive types. */
+/** Finds what `registryValueReader` leaves out of a value: properties that the schema does not name, parts of a millisecond, and the scale of decimals that the type lacks. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { getOwnField, isPlainObject } from "@samsa/values";
+import { decodeTextToBytes, getOwnField, isPlainObject } from "@samsa/values";
 import { mapEntriesOf } from "../value-mappers.ts";
+import { registryValueReader } from "./read-values.ts";
 import { withoutDebeziumLogicalType } from "./registry-types.ts";
 
 /** Returns the first loss, as the object of a sentence. */
@@ -9,10 +10,21 @@ type FindLoss = (plain: unknown) => string | undefined;
 
 const nameLengthMax = 100;
 
-/** `isOpen`: values can have other properties than their type. Returns undefined if no value of the type loses anything. */
-export function createConversionLossCheck(type: AnnotatedType, isOpen: boolean): FindLoss | undefined {
-  return lossCheck(type, { isOpen, hasDecimals: !isOpen && hasDecimals(type) }, "");
+/**
+ * `isOpen`: values can have other properties than their type. `texts`: the schema and those that it refers to. Returns
+ * undefined if no value of the type loses anything.
+ */
+export function createConversionLossCheck(
+  type: AnnotatedType,
+  isOpen: boolean,
+  texts: readonly string[] = [],
+): FindLoss | undefined {
+  const namesDecimals = texts.some((text) => decimalDeclaration.test(text));
+  const checked = (namesDecimals && type.withDecimalListers?.()) || type;
+  return lossCheck(checked, { isOpen, hasDecimals: !isOpen && (namesDecimals || hasDecimals(type)) }, "");
 }
+
+const decimalDeclaration = /"logicalType"\s*:\s*"decimal"|"org\.apache\.kafka\.connect\.data\.Decimal"/;
 
 interface SchemaTraits {
   readonly isOpen: boolean;
@@ -30,8 +42,21 @@ function hasDecimals(type: AnnotatedType): boolean {
 const hasBytes = (plain: unknown): boolean =>
   ArrayBuffer.isView(plain) || (typeof plain === "object" && plain !== null && Object.values(plain).some(hasBytes));
 
+const isBase64 = (plain: unknown): boolean =>
+  typeof plain === "string" && decodeTextToBytes(plain, "base64") !== undefined;
+
 function lossCheck(given: AnnotatedType, traits: SchemaTraits, path: string): FindLoss | undefined {
   const { isOpen } = traits;
+  const { listBase64Decimals: list } = given;
+  if (list !== undefined) {
+    const read = registryValueReader(given);
+    const loss = `the type of any decimals within ${path || "their value"}, which stay base64 because its schema is recursive, a tuple or ambiguous`;
+    return (plain) => {
+      const written = list(plain);
+      const results = written.length === 0 ? [] : list(read(plain));
+      return written.some((each, index) => each === results[index] && isBase64(each)) ? loss : undefined;
+    };
+  }
   const type = withoutDebeziumLogicalType(given);
   if (type.kind === "json" && type.encoding === "inline" && traits.hasDecimals) {
     const loss = `the type of any decimals within ${path}, which stay bytes because its schema is recursive or too large`;

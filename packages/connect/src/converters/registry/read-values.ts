@@ -39,10 +39,12 @@ function presentReaderOf(type: AnnotatedType): ValueMapper {
     case "list":
       return listMapper(registryValueReader(type.items));
     case "map": {
+      const readKey = type.keys.kind === "decimal" ? registryValueReader(type.keys) : same;
       const read = registryValueReader(type.values);
       const entriesOf = (value: unknown): (readonly [unknown, unknown])[] =>
         Array.isArray(value) ? value.map((entry) => [entry.key, entry.value]) : mapEntriesOf(value);
-      return (value) => Object.fromEntries(entriesOf(value).map(([key, item]) => [printUnquotedJson(key), read(item)]));
+      return (value) =>
+        Object.fromEntries(entriesOf(value).map(([key, item]) => [printUnquotedJson(readKey(key)), read(item)]));
     }
     case "union":
       return type.encoding === "named" || type.hasDistinctForms ? avroUnionReader(type) : jsonBranchReader(type);
@@ -98,11 +100,8 @@ function jsonBranchReader(given: AnnotatedType): ValueMapper {
     }
     case "struct":
       return propertiesReader(new Map(type.fields.map(({ name, type }) => [name, jsonBranchReader(type)])), same);
-    case "map": {
-      const read = jsonBranchReader(type.values);
-      if (type.encoding !== "entries") return propertiesReader(new Map(), read);
-      return itemsReader(propertiesReader(new Map([["value", read]]), same));
-    }
+    case "map":
+      return propertiesReader(new Map(), jsonBranchReader(type.values));
     case "list":
       return itemsReader(jsonBranchReader(type.items));
     default:

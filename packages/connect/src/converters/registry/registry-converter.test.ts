@@ -591,3 +591,68 @@ test("the Avro converter keeps the sign of -0 in a new field of a schemaless val
   const bytes = await converter.toBytes("signed-zero", { value: { change: -0 } });
   assert.deepEqual((await converter.fromBytes("signed-zero", bytes)).value, { change: -0 });
 });
+
+test("the JSON Schema converter reports exactly the decimals that stay base64", async () => {
+  const price = { type: "string", title: `${connect}Decimal`, "connect.parameters": { scale: "2" } };
+  const [text, flag] = [{ type: "string" }, { type: "boolean" }];
+  const object = (properties: object) => ({ type: "object", properties });
+  const cases = [
+    [object({ price, next: { $ref: "#/properties/v" } }), '{"next":{"price":"1234"}}', '{"price":"1234","next":{}}'],
+    [{ type: "array", items: [text, price] }, '["a","1234"]', '["1234"]'],
+    [{ oneOf: [price, text] }, '"1234"', '"not base64"'],
+    [{ allOf: [text, price] }, '"1234"', "null"],
+    [{ anyOf: [object({ price }), object({ note: text })] }, '{"price":"1234"}', '{"note":"1234"}'],
+    [{ type: "object", patternProperties: { "^p": price } }, '{"p":"1234"}', '{"q":"1234"}'],
+    [{ oneOf: [flag, { ...object({ price }), additionalProperties: price }] }, '{"tax":"1234"}', '{"price":"1234"}'],
+    [{ type: "array", items: { type: "array", items: [price, { ...price, type: "number" }] } }, '[["1234"]]', "[[]]"],
+    [{ type: "object", additionalProperties: { oneOf: [price, text] } }, '{"a":"1234"}', '{"a":"b"}'],
+  ] as const;
+  for (const [at, [v, lossy, whole]] of cases.entries()) {
+    const id = registry.add(`base64-${at}-value`, JSON.stringify(object({ v })), { schemaType: "JSON" });
+    const lossOf = async (json: string) =>
+      (await readWithId("json-schema", id, [...Buffer.from(`{"v":${json}}`)])).loss;
+    assert.match(String(await lossOf(lossy)), /decimals within v.*base64/, lossy);
+    assert.equal(await lossOf(whole), undefined, whole);
+  }
+});
+
+test("the Avro converter reads and writes the decimal keys of a map as their numbers", async () => {
+  const key = { type: "bytes", logicalType: "decimal", precision: 9, scale: 0 };
+  const fields = Object.entries({ key, value: "int" }).map(([name, type]) => ({ name, type }));
+  const type = { type: "array", items: { type: "record", name: "Tier", "connect.internal.type": "MapEntry", fields } };
+  const id = registry.add("tiers-value", JSON.stringify({ type: "record", name: "R", fields: [{ name: "m", type }] }));
+  const [value, data] = [{ m: { 1234: 1 } }, [2, 4, 4, 210, 2, 0]];
+  assert.deepEqual((await readWithId("avro", id, data)).value, value);
+  assert.deepEqual([...((await converterNamed("avro").toBytes("tiers", { value })) ?? [])].slice(5), data);
+});
+
+test("the Protobuf converter logs once that a field has got another type under its number", async () => {
+  const converter = converterNamed("protobuf");
+  warnings.length = 0;
+  for (const row of [{ a: 5 }, { a: 5, b: "x" }, { a: true }, { a: false }])
+    await converter.toBytes("retyped", { value: { rows: [row] } });
+  assert.equal(warnings.length, 1);
+  assert.match(String(warnings[0]), /rows\.a of retyped-value changes from int64 to boolean/);
+});
+
+test("the JSON Schema converter reads a large integer that ends with .0 as a bigint", async () => {
+  const id = registry.add("pointed-value", '{"type":"integer"}', { schemaType: "JSON" });
+  const read = await readWithId("json-schema", id, [...Buffer.from("1790000000123456789.0")]);
+  assert.equal(read.value, 1_790_000_000_123_456_789n);
+});
+
+test("converters keep a list of entries as a list, unless Avro marks its records as those of a map", async () => {
+  const fields = ["key", "value"].map((name) => ({ name, type: "int" }));
+  const avro = { type: "array", items: { type: "record", name: "io.confluent.connect.avro.MapEntry", fields } };
+  const properties = { key: { type: "integer" }, value: { type: "integer" } };
+  const json = { type: "array", "connect.type": "map", items: { type: "object", properties } };
+  const value = [1, 2].map((each) => ({ key: 5, value: each }));
+  for (const [name, schema, schemaType] of [
+    ["avro", avro, "AVRO"],
+    ["json-schema", json, "JSON"],
+  ] as const) {
+    registry.add(`pairs-${name}-value`, JSON.stringify(schema), { schemaType });
+    const converter = converterNamed(name);
+    assert.deepEqual((await converter.fromBytes("", await converter.toBytes(`pairs-${name}`, { value }))).value, value);
+  }
+});

@@ -2,7 +2,7 @@
 import type { RecordOrigin, ValueType } from "@samsa/client";
 import { loggerFromOptions } from "@samsa/client/internals";
 import { resolveRegistryOptions as optionsOf, RegistryApi, type RegistryOptions } from "@samsa/registry/api";
-import { type AnnotatedType, schemaToAnnotatedType } from "@samsa/registry/types";
+import { schemaToAnnotatedType } from "@samsa/registry/types";
 import {
   createRegistryValueType,
   decodeMessageIndexes,
@@ -21,6 +21,7 @@ import { registryRetryOptions } from "./registry-settings.ts";
 import { registryTypeToConnectSchema, typeOfDecodedValues } from "./registry-types.ts";
 import { SchemaWriterCache, type SchemaWriterCacheOptions, withRegistryOutageAsError } from "./schema-writers.ts";
 
+type SchemaSource = Parameters<typeof schemaToAnnotatedType>[0];
 type Reader = (plain: unknown) => Data;
 
 export class RegistryConverter implements Converter {
@@ -72,7 +73,7 @@ export class RegistryConverter implements Converter {
     const plain = source.schemaType === "JSON" ? parseLosslessJson(data ?? rest) : this.#values.decode(bytes, origin);
     const isReplaced = source.schemaType !== "JSON" && lastInvalidUtf8Text() !== undefined;
     const message = source.schemaType === "PROTOBUF" ? decodeMessageIndexes(rest).indexes : undefined;
-    const create = (): Reader => readerFor(schemaToAnnotatedType(source, message), source.schemaType);
+    const create = (): Reader => readerFor(source, message);
     const read = memoize(this.#readers, `${key} ${message ?? ""}`, create)(plain);
     const result = isReplaced
       ? { ...read, loss: "the bytes of strings that are not valid UTF-8, which become U+FFFD" }
@@ -85,10 +86,14 @@ export class RegistryConverter implements Converter {
 }
 
 /** If Connect has no schema for a field, such as a union, the record has none, and `logical` has the types. */
-function readerFor(type: AnnotatedType, format: string | undefined): Reader {
+function readerFor(source: SchemaSource, message: readonly number[] | undefined): Reader {
+  const type = schemaToAnnotatedType(source, message);
   const [schema, change] = [registryTypeToConnectSchema(type), registryValueReader(type)];
   const described = schema === undefined ? { schema, logical: typeOfDecodedValues(type) } : { schema };
-  const findLoss = createConversionLossCheck(type, format === "JSON");
+  const findLoss = createConversionLossCheck(type, source.schemaType === "JSON", [
+    source.schema,
+    ...source.dependencies.values(),
+  ]);
   return (plain) => {
     const data = { ...described, value: change(plain) };
     const loss = findLoss?.(plain);

@@ -1,6 +1,6 @@
 /** Connect's schemas as the registry's types, from which the schema text is written, and the other way round. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { type DecimalEncoding, type Type, typeOfConnectLogicalName } from "@samsa/values";
+import { type DecimalEncoding, isNestedType, type Type, typeOfConnectLogicalName } from "@samsa/values";
 import type { Schema, SchemaType } from "../../connector/index.ts";
 import { dateSchema, logicalTypeNames, timeSchema, timestampSchema } from "../../connector/logical-names.ts";
 import { decimalScaleOf } from "../decimals.ts";
@@ -53,9 +53,17 @@ export function connectSchemaToRegistryType(
   }
 }
 
-/** The form in which the codec has the values, without the meaning of a Debezium name. */
-export const withoutDebeziumLogicalType = (type: AnnotatedType): AnnotatedType =>
-  type.kind === "decimal" ? type : (type.base ?? type);
+/** The form in which the codec has the values, without the meaning of a Debezium name. Only marked entries are a map. */
+export function withoutDebeziumLogicalType(type: AnnotatedType): AnnotatedType {
+  if (type.kind === "decimal") return type;
+  if (type.base || type.kind !== "map" || type.encoding !== "entries" || type.hasMarkedEntries)
+    return type.base ?? type;
+  const fields = [
+    { name: "key", type: type.keys },
+    { name: "value", type: type.values },
+  ];
+  return { kind: "list", items: { kind: "struct", fields } };
+}
 
 const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
   ...{ boolean: "boolean", int8: "int8", int16: "int16", int32: "int32", int64: "int64" },
@@ -129,9 +137,13 @@ export function typeOfDecodedValues(type: AnnotatedType): Type {
     case "list":
       return { kind: "list", items: typeOfDecodedValues(type.items) };
     case "map":
-      return type.base
-        ? typeOfDecodedValues(type.base)
-        : { kind: "map", keys: type.keys, values: typeOfDecodedValues(type.values) };
+      return type.encoding === "entries" && !type.hasMarkedEntries
+        ? typeOfDecodedValues(withoutDebeziumLogicalType(type))
+        : {
+            kind: "map",
+            keys: isNestedType(type.keys) ? type.keys : typeOfDecodedValues(type.keys),
+            values: typeOfDecodedValues(type.values),
+          };
     case "union": {
       const branches = type.branches.map((each) =>
         each.type.kind === "decimal" && each.type.encoding === "number"

@@ -18,7 +18,7 @@ import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
 import { ConverterUnavailableError } from "../converter.ts";
 import { toPlainValue } from "../plain-forms.ts";
-import { withFieldNumbers } from "./field-numbers.ts";
+import { findRetypedFields, withFieldNumbers } from "./field-numbers.ts";
 import { widenSchema } from "./inferred-schema.ts";
 import { registryRetryOptions, type SubjectNameStrategy } from "./registry-settings.ts";
 import { connectSchemaToRegistryType, registryTypeToConnectSchema } from "./registry-types.ts";
@@ -101,8 +101,7 @@ export class SchemaWriterCache {
             // Only closed objects can get more fields later.
             isClosed: !format.isOpen || isInferred,
           });
-    const source = { schemaType: format.type, schema: text, references: [], dependencies: new Map() };
-    const change = this.#valueWriter(topic, schema, schemaToAnnotatedType(source), isInferred);
+    const change = this.#valueWriter(topic, schema, typeOfText(format.type, text), isInferred);
     return this.#keep(topic, schema, change, await this.#typeOf(subject, text));
   }
 
@@ -118,6 +117,12 @@ export class SchemaWriterCache {
       source.schemaType === "PROTOBUF" ? [schemaToAnnotatedType(source)] : [],
     );
     const text = textOf(withFieldNumbers(type, versions.toReversed()));
+    const newest = versions.at(-1);
+    // The registry allows changes such as that from int64 to bool.
+    for (const [field, change] of newest ? findRetypedFields(typeOfText("PROTOBUF", text), newest) : [])
+      this.#options.warn(
+        `The field ${field} of ${subject} changes ${change}. If the registry accepts that, readers with another version of the schema can get wrong values.`,
+      );
     this.#numberedTexts.set(key, text);
     return text;
   }
@@ -169,6 +174,9 @@ export class SchemaWriterCache {
     return strategy === "RecordNameStrategy" ? record : `${topic}-${record}`;
   }
 }
+
+const typeOfText = (schemaType: RegistryFormat["type"], schema: string): AnnotatedType =>
+  schemaToAnnotatedType({ schemaType, schema, references: [], dependencies: new Map() });
 
 function notThere(error: unknown): undefined {
   const { cause } = error as Error;

@@ -70,7 +70,7 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
       const change = registryValueWriter(schema.values ?? text, type.values, options);
       if (type.encoding !== "entries")
         return (value) => Object.fromEntries(namedEntriesOf(value).map(([key, each]) => [key, change(each)]));
-      const keyOf = encoding(type.keys, type.keys);
+      const keyOf = encoding(type.keys.kind === "decimal" ? { kind: "numeric" } : type.keys, type.keys);
       return (value) => mapEntriesOf(value).map(([key, each]) => ({ key: keyOf(key), value: change(each) }));
     }
     case "decimal":
