@@ -14,6 +14,7 @@ import {
   placeholderPredicate,
   type RecordTypes,
   rowTypeOfEnvelope,
+  shortestFloat32,
 } from "@samsa/values";
 import type { ChangeEnvelopeKind } from "../sources/source.ts";
 import { isSameValue } from "../values/comparing.ts";
@@ -155,12 +156,21 @@ function hiddenFieldCheck(
   const fields: SqlValue[] = keys.map(() => null);
   return (document, row, keysAt) => {
     readFields(document, fields.fill(null), 0);
-    for (const [index, { type }] of keys.entries()) {
+    keys.forEach(({ type }, index) => {
       const field = fields[index] ?? null;
-      if (field !== null && !isSameValue(field, row[keysAt + index] ?? null))
+      if (field !== null && !isSameKeyValue(field, row[keysAt + index] ?? null))
         reportField(index, formatSqlValue(field, type));
-    }
+    });
   };
+}
+
+/** The key and the value can have different formats. The REAL 0.1 is 0.1 in JSON, and 0.10000000149011612 in Avro. */
+export function isSameKeyValue(one: SqlValue, other: SqlValue): boolean {
+  if (isSameValue(one, other)) return true;
+  if (Array.isArray(one) && Array.isArray(other))
+    return one.length === other.length && one.every((item, index) => isSameKeyValue(item, other[index] ?? null));
+  if (typeof one !== "number" || typeof other !== "number") return false;
+  return shortestFloat32(one) === other || shortestFloat32(other) === one;
 }
 
 function guardOf(types: RecordTypes | undefined, notes: ChangeEventMetadata): ColumnReaderWrapper {

@@ -1,5 +1,6 @@
 /** Decodes a record into a row, laid out as in `ReadStep`. */
 import type { RecordOrigin } from "@samsa/client";
+import { readSchemaPrefix } from "@samsa/registry/values";
 import { bytes, sessionWindowed, timeWindowed, type ValueType } from "@samsa/streams";
 import {
   debeziumEnvelopeType,
@@ -54,7 +55,7 @@ export function createRowReader(source: DataSource): RowReader {
   // Kafka Connect's JsonConverter writes a deletion as `null` if the record has a schema.
   const isDeletedByNull =
     source.kind === "TABLE" &&
-    source.valueFormat.name === "JSON" &&
+    source.valueFormat.name.startsWith("JSON") &&
     hasWrappedColumns(source.valueFormat, columnsWithRole(source, "value"), "value");
   return {
     keysAt,
@@ -63,8 +64,7 @@ export function createRowReader(source: DataSource): RowReader {
     notes,
     read(key, value, headers = noHeaders) {
       notes.operation = undefined;
-      notes.isTombstone =
-        value === undefined || (isDeletedByNull && value.length === jsonNull.length && jsonNull.equals(value));
+      notes.isTombstone = value === undefined || (isDeletedByNull && isJsonNull(value, source.valueFormat, headers));
       if (notes.unchanged.length > 0) notes.unchanged.length = 0;
       if (notes.losses.size > 0) notes.losses.clear();
       const decoders = decodersFor(headers);
@@ -89,7 +89,16 @@ export function createRowReader(source: DataSource): RowReader {
 }
 
 const noHeaders: readonly RecordHeader[] = [];
-const jsonNull = Buffer.from("null");
+
+/** With a schema id and white space. */
+const jsonNullBytesMax = 32;
+const closingBrace = 0x7d;
+
+function isJsonNull(value: Uint8Array, { schemas }: FormatSettings, headers: readonly RecordHeader[]): boolean {
+  if (value.length > jsonNullBytesMax || value.at(-1) === closingBrace) return false;
+  const prefix = schemas && readSchemaPrefix(toBufferView(value), recordOriginFromHeaders("value", headers));
+  return (prefix?.data ?? prefix?.rest ?? toBufferView(value)).toString().trim() === "null";
+}
 
 interface Decoders {
   /** Undefined without key columns. */

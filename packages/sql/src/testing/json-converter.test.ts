@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { findColumnWarnings } from "../service/schemas/column-warnings.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
-import { queryRowsAsJson } from "./schema-records.ts";
+import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
 const struct = (...names: string[]) => ({ type: "struct", fields: names.map((field) => ({ field, type: "int32" })) });
@@ -150,4 +150,80 @@ test("a payload without fields that does not fit its column is NULL", async (con
   const service = await open(context, create, [null, { schema: { type: "string" }, payload: "a" }]);
   assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), ["[null]"]);
   assert.equal(service.problems.length, 1);
+});
+
+async function warningsOf(service: TestService, key: unknown, value: unknown): Promise<string[]> {
+  const source = service.catalogue.sources.get("T");
+  assert(source !== undefined);
+  return findColumnWarnings(source, service.registry, async () => [
+    { key: json(key), value: json(value), headers: [] },
+  ]);
+}
+
+async function fill(service: TestService, create: string, ...records: [unknown, unknown][]): Promise<void> {
+  for (const [key, value] of records) service.write("t", { key: json(key), value: json(value), timestamp: 1 });
+  await executeStatements(service, create);
+}
+
+test("a REAL key in JSON is the same as its field in an Avro value", async (context) => {
+  const service = openTestService();
+  context.after(() => service.close());
+  const schema = avroRecordSchema({ id: "float", ids: { type: "array", items: "float" } });
+  const key = { id: 0.1, ids: [2.2, 123456790] };
+  const value = (await registerTestSerializer(service, "t-value", "AVRO", schema))(key);
+  await fill(service, createStream, [key, value]);
+  assert.deepEqual(await warningsOf(service, key, value), []);
+  await queryRowsAsJson(service, "SELECT * FROM t;");
+  assert.deepEqual(service.problems, []);
+  const doubles = await open(context, createStream, [{ id: 16777217 }, { id: 16777216, n: 1 }]);
+  await queryRowsAsJson(doubles, "SELECT * FROM t;");
+  assert.equal(doubles.problems.length, 1);
+});
+
+test("a key column with the name of a field of Debezium's envelope gets no warning", async (context) => {
+  const value = { before: null, after: { op: "x", n: 5 }, op: "c", source: {} };
+  const service = await open(context, createTable, [{ op: "x" }, value]);
+  assert.deepEqual(await warningsOf(service, { op: "x" }, value), []);
+  await assertRows(service, '["x",5]');
+});
+
+test("an inferred key column does not hide a field whose name differs only in case", async (context) => {
+  await assertRows(await open(context, createTable, [{ id: 1 }, { id: 1, ID: 7 }]), "[1,7]");
+});
+
+test("a Protobuf key that hides a field gets an ENVELOPE, also if the format is given", async (context) => {
+  const service = openTestService();
+  context.after(() => service.close());
+  const serializer = (part: string, fields: string) =>
+    registerTestSerializer(service, `t-${part}`, "PROTOBUF", `syntax = "proto3"; message M { ${fields} }`);
+  const [key, value] = [
+    await serializer("key", "int32 id = 1;"),
+    await serializer("value", "int32 id = 1; int32 n = 2;"),
+  ];
+  const create = "CREATE STREAM t WITH (KAFKA_TOPIC='t', FORMAT='PROTOBUF');";
+  await fill(service, create, [key({ id: 1 }), value({ id: 7, n: 5 })], [key({ id: 2 }), value({ id: 2, n: 6 })]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), ["[1,5]", "[2,6]"]);
+  assert.match(String(service.problems[0]?.reason), /ID is read from the key.* 7/);
+  await assert.rejects(executeStatements(service, "INSERT INTO t (id, n) VALUES (5, 6);"), /read-only/);
+});
+
+test("a table with only a VALUE_FORMAT reads keys with a payload", async (context) => {
+  const service = openTestService();
+  context.after(() => service.close());
+  const value = await registerTestSerializer(service, "t-value", "AVRO", avroRecordSchema({ n: "int" }));
+  await fill(service, "CREATE TABLE t WITH (KAFKA_TOPIC='t', VALUE_FORMAT='AVRO');", [keyOf(1), value({ n: 5 })]);
+  await assertRows(service, "[1,5]");
+});
+
+test("the JSON null also deletes a row with white space around it, and in JSON_SR", async (context) => {
+  for (const format of ["JSON", "JSON_SR"]) {
+    const service = openTestService();
+    context.after(() => service.close());
+    const schema = { type: "object", properties: { n: { type: "integer" } } };
+    const prefix = (await registerTestSerializer(service, "t-value", "JSON", schema))({}).subarray(0, 5);
+    const value = (text: string) => Buffer.concat([...(format === "JSON" ? [] : [prefix]), Buffer.from(text)]);
+    const create = `CREATE TABLE t (id INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='t', KEY_FORMAT='JSON', VALUE_FORMAT='${format}');`;
+    await fill(service, create, [1, value('{"n":5}')], [2, value('{"n":null}')], [1, value("null\n")]);
+    await assertRows(service, "[2,null]");
+  }
 });

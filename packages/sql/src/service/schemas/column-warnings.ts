@@ -3,6 +3,7 @@ import { isPlainObject, type Type } from "@samsa/values";
 import { hasWrappedColumns } from "../../formats/create-format.ts";
 import {
   hasMongoDocumentStrings,
+  isSameKeyValue,
   mongoDocumentStringsErrorText,
   operationColumnName,
 } from "../../formats/database-format.ts";
@@ -10,6 +11,7 @@ import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { matchFieldsToColumns } from "../../formats/typed/aligned-types.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import { formatSqlType, type SqlType } from "../../values/sql-type.ts";
+import type { SqlValue } from "../../values/sql-value.ts";
 import type { SampleRecord } from "./newest-records.ts";
 import { TopicTypeDetector } from "./topic-types.ts";
 
@@ -35,7 +37,7 @@ export async function findColumnWarnings(
   const fields = matchFieldsToColumns(type.fields, columns);
   const cut = columns.filter((column, index) => isCut(fields[index]?.type, column.type));
   const missing = hasFields ? columns.filter((_, index) => fields[index] === undefined) : [];
-  const hidden = await keysWithOtherValues(source, types, found?.plain);
+  const hidden = envelope === "DEBEZIUM" ? [] : await keysWithOtherValues(source, types, found?.plain);
   const names = (list: typeof columns): string => list.map(({ name }) => name).join(", ");
   return [
     ...(cut.length === 0 ? [] : [`Times are cut to milliseconds in ${names(cut)}. A VARCHAR column keeps all digits.`]),
@@ -55,7 +57,8 @@ async function keysWithOtherValues(source: DataSource, types: TopicTypeDetector,
   if (!isPlainObject(value) || !Object.keys(value).some((name) => names.has(name.toUpperCase()))) return [];
   const key = (await types.of("key", source.keyFormat))?.plain;
   return Object.entries(isPlainObject(key) ? key : {})
-    .filter(([name, own]) => typeof own !== "object" && typeof value[name] === typeof own && value[name] !== own)
+    .filter(([name, own]) => typeof own !== "object" && typeof value[name] === typeof own)
+    .filter(([name, own]) => !isSameKeyValue(value[name] as SqlValue, own as SqlValue))
     .map(([name]) => name.toUpperCase())
     .filter((name) => names.has(name));
 }

@@ -78,11 +78,18 @@ async function completed(
     if (hasValues) return create;
     throw new Error(nothingFound(create.name.name, topic, valueFormat, types));
   }
-  const envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
+  let envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
   const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope);
-  const key = needsKeys
-    ? await keyOf(create, types, { ...given, ...(keyFormat && { keyFormat }) }, envelope, all)
-    : undefined;
+  const inferKey = () => keyOf(create, types, { ...given, ...(keyFormat && { keyFormat }) }, envelope, all);
+  let key = needsKeys ? await inferKey() : undefined;
+  if (needsKeys && !hasKeys && envelope === undefined) {
+    // Only an ENVELOPE reads the payload of a key, and compares a key column with the field that it hides.
+    const hasPayload = !isOpen && (await types.of("key", { name: keyFormat }))?.hasPayload === true;
+    if (hasPayload || key?.columns.some(({ name }) => hasColumn(all, name))) {
+      envelope = "UNWRAPPED";
+      key = await inferKey();
+    }
+  }
   const listed = new Set(create.columns.map(({ name }) => name.name));
   // A listed column with the name of a key field is the copy in the value.
   const takesKeys = !hasKeys && key?.columns.every(({ name }) => !listed.has(name)) === true;
@@ -128,6 +135,8 @@ async function envelopeOf(
   const repeatsKey = key.length > 0 && key.every(({ name }) => names.has(name));
   return value.hasPayload === true || ofKey?.hasPayload === true || repeatsKey ? "UNWRAPPED" : undefined;
 }
+
+const hasColumn = (columns: readonly StructField[], name: string) => columns.some((column) => column.name === name);
 
 const fieldsOf = (type: Type | undefined) => (type?.kind === "struct" ? type.fields : undefined);
 
@@ -177,7 +186,7 @@ async function keyOf(
   // Only an ENVELOPE reads a payload.
   if (found?.hasPayload === true && envelope === undefined) return undefined;
   let keyName = "ROWKEY";
-  for (let number = 1; values.some((column) => column.name === keyName); number++) keyName = `ROWKEY_${number}`;
+  for (let number = 1; hasColumn(values, keyName); number++) keyName = `ROWKEY_${number}`;
   // The text 1.10 is also JSON, but more likely a string of the format KAFKA, which differs from 1.1.
   const isTyped = envelope !== undefined && columns.some((each) => isKey(each) && each.dataType.type !== "VARCHAR");
   const isText = found?.format === "JSON" && !name && !isTyped && !header?.key && !/^(["{]|null$)/.test(`${bytes}`);
@@ -191,10 +200,13 @@ async function keyOf(
   // A query writes a single key column without a struct around it, and names it in the header.
   const isNamed = named !== undefined && (named.length > 1 || !isPlainObject(plain) || !(`${named[0]?.name}` in plain));
   const fields = isNamed ? named : envelope !== undefined || format === "PROTOBUF" ? fieldsOf(type) : undefined;
-  return {
-    format,
-    columns: fields ? columnsOfFields(fields, options) : [{ name: keyName, type: sqlTypeOfValueType(type, options) }],
-  };
+  if (fields === undefined) return { format, columns: [{ name: keyName, type: sqlTypeOfValueType(type, options) }] };
+  // A row with the fields `id` and `ID` keeps their case, and so must its key.
+  const keys = columnsOfFields(fields, options).map((column, index) => {
+    const own = fields[index]?.name ?? column.name;
+    return envelope !== undefined && hasColumn(values, own) ? { ...column, name: own } : column;
+  });
+  return { format, columns: keys };
 }
 
 function withAdded(
