@@ -26,7 +26,7 @@ import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from 
 import { structTypeOfColumns } from "./typed/sql-types.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
 
-/** The column that gets the operation of Debezium's envelope. */
+/** The column of a stream that gets the operation of Debezium's envelope. */
 export const operationColumnName = "__OP";
 
 export const mongoDocumentStringsErrorText =
@@ -93,7 +93,7 @@ export function changeEventValueReader(
   settings: FormatSettings,
   { keys, columns }: Readonly<Record<"keys" | "columns", readonly FormatColumn[]>>,
   envelope: ChangeEnvelopeKind,
-  { types, notes, keysAt }: ReaderOptions & { readonly keysAt: number },
+  { types, notes, keysAt, isStream }: ReaderOptions & { readonly keysAt: number; readonly isStream: boolean },
 ): Decode {
   const documentOf = documentsOf(settings);
   if (documentOf === undefined) throw new Error(`ENVELOPE needs JSON or a format with a schema, not ${settings.name}.`);
@@ -113,7 +113,9 @@ export function changeEventValueReader(
   const rowTypeOf = memoizeByType((type: AnnotatedType | undefined) => ({
     row: type && rowTypeOfEnvelope(type.withEncodings?.({ kind: "struct", fields }) ?? type),
   }));
-  const operationAt = columns.findIndex(({ name }) => name === operationColumnName);
+  const operationAt = columns.findIndex(
+    ({ name, type }) => isStream && name === operationColumnName && type.kind === "VARCHAR",
+  );
   return (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
     const { plain, type, isJson, replacedText } = document;

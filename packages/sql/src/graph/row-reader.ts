@@ -148,7 +148,12 @@ function decodersOf(
         keys.length === 0
           ? undefined
           : changeEventKeyReader(keyFormat, keys, { types, notes, isPrimary: source.kind === "TABLE" }),
-      value: changeEventValueReader(valueFormat, { keys, columns: values }, envelope, { types, notes, keysAt }),
+      value: changeEventValueReader(valueFormat, { keys, columns: values }, envelope, {
+        types,
+        notes,
+        keysAt,
+        isStream: source.kind === "STREAM",
+      }),
     };
   const report = (loss: string): void => void notes.losses.add(loss);
   const ofValue = types?.envelope !== undefined && types.value ? debeziumEnvelopeType(types.value) : types?.value;

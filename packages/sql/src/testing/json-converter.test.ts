@@ -227,3 +227,9 @@ test("the JSON null also deletes a row with white space around it, and in JSON_S
     await assertRows(service, "[2,null]");
   }
 });
+
+test("a row's own field __op keeps its value in Debezium's envelope", async (context) => {
+  const event = (after: object) => ({ before: null, after, op: "c", source: {} });
+  await assertRows(await open(context, createTable, [{ id: 1 }, event({ id: 1, __OP: "x" })]), '[1,"x"]');
+  await assertRows(await open(context, createStream, [{ id: 1 }, event({ id: 1, __op: 7 })]), '[1,"c",7]');
+});

@@ -23,7 +23,7 @@ export async function findColumnWarnings(
 ): Promise<string[]> {
   const { topic, valueFormat, envelope } = source;
   const columns = columnsWithRole(source, "value").filter(
-    ({ name }) => envelope === undefined || name !== operationColumnName,
+    ({ name }) => envelope === undefined || source.kind === "TABLE" || name !== operationColumnName,
   );
   const hasFields = valueFormat.schemas !== undefined || envelope !== undefined;
   const hasTimes = valueFormat.name === "JSON" && columns.some(({ type }) => formatSqlType(type).includes("TIME"));

@@ -2,7 +2,7 @@
  * Completes CREATE STREAM and CREATE TABLE with the formats and columns of their topic. The log gets the completed
  * statement, so its meaning never depends on later records or schemas.
  */
-import { isPlainObject, type Type } from "@samsa/values";
+import { type Field, isPlainObject, type Type } from "@samsa/values";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { DefaultFormats } from "../../catalogue/define-source.ts";
 import { isRegistryFormat } from "../../formats/create-format.ts";
@@ -93,7 +93,7 @@ async function completed(
   const listed = new Set(create.columns.map(({ name }) => name.name));
   // A listed column with the name of a key field is the copy in the value.
   const takesKeys = !hasKeys && key?.columns.every(({ name }) => !listed.has(name)) === true;
-  const keys = takesKeys ? key.columns : [];
+  const keys = takesKeys ? (key?.columns ?? []) : [];
   for (const { name } of keys) listed.add(name);
   const values = all.filter(({ name }) => !listed.has(name));
   const isSingle = values.length === 1 && formats.isWrapped === false && given.isWrapped === undefined;
@@ -156,10 +156,10 @@ function valueColumns(
         ? "The values of the topic are not rows in Debezium's envelope."
         : "The values of the topic have no fields. List the columns, or add WRAP_SINGLE_VALUE = FALSE for a single column.",
     );
-  const operation =
-    envelope === "DEBEZIUM" && kind === "STREAM" ? [{ name: operationColumnName, type: varcharType }] : [];
-  // It comes first, because CREATE OR REPLACE can only add columns at the end.
-  return [...operation, ...columnsOfFields(fields, options)];
+  const operation: Field[] =
+    envelope === "DEBEZIUM" && kind === "STREAM" ? [{ name: operationColumnName, type: { kind: "string" } }] : [];
+  // It comes first, because CREATE OR REPLACE can only add columns at the end. A field `__op` keeps its case.
+  return columnsOfFields([...operation, ...fields], options);
 }
 
 interface InferredKey {
