@@ -78,6 +78,7 @@ export class RecordDecoder {
   readonly #keyTypes = new Memo<StructType>();
   readonly #mapTypes = new Memo<StructType>();
   readonly #envelopeTypes = new Memo<StructType>();
+  readonly #expandedTypes = new Memo<Type>();
   readonly #connectTypes = new Memo<Type>();
   readonly #sourceTypes = new Memo<Pick<RecordTypes, "envelope" | "value"> | undefined>();
   readonly #placeholderTests = new Memo<(plain: unknown) => boolean>();
@@ -166,10 +167,12 @@ export class RecordDecoder {
     return undefined;
   }
 
-  /** The schema of a decoded envelope, whose row can be a map or a record in a union, too. */
+  /** The schema of a decoded envelope, whose row can be a map, a record in a union, or a recursion, too. */
   #withRowAsStruct({ schema, fields }: ReadValue): Type | undefined {
     const row = rowTypeOfEnvelope(schema);
-    const type = row && !asStructType(row) ? this.#structTypeOfObject(row, fields?.get("after")) : undefined;
+    if (row === undefined || asStructType(row) !== undefined) return schema;
+    const expanded = this.#expandedTypes.get([row], () => row.expand?.() ?? row);
+    const type = this.#structTypeOfObject(expanded, fields?.get("after"));
     return type
       ? this.#envelopeTypes.get([type], () => ({ kind: "struct", fields: [{ name: "after", type }] }))
       : schema;

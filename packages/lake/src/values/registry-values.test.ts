@@ -222,6 +222,20 @@ test("the fields of an Avro envelope's row keep their types if the row is a map 
   }
 });
 
+test("the fields of a Protobuf envelope's row are columns if the row is a map, a Struct or a recursion", async () => {
+  for (const [type, after, row] of [
+    ["map<string, bytes>", { data: Buffer.of(255) }, { data: Buffer.of(255) }],
+    ["google.protobuf.Struct", { fields: { a: { numberValue: 1 } } }, { fields: '{"a":{"numberValue":1}}' }],
+    ["Envelope", { raw_data: Buffer.of(255) }, { op: "", source: new Map(), raw_data: Buffer.of(255) }],
+  ] as const) {
+    const table = new MemoryTable({ isLatest: true });
+    const schema = `syntax = "proto3"; import "google/protobuf/struct.proto";
+      message Envelope { string op = 1; map<string, string> source = 2; ${type} after = 3; bytes raw_data = 4; }`;
+    await table.send({ value: table.encoder("PROTOBUF", schema)({ op: "c", source: {}, after }) });
+    assert.deepEqual(await table.rows(), [row]);
+  }
+});
+
 test("the fields of an Avro value keep their types and branches if the value is a map or a record in a union", async () => {
   const price = { type: "bytes", logicalType: "decimal", precision: 4, scale: 2 };
   const bytes = Buffer.of(1, 2);

@@ -86,7 +86,7 @@ function withListedEncodings(schema: AnnotatedType, listed: FieldTypes, isRow: b
   return schema.withEncodings?.(isRow ? { kind: "struct", fields: [{ name: "after", type: row }] } : row) ?? schema;
 }
 
-export function rowTypeOfEnvelope(envelope: Type | undefined): Type | undefined {
+export function rowTypeOfEnvelope(envelope: Type | undefined): AnnotatedType | undefined {
   return envelope && namedFieldsOf(envelope, ["after"]).at(-1)?.type;
 }
 
