@@ -107,9 +107,7 @@ async function confirmedByTopic(
   for (const [partition, { offset }] of rows)
     if (offset >= (starts.get(partition) ?? 0) && offset < (progress.offsets.get(partition) ?? 0))
       from.set(partition, { offset, leaderEpoch: -1 });
-  const { records, offsets } = await reader.read(from, { decoder, rows: from.size });
-  if ([...from].some(([partition, { offset }]) => offsets.get(partition) === offset))
-    throw new Error("The broker returns no earlier records. Remote storage may be unavailable; see the broker's log.");
+  const { records } = await reader.read(from, { decoder, rows: from.size, appliedOffsets: progress.offsets });
   const ends: Record<number, number> = {};
   for (const { partition, offset, timestampMs } of records) {
     const row = rows.get(partition);

@@ -103,6 +103,7 @@ async function findDeleted(
   const keys = new Set(late.flatMap(({ key }) => [key, key && withoutEncodingPrefix(key)]));
   const { records, offsets, gapEnds } = await reader.read(from, {
     decoder,
+    appliedOffsets: progress.offsets,
     scan(partition, { offset, key, timestamp }) {
       if (offset >= endOf(partition)) return true;
       if (timestamp < searchMs) provenOffsets.set(partition, offset);

@@ -33,7 +33,7 @@ import { randomUuid } from "./random-uuid.ts";
 import { RecordAppender } from "./record-appender.ts";
 import { markedAsRecreated } from "./recreated-tables.ts";
 import type { TaskLimiter } from "./task-limiter.ts";
-import { TopicReader } from "./topic-reader.ts";
+import { emptyReadError, emptyReads, TopicReader } from "./topic-reader.ts";
 
 export interface TableWriterOptions extends TableSourceTopic {
   /** The name of the table. */
@@ -62,8 +62,6 @@ export interface TableWriterOptions extends TableSourceTopic {
 
 /** Another writer of the same table has been faster, or a partition has a new leader. */
 const conflictsMax = 20;
-/** A broker responds without records while it waits for remote storage. */
-const emptyReads = { max: 20, pauseMs: 250 };
 
 /** They outlast a rebuild, because other tables may still need the old files. */
 const retentionProperty = /^(?:gc\.enabled$|history\.expire\.)/;
@@ -257,9 +255,7 @@ export class TableWriter {
 
   #emptyReadError(behind: PartitionPositions): Error {
     const [partition, position] = behind.entries().next().value ?? [];
-    return new Error(
-      `The broker returns no records of ${this.#options.topic}-${partition} at offset ${position?.offset}, which is below the end offset. Remote storage may be unavailable; see the broker's log.`,
-    );
+    return emptyReadError(this.#options.topic, partition, position?.offset);
   }
 
   /** Reports what the table has, for a node where another one writes it. Rejects like `progress`. */

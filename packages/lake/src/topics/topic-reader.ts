@@ -8,6 +8,7 @@ import {
   findOriginalBatchCrc,
   type RawRecord,
 } from "@samsa/client/internals";
+import { sleep } from "@samsa/env";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { LakeError } from "../lake-error.ts";
 import type { TableSourceTopic } from "../table/table-metadata.ts";
@@ -37,6 +38,11 @@ export interface TopicReadOptions {
   readonly scan?: (partition: number, record: RawRecord) => boolean;
   /** Lowers the limit of one commit. */
   readonly rows?: number;
+  /**
+   * The table's offsets, if it reads records again. Below them the read waits for remote storage, and ends at a damaged
+   * batch without an error.
+   */
+  readonly appliedOffsets?: ReadonlyMap<number, number>;
 }
 
 /** The limits of one commit. Decoded records take several times their size. */
@@ -47,6 +53,14 @@ const fieldBytes = 16;
 const requestBytes = { min: 64 * 1024, max: 4 * 1024 * 1024 };
 const responseMsMax = 30_000;
 const startOffsetsMsMax = 5000;
+/** A broker responds without records while it waits for remote storage. */
+export const emptyReads = { max: 20, pauseMs: 250 };
+
+export function emptyReadError(topic: string, partition: number | undefined, offset: number | undefined): Error {
+  return new Error(
+    `The broker returns no records of ${topic}-${partition} at offset ${offset}, which is below the end offset. Remote storage may be unavailable; see the broker's log.`,
+  );
+}
 
 export class TopicReader {
   readonly #kafka: Kafka;
@@ -223,19 +237,17 @@ export class TopicReader {
     partition: number,
     from: PartitionPosition,
     share: { readonly rows: number; readonly bytes: number },
-    { decoder, scan }: TopicReadOptions,
+    { decoder, scan, appliedOffsets }: TopicReadOptions,
   ): Promise<PartitionRead> {
-    const { cluster } = this.#kafka;
-    const { topic, topicId } = this.#topic;
     const records: DecodedRecord[] = [];
     const bytesAtOnce = Math.min(requestBytes.max, Math.max(requestBytes.min, share.bytes));
-    const request = { topicId, currentLeaderEpoch: from.leaderEpoch, isReadCommitted: true, bytesMax: bytesAtOnce };
     let position = from;
     let gapEnd: number | undefined;
     for (let rows = 0, bytes = 0; ; ) {
-      const deadline = new Deadline(cluster.world.clock, responseMsMax);
       const { offset, leaderEpoch } = position;
-      const response = await fetchOnce(cluster, { topic, partition, offset }, { ...request, deadline });
+      const isApplied = offset < (appliedOffsets?.get(partition) ?? 0);
+      const response = await this.#fetch(partition, position, { bytesMax: bytesAtOnce, isApplied });
+      if (response === undefined) return { partition, position, records, gapEnd };
       const positionAfter = (last: number) => ({
         offset: last + 1,
         leaderEpoch,
@@ -261,5 +273,28 @@ export class TopicReader {
       if (fetched.nextOffset === offset) return { partition, position, records, gapEnd };
       position = positionAfter(fetched.nextOffset - 1);
     }
+  }
+
+  /** Resolves to undefined if the batch is damaged, and the table has already applied it. */
+  async #fetch(
+    partition: number,
+    { offset, leaderEpoch }: PartitionPosition,
+    { bytesMax, isApplied }: { readonly bytesMax: number; readonly isApplied: boolean },
+  ): Promise<Awaited<ReturnType<typeof fetchOnce>> | undefined> {
+    const { cluster } = this.#kafka;
+    const { topic, topicId } = this.#topic;
+    const request = { topicId, currentLeaderEpoch: leaderEpoch, isReadCommitted: true, bytesMax };
+    for (let reads = 0; reads <= emptyReads.max; reads++) {
+      if (reads > 0) await sleep(cluster.world.clock, emptyReads.pauseMs);
+      const deadline = new Deadline(cluster.world.clock, responseMsMax);
+      try {
+        const response = await fetchOnce(cluster, { topic, partition, offset }, { ...request, deadline });
+        if (!isApplied || response.bytes.length > 0) return response;
+      } catch (error) {
+        if (isApplied && KafkaError.is(error) && error.code === "CORRUPT_MESSAGE") return undefined;
+        throw error;
+      }
+    }
+    throw emptyReadError(topic, partition, offset);
   }
 }

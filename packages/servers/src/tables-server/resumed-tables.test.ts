@@ -1,6 +1,6 @@
 /** A table that continues after its topic was no table for a while, so that compaction and retention did not wait. */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, mock, test } from "node:test";
@@ -12,8 +12,20 @@ import { readTableRows } from "@samsa/lake/testing";
 import { FolderStore } from "@samsa/stores";
 import { startNode } from "samsa";
 
-const node = await startNode({ logger: silentLogger, properties: { "log.cleaner.backoff.ms": "10" } });
 const folder = mkdtempSync(join(tmpdir(), "samsa-tables-"));
+const remoteFolder = join(folder, "remote-storage");
+const properties = {
+  "log.cleaner.backoff.ms": "10",
+  "log.initial.task.delay.ms": "0",
+  "log.retention.check.interval.ms": "100",
+  "log.retention.ms": "-1",
+  "remote.log.manager.task.interval.ms": "50",
+  "remote.log.storage.system.enable": "true",
+  "remote.log.storage.manager.class.name": "io.aiven.kafka.tieredstorage.RemoteStorageManager",
+  "rsm.config.storage.backend.class": "io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage",
+  "rsm.config.storage.root": remoteFolder,
+};
+const node = await startNode({ logger: silentLogger, properties });
 const world = createRealWorld({ logger: silentLogger });
 const kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
 const warehouse = new Warehouse({ store: new FolderStore(world.files, folder), url: `file://${folder}`, prefix: "" });
@@ -375,6 +387,44 @@ test("an Iceberg table accepts an old record without a warning if no removed rec
   assert.doesNotMatch((await writeTable("quiet")).warnings.join(), lateWarning);
   assert(await hasKey("quiet", "b"));
 });
+
+/** Resolves when the records that partition 0 has now are only in remote storage. */
+async function moveToRemoteStorage(topic: string): Promise<void> {
+  const set = { "remote.storage.enable": "true", "local.retention.ms": "1", "segment.ms": "1" };
+  await admin.configs.alter([{ type: "topic", name: topic, set }]);
+  const { offset } = await producer.send(topic, { partition: 0, key: "filler", value: "{}" });
+  const localStart = async () => (await admin.records.offsets([{ topic, partition: 0 }], "earliest-local"))[0];
+  while (Number((await localStart())?.offset) < offset) await sleep(world.clock, pollIntervalMs);
+}
+
+test("a deleted key stays deleted in an Iceberg table when an older record arrives and the tombstone is in remote storage", async () => {
+  const [topic, timestamp] = ["tiered-tombstone", Date.now() - 60_000];
+  await admin.topics.create([{ name: topic, partitions: 2, configs: { "segment.ms": "1" } }]);
+  for (const [index, key] of [..."bca"].entries())
+    await producer.send(topic, { partition: 0, key, value: null, timestamp: timestamp + 1000 * index });
+  await writeTable(topic);
+  await moveToRemoteStorage(topic);
+  await producer.send(topic, { partition: 1, key: "a", value: "{}", timestamp });
+  assert.deepEqual((await writeTable(topic)).warnings, []);
+  assert(!(await hasKey(topic, "a")));
+});
+
+for (const isDamaged of [false, true])
+  test(`an Iceberg table of an earlier release ${isDamaged ? "continues with a warning" : "commits at once"} if the record of an old snapshot's last row is ${isDamaged ? "damaged " : ""}in remote storage`, async () => {
+    const topic = `tiered-snapshot-${isDamaged}`;
+    await admin.topics.create([{ name: topic, partitions: 2, configs: { "segment.ms": "1" } }]);
+    for (const ageMs of [4_200_000, 0]) {
+      for (const key of ["b", "d"])
+        await producer.send(topic, { partition: 0, key, value: "{}", timestamp: Date.now() - ageMs });
+      await writeTable(topic, { versions: Object.assign(new EarlierReleaseVersions(warehouse, topic), { ageMs }) });
+    }
+    await admin.records.delete([{ topic, partition: 0, offset: 1 }]);
+    await moveToRemoteStorage(topic);
+    if (isDamaged) for (const path of globSync(join(remoteFolder, `${topic}-*/0/*0[01]-*.log`))) rmSync(path);
+    await producer.send(topic, { partition: 1, key: "a", value: "{}" });
+    assert.equal(/deleted keys/.test((await writeTable(topic)).warnings.join()), isDamaged);
+    assert(await hasKey(topic, "a"));
+  });
 
 async function startBroker(nodeId: number) {
   const directory = join(folder, `broker ${nodeId}`);
