@@ -45,7 +45,7 @@ interface Stored {
 export interface ConfigStoreEvents {
   /** `hasOtherTasks`: their number is another one. */
   readonly changed: (connector: string, hasOtherTasks: boolean) => void;
-  /** The topic has lost all records of the connector, which nobody has deleted. */
+  /** A second replay lacks the connector. A deletion in it may be that of an earlier connector with the name. */
   readonly lost?: (connector: string) => void;
   readonly restart: (request: RestartRequest) => void;
   /** All workers shall log in this level. */
@@ -89,8 +89,7 @@ export class ConfigStore {
 
   /** Only the result of a second replay counts: an earlier deletion would drop the slot of the current connector. */
   clear(replayed: Promise<void>): void {
-    const changed = new Set<string>();
-    const next = new ConfigStore({ changed: (name) => changed.add(name), restart() {}, leveled() {} });
+    const next = new ConfigStore({ changed() {}, restart() {}, leveled() {} });
     this.#next = next;
     void replayed.then(() => {
       if (this.#next !== next) return;
@@ -99,8 +98,8 @@ export class ConfigStore {
       this.#connectors = next.#connectors;
       this.#fencedFor = next.#fencedFor;
       const after = this.counts;
-      for (const name of before.keys()) if (!after.has(name) && !changed.has(name)) this.#events.lost?.(name);
-      for (const name of changed) this.#events.changed(name, (before.get(name) ?? 0) !== (after.get(name) ?? 0));
+      for (const name of before.keys()) if (!after.has(name)) this.#events.lost?.(name);
+      for (const [name, count] of after) this.#events.changed(name, (before.get(name) ?? 0) !== count);
     });
   }
 

@@ -25,3 +25,21 @@ test("a worker that rereads connect-configs from the start repeats no old deleti
   store("third");
   assert.deepEqual(events, ["second", "second", "third"]);
 });
+
+test("a connector is lost and not deleted if the restored connect-configs ends with an earlier deletion of its name", async () => {
+  const events: string[] = [];
+  const configurations = new ConfigStore({
+    changed: () => events.push("changed"),
+    lost: () => events.push("lost"),
+    restart() {},
+    leveled() {},
+  });
+  const stored = JSON.stringify({ properties: {} });
+  configurations.replay("connector-shop", stored);
+  const replayed = Promise.withResolvers<void>();
+  configurations.clear(replayed.promise);
+  for (const text of [stored, undefined]) configurations.replay("connector-shop", text);
+  replayed.resolve();
+  await replayed.promise;
+  assert.deepEqual(events, ["changed", "lost"]);
+});
