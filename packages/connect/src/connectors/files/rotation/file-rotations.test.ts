@@ -835,7 +835,7 @@ test("the file source reports a log that is created and rotated before a poll ha
         folder.write("app.log", "three\n");
         await folder.pause();
         if (setting === "app.log*") assert.deepEqual([folder.values.includes("two"), folder.problem], [true, ""]);
-        else assert.match(folder.problem, /app\.log was rotated before .* lines of app\.log\.1 are missing/);
+        else assert.match(folder.problem, /app\.log\.1 is a rotated app\.log, .* its lines are missing/);
       }
 });
 
@@ -850,7 +850,7 @@ test("the file source reports unread rotated files of a new name, but not the nu
     await folder.poll();
     for (const name of [other, setting]) folder.write(name, "one\n");
     await folder.poll();
-    assert.equal(folder.problem.includes(`The lines of ${other} are missing`), isReported, other);
+    assert.equal(folder.problem.includes(`If ${other} is a rotated ${setting}`), isReported, other);
   }
 });
 

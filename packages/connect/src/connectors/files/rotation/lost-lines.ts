@@ -89,7 +89,7 @@ export const unreadFileCopyWarning = (filename: string, copy: string): string =>
   `${filename} was copied and truncated before any of it was read. The lines of ${copy} are missing; add that file to the connector's files.`;
 
 export const unreadRotationWarning = (filename: string, rotated: string): string =>
-  `${filename} was rotated before a poll had found it. The lines of ${rotated} are missing; add that file to the connector's files.`;
+  `If ${rotated} is a rotated ${filename}, it was rotated before a poll had found it, and its lines are missing. Add it to the connector's files then.`;
 
 export const isRotationOf = (filename: string, origin: string): boolean =>
   filename !== origin &&
