@@ -2,6 +2,8 @@
 export interface InternalSourceContext {
   /** The topics in which the worker stores its connectors, their offsets and their states. */
   readonly storageTopics?: readonly string[];
+  /** Returns the names of the source connectors that have written to the topic. */
+  readonly sourcesOf?: (topic: string) => readonly string[];
   /** Whether records can get the header `samsa.types`. */
   readonly hasTypesHeader?: boolean;
   /** Shows the reason in the status until a user restarts the connector, also after a failure or a rebalance. */

@@ -79,6 +79,11 @@ export class StatusStore {
     return [...(this.#connectors.get(connector)?.topics.keys() ?? [])];
   }
 
+  /** The connectors that have used the topic. */
+  connectorsOf(topic: string): readonly string[] {
+    return [...this.#connectors].filter(([, { topics }]) => topics.has(topic)).map(([name]) => name);
+  }
+
   #of(connector: string): OfConnector {
     const found = this.#connectors.get(connector);
     if (found !== undefined) return found;

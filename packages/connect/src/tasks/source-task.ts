@@ -48,6 +48,7 @@ export interface SourceTaskOptions {
    */
   readonly stillCurrent: () => Promise<void>;
   readonly hasConnector: (name: string) => boolean;
+  readonly sourcesOf: (topic: string) => readonly string[];
   /** The status shows the reason until a user restarts the connector. */
   readonly reportLoss: (reason: string) => void;
 }
@@ -180,12 +181,12 @@ class SourceTask {
 
   async #read(signal: AbortSignal): Promise<void> {
     const { connectorName, progress } = this.#context;
-    const { connector, storage, reportLoss } = this.#options;
+    const { connector, storage, reportLoss, sourcesOf } = this.#options;
     const offsetOf = (partition: SourcePartition) => storage.offsets.get(connectorName, partition);
     const hasTypesHeader = this.#types !== undefined;
     const batches = connector.read({
       ...createConnectorContext({ ...this.#context, signal }),
-      ...({ storageTopics: storage.topics, reportLoss, hasTypesHeader } satisfies InternalSourceContext),
+      ...({ storageTopics: storage.topics, reportLoss, sourcesOf, hasTypesHeader } satisfies InternalSourceContext),
       task: this.#context.settings,
       offset: offsetOf({}),
       offsetOf,

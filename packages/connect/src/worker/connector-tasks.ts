@@ -201,11 +201,19 @@ export class ConnectorTasks {
         };
         const { reportLoss, progress: ofSource } = withStoredDataLossProblems(this.#setup, own, progress);
         const hasConnector = (name: string): boolean => storage.configurations.get(name) !== undefined;
+        const sourcesOf = (topic: string): string[] => this.#sourcesOf(topic);
         const options = { connector, storage: storage.ofSources, transactionalId, stillCurrent, reportLoss };
-        return runSourceTask({ ...context, progress: ofSource }, { ...options, hasConnector });
+        return runSourceTask({ ...context, progress: ofSource }, { ...options, hasConnector, sourcesOf });
       },
     });
     return { task: running, counts, isOwn };
+  }
+
+  #sourcesOf(topic: string): string[] {
+    const { storage, plugins } = this.#setup;
+    const isSource = (name: string): boolean =>
+      plugins.connector(storage.configurations.get(name)?.config["connector.class"] ?? "")?.type === "source";
+    return storage.statuses.connectorsOf(topic).filter(isSource).toSorted();
   }
 
   async #stop(tasks: readonly number[]): Promise<void> {

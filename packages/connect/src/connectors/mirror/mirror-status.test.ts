@@ -8,6 +8,7 @@ import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-
 import { startNode } from "samsa";
 import { openTestWorker, waitUntil } from "../../testing/open-worker.ts";
 import { fastMirrorSettings, type MirrorTestClusters, openMirrorTestClusters } from "../../testing/two-clusters.ts";
+import { encodeOffsetSync } from "./mirror-records.ts";
 
 let clusters: MirrorTestClusters;
 before(async () => {
@@ -52,6 +53,50 @@ describe("the mirror connector", { concurrency: 4 }, () => {
     await waitUntil(clusters.target.kafka, () =>
       /orders.replica is in topics, and is not copied/.test(traceOf("names")),
     );
+  });
+
+  test("a group skips no record because of offset syncs from before a restore of the target", async (context) => {
+    const { kafka } = clusters.target;
+    const names = ["shortened", "intact"];
+    for (const topic of names) {
+      await write(topic, "0", "1", "2");
+      await commit("restored", topic, 2);
+      await kafka.admin().topics.create([{ name: `A.${topic}`, partitions: 1 }]);
+      await kafka.producer().send(`A.${topic}`, [{ value: "0" }, { value: "1" }, { value: "2" }]);
+    }
+    const syncs = [
+      encodeOffsetSync({ topic: "shortened", partition: 0, since: 2, upstream: 2, downstream: 22 }),
+      encodeOffsetSync({ topic: "intact", partition: 0, since: 2, upstream: 2, downstream: 2 }),
+    ];
+    await clusters.source.admin().topics.create([{ name: "mm2-offset-syncs.B.internal", partitions: 1 }]);
+    await clusters.source.producer().send("mm2-offset-syncs.B.internal", syncs);
+    await mirror(context, "restored", {
+      "connector.class": "MirrorCheckpointConnector",
+      "source.cluster.alias": "A",
+      "target.cluster.alias": "B",
+      "sync.group.offsets.enabled": "true",
+      groups: "restored",
+    });
+    const offsets = () => kafka.admin().groups.offsets("restored");
+    await waitUntil(kafka, async () => (await offsets()).length > 0);
+    assert.deepEqual(
+      (await offsets()).map(({ topic, offset }) => [topic, offset]),
+      [["A.intact", 2]],
+    );
+    // The sync of the records that were copied again can arrive after a translation.
+    const again = encodeOffsetSync({ topic: "intact", partition: 0, since: 2, upstream: 3, downstream: 2 });
+    await clusters.source.producer().send("mm2-offset-syncs.B.internal", again);
+    await groupReaches("restored", 1);
+  });
+
+  test("the mirror reports that it moves a group in a topic to which another connector writes", async (context) => {
+    await write("merged", "0", "1");
+    await mirror(context, "east", { topics: "merged", groups: "none" });
+    await mirror(context, "west", { topics: "merged", groups: "merging" });
+    const { kafka, worker } = clusters.target;
+    await waitUntil(kafka, () => worker.storage.statuses.connectorsOf("merged").length === 2);
+    await commit("merging", "merged", 2);
+    await waitUntil(kafka, () => /east, west write to merged/.test(traceOf("west")));
   });
 
   test("the mirror copies a 2 MB record that the source cluster accepted compressed", async (context) => {

@@ -7,6 +7,7 @@ import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import { messageWithCauses } from "../../../connect-error.ts";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
+import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import { isAssignedToTask } from "../../task-split.ts";
 import { createInternalTopic, MirrorInternalTopic, nonZeroTopicId } from "../internal-topics.ts";
 import { decodeCheckpoint, decodeOffsetSync, encodeCheckpoint, type MirrorCheckpoint } from "../mirror-records.ts";
@@ -20,11 +21,11 @@ import {
 } from "../settings.ts";
 import { OffsetSyncStore } from "./offset-syncs.ts";
 
-type Context = SourceContext<typeof replicationFlowSettings & typeof groupMirrorSettings>;
+type Context = SourceContext<typeof replicationFlowSettings & typeof groupMirrorSettings> & InternalSourceContext;
 
 interface Translated extends MirrorCheckpoint {
-  /** The end of the synced records in the target. A checkpoint after it belongs to a deleted topic. */
-  readonly end: number;
+  /** In the target. A checkpoint after it belongs to records that the target has lost. */
+  readonly firstUnread: number;
 }
 
 const nameOf = ({ topic, partition }: Pick<MirrorCheckpoint, "topic" | "partition">): string => `${topic}-${partition}`;
@@ -142,18 +143,17 @@ export class GroupMirror {
       if (!targetIds.has(topic) || !sourceIds.has(offset.topic)) return [];
       const synced = { ...offset, topicId: sourceIds.get(offset.topic), targetTopicId: targetIds.get(topic) };
       const downstream = this.#syncs.translate(synced, offset.upstream);
-      return [{ ...offset, topic, downstream, end: this.#syncs.endOf(synced) }];
+      const firstUnread = this.#syncs.firstUnread(synced, offset.upstream);
+      return [{ ...offset, topic, downstream, firstUnread, end: this.#syncs.endOf(synced) }];
     });
-    const ranges = await rangesOf(
-      target,
-      found.filter(({ downstream }) => downstream === undefined),
-    );
-    return found.flatMap(({ downstream, end, ...offset }) => {
-      if (downstream !== undefined && end !== undefined) return [{ ...offset, downstream, end }];
-      // A group that is before all syncs reads the whole copy. Without an offset it might start at the end.
+    const ranges = await rangesOf(target, found);
+    return found.flatMap(({ downstream, firstUnread, end, ...offset }) => {
       const range = ranges.get(nameOf(offset));
-      if (range === undefined || (end === undefined && range.start < range.end)) return [];
-      return [{ ...offset, downstream: range.start, end: range.end }];
+      // A restored target has lost synced records, and gets them again at other offsets.
+      if (range === undefined || (end ?? 0) > range.end) return [];
+      // A group that is before all syncs reads the whole copy. Without an offset it might start at the end.
+      if (end === undefined && range.start < range.end) return [];
+      return [{ ...offset, downstream: downstream ?? range.start, firstUnread: firstUnread ?? range.end }];
     });
   }
 
@@ -172,14 +172,14 @@ export class GroupMirror {
     return this.#checkpoints.get(checkpoint.group)?.get(nameOf(checkpoint));
   }
 
-  #isReset(checkpoint: MirrorCheckpoint): boolean {
-    return checkpoint.upstream < (this.#lastOf(checkpoint)?.upstream ?? 0);
+  /** A group only goes back if it did so in the source, or if the target's topic is a new or restored one. */
+  #isReset(checkpoint: Translated): boolean {
+    const last = this.#lastOf(checkpoint);
+    return last !== undefined && (checkpoint.upstream < last.upstream || checkpoint.firstUnread < last.downstream);
   }
 
-  /** A group only goes back if it did so in the source, or if the target's topic is a new one. */
   #isNew(checkpoint: Translated): boolean {
-    const last = this.#lastOf(checkpoint)?.downstream ?? -1;
-    return this.#isReset(checkpoint) || checkpoint.downstream > last || last > checkpoint.end;
+    return this.#isReset(checkpoint) || checkpoint.downstream > (this.#lastOf(checkpoint)?.downstream ?? -1);
   }
 
   async #refreshGroups(): Promise<void> {
@@ -216,7 +216,17 @@ export class GroupMirror {
       offset,
       metadata,
     }));
+    for (const topic of new Set(changed.map((each) => each.topic))) this.#reportOtherSources(topic);
     for (const { error } of await groups.alterOffsets(group, offsets)) if (error !== undefined) throw error;
+  }
+
+  /** One offset cannot show which records of each source a group has read. */
+  #reportOtherSources(topic: string): void {
+    const sources = this.#context.sourcesOf?.(topic) ?? [];
+    if (sources.length > 1)
+      this.#context.reportLoss?.(
+        `The connectors ${sources.join(", ")} write to ${topic}, so groups whose offsets are copied may skip its records. Set sync.group.offsets.enabled=false or give each source its own topics, and then reset the groups in this cluster.`,
+      );
   }
 }
 

@@ -32,6 +32,8 @@ test("translated group offsets skip no record, and repeat no record within a con
       for (let offset = 0; offset <= up + 2; offset++) {
         const translated = syncs.translate({ topic: "t", partition: 0 }, offset);
         const next = records.find((record) => record.up >= offset);
+        // Otherwise a group would go back although nothing is lost.
+        assert.ok((syncs.firstUnread({ topic: "t", partition: 0 }, offset) ?? -1) >= (next?.down ?? down));
         if (translated === undefined) continue;
         if (next !== undefined) assert.ok(translated <= next.down);
         const again = records.filter((record) => record.up < offset && record.down >= translated);
@@ -68,4 +70,15 @@ test("offset syncs of a deleted topic are not used for a recreated topic, in eit
   assert.equal(syncs.translate({ ...synced, targetTopicId: "c" }, 3), undefined);
   syncs.add({ ...synced, topicId: "c", since: 0, upstream: 7, downstream: 13 });
   assert.equal(syncs.translate({ ...synced, topicId: "c" }, 3), 9);
+});
+
+test("offset syncs of records that are copied again replace the earlier ones, also if their offsets are higher", () => {
+  const synced = { topic: "t", partition: 0 };
+  const syncs = withRuns(new OffsetSyncStore(), 10);
+  // The target has lost all from the source's offset 25 on, and gets it again without markers.
+  syncs.add({ ...synced, since: 25, upstream: 124, downstream: 126 });
+  assert.deepEqual(
+    [15, 24, 25, 95].map((offset) => syncs.translate(synced, offset)),
+    [16, 26, 27, 97],
+  );
 });

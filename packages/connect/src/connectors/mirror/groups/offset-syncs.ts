@@ -42,6 +42,7 @@ export class OffsetSyncStore {
     if (isLower || isOfOtherTopic(known, sync)) this.#runCount -= known.runs.splice(0).length;
     known.topicId = topicId;
     known.targetTopicId = targetTopicId;
+    this.#dropFrom(known.runs, since);
     const last = known.runs.at(-1);
     if (
       last !== undefined &&
@@ -62,12 +63,7 @@ export class OffsetSyncStore {
    */
   translate(partition: OffsetSyncPartition, offset: number): number | undefined {
     const runs = this.#runsOf(partition);
-    let [next, end] = [0, runs.length];
-    while (next < end) {
-      const middle = (next + end) >>> 1;
-      if ((runs[middle] as Run).upstream < offset) next = middle + 1;
-      else end = middle;
-    }
+    const next = findRunFrom(runs, offset);
     const run = runs[next];
     if (run !== undefined && run.since <= offset) return run.downstream - (run.upstream - offset);
     // How many of the records in between were copied is unknown, so the group gets them again.
@@ -75,9 +71,24 @@ export class OffsetSyncStore {
     return before && before.downstream + 1;
   }
 
+  /** Returns the offset in the target of the first synced record from the offset on, or else the end. */
+  firstUnread(partition: OffsetSyncPartition, offset: number): number | undefined {
+    const runs = this.#runsOf(partition);
+    return this.translate(partition, Math.max(offset, runs[findRunFrom(runs, offset)]?.since ?? offset));
+  }
+
   /** Returns the offset in the target after the last synced record; undefined if there is none. */
   endOf(partition: OffsetSyncPartition): number | undefined {
     return this.translate(partition, Number.POSITIVE_INFINITY);
+  }
+
+  /** Records are copied again if the target has lost them, so their earlier offsets may belong to others now. */
+  #dropFrom(runs: Run[], upstream: number): void {
+    this.#runCount -= runs.splice(runs.findLastIndex(({ since }) => since < upstream) + 1).length;
+    const last = runs.at(-1);
+    if (last === undefined || last.upstream < upstream) return;
+    last.downstream -= last.upstream - (upstream - 1);
+    last.upstream = upstream - 1;
   }
 
   #runsOf(partition: OffsetSyncPartition): readonly Run[] {
@@ -102,6 +113,17 @@ export class OffsetSyncStore {
       if (this.#runCount <= countMax) return;
     }
   }
+}
+
+/** Returns the index of the first run that does not end before the source's offset. */
+function findRunFrom(runs: readonly Run[], offset: number): number {
+  let [next, end] = [0, runs.length];
+  while (next < end) {
+    const middle = (next + end) >>> 1;
+    if ((runs[middle] as Run).upstream < offset) next = middle + 1;
+    else end = middle;
+  }
+  return next;
 }
 
 type TopicIds = Pick<OffsetSyncPartition, "topicId" | "targetTopicId">;
