@@ -1,8 +1,13 @@
 /** The changes of the next batch. They become records together, so that one query finds the values that they lack. */
-import type { Schema, SourceRecord } from "../../../connector/index.ts";
+import type { SourceRecord } from "../../../connector/index.ts";
 import { supersededHeaderName } from "../../row-changes/row-settings.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
-import { type ChangeOrigin, isKeyChanged, type PostgresRecordBuilder } from "../records/change-records.ts";
+import {
+  type ChangeOrigin,
+  fitsPlaceholder,
+  isKeyChanged,
+  type PostgresRecordBuilder,
+} from "../records/change-records.ts";
 import type { PostgresTableMapping } from "../records/table-mapping.ts";
 import { DeferredKeyConflicts } from "./deferred-key-conflicts.ts";
 import type { RowsToReselect } from "./reselect.ts";
@@ -114,7 +119,7 @@ export class PendingChangeBuffer {
       const made =
         change.type === "truncate"
           ? [records.ofTruncate(shape, origin)]
-          : records.ofChange(shape, isSuperseded ? withNullsForStructs(shape, change) : change, origin);
+          : records.ofChange(shape, isSuperseded ? withNullsForUnfitPlaceholders(shape, change) : change, origin);
       const marked = isSuperseded ? made.with(-1, markSuperseded(made.at(-1) as SourceRecord)) : made;
       const truncateRecord = (): SourceRecord => records.ofTruncate(shape, { ...origin, snapshot: "true" });
       return loading.admit({ shape, change, transactionId: origin.transactionId }, marked, truncateRecord);
@@ -134,11 +139,8 @@ export class PendingChangeBuffer {
   }
 }
 
-/** The placeholder is a text or its bytes. Converters refuse those in place of a struct, or of a nested list or map. */
-const fitsPlaceholder = ({ type, items }: Schema): boolean =>
-  type !== "struct" && !["struct", "array", "map"].includes(items?.type ?? "");
-
-function withNullsForStructs({ columns }: PostgresTableMapping, change: PgoutputChange): PgoutputChange {
+/** A later record deletes the row, so these nulls need no report. */
+function withNullsForUnfitPlaceholders({ columns }: PostgresTableMapping, change: PgoutputChange): PgoutputChange {
   if (change.type === "delete") return change;
   const after = columns.map(({ codec }, index) =>
     codec === undefined || fitsPlaceholder(codec.schema) ? change.after[index] : (change.after[index] ?? null),

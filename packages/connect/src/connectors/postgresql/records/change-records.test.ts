@@ -1,11 +1,15 @@
-/** The placeholder of a large list that an update has not changed. */
+/** What records have for values that PostgreSQL does not send. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
 import { logicalTypeNames } from "../../../connector/logical-names.ts";
+import { toJsonValue } from "../../../converters/json-values.ts";
+import type { CatalogColumn } from "../catalog/table-catalog.ts";
 import { PostgresRecordBuilder } from "./change-records.ts";
-import type { PostgresTableMapping } from "./table-mapping.ts";
+import { buildPostgresTableMapping, type PostgresTableMapping, type TableMappingSettings } from "./table-mapping.ts";
+
+const origin = { snapshot: "false", committedUs: 0n, transactionId: 1, lsn: 1n, lastCommitLsn: undefined } as const;
 
 function reportsOf(placeholder: string, items: Schema, hasTypesHeader = true): string[] {
   const reports: string[] = [];
@@ -15,7 +19,7 @@ function reportsOf(placeholder: string, items: Schema, hasTypesHeader = true): s
   new PostgresRecordBuilder({ ...settings, hasTypesHeader }, () => 0).ofChange(
     { schema: "public", table: "orders", columns } as unknown as PostgresTableMapping,
     { type: "update", relationId: 1, before: undefined, after: [undefined] },
-    { snapshot: "false", committedUs: 0n, transactionId: 1, lsn: 1n, lastCommitLsn: undefined },
+    origin,
   );
   return reports;
 }
@@ -32,4 +36,40 @@ test("a custom placeholder is reported if no header names it", () => {
   assert.match(reportsOf("same", text, false).join(), /SQL and tables take its placeholder/);
   assert.match(reportsOf("", text).join(), /SQL and tables take its placeholder/);
   assert.deepEqual(reportsOf(defaultUnavailablePlaceholder, text, false), []);
+});
+
+test("an unchanged list is reported if it was not queried and its items cannot hold the placeholder", () => {
+  const parameters = { scale: "2", "connect.decimal.precision": "4" };
+  const narrow: Schema = { type: "bytes", name: logicalTypeNames.decimal, parameters };
+  for (const items of [{ type: "struct" }, { type: "boolean" }, { type: "bytes" }, narrow] as const)
+    assert.match(reportsOf(defaultUnavailablePlaceholder, items).join(), /orders\.prices .* has null instead/);
+});
+
+/** A table with one column that is NOT NULL and outside the replica identity. */
+function mappingOf(name: string, defaultText: string | null = null, typeModifier = -1): PostgresTableMapping {
+  const current = { isNotNull: true, typeId: 1, defaultText } as CatalogColumn;
+  const column = { name: "v", typeId: 1, typeModifier, current, isInOldRow: false, isReselected: false };
+  const modes = { "decimal.handling.mode": "precise" };
+  return buildPostgresTableMapping(
+    { schema: "public", table: "orders", tableId: 1 },
+    { columns: [column], key: [], identity: [], isOldRowWhole: false },
+    { byId: new Map([[1, { name, domainModifier: undefined, labels: undefined, element: undefined }]]), texts: [] },
+    { modes, isIncluded: () => true, keyColumnsOf: () => undefined } as unknown as TableMappingSettings,
+  );
+}
+
+for (const name of ["numeric", "point"])
+  test(`a deletion fits its schema if the table has a ${name} that is NOT NULL`, () => {
+    const settings = { version: "1", prefix: "shop", database: "shop", placeholder: "", addDifference: assert.fail };
+    const builder = new PostgresRecordBuilder({ ...settings, hasTombstones: true, hasTypesHeader: true }, () => 0);
+    const [record] = builder.ofChange(mappingOf(name), { type: "delete", relationId: 1, before: [null] }, origin);
+    assert.doesNotThrow(() => toJsonValue(record?.value.schema, record?.value.value, "BASE64"));
+  });
+
+test("a schema has no default if PostgreSQL rounds the column's default", () => {
+  const defaultOf = (...column: Parameters<typeof mappingOf>): unknown =>
+    mappingOf(...column).envelope.fields?.[0]?.fields?.[0]?.default;
+  const twoPlaces = (10 << 16) + 2 + 4;
+  assert.deepEqual([defaultOf("int2", "1.5"), defaultOf("numeric", "1.234", twoPlaces)], [undefined, undefined]);
+  assert.deepEqual([defaultOf("int2", "1.0"), defaultOf("numeric", "1.230", twoPlaces)], [1, "1.230"]);
 });

@@ -1,6 +1,7 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
 import { defaultUnavailablePlaceholder, normalizeInteger, setOwnField } from "@samsa/values";
-import type { SourceRecord } from "../../../connector/index.ts";
+import type { Schema, SourceRecord } from "../../../connector/index.ts";
+import { logicalTypeNames } from "../../../connector/logical-names.ts";
 import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
@@ -202,6 +203,12 @@ export class PostgresRecordBuilder {
 
   #placeholderOf(schema: PostgresTableMapping["envelope"], shape: PostgresTableMapping, column: string): unknown {
     const { placeholder, hasTypesHeader } = this.#settings;
+    if (!fitsPlaceholder(schema)) {
+      this.#settings.addDifference(
+        `An update has left a large value in ${formatTableName(shape)}.${column} unchanged, and it could not be queried. The record has null instead. REPLICA IDENTITY FULL avoids that.`,
+      );
+      return null;
+    }
     if (placeholder !== defaultUnavailablePlaceholder && (!hasTypesHeader || placeholder === ""))
       this.#settings.addDifference(
         `An update has left a large value in ${formatTableName(shape)}.${column} unchanged, and SQL and tables take its placeholder for the value. Remove unavailable.value.placeholder, or use one that is not empty with types.header=true.`,
@@ -218,6 +225,14 @@ export class PostgresRecordBuilder {
     // Debezium's form for arrays of numbers: the bytes of the text.
     return isText ? [placeholder] : [...Buffer.from(placeholder)];
   }
+}
+
+/** The placeholder is a text or its bytes. In a list, each byte is a number with up to three digits. */
+export function fitsPlaceholder({ type, name, items }: Schema): boolean {
+  if (items === undefined) return type !== "struct" && name !== logicalTypeNames.decimal;
+  if (items.name !== logicalTypeNames.decimal) return /^(?:string|int\d+|float|double)$/.test(items.type);
+  const { scale = 0, "connect.decimal.precision": precision = Infinity } = items.parameters ?? {};
+  return Number(scale) >= 0 && Number(precision) - Number(scale) >= 3;
 }
 
 export function isKeyChanged({ columns }: PostgresTableMapping, change: PgoutputChange): boolean {

@@ -1,6 +1,8 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
 import type { Schema, SchemaField } from "../../../connector/index.ts";
+import { logicalTypeNames } from "../../../connector/logical-names.ts";
 import { withLogicalColumnType } from "../../../connector/types.ts";
+import { decimalScaleOf, decimalToBytes } from "../../../converters/decimals.ts";
 import {
   createEnvelopeSchema,
   createKeySchema,
@@ -11,6 +13,7 @@ import {
 } from "../../debezium/envelope-schema.ts";
 import { formatTableName, type TableName } from "../catalog/table-catalog.ts";
 import type { PostgresType } from "../catalog/type-catalog.ts";
+import { pointCodec } from "../values/binary.ts";
 import type { PostgresCodec, ValueHandlingModes } from "../values/codec.ts";
 import { codecOfType, unknownTypeCodec } from "../values/codec-of-type.ts";
 import type { RowColumn, RowLayout } from "./row-layout.ts";
@@ -102,7 +105,7 @@ export function buildPostgresTableMapping(
     const field = fieldOf(column, codec, isRequired);
     fields.push(field);
     columnTypes.push([name, types.texts[index] ?? "text"]);
-    return { ...column, codec, isKey, isRequired, valueWhenUnknown: valueWhenUnknown(field) };
+    return { ...column, codec, isKey, isRequired, valueWhenUnknown: valueWhenUnknown(field, codec) };
   });
   const origin = settings.namesTypes ? sourceWithTypes : source;
   const nullable = fields.map(({ default: _, ...each }): SchemaField => ({ ...each, optional: true }));
@@ -139,10 +142,12 @@ function fieldOf({ name, typeId, current }: RowColumn, codec: PostgresCodec, isR
   };
 }
 
-/** PostgreSQL does not show an implicit cast, so the constant can have another type than its column. */
+/** PostgreSQL does not show an implicit cast, so the constant can have another type than its column, or more digits. */
 function readDefault(codec: PostgresCodec, constant: string): unknown {
   try {
-    return codec.read(constant);
+    const value = codec.read(constant);
+    if (codec.schema.name === logicalTypeNames.decimal) decimalToBytes(value, decimalScaleOf(codec.schema));
+    return codec.schema.type.startsWith("int") && !Number.isInteger(Number(value)) ? undefined : value;
   } catch {
     return undefined;
   }
@@ -164,10 +169,10 @@ const emptyValues: Readonly<Partial<Record<Schema["type"], unknown>>> = {
 };
 
 /** As in Debezium: the default, else null, else the empty value of the type. */
-function valueWhenUnknown({ type, name, optional, default: defaultValue }: SchemaField): unknown {
+function valueWhenUnknown({ type, name, optional, default: defaultValue }: SchemaField, codec: PostgresCodec): unknown {
   if (defaultValue !== undefined) return defaultValue;
   if (optional) return null;
-  if (name === "org.apache.kafka.connect.data.Decimal") return "0";
-  if (type === "struct") return null;
+  if (name === logicalTypeNames.decimal) return "0";
+  if (type === "struct") return codec.read(name === pointCodec.schema.name ? "(0,0)" : "0");
   return emptyValues[type] ?? 0;
 }
