@@ -203,17 +203,34 @@ cases.set("the status names a listed partition and a listed table without a WAL"
   assert.doesNotMatch(await shop.status(), /latest/);
 });
 
-const largeList = `CREATE TABLE routes (id int PRIMARY KEY, n int, stops point[]);
-  ALTER TABLE routes ALTER stops SET STORAGE EXTERNAL;
-  INSERT INTO routes SELECT id, 0, array_agg(point(x, id)) FROM generate_series(1, 2) id, generate_series(1, 500) x GROUP BY id`;
+const largeList = `CREATE TABLE routes (id int PRIMARY KEY, n int, stops point[], codes bytea[]);
+  ALTER TABLE routes ALTER stops SET STORAGE EXTERNAL, ALTER codes SET STORAGE EXTERNAL;
+  INSERT INTO routes SELECT id, 0, array_agg(point(x, id)), array_agg(int4send(x))
+    FROM generate_series(1, 2) id, generate_series(1, 500) x GROUP BY id`;
 
-cases.set("an unchanged large list of structs is queried, also if its row is gone", async (create) => {
+cases.set("an unchanged large list of structs or bytes is queried, also if its row is gone", async (create) => {
   const shop = await create(largeList);
   await shop.configure();
   await shop.addSink("routes");
   await shop.untilCopied("routes");
   await shop.sql.unsafe("UPDATE routes SET n = 1; DELETE FROM routes WHERE id = 2");
   await shop.untilCopied("routes");
+  assert.doesNotMatch(await shop.status(), /could not be queried/);
+  await shop.stop();
+  await shop.sql.unsafe("UPDATE routes SET n = 2; ALTER TABLE routes DROP stops; INSERT INTO routes VALUES (3)");
+  await shop.request("PUT", "/resume");
+  await shop.operations("routes", "c3");
+  await shop.untilStatus(/routes.stops unchanged, and it could not be queried/);
+});
+
+cases.set("intervals that are written as microseconds are copied without a schema", async (create) => {
+  const shop = await create(`CREATE TABLE trips (length interval PRIMARY KEY, legs interval[]);
+    INSERT INTO trips VALUES ('1 hour', '{NULL,1.5 seconds}'), ('2 hours', NULL)`);
+  await shop.configure({ "interval.handling.mode": "numeric" });
+  await shop.addSink("trips");
+  await shop.untilCopied("trips");
+  await shop.sql.unsafe("DELETE FROM trips WHERE legs IS NULL");
+  await shop.untilCopied("trips");
 });
 
 cases.set("the lag includes the log that PostgreSQL has not sent", async (create, { worker }) => {

@@ -98,6 +98,7 @@ export function sinkRecordToRowChange(record: SinkRecord, decodesKeys: boolean):
     throw new RecordRefused(record, "the field 'after' of the change event has no row");
   return {
     ...common,
+    key: key && withDurations(key, names.columns, after ?? before),
     isEnvelope: true,
     isTruncate: op === "t",
     altersRow: op === "u" || op === "d",
@@ -167,6 +168,26 @@ function sourceTypesOf(columns: unknown, row: PlainObject): readonly string[] | 
 const fieldSchema = (schema: Schema | undefined, name: string): Schema | undefined =>
   schema?.fields?.find(({ field }) => field === name);
 
+const microDuration: Schema = { type: "int64", name: "io.debezium.time.MicroDuration", optional: true };
+
+/** A number from an interval column counts microseconds. JSON without a schema and Protobuf's lists do not say so. */
+function durationSchemaOf(sourceType: string | undefined, value: unknown): Schema | undefined {
+  if (!sourceType?.startsWith("interval")) return undefined;
+  if ([value].flat(Infinity).every((each) => each === null || typeof each === "string")) return undefined;
+  return Array.isArray(value) ? { type: "array", items: microDuration, optional: true } : microDuration;
+}
+
+function withDurations(key: Row, columns: unknown, row: unknown): Row {
+  if (typeof columns !== "string" || !columns.includes("interval") || !isPlainObject(row)) return key;
+  const [types, names] = [sourceTypesOf(columns, row), Object.keys(row)];
+  return new Map(
+    [...key].map(([name, each]) => [
+      name,
+      { ...each, schema: durationSchemaOf(types?.[names.indexOf(name)], each.value) ?? each.schema },
+    ]),
+  );
+}
+
 const fieldTypes = new WeakMap<Type, ReadonlyMap<string, Type>>();
 
 function typesByName(type: Type): ReadonlyMap<string, Type> {
@@ -189,7 +210,7 @@ function rowOf(
       name,
       {
         value,
-        schema: fieldSchema(schema, name),
+        schema: durationSchemaOf(sourceTypes?.[index], value) ?? fieldSchema(schema, name),
         type: types?.get(name),
         sourceType: sourceTypes?.[index],
         isFromDebezium,
