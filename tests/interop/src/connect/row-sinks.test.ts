@@ -382,6 +382,17 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await worker.daemon.printed(/The index piped cannot be read by id/);
   },
 
+  async "an ingest pipeline that leaves documents in their place is not reported, also behind an alias"() {
+    await search("PUT", "_ingest/pipeline/empty", { processors: [] });
+    await search("PUT", "passed-1", { settings: { final_pipeline: "empty" }, aliases: { passed: {} } });
+    await send("db.passed", [row(1), row(2)]);
+    await add("passed", "opensearch", "db.passed");
+    await eventuallyEquals(() => copies.rowsInSearch("passed"), ["1 0", "2 0"]);
+    await send("db.passed", [{ op: "d", key: { id: 1 } }]);
+    await eventuallyEquals(() => copies.rowsInSearch("passed"), ["2 0"]);
+    assert.equal(await statusOf(worker, "passed"), "RUNNING");
+  },
+
   async "the status reports a record without a key whose document of the first release has other content"() {
     await send("db.lost", [{ after: { id: 1, changes: 0 } }]);
     await search("PUT", "lost/_doc/db.lost-0-0?version_type=external&version=1", { id: 9, changes: 0 });

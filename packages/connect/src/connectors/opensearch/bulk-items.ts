@@ -20,13 +20,24 @@ export interface BulkAction {
   readonly document: string | undefined;
 }
 
+/** Where a document is stored. `index` is never an alias. */
+export interface DocumentLocation {
+  readonly index: unknown;
+  readonly id: unknown;
+  readonly version: number;
+}
+
 export type BulkResult =
-  | { readonly type: "written"; readonly hasReplaced: boolean }
+  /** `ingested` is set if an ingest pipeline may have chosen the location. */
+  | { readonly type: "written"; readonly hasReplaced: boolean; readonly ingested?: DocumentLocation | undefined }
   /** The index has a later version of the document, or not the one that the action replaces. */
   | { readonly type: "outdated"; readonly version: number }
   | { readonly type: "refused"; readonly reason: string };
 
 interface Item {
+  readonly _index?: unknown;
+  readonly _id?: unknown;
+  readonly _version?: number;
   readonly status?: unknown;
   readonly result?: unknown;
   readonly error?: {
@@ -57,15 +68,19 @@ export function bulkConditionOf({ action, version, replaces }: BulkAction): obje
 
 /** Returns a result for each action. Throws if any item is neither a success nor a bad record. */
 export function parseBulkResults(actions: readonly BulkAction[], response: unknown): BulkResult[] {
-  const items = (response as { readonly items?: unknown } | null)?.items;
+  const { items, ingest_took: ingestMs } = (response ?? {}) as Readonly<Record<string, unknown>>;
   if (!Array.isArray(items) || items.length !== actions.length)
     throw new Error(`The bulk response does not have an item for each of the ${actions.length} documents.`);
-  return actions.map((action, at) => resultOf(action, items[at]?.[action.action] ?? {}));
+  return actions.map((action, at) => resultOf(action, items[at]?.[action.action] ?? {}, ingestMs !== undefined));
 }
 
-function resultOf({ action, index, version }: BulkAction, { status, result, error }: Item): BulkResult {
+function resultOf({ action, index, version }: BulkAction, item: Item, hasPipeline: boolean): BulkResult {
+  const { status, result, error } = item;
   if (error === undefined) {
-    if (status === 200 || status === 201) return { type: "written", hasReplaced: result === "updated" };
+    // The result of a document that a pipeline has dropped is noop.
+    const isIngested = hasPipeline && action !== "delete" && result !== "noop";
+    const ingested = isIngested ? { index: item._index, id: item._id, version: item._version ?? 0 } : undefined;
+    if (status === 200 || status === 201) return { type: "written", hasReplaced: result === "updated", ingested };
     if (status === 404 && action === "delete" && result === "not_found") return { type: "written", hasReplaced: false };
   }
   if (status === 409 && error?.type === "version_conflict_engine_exception") {

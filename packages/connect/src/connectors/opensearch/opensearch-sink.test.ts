@@ -1,6 +1,7 @@
 /** The OpenSearch sink at version conflicts, against a fake server. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { silentLogger } from "@samsa/env";
 import type { SinkRecord } from "../../connector/index.ts";
 import { opensearchSink } from "./opensearch-sink.ts";
 
@@ -64,6 +65,17 @@ async function writeFirst(log: readonly SinkRecord[], stored: StoredDocument, wh
     if (path.endsWith("_mapping")) return { users: {} };
     return { _shards: { failed: 0 }, hits: { hits: path === "/users/_search" ? [stored.metadata] : [] } };
   };
+  const sink = await openSink(log, respond, {
+    async confirmOwnership() {
+      assert.ok(isOwner, "The task is stopped.");
+      isOwner = whileFrozen === undefined;
+      whileFrozen?.();
+    },
+  });
+  await sink?.write(log.slice(0, 1));
+}
+
+function openSink(log: readonly SinkRecord[], respond: (path: string, body: string) => object, context: object) {
   const request = async ({ url, body }: { url: URL; body: string }) => {
     return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(respond(url.pathname, body))) };
   };
@@ -71,7 +83,7 @@ async function writeFirst(log: readonly SinkRecord[], stored: StoredDocument, wh
     topics: { describe: async () => [{ partitions: [0] }] },
     records: { offsets: async () => [{ offset: log.length }] },
   });
-  const sink = await opensearchSink.open?.({
+  return opensearchSink.open?.({
     config: {
       url: "http://127.0.0.1",
       "index.format": "users",
@@ -84,13 +96,8 @@ async function writeFirst(log: readonly SinkRecord[], stored: StoredDocument, wh
     },
     clock: { monotonicMs: () => 0 },
     readAhead: async (_: SinkRecord, offsets: number[]) => log.filter(({ offset }) => offsets.includes(offset)),
-    async confirmOwnership() {
-      assert.ok(isOwner, "The task is stopped.");
-      isOwner = whileFrozen === undefined;
-      whileFrozen?.();
-    },
+    ...context,
   } as never);
-  await sink?.write(log.slice(0, 1));
 }
 
 test("the OpenSearch sink overwrites a document that another program has written or deleted", async () => {
@@ -123,4 +130,45 @@ test("the OpenSearch sink does not restore a truncated document when its record 
   const stored = new StoredDocument(2, undefined);
   await writeFirst([recordAt(0, "c", 1), recordAt(1, "t")], stored);
   assert.equal(stored.writer, undefined);
+});
+
+/** Returns the problems after a write of the log. A pipeline changes each document's metadata, and `_mget` has `found`. */
+async function problemsWithPipeline(log: readonly SinkRecord[], changed: object, found?: object): Promise<string> {
+  const problems: string[] = [];
+  const stored = { _index: "users", _id: "1", _version: 2 };
+  const respond = (path: string) => {
+    if (path === "/_bulk") return { ingest_took: 0, items: [{ index: { ...stored, status: 201, ...changed } }] };
+    if (path === "/_mget") return found ? { docs: [{ ...stored, found: true, ...found }] } : {};
+    if (path.endsWith("_mapping")) return { users: {} };
+    return { _shards: { failed: 0 }, hits: { hits: [] } };
+  };
+  const reportProblem = (problem: string) => problems.push(problem);
+  await (await openSink(log, respond, { logger: silentLogger, reportProblem }))?.write(log);
+  return problems.join();
+}
+
+test("the OpenSearch sink reports an ingest pipeline that changes the id, the index or the routing of a row", async () => {
+  for (const [changed, found] of [
+    [{ _id: "other" }, undefined],
+    [{ _index: "users-2026" }, undefined],
+    [{ _index: "users-2026" }, {}],
+    [{}, { found: false }],
+    [{}, { _version: 1 }],
+  ] as const)
+    assert.match(await problemsWithPipeline([recordAt(1, "c", 1)], changed, found), /ingest pipeline/);
+});
+
+test("the OpenSearch sink does not report an ingest pipeline that leaves a row in its place or drops it", async () => {
+  for (const [changed, found] of [
+    [{}, undefined],
+    [{ _index: "aliased" }, { _index: "aliased" }],
+    [{ status: 200, result: "noop" }, { found: false }],
+  ] as const)
+    assert.equal(await problemsWithPipeline([recordAt(1, "c", 1)], changed, found), "");
+});
+
+test("the OpenSearch sink reports an ingest pipeline that moves records without a key only if their table is truncated", async () => {
+  const keyless = { ...recordAt(0, "c", 1), key: { value: null } };
+  assert.equal(await problemsWithPipeline([keyless], { _index: "other" }), "");
+  assert.match(await problemsWithPipeline([keyless, recordAt(1, "t")], { _index: "other" }), /ingest pipeline/);
 });

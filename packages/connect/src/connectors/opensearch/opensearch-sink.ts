@@ -37,7 +37,7 @@ import {
 import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { createWarnOnce } from "../warn-once.ts";
-import type { BulkAction } from "./bulk-items.ts";
+import type { BulkAction, DocumentLocation } from "./bulk-items.ts";
 import {
   documentIdOfKey,
   joinDocumentName,
@@ -139,7 +139,7 @@ class SearchWriter {
       );
     }
     if (key === undefined) return [{ change, name: nameOf(index.idWithoutKey(record)), escapedName: undefined }];
-    index.reportIfAliasOfSeveral(this.#store.report);
+    index.reportIfChangesCanMiss(this.#store.report);
     const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(defaultKeyColumnName);
     return changesWithRowNames(addsKey ? withKeyColumns(change) : change, key, nameOf);
   }
@@ -283,8 +283,13 @@ class SearchWriter {
       }),
     );
     const outdated = new Map<VersionedWrite, number>();
+    const ingested = new Map<OpenSearchIndex, Map<string, DocumentLocation>>();
     for (const [at, write] of writes.entries()) {
       const result = results[at];
+      if (result?.type === "written" && result.ingested !== undefined) {
+        const index = this.#indexOf(write.change);
+        ingested.set(index, (ingested.get(index) ?? new Map()).set(splitDocumentName(write.name).id, result.ingested));
+      }
       if (result?.type === "refused") throw new RecordRefused(write.change.record, result.reason);
       if (result?.type === "outdated") outdated.set(write, result.version);
       else if (result?.hasReplaced && expectsNoDocument(write)) {
@@ -293,6 +298,7 @@ class SearchWriter {
         );
       }
     }
+    for (const [index, own] of ingested) await index.verifyLocations(own, this.#store.report);
     return outdated;
   }
 
@@ -306,7 +312,7 @@ class SearchWriter {
       );
     }
     const version = documentVersionOf(await index.generationOf(record), record.offset);
-    index.reportIfAliasOfSeveral(this.#store.report);
+    index.reportIfChangesCanMiss(this.#store.report);
     const others = (await index.topics()).filter((topic) => topic !== record.originalTopic);
     const partitions = this.#context.kafka.cluster.metadata.topics.get(record.originalTopic)?.partitions.length;
     const offsetOf = await index.offsetReader(record);

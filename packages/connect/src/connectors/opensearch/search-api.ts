@@ -8,6 +8,7 @@ import {
   type BulkAction,
   type BulkResult,
   bulkConditionOf,
+  type DocumentLocation,
   type DocumentRevision,
   parseBulkResults,
 } from "./bulk-items.ts";
@@ -27,6 +28,7 @@ interface DocumentName {
 }
 
 interface Hit {
+  readonly _index: string;
   readonly _id: string;
   readonly _version: number;
   readonly _seq_no: number;
@@ -92,10 +94,14 @@ export class OpenSearchApi {
 
   /** Undefined if there is no such index. */
   async mapping(index: string): Promise<IndexMapping | undefined> {
-    const { status, text } = await this.#request("GET", `${encodeURIComponent(index)}/_mapping`, undefined, missing);
-    const [first, second] =
-      status === missing ? [] : Object.values(parseRoundedJson(text) as Record<string, { mappings?: IndexMapping }>);
+    const [first, second] = Object.values(await this.#mappings(index));
     return first && { ...first.mappings, isOfSeveral: second !== undefined };
+  }
+
+  /** Returns the mapping of the index, or those of an alias's indexes, by their names. */
+  async #mappings(index: string): Promise<Record<string, { mappings?: IndexMapping }>> {
+    const { status, text } = await this.#request("GET", `${encodeURIComponent(index)}/_mapping`, undefined, missing);
+    return status === missing ? {} : (parseRoundedJson(text) as Record<string, { mappings?: IndexMapping }>);
   }
 
   /** Replaces `_meta` as a whole. */
@@ -140,6 +146,25 @@ export class OpenSearchApi {
     } catch (error) {
       if (error instanceof RequestRefused) return undefined;
       throw error;
+    }
+  }
+
+  /** Whether an id in the index misses the document that was written with it. Only a read shows another routing. */
+  async hasMovedDocuments(index: string, written: ReadonlyMap<string, DocumentLocation>): Promise<boolean> {
+    if ([...written].some(([id, location]) => location.id !== id)) return true;
+    const locations = [...written.values()];
+    try {
+      const found = await this.#get(
+        Array.from(written.keys(), (id) => ({ index, id })),
+        false,
+      );
+      return locations.some(
+        (each, at) => found[at]?._index !== each.index || (found[at]?._version ?? 0) < each.version,
+      );
+    } catch (error) {
+      if (!(error instanceof RequestRefused)) throw error;
+      const names = Object.keys(await this.#mappings(index));
+      return locations.some((each) => !names.includes(String(each.index)));
     }
   }
 

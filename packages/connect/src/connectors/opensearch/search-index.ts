@@ -22,6 +22,7 @@ import {
   unreadableDocument,
 } from "../row-names/row-writes.ts";
 import { createWarnOnce } from "../warn-once.ts";
+import type { DocumentLocation } from "./bulk-items.ts";
 import { documentIdOfKey, documentIdWithoutKey } from "./document-names.ts";
 import { inferIndexFieldMapping, toSearchableValue } from "./field-types.ts";
 import type { IndexMapping, OpenSearchApi } from "./search-api.ts";
@@ -59,6 +60,12 @@ const otherContentWarning = (index: string): string =>
 const unreadableIndexWarning = (index: string): string =>
   `The index ${index} cannot be read by id, because of permissions, an ingest pipeline, an alias of several indexes, or a server without _mget. If the broker continues from an older copy of its data directory, give the sink a new index, or new records without a key replace the documents of lost ones.`;
 
+const aliasOfSeveralWarning = (index: string): string =>
+  `${index} is an alias of several indexes. Changes reach only its write index, so the others keep the documents of rows that are updated or deleted. Let the sink write to a single index without rollover.`;
+
+const movedDocumentsWarning = (index: string): string =>
+  `An ingest pipeline changes the _id, _index or _routing of documents of the index ${index}, so updates, deletions and truncations can miss them. Use transforms or index.format instead, and copy the table into a new index.`;
+
 /** A version must be above 0. */
 export const documentVersionOf = (generation: number, offset: number): number =>
   generation * offsetsPerGeneration + offset + 1;
@@ -94,6 +101,9 @@ export class OpenSearchIndex {
   #generations: Generations = {};
   #readMs = 0;
   #isAliasOfSeveral = false;
+  #hasMovedDocuments = false;
+  /** Whether a record had a key or was a truncation. */
+  #findsDocuments = false;
   readonly #warnOnce: (text: string) => void;
   /** The mappings of the fields that were written; undefined for those that are left to the server. */
   readonly #fields = new Map<string, unknown>();
@@ -135,11 +145,19 @@ export class OpenSearchIndex {
   }
 
   /** Reports if updates and deletions can miss their documents. Call `generationOf` first. */
-  reportIfAliasOfSeveral(report: (problem: string) => void): void {
-    if (!this.#isAliasOfSeveral) return;
-    report(
-      `${this.name} is an alias of several indexes. Changes reach only its write index, so the others keep the documents of rows that are updated or deleted. Let the sink write to a single index without rollover.`,
-    );
+  reportIfChangesCanMiss(report: (problem: string) => void): void {
+    this.#findsDocuments = true;
+    if (this.#isAliasOfSeveral) report(aliasOfSeveralWarning(this.name));
+    if (this.#hasMovedDocuments) report(movedDocumentsWarning(this.name));
+  }
+
+  /** `ingested`: the documents that have passed an ingest pipeline, by the ids with which they were sent. */
+  async verifyLocations(
+    ingested: ReadonlyMap<string, DocumentLocation>,
+    report: (problem: string) => void,
+  ): Promise<void> {
+    this.#hasMovedDocuments ||= await this.#api.hasMovedDocuments(this.name, ingested);
+    if (this.#findsDocuments) this.reportIfChangesCanMiss(report);
   }
 
   /** Returns the id of a record without a key. Call `generationOf` first. */
