@@ -511,6 +511,35 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await Promise.all([tableEquals("flagged", ["(000000000101)"]), tableEquals("teams", ["(a)"])]);
   },
 
+  async "an array of a domain over an array gets lists of different lengths, and the status names a further dimension"() {
+    await sql.unsafe(`CREATE DOMAIN texts AS text[]; CREATE DOMAIN documents AS jsonb[];
+      CREATE TABLE ragged (a texts[], b documents[], c texts[])`);
+    const lists = { a: [['"\\', null, "NULL"], [], null], b: [[{ n: 1 }, [1]], []] };
+    await copy("ragged", [[null, { ...lists, c: ["{x,y}"] }]]);
+    const read = async () => (await sql.unsafe("SELECT to_jsonb(t) AS row FROM ragged t"))[0]?.row;
+    await eventuallyEquals(read, { ...lists, c: [["x", "y"]] });
+    assert.equal(await statusOf(worker, "ragged"), "RUNNING");
+    await append("ragged", [[null, { a: [[["x"], ["y"]]] }]]);
+    await statusMatches(worker, "ragged", /^RUNNING The column a .* another form/);
+  },
+
+  async "a field with a comma in its name is distinguished from two fields"() {
+    await copy("commas", [
+      [null, { "a,b": 1 }],
+      [null, { a: 2, b: 3 }],
+    ]);
+    await tableEquals("commas", ["(,2,3)", "(1,,)"]);
+  },
+
+  async "tables whose names have dots at different places get their own rows"() {
+    const insertion = (schema: string, table: string, v: number): KeyAndValue => [
+      null,
+      { op: "c", source: { schema, table }, before: null, after: { v } },
+    ];
+    await copy("dotted", [insertion("a.b", "c", 1), insertion("a", "b.c", 2)]);
+    await Promise.all([tableEquals('"a.b".c', ["(1)"]), tableEquals('a."b.c"', ["(2)"])]);
+  },
+
   async "a widened column keeps its collation"() {
     await sql.unsafe(`CREATE TABLE collated (v varchar(1) COLLATE "POSIX")`);
     await copy("collated", [typed("text", "ab")]);

@@ -42,15 +42,21 @@ export function isValueReplaced(
   written: unknown,
   column: TargetColumn,
   unlisted: { readonly items: unknown[]; readonly wholes: unknown[] },
-  isItem = false,
+  depth = 0,
 ): boolean {
   const { value, type, schema, sourceType } = given;
+  const { arrayDepth = 0 } = column;
+  // A list does not show whether a further dimension belongs to the outer or the inner array.
+  if (depth === 0 && arrayDepth > 1 && [written].flat(arrayDepth).some(Array.isArray)) return true;
   if (written === null || sourceType === column.typeText) return false;
+  const isItem = depth >= Math.max(arrayDepth, 1);
   if (column.name.startsWith("_") && Array.isArray(written) && Array.isArray(value)) {
     // PostgreSQL has no empty inner arrays.
     if (isItem && written.length === 0) return true;
     const inner = { ...given, schema: schema?.items ?? schema, type: type?.kind === "list" ? type.items : type };
-    return written.some((item, at) => isValueReplaced({ ...inner, value: value[at] }, item, column, unlisted, true));
+    return written.some((item, at) =>
+      isValueReplaced({ ...inner, value: value[at] }, item, column, unlisted, depth + 1),
+    );
   }
   const verdict = verdictOf(given, written, isItem ? column.name.slice(1) : column.name);
   if (verdict === "unlisted") (isItem ? unlisted.items : unlisted.wholes).push(written);

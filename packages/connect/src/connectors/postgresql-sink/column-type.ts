@@ -29,7 +29,9 @@ export const numericDigitsMax = 1000;
 
 /** Returns undefined while the type is unknown: the value is null and has none. */
 export function inferPostgresColumnType({ value, schema, type, sourceType }: TypedColumnValue): string | undefined {
-  if (sourceType !== undefined) return sourceType;
+  // The source names an array of a domain over an array like a plain array, whose inner lists must have the same length.
+  const isNested = type?.kind === "list" && type.items.kind === "list";
+  if (sourceType !== undefined && !isNested) return sourceType;
   if (type !== undefined) return sqlTypeOf(type, schema);
   if (value === null || value === undefined) return undefined;
   if (typeof value === "boolean") return "boolean";

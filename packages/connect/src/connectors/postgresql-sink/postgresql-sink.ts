@@ -1,11 +1,11 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `postgresql-sink`: keeps tables equal to the rows in topics. */
 import { placeholderPredicate } from "@samsa/values";
-import type { Sql } from "postgres";
+import type { Sql, TransactionSql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
 import type { FingerprintingSink } from "../../connector/record-fingerprint.ts";
 import { isTopicCompacted } from "../debezium/earlier-rows.ts";
-import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
+import { quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
 import { type RowChange, sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
@@ -74,10 +74,17 @@ async function connect(context: ConnectorContext<typeof definitions>): Promise<S
   const { config, name } = context;
   const { default: postgres } = await import("postgres");
   const tls = { sslMode: "prefer", certificates: { ca: config["database.sslrootcert"] } };
-  return postgres({
-    ...postgresConnectionOptions(await withCertificates(parsePostgresUrl(config.url, tls), context), name),
-    max: 1,
-  });
+  const options = postgresConnectionOptions(await withCertificates(parsePostgresUrl(config.url, tls), context), name);
+  const { lc_monetary: _, ...connection } = options.connection ?? {};
+  return postgres({ ...options, connection, max: 1 });
+}
+
+/** Returns the decimal places of money in the user's own locale. The transaction then reads amounts in the locale C. */
+async function configureTransaction(transaction: TransactionSql): Promise<number> {
+  const [[money]] = await transaction.unsafe<[[{ scale: number }]]>(
+    `SELECT scale(0::pg_catalog.money::numeric); SET LOCAL lc_monetary = 'C'; ${transactionLimits}`,
+  );
+  return money.scale;
 }
 
 /** IF NOT EXISTS violates a key of the catalog if another task creates the same table or schema at the same time. */
@@ -143,13 +150,13 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
   const { offsets, writers, tables, isReplica, decodesKeys } = target;
   try {
     await sql.begin(async (transaction) => {
-      await transaction.unsafe(transactionLimits);
+      const moneyScale = await configureTransaction(transaction);
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       const unwritten = await offsets.unwritten(transaction, records);
       const changes = unwritten.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
       for (const [table, ofTable] of tables.group(withTruncatedColumnNames(changes))) {
         await writers.admit(transaction, table.name, ofTable);
-        await table.apply(transaction, ofTable);
+        await table.apply(transaction, ofTable, moneyScale);
       }
       await offsets.store(transaction, records);
     });
@@ -203,8 +210,8 @@ class Tables {
     if (source !== undefined) this.#sourceOf.set(topic, source);
     const { schema, table } = this.#nameOf(topic);
     const name = { schema: truncatePostgresIdentifier(schema), table: truncatePostgresIdentifier(table) };
-    const known = this.#known.get(formatTableName(name)) ?? new TargetTable(name, this.#options);
-    this.#known.set(formatTableName(name), known);
+    const known = this.#known.get(quoteTableName(name)) ?? new TargetTable(name, this.#options);
+    this.#known.set(quoteTableName(name), known);
     return known;
   }
 

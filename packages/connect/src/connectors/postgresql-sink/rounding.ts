@@ -20,6 +20,10 @@ export const roundedValuesWarning = (table: string, name: string, { typeText }: 
 export const ignoredTimeZonesWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
   `The column ${name} of ${table} has the type ${typeText}, so it ignores the time zones of some values. Give it a type with time zone, and reset the offsets.`;
 
+/** Money is an integer, and the sink stores a number of hundredths in it, as the source reads it. */
+export const scaledMoneyWarning = (table: string, name: string, moneyScale: number): string =>
+  `The column ${name} of ${table} is written with 2 decimal places, but money has ${moneyScale} with the database's lc_monetary, so amounts are multiplied by ${10 ** (2 - moneyScale)}. Unless they come from a money column with the same lc_monetary, give it the type numeric, and reset the offsets.`;
+
 /** A time that is followed by an offset or a zone other than UTC. */
 const zonedTime = /:\d\d(?:\.\d+)? ?(?:[AP]M ?)?(?:(?:GMT|UTC)?[+-][0:]*[1-9]|(?!(?:Z|UTC|GMT|[AP]M|BC|AD)\b)[a-z])/i;
 
@@ -60,7 +64,7 @@ function isNumberRounded(written: unknown, column: TargetColumn): boolean {
   if (Array.isArray(written)) return written.some((item) => isNumberRounded(item, column));
   const { name, typeText } = column;
   if (name.includes("int")) return false;
-  // The locale decides, and most have two decimal places.
+  // The locale C has two decimal places.
   if (name.endsWith("money")) return significantDigitsOf(String(written)).scale > 2;
   const isNumeric = name.endsWith("numeric");
   if (isNumeric ? !typeText.includes("(") : name.endsWith("8") && typeof written === "number") return false;

@@ -12,9 +12,10 @@ import {
   isRoundedByColumn,
   isTimeZoneIgnored,
   roundedValuesWarning,
+  scaledMoneyWarning,
   uncheckedFieldsWarning,
 } from "./rounding.ts";
-import { toPostgresValue } from "./sql-value.ts";
+import { toPostgresValue, withInnerArrayLiterals } from "./sql-value.ts";
 import { rowSecurityWarning, type TableRules } from "./table-rules.ts";
 import type { TargetColumn, TargetColumns } from "./target-columns.ts";
 
@@ -55,6 +56,7 @@ interface WrittenTable {
   readonly name: TableName;
   readonly columns: TargetColumns;
   readonly rules: TableRules;
+  readonly moneyScale: number;
 }
 
 export class RowWriteStatements {
@@ -66,11 +68,16 @@ export class RowWriteStatements {
   readonly #deletable: string;
   readonly #rules: TableRules;
   readonly #columns: TargetColumns;
+  readonly #moneyScale: number;
   /** Undefined unless the sink can see whether row-level security has prevented a change. */
   readonly #securityWarning: string | undefined;
   readonly #report: (problem: string) => void;
 
-  constructor(sql: TransactionSql, { name, columns, rules }: WrittenTable, report: (problem: string) => void) {
+  constructor(
+    sql: TransactionSql,
+    { name, columns, rules, moneyScale }: WrittenTable,
+    report: (problem: string) => void,
+  ) {
     this.#report = report;
     this.#sql = sql;
     this.#rules = rules;
@@ -79,6 +86,7 @@ export class RowWriteStatements {
     this.#deletable = rules.deletesInChildren ? this.#table : this.#stored;
     this.#securityWarning = rules.hasRowSecurity ? rowSecurityWarning(name) : undefined;
     this.#columns = columns;
+    this.#moneyScale = moneyScale;
   }
 
   async insert(names: readonly string[], rows: readonly Row[]): Promise<void> {
@@ -228,7 +236,7 @@ export class RowWriteStatements {
     const whole = typeText.endsWith("[]") ? "interval[]" : "interval";
     const cut = await this.#sql.unsafe(
       `SELECT FROM jsonb_to_recordset($1::text::jsonb) AS r (v ${whole}) WHERE v <> v::${typeText} LIMIT 1`,
-      [printJson(values.map((v) => ({ v })))],
+      [printJson(values.map((v) => ({ v: Array.isArray(v) ? v.flat(Infinity) : v })))],
     );
     return cut.length > 0;
   }
@@ -266,6 +274,8 @@ export class RowWriteStatements {
     const column = { ...own, typeText: own.baseTypeText };
     if (given.some((value) => isDecimalGuessed(value, column)))
       this.#report(ambiguousDecimalsWarning(name, this.#table));
+    if (this.#moneyScale !== 2 && /^_?money$/.test(column.name) && written.some((value) => value !== null))
+      this.#report(scaledMoneyWarning(this.#table, name, this.#moneyScale));
     if (column.isComposite) {
       if (given.some((value, at) => written[at] !== null && !value?.sourceType))
         return this.#report(uncheckedFieldsWarning(this.#table, name, column));
@@ -299,7 +309,13 @@ export class RowWriteStatements {
         }),
       ),
     );
-    const { count } = await this.#sql.unsafe(statement(given), [printJson(objects)]);
+    const nested = columns.filter(({ column: { arrayDepth = 1 } }) => arrayDepth > 1);
+    const literalsOf = (object: Readonly<Record<string, unknown>>): object =>
+      Object.fromEntries(
+        nested.map(({ name, column }) => [name, withInnerArrayLiterals(object[name], column.arrayDepth)]),
+      );
+    const sent = nested.length === 0 ? objects : objects.map((object) => ({ ...object, ...literalsOf(object) }));
+    const { count } = await this.#sql.unsafe(statement(given), [printJson(sent)]);
     for (const { name, column } of columns) {
       const written = objects.map((object) => object[name]);
       await this.#checkColumn(

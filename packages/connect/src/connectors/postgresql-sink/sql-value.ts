@@ -27,6 +27,8 @@ export interface ColumnType {
   readonly name: string;
   /** Of bit strings. */
   readonly length: number | undefined;
+  /** Above 1 for an array of a domain over an array. The dimensions of one array do not count. */
+  readonly arrayDepth?: number;
 }
 
 export const numberColumns = /^(?:int[248]|float[48]|numeric)$/;
@@ -44,11 +46,15 @@ export function toPostgresValue(
   if (value === null || value === undefined) return null;
   if (column.name.startsWith("_") && Array.isArray(value)) {
     const inner = { ...given, schema: schema?.items, type: type?.kind === "list" ? type.items : undefined };
+    const { arrayDepth = 1 } = column;
     return value.map((item, index) => {
+      const place = `${path}[${index}]`;
+      if (arrayDepth > 1)
+        return toPostgresValue({ ...inner, value: item }, { ...column, arrayDepth: arrayDepth - 1 }, place);
       // An array has one type for all its dimensions.
       const own =
         Array.isArray(item) && !column.name.startsWith("_json") ? column : { ...column, name: column.name.slice(1) };
-      return toPostgresValue({ ...inner, value: item }, own, `${path}[${index}]`);
+      return toPostgresValue({ ...inner, value: item }, own, place);
     });
   }
   switch (column.name) {
@@ -83,6 +89,24 @@ export function toPostgresValue(
   // PostgreSQL would round nanoseconds, up to the next day.
   return dayText(plain.replace(/(?<=\.\d{6})\d+/, ""), column, path);
 }
+
+/**
+ * Returns the value with the inner arrays of an array of arrays as literals, because jsonb_to_recordset takes inner lists
+ * for dimensions. `written`: the result of `toPostgresValue`.
+ */
+export function withInnerArrayLiterals(written: unknown, arrayDepth = 1): unknown {
+  if (arrayDepth < 2 || !Array.isArray(written)) return written;
+  return written.map((item) => (Array.isArray(item) ? arrayLiteral(item, arrayDepth - 1) : item));
+}
+
+function arrayLiteral(items: readonly unknown[], arrayDepth: number): string {
+  const elements = withInnerArrayLiterals(items, arrayDepth) as readonly unknown[];
+  return `{${elements.map((item) => (Array.isArray(item) ? arrayLiteral(item, 1) : quoted(item)))}}`;
+}
+
+/** Returns an element of the literal of an array or an hstore. */
+const quoted = (value: unknown): string =>
+  value === null ? "NULL" : `"${printUnquotedJson(value).replaceAll(/["\\]/g, (letter) => `\\${letter}`)}"`;
 
 function bytesOf({ value, type }: Pick<TypedColumnValue, "value" | "type">, path: string): Buffer | undefined {
   if (type?.kind !== "bytes") return Buffer.isBuffer(value) ? value : undefined;
@@ -172,8 +196,6 @@ const isPoint = (value: unknown): value is { readonly x: number; readonly y: num
 /** PostgreSQL reads or refuses a value that is no object. */
 function hstoreText(value: unknown): string {
   if (!isPlainObject(value)) return printUnquotedJson(value);
-  const quoted = (text: unknown): string =>
-    text === null ? "NULL" : `"${printUnquotedJson(text).replaceAll(/["\\]/g, (letter) => `\\${letter}`)}"`;
   return Object.entries(value)
     .map(([key, item]) => `${quoted(key)}=>${quoted(item)}`)
     .join(",");

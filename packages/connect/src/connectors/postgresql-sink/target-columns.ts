@@ -51,19 +51,19 @@ export type TargetColumns = ReadonlyMap<string, TargetColumn>;
 
 export async function readTargetColumns(sql: TransactionSql, table: TableName): Promise<TargetColumns> {
   const rows = await sql.unsafe<(Omit<TargetColumn, "length"> & { column: string; length: number | null })[]>(
-    `SELECT a.attname AS column, CASE WHEN b.is_array THEN '_' ELSE '' END || t.typname AS name,
-            t.typtype = 'c' AS "isComposite", NULLIF(b.modifier, -1) AS length,
+    `SELECT a.attname AS column, CASE WHEN b.arrays > 0 THEN '_' ELSE '' END || t.typname AS name,
+            t.typtype = 'c' AS "isComposite", NULLIF(b.modifier, -1) AS length, b.arrays AS "arrayDepth",
             format_type(a.atttypid, a.atttypmod) AS "typeText", a.attgenerated <> '' AS "isGenerated",
-            format_type(b.type, b.modifier) || CASE WHEN b.is_array THEN '[]' ELSE '' END AS "baseTypeText",
+            format_type(b.type, b.modifier) || CASE WHEN b.arrays > 0 THEN '[]' ELSE '' END AS "baseTypeText",
             a.attidentity = 'a' AS "isAlwaysIdentity", NOT COALESCE(i.indimmediate, true) AS "isKeyDeferrable",
             a.attnotnull AND NOT a.atthasdef AND a.attidentity = '' AS "isRequired",
             c.collnamespace::regnamespace || '.' || quote_ident(c.collname) AS collation,
             c.collisdeterministic IS FALSE AS "hasNondeterministicCollation",
             COALESCE(a.attnum = ANY((i.indkey::int2[])[0:i.indnkeyatts - 1]), false) AS "isKey"
        FROM pg_attribute a CROSS JOIN LATERAL (
-         WITH RECURSIVE bases (type, modifier, is_array, depth) AS (
-           SELECT a.atttypid, a.atttypmod, false, 0 UNION ALL
-           SELECT CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END, greatest(typtypmod, modifier), is_array OR typtype <> 'd', depth + 1
+         WITH RECURSIVE bases (type, modifier, arrays, depth) AS (
+           SELECT a.atttypid, a.atttypmod, 0, 0 UNION ALL
+           SELECT CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END, greatest(typtypmod, modifier), arrays + (typtype <> 'd')::int, depth + 1
              FROM bases JOIN pg_type ON oid = type WHERE typtype = 'd' OR typinput = 'array_in'::regproc)
          SELECT * FROM bases ORDER BY depth DESC LIMIT 1) b
        JOIN pg_type t ON t.oid = b.type

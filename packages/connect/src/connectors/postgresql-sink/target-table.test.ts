@@ -17,6 +17,7 @@ async function reported(
   key: unknown,
   value: unknown = { id: 1, v: 2 },
   type = "int4",
+  moneyScale = 2,
 ): Promise<string> {
   const columns = ["id", "v"].map((column) => ({
     ...{ column, name: type, typeText: type, baseTypeText: type, length: null },
@@ -38,7 +39,7 @@ async function reported(
     },
   );
   const record = { topic: "items", key: { value: key }, value: { value }, headers: [] } as unknown as SinkRecord;
-  await table.apply(sql as unknown as TransactionSql, [sinkRecordToRowChange(record, true)!]);
+  await table.apply(sql as unknown as TransactionSql, [sinkRecordToRowChange(record, true)!], moneyScale);
   return problems.join();
 }
 
@@ -63,6 +64,12 @@ test("the PostgreSQL sink warns if a record's key and value have ids that the co
   assert.equal(await warning("text", 7, "7"), "");
   assert.equal(await warning("numeric", "1.50", 1.5), "");
   assert.equal(await warning("uuid", "A".repeat(32), "a".repeat(32)), "");
+});
+
+test("the PostgreSQL sink warns about an amount in a money column whose locale does not have two decimal places", async () => {
+  assert.match(await reported([], null, { v: 1000 }, "money", 0), /column v .* multiplied by 100\./);
+  assert.equal(await reported([], null, { v: null }, "money", 0), "");
+  assert.equal(await reported([], null, { v: 1000 }, "money", 2), "");
 });
 
 /** Returns the first word and the rows of each statement. */

@@ -37,8 +37,11 @@ export class TargetTable {
     this.#options = options;
   }
 
-  /** Applies changes in their order. Several changes of one row are written as one, with the same result. */
-  async apply(sql: TransactionSql, given: readonly RowChange[]): Promise<void> {
+  /**
+   * Applies changes in their order. Several changes of one row are written as one, with the same result.
+   * `moneyScale`: the decimal places of money in the database's locale.
+   */
+  async apply(sql: TransactionSql, given: readonly RowChange[], moneyScale = 2): Promise<void> {
     const isFirst = this.#columns.size === 0;
     // Other tasks and users may have altered the table.
     await this.#read(sql);
@@ -59,7 +62,11 @@ export class TargetTable {
       changes.some((each) => isDeleting(each) || (each.isEnvelope && each.key !== undefined));
     const rules = await readTableRules(sql, this.name, this.#options, findsRows);
     if (rules.warning !== undefined) report(rules.warning);
-    const statements = new RowWriteStatements(sql, { name: this.name, columns: this.#columns, rules }, report);
+    const statements = new RowWriteStatements(
+      sql,
+      { name: this.name, columns: this.#columns, rules, moneyScale },
+      report,
+    );
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
     if (truncatedAt >= 0) await statements.deleteAll();
     for (const run of this.#runsOf(changes.slice(truncatedAt + 1))) {
@@ -96,7 +103,7 @@ export class TargetTable {
       const key = this.#keyOf(change);
       this.#hasWiderKeys ||= key !== this.#primaryKey;
       const last = runs.at(-1);
-      if (last?.key.join() === key.join()) last.changes.push(change);
+      if (last?.key.join("\0") === key.join("\0")) last.changes.push(change);
       else runs.push({ key, changes: [change] });
     }
     return runs;
@@ -254,7 +261,7 @@ export class TargetTable {
         this.#options.report(missingPrimaryKeyErrorText(formatTableName(this.name)));
       }
       const next = row === undefined ? names : this.#namesIn(row);
-      if (before !== undefined || next.join() !== names.join()) {
+      if (before !== undefined || next.join("\0") !== names.join("\0")) {
         await statements.insert(names, rows);
         rows = [];
         names = next;
