@@ -39,7 +39,7 @@ export interface AnnotatedMap extends MapType, Annotations {
   readonly keys: AnnotatedType;
   readonly values: AnnotatedType;
   readonly areValuesRequired?: boolean | undefined;
-  /** Its entries are Avro records with the property `connect.internal.type`. */
+  /** Its entries are Avro records with the property `connect.internal.type`, and their keys are not nested. */
   readonly hasMarkedEntries?: true;
 }
 

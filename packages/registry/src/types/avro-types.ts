@@ -1,5 +1,5 @@
 /** The type of an Avro schema. */
-import type { FractionalSecondDigits } from "@samsa/values";
+import { type FractionalSecondDigits, isNestedType } from "@samsa/values";
 import {
   type AvroField,
   type AvroType,
@@ -62,7 +62,8 @@ function physicalTypeOf(type: SingleType, graph: Graph): AnnotatedType {
     case "array": {
       const items = avroToAnnotatedType(type.items, graph);
       const map = isMapEntry(type.items) ? entryStructToMapType(items) : undefined;
-      if (map !== undefined && isMarkedEntry(type.items)) return { ...map, hasMarkedEntries: true };
+      if (map !== undefined && isMarkedEntry(type.items) && !isNestedType(map.keys))
+        return { ...map, hasMarkedEntries: true };
       return map ?? { kind: "list", items, areItemsRequired: !isNullable(type.items) };
     }
     case "map": {

@@ -125,7 +125,7 @@ const propertiesReader =
 
 /** A union whose values do not name their branch has at most one branch of each form. */
 function formOfType(type: AnnotatedType): "bytes" | "list" | "object" | undefined {
-  if (type.kind === "list" || (type.kind === "map" && type.encoding === "entries")) return "list";
+  if (type.kind === "list") return "list";
   if (type.kind === "struct" || type.kind === "map") return "object";
   return type.kind === "decimal" ? "bytes" : undefined;
 }

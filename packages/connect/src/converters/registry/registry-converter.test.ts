@@ -656,3 +656,19 @@ test("converters keep a list of entries as a list, unless Avro marks its records
     assert.deepEqual((await converter.fromBytes("", await converter.toBytes(`pairs-${name}`, { value }))).value, value);
   }
 });
+
+test("the Avro converter keeps marked entries as a list if their keys are nested or the record has a union", async () => {
+  const price = { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 };
+  const fieldsOf = (types: object) => Object.entries(types).map(([name, type]) => ({ name, type }));
+  const cases = [
+    [{ type: "array", items: price }, "int", [2, 2, 4, 4, 206, 0, 2, 0], [["12.30"]]],
+    [["long", "string"], "int", [4, 0, 14, 2, 2, 2, 55, 2, 0], [7, "7"]],
+    ["int", ["int", "string"], [2, 14, 0, 2, 0], [7]],
+  ] as const;
+  for (const [index, [key, value, data, keys]] of cases.entries()) {
+    const items = { type: "record", name: "E", "connect.internal.type": "MapEntry", fields: fieldsOf({ key, value }) };
+    const schema = { type: "record", name: "R", fields: fieldsOf({ m: { type: "array", items } }) };
+    const read = await readWithId("avro", registry.add(`marked-${index}-value`, JSON.stringify(schema)), [...data]);
+    assert.deepEqual(read.value, { m: keys.map((key) => ({ key, value: 1 })) });
+  }
+});

@@ -18,7 +18,7 @@ import type { Converter, ConverterContext } from "../converter.ts";
 import { createConversionLossCheck } from "./read-losses.ts";
 import { registryValueReader } from "./read-values.ts";
 import { registryRetryOptions } from "./registry-settings.ts";
-import { registryTypeToConnectSchema, typeOfDecodedValues } from "./registry-types.ts";
+import { registryTypeToConnectSchema, typeOfDecodedValues, withUnmarkedEntries } from "./registry-types.ts";
 import { SchemaWriterCache, type SchemaWriterCacheOptions, withRegistryOutageAsError } from "./schema-writers.ts";
 
 type SchemaSource = Parameters<typeof schemaToAnnotatedType>[0];
@@ -87,8 +87,10 @@ export class RegistryConverter implements Converter {
 
 /** If Connect has no schema for a field, such as a union, the record has none, and `logical` has the types. */
 function readerFor(source: SchemaSource, message: readonly number[] | undefined): Reader {
-  const type = schemaToAnnotatedType(source, message);
-  const [schema, change] = [registryTypeToConnectSchema(type), registryValueReader(type)];
+  const written = schemaToAnnotatedType(source, message);
+  const schema = registryTypeToConnectSchema(written);
+  const type = schema === undefined ? withUnmarkedEntries(written) : written;
+  const change = registryValueReader(type);
   const described = schema === undefined ? { schema, logical: typeOfDecodedValues(type) } : { schema };
   const findLoss = createConversionLossCheck(type, source.schemaType === "JSON", [
     source.schema,

@@ -1,6 +1,6 @@
 /** Connect's schemas as the registry's types, from which the schema text is written, and the other way round. */
-import type { AnnotatedType } from "@samsa/registry/types";
-import { type DecimalEncoding, isNestedType, type Type, typeOfConnectLogicalName } from "@samsa/values";
+import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
+import { type DecimalEncoding, type Type, typeOfConnectLogicalName } from "@samsa/values";
 import type { Schema, SchemaType } from "../../connector/index.ts";
 import { dateSchema, logicalTypeNames, timeSchema, timestampSchema } from "../../connector/logical-names.ts";
 import { decimalScaleOf } from "../decimals.ts";
@@ -63,6 +63,17 @@ export function withoutDebeziumLogicalType(type: AnnotatedType): AnnotatedType {
     { name: "value", type: type.values },
   ];
   return { kind: "list", items: { kind: "struct", fields } };
+}
+
+/** Only a Connect schema makes marked entries a map. In a value without one, they stay a list. */
+export function withUnmarkedEntries(type: AnnotatedType): AnnotatedType {
+  const unmarked = (field: AnnotatedField): AnnotatedField => ({ ...field, type: withUnmarkedEntries(field.type) });
+  if (type.kind === "struct") return { ...type, fields: type.fields.map(unmarked) };
+  if (type.kind === "union") return { ...type, branches: type.branches.map(unmarked) };
+  if (type.kind === "list") return { ...type, items: withUnmarkedEntries(type.items) };
+  if (type.kind !== "map") return type;
+  const { hasMarkedEntries: _, keys, values, ...map } = type;
+  return { ...map, keys: withUnmarkedEntries(keys), values: withUnmarkedEntries(values) };
 }
 
 const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
@@ -141,7 +152,7 @@ export function typeOfDecodedValues(type: AnnotatedType): Type {
         ? typeOfDecodedValues(withoutDebeziumLogicalType(type))
         : {
             kind: "map",
-            keys: isNestedType(type.keys) ? type.keys : typeOfDecodedValues(type.keys),
+            keys: typeOfDecodedValues(type.keys),
             values: typeOfDecodedValues(type.values),
           };
     case "union": {
