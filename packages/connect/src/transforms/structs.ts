@@ -180,13 +180,17 @@ export const structFieldsOf = (type: Type): readonly TypeField[] => (type.kind =
 
 const unknownField: Schema = { type: "string", optional: true };
 
-/** All values of a map have one type, so readers would take an added number of seconds for its milliseconds. */
-function withoutTimeMapSchema(data: Data, added: readonly NamedFieldData[]): Data {
+/** All values of a map have one type, so readers would take added seconds for its milliseconds, or text for its bytes. */
+function withoutMisleadingMapSchema(data: Data, added: readonly NamedFieldData[]): Data {
   const values = data.schema?.values;
-  if (values?.name === undefined || !values.type.startsWith("int")) return data;
-  if (added.every(({ schema, value }) => schema?.name === values.name || !/number|bigint/.test(typeof value)))
-    return data;
+  if (values === undefined) return data;
   const type = valueTypeOfConnectSchema(values);
+  const isTime = values.type.startsWith("int") && (type.kind === "date" || "digits" in type);
+  const isMisread = ({ schema, value }: Data): boolean =>
+    values.type === "bytes"
+      ? schema?.type === "string" && value !== null
+      : isTime && schema !== values && /number|bigint/.test(typeof value) && (schema?.name ?? "") !== values.name;
+  if (!added.some(isMisread)) return data;
   const fields = Object.keys(data.value as PlainObject).map((name) => ({ name, type }));
   return { value: data.value, logical: { kind: "struct", fields } };
 }
@@ -195,7 +199,7 @@ function withoutTimeMapSchema(data: Data, added: readonly NamedFieldData[]): Dat
 export function withFields(data: Data, added: readonly NamedFieldData[], schemas: TransformedSchemaCache): Data {
   const value = { ...(data.value as PlainObject) };
   for (const field of added) setOwnField(value, field.name, field.value);
-  return schemas.apply(withoutTimeMapSchema(data, added), value, {
+  return schemas.apply(withoutMisleadingMapSchema(data, added), value, {
     schema(schema) {
       if (schema.type !== "struct") return schema;
       const fields = new Map<string, SchemaField>((schema.fields ?? []).map((field) => [field.field, field]));

@@ -681,3 +681,25 @@ test("a map of timestamps loses its schema if TimestampConverter gives one of it
   assert.deepEqual([value?.schema, value?.value], [undefined, { a: 5 }]);
   assert.deepEqual(value?.logical, { kind: "struct", fields: [{ name: "a", type: { kind: "int64" } }] });
 });
+
+test("a map loses its schema if a transform adds a value that readers would decode by the map's type", () => {
+  const micros = { type: "int64", logical: { kind: "timestamp", digits: 6 } } as const;
+  const decimal = { type: "bytes", name: "org.apache.kafka.connect.data.Decimal", parameters: { scale: "2" } } as const;
+  const cases = [
+    [micros, 5_000_000, { type: "TimestampConverter", field: "a", "target.type": "unix" }, undefined, '{"a":5000}'],
+    [micros, 5, { type: "MaskField", fields: "a" }, "map", '{"a":0}'],
+    [{ type: "bytes" }, Buffer.of(1, 2), { type: "Cast", spec: "a:string" }, undefined, '{"a":"AQI="}'],
+    [decimal, "1.50", { type: "InsertField", "static.field": "a", "static.value": "007" }, undefined, '{"a":"007"}'],
+    [decimal, "1.50", { type: "Cast", spec: "a:int32" }, "map", '{"a":1}'],
+  ] as const;
+  for (const [values, a, settings, type, json] of cases) {
+    const record = chainOf(settings)({ ...recordOf(null), value: { schema: { type: "map", values }, value: { a } } });
+    assert.deepEqual([record?.value.schema?.type, written(record)], [type, json]);
+  }
+});
+
+test("TimestampConverter counts the spaces that pad a number toward its width in a format without separators", () => {
+  const convert = chainOf({ type: "TimestampConverter", "target.type": "unix", format: "yyyyMMdd HHmm" });
+  for (const text of ["20240112  930", "2024 112 0930", " 20240112  0930"])
+    assert.equal(written(convert(recordOf(text))), String(Date.UTC(2024, 0, 12, 9, 30)), text);
+});

@@ -24,9 +24,9 @@ export function parseTime(text: string, pattern: DatePattern, nowMs: number): nu
   let rest = text;
   let shortYearLetter: string | undefined;
   for (const [index, part] of pattern.entries()) {
+    const width = fixedWidthOf(rest, pattern, index);
     if (typeof part !== "string") rest = rest.replace(/^[ \t]+/, "");
-    const read =
-      typeof part === "string" ? literalIn(rest, part) : fieldIn(rest, part, isNumeric(pattern[index + 1]), nowMs);
+    const read = typeof part === "string" ? literalIn(rest, part) : fieldIn(rest, part, width, nowMs);
     if (read === undefined) {
       const position = text.length - rest.length + 1;
       throw new Error(`${text.slice(0, 100)} does not match the date format at character ${position}.`);
@@ -57,12 +57,21 @@ function isNumeric(part: DatePattern[number] | undefined): boolean {
   return "ML".includes(part.letter) ? part.count <= 2 : !"GEazZX".includes(part.letter);
 }
 
-/** `hasFixedWidth`: another number follows without a separator. */
-function fieldIn(text: string, field: DatePatternField, hasFixedWidth: boolean, nowMs: number): Read {
-  const { letter, count, isFraction } = field;
+/** The digits of a number that another one follows without a separator. Spaces before it stand for missing digits. */
+function fixedWidthOf(text: string, pattern: DatePattern, index: number): number | undefined {
+  const field = pattern[index];
+  if (typeof field !== "object" || !isNumeric(pattern[index + 1])) return undefined;
+  const [, spaces = "", digits = ""] = /^([ \t]*)(\d*)/.exec(text) ?? [];
+  let missing = -digits.length;
+  for (let next = index; isNumeric(pattern[next]); next++) missing += (pattern[next] as DatePatternField).count;
+  return Math.max(field.count - (missing > 0 ? spaces.length : 0), 0);
+}
+
+function fieldIn(text: string, field: DatePatternField, width: number | undefined, nowMs: number): Read {
+  const { letter, isFraction } = field;
   if (!isNumeric(field)) return namedIn(text, field);
-  if (hasFixedWidth && text.length < count) return undefined;
-  const [digits] = /^-?\d+/.exec(hasFixedWidth ? text.slice(0, count) : text) ?? [];
+  if (width !== undefined && text.length < width) return undefined;
+  const [digits] = /^-?\d+/.exec(text.slice(0, width)) ?? [];
   if (digits === undefined) return undefined;
   let value = Number(isFraction ? digits.slice(0, 3).padEnd(3, "0") : digits);
   if ((letter === "h" && value === 12) || (letter === "k" && value === 24)) value = 0;
