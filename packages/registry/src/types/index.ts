@@ -6,7 +6,7 @@ import type { SchemaSource } from "../schemas/schema.ts";
 import type { AnnotatedType } from "./annotated-type.ts";
 import { avroToAnnotatedType } from "./avro-types.ts";
 import { JsonEncodingFinder } from "./json-encodings.ts";
-import { JsonSchemaTypeMapper } from "./json-types.ts";
+import { hasTypeKeywords, JsonSchemaTypeMapper } from "./json-types.ts";
 import { protobufToAnnotatedType } from "./protobuf-types.ts";
 
 export type { AnnotatedField, AnnotatedType } from "./annotated-type.ts";
@@ -27,6 +27,7 @@ export function schemaToAnnotatedType(source: SchemaSource, message?: readonly n
     const finder = new JsonEncodingFinder(documents);
     return {
       ...type,
+      lacksTypeKeywords: !hasTypeKeywords(root),
       withEncodings: (listed) => finder.withEncodings(type, [[root, true]], listed),
       withDecimalListers: () => finder.withDecimalListers(type, [root]),
     };

@@ -42,14 +42,22 @@ export class JsonEncodingFinder {
     return result === type ? own : result;
   }
 
-  /** Adds `listBase64Decimals` to the unions, JSON and strings of `type`, whose values can have decimals that it lacks. */
+  /** Adds `listBase64Decimals` to the structs, unions, JSON and strings of `type`, whose values can have decimals that it lacks. */
   withDecimalListers(type: AnnotatedType, schemas: readonly unknown[]): AnnotatedType {
     const candidates = [...this.#withParts(schemas.map((schema) => [schema, false])).keys()];
     const inner = (member: AnnotatedType, select: (schema: JsonSchemaObject) => unknown[]) =>
       this.withDecimalListers(member, candidates.flatMap(select));
+    const listBase64Decimals = (value: unknown): unknown[] => {
+      const found: unknown[] = [];
+      this.forEachEncoding(schemas, value, "", (_type, scalar, _path, schema) => {
+        if (isBase64Decimal(schema)) found.push(scalar);
+      });
+      return found;
+    };
     if (type.kind === "struct")
       return {
         ...type,
+        listBase64Decimals,
         fields: type.fields.map((field) => ({
           ...field,
           type: inner(field.type, (schema) => propertySchemas(schema, field.name)),
@@ -62,13 +70,6 @@ export class JsonEncodingFinder {
         : { ...type, values: inner(type.values, valueSchemas) };
     const isOpen = type.kind === "union" || type.encoding === "inline";
     if (!isOpen && (type.kind === "decimal" || !candidates.some(isBase64Decimal))) return type;
-    const listBase64Decimals = (value: unknown): unknown[] => {
-      const found: unknown[] = [];
-      this.forEachEncoding(schemas, value, "", (_type, scalar, _path, schema) => {
-        if (isBase64Decimal(schema)) found.push(scalar);
-      });
-      return found;
-    };
     return { ...type, listBase64Decimals };
   }
 

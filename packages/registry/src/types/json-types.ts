@@ -253,3 +253,13 @@ function byConnectIndex([, one]: [string, unknown], [, other]: [string, unknown]
   const indexOf = (schema: unknown) => (isJsonSchemaObject(schema) ? (toSafeInteger(schema["connect.index"]) ?? 0) : 0);
   return indexOf(one) - indexOf(other);
 }
+
+/** Whether all parts of a JSON Schema name their type themselves, without `$ref` or `allOf`. */
+export function hasTypeKeywords(schema: unknown): boolean {
+  if (!isJsonSchemaObject(schema)) return false;
+  const { type, oneOf, anyOf, properties, additionalProperties, items } = schema;
+  const branches = oneOf ?? anyOf;
+  if (Array.isArray(branches)) return branches.every(hasTypeKeywords);
+  const members = isJsonSchemaObject(properties) ? Object.values(properties) : [items, additionalProperties];
+  return type !== undefined && members.filter(isJsonSchemaObject).every(hasTypeKeywords);
+}

@@ -18,16 +18,23 @@ export function createConversionLossCheck(
   type: AnnotatedType,
   isOpen: boolean,
   texts: readonly string[] = [],
+  keepsProperties = false,
 ): FindLoss | undefined {
   const namesDecimals = texts.some((text) => decimalDeclaration.test(text));
   const checked = (namesDecimals && type.withDecimalListers?.()) || type;
-  return lossCheck(checked, { isOpen, hasDecimals: !isOpen && (namesDecimals || hasDecimals(type)) }, "");
+  return lossCheck(
+    checked,
+    { isOpen, keepsProperties, hasDecimals: !isOpen && (namesDecimals || hasDecimals(type)) },
+    "",
+  );
 }
 
 const decimalDeclaration = /"logicalType"\s*:\s*"decimal"|"org\.apache\.kafka\.connect\.data\.Decimal"/;
 
 interface SchemaTraits {
   readonly isOpen: boolean;
+  /** As in `registryValueReader`. */
+  readonly keepsProperties: boolean;
   /** Bytes in a part without a type may be a decimal. */
   readonly hasDecimals: boolean;
 }
@@ -45,18 +52,21 @@ const hasBytes = (plain: unknown): boolean =>
 const isBase64 = (plain: unknown): boolean =>
   typeof plain === "string" && decodeTextToBytes(plain, "base64") !== undefined;
 
+function base64DecimalCheck(type: AnnotatedType, path: string): FindLoss | undefined {
+  const { listBase64Decimals: list } = type;
+  if (list === undefined) return undefined;
+  const read = registryValueReader(type, true);
+  const loss = `the type of any decimals within ${path || "their value"}, which stay base64 because its schema is recursive, a tuple or ambiguous`;
+  return (plain) => {
+    const written = list(plain);
+    const results = written.length === 0 ? [] : list(read(plain));
+    return written.some((each, index) => each === results[index] && isBase64(each)) ? loss : undefined;
+  };
+}
+
 function lossCheck(given: AnnotatedType, traits: SchemaTraits, path: string): FindLoss | undefined {
-  const { isOpen } = traits;
-  const { listBase64Decimals: list } = given;
-  if (list !== undefined) {
-    const read = registryValueReader(given);
-    const loss = `the type of any decimals within ${path || "their value"}, which stay base64 because its schema is recursive, a tuple or ambiguous`;
-    return (plain) => {
-      const written = list(plain);
-      const results = written.length === 0 ? [] : list(read(plain));
-      return written.some((each, index) => each === results[index] && isBase64(each)) ? loss : undefined;
-    };
-  }
+  const { isOpen, keepsProperties } = traits;
+  if (given.listBase64Decimals !== undefined && given.kind !== "struct") return base64DecimalCheck(given, path);
   const type = withoutDebeziumLogicalType(given);
   if (type.kind === "json" && type.encoding === "inline" && traits.hasDecimals) {
     const loss = `the type of any decimals within ${path}, which stay bytes because its schema is recursive or too large`;
@@ -80,12 +90,15 @@ function lossCheck(given: AnnotatedType, traits: SchemaTraits, path: string): Fi
       const find = lossCheck(type, traits, prefix + name);
       return find === undefined ? [] : [{ property, find }];
     });
+    const findInOthers = keepsProperties ? base64DecimalCheck(given, path) : undefined;
     if (!isOpen && fields.length === 0) return undefined;
     return (plain) => {
       if (!isPlainObject(plain)) return undefined;
       const other = isOpen ? Object.keys(plain).find((name) => !names.has(name) && plain[name] !== null) : undefined;
-      if (other === undefined) return firstOf(fields, ({ property, find }) => find(getOwnField(plain, property)));
-      return `properties that their schema does not name, such as ${prefix}${other.slice(0, nameLengthMax)}`;
+      if (other !== undefined && !keepsProperties)
+        return `properties that their schema does not name, such as ${prefix}${other.slice(0, nameLengthMax)}`;
+      const loss = firstOf(fields, ({ property, find }) => find(getOwnField(plain, property)));
+      return other === undefined ? loss : (loss ?? findInOthers?.(plain));
     };
   }
   if (type.kind === "list" || type.kind === "map") {

@@ -2,8 +2,10 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import {
   createDecoder,
+  getOwnField,
   isPlainObject,
   isRawJsonNumber,
+  type PlainObject,
   printUnquotedJson,
   shortestFloat32,
   throwIfUnconvertible,
@@ -19,28 +21,34 @@ import {
 } from "../value-mappers.ts";
 import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
 
-export function registryValueReader(type: AnnotatedType): ValueMapper {
-  const change = presentReaderOf(withoutDebeziumLogicalType(type));
+/** `keepsProperties`: objects keep exactly their own properties, instead of getting the fields of their type. */
+export function registryValueReader(type: AnnotatedType, keepsProperties = false): ValueMapper {
+  const change = presentReaderOf(withoutDebeziumLogicalType(type), keepsProperties);
   return (value) => (value === null || value === undefined ? null : change(value));
 }
 
 const same: ValueMapper = (value) => value;
 
-function presentReaderOf(type: AnnotatedType): ValueMapper {
+function presentReaderOf(type: AnnotatedType, keepsProperties = false): ValueMapper {
+  const inner = (member: AnnotatedType): ValueMapper => registryValueReader(member, keepsProperties);
   switch (type.kind) {
-    case "struct":
-      return structMapper(
-        type.fields.map(({ name, property = name, type }) => ({
-          from: property,
-          to: name,
-          change: registryValueReader(type),
-        })),
+    case "struct": {
+      const read = structMapper(
+        type.fields.map(({ name, property = name, type }) => ({ from: property, to: name, change: inner(type) })),
       );
+      if (!keepsProperties) return read;
+      return (value) => {
+        const fields = read(value) as PlainObject;
+        return Object.fromEntries(
+          Object.entries(value as PlainObject).map(([name, each]) => [name, getOwnField(fields, name) ?? each]),
+        );
+      };
+    }
     case "list":
-      return listMapper(registryValueReader(type.items));
+      return listMapper(inner(type.items));
     case "map": {
       const readKey = type.keys.kind === "decimal" ? registryValueReader(type.keys) : same;
-      const read = registryValueReader(type.values);
+      const read = inner(type.values);
       const entriesOf = (value: unknown): (readonly [unknown, unknown])[] =>
         Array.isArray(value) ? value.map((entry) => [entry.key, entry.value]) : mapEntriesOf(value);
       return (value) =>

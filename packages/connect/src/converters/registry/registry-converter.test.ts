@@ -672,3 +672,23 @@ test("the Avro converter keeps marked entries as a list if their keys are nested
     assert.deepEqual(read.value, { m: keys.map((key) => ({ key, value: 1 })) });
   }
 });
+
+test("the JSON Schema converter neither drops nor adds properties if the schema has a union", async () => {
+  const price = { type: "string", title: `${connect}Decimal`, "connect.parameters": { scale: "2" } };
+  const row = { type: "object", properties: { price, note: { type: "string" } }, patternProperties: { "^tax": price } };
+  const properties = { id: { type: ["integer", "string"] }, rows: { type: "array", items: row } };
+  const id = registry.add("open-union-value", JSON.stringify({ type: "object", properties }), { schemaType: "JSON" });
+  const read = (value: object) => readWithId("json-schema", id, [...Buffer.from(JSON.stringify(value))]);
+  const { value, loss } = await read({ more: 1, rows: [{ price: "BM4=", other: "1234" }] });
+  assert.deepEqual([value, loss], [{ more: 1, rows: [{ price: "12.30", other: "1234" }] }, undefined]);
+  assert.match(String((await read({ rows: [{ tax: "1234" }] })).loss), /decimals within rows/);
+});
+
+test("the JSON Schema converter neither drops nor adds properties if a part of the schema has no type keyword", async () => {
+  for (const [index, size] of [{ $ref: "#/properties/note" }, { enum: ["S"] }].entries()) {
+    const schema = JSON.stringify({ type: "object", properties: { size, note: { type: "string" } } });
+    const id = registry.add(`typeless-${index}-value`, schema, { schemaType: "JSON" });
+    const { value, loss } = await readWithId("json-schema", id, [...Buffer.from('{"size":"S","more":1}')]);
+    assert.deepEqual([value, loss], [{ size: "S", more: 1 }, undefined]);
+  }
+});

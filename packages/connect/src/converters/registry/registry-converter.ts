@@ -88,14 +88,19 @@ export class RegistryConverter implements Converter {
 /** If Connect has no schema for a field, such as a union, the record has none, and `logical` has the types. */
 function readerFor(source: SchemaSource, message: readonly number[] | undefined): Reader {
   const written = schemaToAnnotatedType(source, message);
-  const schema = registryTypeToConnectSchema(written);
+  const isOpen = source.schemaType === "JSON";
+  // Converters write `type` everywhere. Other JSON Schemas describe documents, which must keep their properties.
+  const schema = written.lacksTypeKeywords ? undefined : registryTypeToConnectSchema(written);
   const type = schema === undefined ? withUnmarkedEntries(written) : written;
-  const change = registryValueReader(type);
+  const keepsProperties = isOpen && schema === undefined;
+  const change = registryValueReader(type, keepsProperties);
   const described = schema === undefined ? { schema, logical: typeOfDecodedValues(type) } : { schema };
-  const findLoss = createConversionLossCheck(type, source.schemaType === "JSON", [
-    source.schema,
-    ...source.dependencies.values(),
-  ]);
+  const findLoss = createConversionLossCheck(
+    type,
+    isOpen,
+    [source.schema, ...source.dependencies.values()],
+    keepsProperties,
+  );
   return (plain) => {
     const data = { ...described, value: change(plain) };
     const loss = findLoss?.(plain);
