@@ -12,6 +12,8 @@ interface Annotations {
   readonly declaredScale?: number | undefined;
   /** Only for a type that is JSON because it is recursive, too large or one of several objects. Returns its structure. */
   readonly expand?: (() => AnnotatedType) | undefined;
+  /** Only for a whole Protobuf message. It has a message that contains itself, or is nested too deeply for a type. */
+  readonly isRecursive?: true;
   /** Only for a whole JSON Schema. A part of it has no keyword `type` of its own. */
   readonly lacksTypeKeywords?: boolean | undefined;
   /** Only for a whole JSON Schema. Returns the type with the encodings that any keyword has for the members of `listed`. */

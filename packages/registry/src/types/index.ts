@@ -7,7 +7,7 @@ import type { AnnotatedType } from "./annotated-type.ts";
 import { avroToAnnotatedType } from "./avro-types.ts";
 import { JsonEncodingFinder } from "./json-encodings.ts";
 import { hasTypeKeywords, JsonSchemaTypeMapper } from "./json-types.ts";
-import { protobufToAnnotatedType } from "./protobuf-types.ts";
+import { isRecursiveMessage, protobufToAnnotatedType } from "./protobuf-types.ts";
 
 export type { AnnotatedField, AnnotatedType } from "./annotated-type.ts";
 export { createNullFieldRemover } from "./omit-nulls.ts";
@@ -33,7 +33,7 @@ export function schemaToAnnotatedType(source: SchemaSource, message?: readonly n
     };
   }
   const schema = parseProtobuf(source);
-  return protobufToAnnotatedType(
-    typeof message === "object" ? messageTypeAtIndexes(schema, message) : messageTypeByName(schema, message),
-  );
+  const root = typeof message === "object" ? messageTypeAtIndexes(schema, message) : messageTypeByName(schema, message);
+  const type = protobufToAnnotatedType(root);
+  return isRecursiveMessage(root) ? { ...type, isRecursive: true } : type;
 }

@@ -15,7 +15,7 @@ import {
   toDecimalType,
   toSafeInteger,
 } from "./connect-annotations.ts";
-import { SchemaTypeCache } from "./type-graph.ts";
+import { SchemaTypeCache, typeDepthMax } from "./type-graph.ts";
 
 type Graph = SchemaTypeCache<Type>;
 
@@ -79,6 +79,18 @@ export function protobufToAnnotatedType(message: Type, cache: Graph = new Schema
     const reserved = message.reserved?.filter((each) => typeof each !== "string");
     return applyConnectAnnotations({ kind: "struct", fields, ...(reserved && { reserved }) }, { ...connect, name });
   });
+}
+
+/** A message that is nested too deeply for a type counts as recursive. */
+export function isRecursiveMessage(message: Type, finite = new Set<Type>(), depth = 0): boolean {
+  if (finite.has(message)) return false;
+  if (depth > typeDepthMax) return true;
+  for (const field of message.fieldsArray) {
+    const type = field.resolve().resolvedType;
+    if (type !== null && "fieldsArray" in type && isRecursiveMessage(type, finite, depth + 1)) return true;
+  }
+  finite.add(message);
+  return false;
 }
 
 function fieldOf(field: Field, graph: Graph): AnnotatedField {

@@ -4,7 +4,7 @@
  */
 import { type AnnotatedField, type AnnotatedType, fallbackJsonType } from "./annotated-type.ts";
 
-const depthMax = 50;
+export const typeDepthMax = 50;
 /** The maximum number of nested fields, if shared types are counted at each use. */
 const fieldsMax = 10_000;
 
@@ -20,8 +20,8 @@ export class SchemaTypeCache<Node> {
 
   typeOf(node: Node, build: () => AnnotatedType): AnnotatedType {
     const known = this.#types.get(node);
-    if (known !== undefined) return this.#depth + this.#extentOf(known).depth > depthMax ? fallbackJsonType : known;
-    if (this.#depth >= depthMax) return fallbackJsonType;
+    if (known !== undefined) return this.#depth + this.#extentOf(known).depth > typeDepthMax ? fallbackJsonType : known;
+    if (this.#depth >= typeDepthMax) return fallbackJsonType;
     this.#types.set(node, fallbackJsonType);
     this.#depth++;
     const type = build();

@@ -692,3 +692,27 @@ test("the JSON Schema converter neither drops nor adds properties if a part of t
     assert.deepEqual([value, loss], [{ size: "S", more: 1 }, undefined]);
   }
 });
+
+test("the Protobuf converter names fields in camel case at all levels only if the schema is recursive", async () => {
+  const cases = [
+    ["M next_card = 2;", { cardNumber: 7, nextCard: { cardNumber: 8 } }],
+    ["N next_card = 2;", { card_number: 7, next_card: { card_number: 8 } }],
+    ["N next_card = 2; google.protobuf.Struct tags = 3;", { cardNumber: 7, nextCard: { cardNumber: 8 }, tags: null }],
+  ] as const;
+  for (const [index, [fields, value]] of cases.entries()) {
+    const schema = `syntax = "proto3"; import "google/protobuf/struct.proto";
+      message M { int32 card_number = 1; ${fields} } message N { int32 card_number = 1; }`;
+    const id = registry.add(`names-${index}-value`, schema, { schemaType: "PROTOBUF" });
+    assert.deepEqual((await readWithId("protobuf", id, [0, 8, 7, 18, 2, 8, 8])).value, value);
+  }
+});
+
+test("the Protobuf converter keeps the declared field names in the parts of a schema that are too large for a type", async () => {
+  const messageOf = (name: string, type: string, count: number) =>
+    `message ${name} { ${Array.from({ length: count }, (_, at) => `repeated ${type} card_n${at} = ${at + 1};`).join(" ")} }`;
+  const schema = `syntax = "proto3"; ${messageOf("A", "B", 3)} ${messageOf("B", "C", 45)} ${messageOf("C", "int32", 45)}`;
+  const id = registry.add("large-names-value", schema, { schemaType: "PROTOBUF" });
+  const text = JSON.stringify((await readWithId("protobuf", id, [0, 26, 4, 10, 2, 8, 7])).value);
+  assert.match(text, /"card_n2":\[\{"card_n0":\[\{"card_n0":\[7\]/);
+  assert.doesNotMatch(text, /cardN/);
+});
