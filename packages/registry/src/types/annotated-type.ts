@@ -14,7 +14,7 @@ interface Annotations {
   readonly expand?: (() => AnnotatedType) | undefined;
   /** Only for a whole Protobuf message. It has a message that contains itself, or is nested too deeply for a type. */
   readonly isRecursive?: true;
-  /** Only for a whole JSON Schema. A part of it has no keyword `type` of its own. */
+  /** Only for a whole JSON Schema. A part of it has no keyword `type` of its own, or has several alternatives. */
   readonly lacksTypeKeywords?: boolean | undefined;
   /** Only for a whole JSON Schema. Returns the type with the encodings that any keyword has for the members of `listed`. */
   readonly withEncodings?: ((listed: Type) => AnnotatedType) | undefined;

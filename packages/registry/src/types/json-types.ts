@@ -254,12 +254,13 @@ function byConnectIndex([, one]: [string, unknown], [, other]: [string, unknown]
   return indexOf(one) - indexOf(other);
 }
 
-/** Whether all parts of a JSON Schema name their type themselves, without `$ref` or `allOf`. */
+/** Whether all parts of a JSON Schema name their type themselves, without `$ref`, `allOf` or alternatives other than null. */
 export function hasTypeKeywords(schema: unknown): boolean {
   if (!isJsonSchemaObject(schema)) return false;
   const { type, oneOf, anyOf, properties, additionalProperties, items } = schema;
   const branches = oneOf ?? anyOf;
-  if (Array.isArray(branches)) return branches.every(hasTypeKeywords);
+  if (Array.isArray(branches))
+    return branches.every(hasTypeKeywords) && branches.filter((each) => each.type !== "null").length < 2;
   const members = isJsonSchemaObject(properties) ? Object.values(properties) : [items, additionalProperties];
   return type !== undefined && members.filter(isJsonSchemaObject).every(hasTypeKeywords);
 }

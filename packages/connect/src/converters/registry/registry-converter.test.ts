@@ -716,3 +716,11 @@ test("the Protobuf converter keeps the declared field names in the parts of a sc
   assert.match(text, /"card_n2":\[\{"card_n0":\[\{"card_n0":\[7\]/);
   assert.doesNotMatch(text, /cardN/);
 });
+
+test("the JSON Schema converter neither drops nor adds properties if the branches of a union have the same type", async () => {
+  const size = { anyOf: ["S", "M"].map((name) => ({ type: "string", const: name })) };
+  const schema = JSON.stringify({ type: "object", properties: { size, note: { type: "string" } } });
+  const id = registry.add("like-branches-value", schema, { schemaType: "JSON" });
+  const { value, loss } = await readWithId("json-schema", id, [...Buffer.from('{"size":"S","more":1}')]);
+  assert.deepEqual([value, loss], [{ size: "S", more: 1 }, undefined]);
+});
