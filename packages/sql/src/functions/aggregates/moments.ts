@@ -15,7 +15,7 @@ export type Moments = readonly [
   xy: bigint,
 ];
 
-export const noMoments: Moments = [0, 0, 0, 0n, 0n, 0n, 0n, 0n];
+const noMoments: Moments = [0, 0, 0, 0n, 0n, 0n, 0n, 0n];
 
 export function momentsOfPair(x: number, y: number): Moments {
   if (!Number.isFinite(x) || !Number.isFinite(y)) return [1, 1, 0, 0n, 0n, 0n, 0n, 0n];
