@@ -5,8 +5,14 @@ import type { DecimalEncoding } from "@samsa/values";
 import type { Data, SettingDefinitions, SettingRules, Settings } from "../connector/index.ts";
 
 export interface Converter {
-  /** How it writes structs; undefined if it cannot. `hasSchema`: readers get the schema, with its names. */
-  readonly structs?: { readonly hasSchema: boolean; readonly decimals: DecimalEncoding };
+  /** How it writes structs; undefined if it cannot. */
+  readonly structs?: {
+    /** Readers get the schema, with its names. */
+    readonly hasSchema: boolean;
+    /** The items of lists lose the names of their schemas. */
+    readonly dropsItemNames?: boolean;
+    readonly decimals: DecimalEncoding;
+  };
   toBytes(topic: string, data: Data): Buffer | null | Promise<Buffer | null>;
   /** `header` returns the record's last header of this name. Throws if the bytes are not in this format. */
   fromBytes(topic: string, bytes: Buffer | null, header?: RecordOrigin["header"]): Data | Promise<Data>;

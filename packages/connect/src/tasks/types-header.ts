@@ -12,6 +12,7 @@ import {
   rowTypeOfEnvelope,
   type Type,
   TypesHeaderReader,
+  typeOfConnectLogicalName,
   typesHeaderName,
 } from "@samsa/values";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
@@ -83,13 +84,20 @@ const schemasOfTypes = new WeakMap<Type, Schema>();
 
 function writtenType(schema: Schema, { structs }: Converter): { type: Type; isLost: boolean } | undefined {
   if (schema === noSchema || structs === undefined) return undefined;
-  const { decimals, hasSchema } = structs;
+  const { decimals, hasSchema, dropsItemNames } = structs;
   const type = encodedTypeOfConnectSchema(schema, { decimals });
   if (!hasSchema) return { type, isLost: !isTextOnly(schema) };
+  if (dropsItemNames && hasLogicalItems(schema)) return { type, isLost: true };
   return {
     type,
     isLost: printType(type) !== printType(encodedTypeOfConnectSchema(schema, { decimals, ignoresLogical: true })),
   };
+}
+
+/** Whether the schema has a list whose items have their type only by their name, such as Debezium's dates. */
+function hasLogicalItems({ items, values, fields = [] }: Schema): boolean {
+  if (typeOfConnectLogicalName(items?.name) !== undefined) return true;
+  return [items, values, ...fields].some((member) => member !== undefined && hasLogicalItems(member));
 }
 
 /** Such as the rows of a CSV file. */

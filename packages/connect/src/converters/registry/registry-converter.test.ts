@@ -238,6 +238,20 @@ for (const name of ["avro", "protobuf", "json-schema"])
     ]);
   });
 
+for (const name of ["avro", "json-schema", "protobuf"])
+  test(`${name}: a sink gets the type of a list of Debezium's dates`, async () => {
+    const converter = converterNamed(name);
+    const items: Schema = { type: "int32", name: "io.debezium.time.Date", optional: true };
+    const schema: Schema = { type: "struct", name: "Stay", fields: [{ field: "days", type: "array", items }] };
+    const [topic, key, value] = [`stays-${name}`, { value: null }, { schema, value: { days: [19_723] } }];
+    const converters = { key: converter, value: converter, header: converter };
+    const header = new TypesHeaderCache({ converters, own: {} }).of({ topic, key, value });
+    const read = await converter.fromBytes(topic, await converter.toBytes(topic, value));
+    const typed = new DeclaredTypesReader().apply(header?.value, topic, key, read);
+    assert.deepEqual(sinkRecordTypesOf(typed), sinkRecordTypesOf({ key, value }));
+    assert.equal(header !== undefined, name === "protobuf");
+  });
+
 test("the registry converter reports dropping a property unknown to the JSON Schema, or microseconds of Protobuf timestamps", async () => {
   const lossOf = async (name: string, id: number, data: Buffer | number[]) =>
     (await converterNamed(name).fromBytes("lossy", Buffer.from([0, 0, 0, 0, id, ...data]))).loss;
