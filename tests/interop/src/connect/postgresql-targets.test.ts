@@ -344,6 +344,41 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     assert.equal(await statusOf(worker, "policed3"), "RUNNING");
   },
 
+  async "a restrictive policy that only checks new rows gets no warning"() {
+    await sql.unsafe(`CREATE USER teller; CREATE TABLE checked (id int PRIMARY KEY, v int);
+      GRANT ALL ON checked, samsa_connect_offsets, samsa_connect_tables TO teller; ALTER TABLE checked ENABLE ROW LEVEL SECURITY;
+      CREATE POLICY own ON checked USING (true); CREATE POLICY positive ON checked AS RESTRICTIVE WITH CHECK (v > 0);
+      INSERT INTO checked VALUES (1, 0)`);
+    const records = [event("d", { id: 1 }), event("c", { id: 2, v: 1 })];
+    await copy("checked", records, { url: url.replace("//postgres", "//teller") });
+    await tableEquals("checked", ["(2,1)"]);
+    assert.equal(await statusOf(worker, "checked"), "RUNNING");
+  },
+
+  async "the tombstone of an envelope reads an interval in its key as microseconds, also after a restart"() {
+    const source = { schema: "public", table: "spans", columns: "interval" };
+    const insertion = (id: number): KeyAndValue => [{ id }, { op: "c", source, before: null, after: { id } }];
+    const rows = [insertion(1e6), insertion(2e6), insertion(1e12)];
+    await copy("spans", [...rows, [{ id: 1e6 }, null]]);
+    await copy("lapses", [...rows, [{ id: 1e6 }, null]], { "table.name.format": "lapses" });
+    for (const name of ["spans", "lapses"]) await tableEquals(name, ["(00:00:02)", "(277:46:40)"]);
+    await worker.call("PATCH", "/connectors/spans/config", { "errors.log.enable": "true" });
+    await append("spans", [[{ id: 2e6 }, null]]);
+    await tableEquals("spans", ["(277:46:40)"]);
+    for (const name of ["spans", "lapses"]) assert.equal(await statusOf(worker, name), "RUNNING");
+  },
+
+  async "the status names the unit of a number in an interval column, and advises text for a string in a JSON column"() {
+    await sql.unsafe("CREATE TABLE waits (a interval, b interval[], c jsonb)");
+    await copy("waits", [[null, { a: 60, b: [null, 60], c: "123" }]]);
+    await tableEquals("waits", ['(00:01:00,"{NULL,00:01:00}",123)']);
+    await statusMatches(
+      worker,
+      "waits",
+      /column c .* the type text, .*column b .* as seconds.*column a .* as seconds/s,
+    );
+  },
+
   async "changes of a table leave its child tables, and the status names a child with rows but without a topic"() {
     await sql.unsafe(`CREATE TABLE cities (id int, v int); CREATE TABLE capitals () INHERITS (cities);
       CREATE TABLE towns () INHERITS (cities)`);

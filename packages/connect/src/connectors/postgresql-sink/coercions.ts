@@ -9,8 +9,17 @@ import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import type { TargetColumn } from "./target-columns.ts";
 import { significantDigitsOf } from "./widening.ts";
 
-export const replacedValuesWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
-  `The column ${name} of ${table} has the type ${typeText}, so it returns some values in another form, which may mean something else, such as y as true or today as a date. To keep them as they are, give it the type text or jsonb, and reset the offsets.`;
+export const replacedValuesWarning = (table: string, name: string, column: TargetColumn): string =>
+  `The column ${name} of ${table} has the type ${column.typeText}, so it returns some values in another form, which may mean something else, such as y as true or today as a date. To keep them as they are, give it the type ${column.name.includes("json") ? "text" : "text or jsonb"}, and reset the offsets.`;
+
+export const unitlessIntervalsWarning = (table: string, name: string): string =>
+  `The column ${name} of ${table} reads numbers without a unit as seconds. If they are the microseconds of a database source, set interval.handling.mode=string there, and copy the table again.`;
+
+/** `written`: the result of `toPostgresValue`. */
+export const isUnitlessInterval = (written: unknown, { typeText }: TargetColumn): boolean =>
+  // The last field of a type such as `interval day` is the unit.
+  /^interval(?:\(\d\))?(?:\[\])?$/.test(typeText) &&
+  [written].flat(Infinity).some((each) => /^-?\d+$/.test(String(each)));
 
 const day = String.raw`\d{4,}-\d\d-\d\d`;
 const time = String.raw`\d\d:\d\d(?::[0-5]\d(?:\.\d+)?)?`;

@@ -4,7 +4,7 @@ import type { TransactionSql } from "postgres";
 import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { Row, TypedColumnValue } from "../row-changes/row-change.ts";
 import { ambiguousDecimalsWarning } from "../row-changes/typed-text.ts";
-import { isValueReplaced, replacedValuesWarning } from "./coercions.ts";
+import { isUnitlessInterval, isValueReplaced, replacedValuesWarning, unitlessIntervalsWarning } from "./coercions.ts";
 import {
   canColumnRoundValues,
   ignoredTimeZonesWarning,
@@ -57,6 +57,8 @@ interface WrittenTable {
   readonly columns: TargetColumns;
   readonly rules: TableRules;
   readonly moneyScale: number;
+  /** The columns with amounts that the locale shows in other units. */
+  readonly scaledColumns: readonly string[];
 }
 
 export class RowWriteStatements {
@@ -69,13 +71,14 @@ export class RowWriteStatements {
   readonly #rules: TableRules;
   readonly #columns: TargetColumns;
   readonly #moneyScale: number;
+  readonly #scaledColumns: readonly string[];
   /** Undefined unless the sink can see whether row-level security has prevented a change. */
   readonly #securityWarning: string | undefined;
   readonly #report: (problem: string) => void;
 
   constructor(
     sql: TransactionSql,
-    { name, columns, rules, moneyScale }: WrittenTable,
+    { name, columns, rules, moneyScale, scaledColumns }: WrittenTable,
     report: (problem: string) => void,
   ) {
     this.#report = report;
@@ -87,6 +90,7 @@ export class RowWriteStatements {
     this.#securityWarning = rules.hasRowSecurity ? rowSecurityWarning(name) : undefined;
     this.#columns = columns;
     this.#moneyScale = moneyScale;
+    this.#scaledColumns = scaledColumns;
   }
 
   async insert(names: readonly string[], rows: readonly Row[]): Promise<void> {
@@ -274,8 +278,10 @@ export class RowWriteStatements {
     const column = { ...own, typeText: own.baseTypeText };
     if (given.some((value) => isDecimalGuessed(value, column)))
       this.#report(ambiguousDecimalsWarning(name, this.#table));
-    if (this.#moneyScale !== 2 && /^_?money$/.test(column.name) && written.some((value) => value !== null))
+    if (this.#scaledColumns.includes(name) && written.some((value) => value !== null))
       this.#report(scaledMoneyWarning(this.#table, name, this.#moneyScale));
+    if (written.some((value) => isUnitlessInterval(value, column)))
+      return this.#report(unitlessIntervalsWarning(this.#table, name));
     if (column.isComposite) {
       if (given.some((value, at) => written[at] !== null && !value?.sourceType))
         return this.#report(uncheckedFieldsWarning(this.#table, name, column));

@@ -86,7 +86,7 @@ async function readTableFacts(sql: TransactionSql, table: TableName): Promise<Ta
        SELECT inhrelid FROM pg_inherits WHERE inhparent = to_regclass($1)
        UNION SELECT inhrelid FROM pg_inherits JOIN children ON inhparent = id)
      SELECT relkind AS kind, row_security_active(c.oid) AS "hasRowSecurity",
-            (SELECT (bool_or(polpermissive AND is_true) AND bool_and(polpermissive OR is_true)) IS TRUE
+            (SELECT (bool_or(polpermissive AND is_true) AND bool_and(polpermissive OR is_true OR polqual IS NULL)) IS TRUE
                FROM pg_policy, unnest(polroles) role, LATERAL (SELECT pg_get_expr(polqual, polrelid) = 'true' IS TRUE AS is_true) q
               WHERE polrelid = c.oid AND polcmd IN ('*', 'r') AND (role = 0 OR pg_has_role(role, 'USAGE'))) AS "showsAll",
             EXISTS (SELECT FROM pg_rewrite WHERE ev_class = c.oid AND is_instead) AS "hasInsteadRule",

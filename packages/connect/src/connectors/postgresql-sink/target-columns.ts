@@ -7,6 +7,7 @@ import {
   quoteTableName,
   type TableName,
 } from "../postgresql/catalog/table-catalog.ts";
+import { withTypeParts } from "../postgresql/catalog/type-catalog.ts";
 import type { RowChange } from "../row-changes/row-change.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
 import { type ColumnType, toPostgresValue } from "./sql-value.ts";
@@ -73,6 +74,17 @@ export async function readTargetColumns(sql: TransactionSql, table: TableName): 
     [quoteTableName(table)],
   );
   return new Map(rows.map(({ column, length, ...others }) => [column, { ...others, length: length ?? undefined }]));
+}
+
+/** Returns the columns that contain `money`, also inside an array, a range or a composite type. */
+export async function readMoneyColumnNames(sql: TransactionSql, table: TableName): Promise<string[]> {
+  const columns = "pg_attribute WHERE attrelid = to_regclass($1) AND attnum > 0";
+  const rows = await sql.unsafe<{ column: string }[]>(
+    `${withTypeParts(`ARRAY(SELECT atttypid FROM ${columns})`, 1)}
+     SELECT attname AS column FROM ${columns} AND atttypid IN (SELECT root FROM parts WHERE id = 'pg_catalog.money'::regtype)`,
+    [quoteTableName(table)],
+  );
+  return rows.map(({ column }) => column);
 }
 
 /**

@@ -7,8 +7,9 @@ import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { TargetTable } from "./target-table.ts";
 
 /** Returns the result of a query on a plain table with these columns. */
-function resultOf(query: string, columns: readonly object[]): readonly object[] {
+function resultOf(query: string, columns: readonly { readonly name: string }[]): readonly object[] {
   if (query.includes("pg_inherits")) return [{ kind: "r", children: [] }];
+  if (query.includes("money")) return columns.filter(({ name }) => name === "money" || name === "priced");
   return query.includes("pg_attribute") ? columns : [];
 }
 
@@ -68,6 +69,8 @@ test("the PostgreSQL sink warns if a record's key and value have ids that the co
 
 test("the PostgreSQL sink warns about an amount in a money column whose locale does not have two decimal places", async () => {
   assert.match(await reported([], null, { v: 1000 }, "money", 0), /column v .* multiplied by 100\./);
+  assert.match(await reported([], null, { v: "(1,$5.00)" }, "priced", 0), /column v .* multiplied by 100\./);
+  assert.equal(await reported([], null, { v: 1000 }, "int4", 0), "");
   assert.equal(await reported([], null, { v: null }, "money", 0), "");
   assert.equal(await reported([], null, { v: 1000 }, "money", 2), "");
 });

@@ -9,6 +9,7 @@ import {
   type Row,
   type RowChange,
   type TypedColumnValue,
+  withDurations,
   withKeyColumns,
 } from "../row-changes/row-change.ts";
 import { missingToastValuesWarning, supersededHeaderName } from "../row-changes/row-settings.ts";
@@ -19,6 +20,7 @@ import { toPostgresValue } from "./sql-value.ts";
 import { readTableRules, reportCascadingDeletions } from "./table-rules.ts";
 import {
   createOrAlterTable,
+  readMoneyColumnNames,
   readTargetColumns,
   type TargetColumns,
   type TargetTableOptions,
@@ -31,6 +33,8 @@ export class TargetTable {
   #primaryKey: readonly string[] = [];
   #hasWiderKeys = false;
   #hasPlainRows = false;
+  /** Whether the last record with a value was an envelope. */
+  #followsEnvelope = false;
 
   constructor(name: TableName, options: TargetTableOptions) {
     this.name = name;
@@ -62,9 +66,10 @@ export class TargetTable {
       changes.some((each) => isDeleting(each) || (each.isEnvelope && each.key !== undefined));
     const rules = await readTableRules(sql, this.name, this.#options, findsRows);
     if (rules.warning !== undefined) report(rules.warning);
+    const scaledColumns = moneyScale === 2 ? [] : await readMoneyColumnNames(sql, this.name);
     const statements = new RowWriteStatements(
       sql,
-      { name: this.name, columns: this.#columns, rules, moneyScale },
+      { name: this.name, columns: this.#columns, rules, moneyScale, scaledColumns },
       report,
     );
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
@@ -96,8 +101,15 @@ export class TargetTable {
   /** Consecutive changes whose rows are found by the same columns. */
   #runsOf(changes: readonly RowChange[]): { readonly key: readonly string[]; readonly changes: RowChange[] }[] {
     const runs: { readonly key: readonly string[]; readonly changes: RowChange[] }[] = [];
-    for (const change of changes) {
-      const isTombstone = !change.isEnvelope && change.row === undefined;
+    for (const given of changes) {
+      const isTombstone = !given.isEnvelope && given.row === undefined;
+      if (!isTombstone) this.#followsEnvelope = given.isEnvelope;
+      const isOfEnvelopes = this.#followsEnvelope || given.source !== undefined;
+      // Only an envelope says that the number in its key is an interval.
+      const untyped = isTombstone && isOfEnvelopes ? given.key : undefined;
+      const change = untyped
+        ? { ...given, key: withDurations(untyped, (name) => this.#columns.get(name)?.baseTypeText) }
+        : given;
       // The envelope before it has deleted its row, and the primary key could match another one.
       if (isTombstone && this.#isWiderKey([...(change.key?.keys() ?? [])]) && this.#hasWiderKeys) continue;
       const key = this.#keyOf(change);

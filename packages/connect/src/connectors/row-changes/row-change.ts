@@ -98,7 +98,7 @@ export function sinkRecordToRowChange(record: SinkRecord, decodesKeys: boolean):
     throw new RecordRefused(record, "the field 'after' of the change event has no row");
   return {
     ...common,
-    key: key && withDurations(key, names.columns, after ?? before),
+    key: key && envelopeKey(key, names.columns, after ?? before),
     isEnvelope: true,
     isTruncate: op === "t",
     altersRow: op === "u" || op === "d",
@@ -177,15 +177,20 @@ function durationSchemaOf(sourceType: string | undefined, value: unknown): Schem
   return Array.isArray(value) ? { type: "array", items: microDuration, optional: true } : microDuration;
 }
 
-function withDurations(key: Row, columns: unknown, row: unknown): Row {
-  if (typeof columns !== "string" || !columns.includes("interval") || !isPlainObject(row)) return key;
-  const [types, names] = [sourceTypesOf(columns, row), Object.keys(row)];
+/** Returns the key with the unit of its intervals. `sqlTypeOf` gets the name of a column. */
+export function withDurations(key: Row, sqlTypeOf: (name: string) => string | undefined): Row {
   return new Map(
     [...key].map(([name, each]) => [
       name,
-      { ...each, schema: durationSchemaOf(types?.[names.indexOf(name)], each.value) ?? each.schema },
+      { ...each, schema: durationSchemaOf(sqlTypeOf(name), each.value) ?? each.schema },
     ]),
   );
+}
+
+function envelopeKey(key: Row, columns: unknown, row: unknown): Row {
+  if (typeof columns !== "string" || !columns.includes("interval") || !isPlainObject(row)) return key;
+  const [types, names] = [sourceTypesOf(columns, row), Object.keys(row)];
+  return withDurations(key, (name) => types?.[names.indexOf(name)]);
 }
 
 const fieldTypes = new WeakMap<Type, ReadonlyMap<string, Type>>();

@@ -93,14 +93,17 @@ export class TypeCatalog {
 /** Lower ids belong to PostgreSQL's own types. */
 const firstUserTypeId = 16_384;
 
-/** The user's types `id` that each type `root` of the array consists of, including itself. */
-const withTypeParts = (roots: string): string => `WITH RECURSIVE parts (root, id) AS (
+/** The types `id` that each type `root` of the array consists of, including itself. By default only the user's. */
+export const withTypeParts = (
+  roots: string,
+  idMin: number = firstUserTypeId,
+): string => `WITH RECURSIVE parts (root, id) AS (
     SELECT id, id FROM unnest(${roots}) id
     UNION SELECT root, part FROM parts JOIN pg_type t ON t.oid = id,
                  unnest(ARRAY[typbasetype, typelem] || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid)
                         || CASE WHEN typtype IN ('r', 'm') THEN ARRAY(SELECT rngsubtype FROM pg_range r
                              WHERE id IN (rngtypid, (to_jsonb(r)->>'rngmultitypid')::oid)) END) part
-           WHERE part >= ${firstUserTypeId})`;
+           WHERE part >= ${idMin})`;
 
 export interface TypeVersion {
   /**
