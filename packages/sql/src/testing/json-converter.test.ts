@@ -191,22 +191,6 @@ test("an inferred key column does not hide a field whose name differs only in ca
   await assertRows(await open(context, createTable, [{ id: 1 }, { id: 1, ID: 7 }]), "[1,7]");
 });
 
-test("a Protobuf key that hides a field gets an ENVELOPE, also if the format is given", async (context) => {
-  const service = openTestService();
-  context.after(() => service.close());
-  const serializer = (part: string, fields: string) =>
-    registerTestSerializer(service, `t-${part}`, "PROTOBUF", `syntax = "proto3"; message M { ${fields} }`);
-  const [key, value] = [
-    await serializer("key", "int32 id = 1;"),
-    await serializer("value", "int32 id = 1; int32 n = 2;"),
-  ];
-  const create = "CREATE STREAM t WITH (KAFKA_TOPIC='t', FORMAT='PROTOBUF');";
-  await fill(service, create, [key({ id: 1 }), value({ id: 7, n: 5 })], [key({ id: 2 }), value({ id: 2, n: 6 })]);
-  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), ["[1,5]", "[2,6]"]);
-  assert.match(String(service.problems[0]?.reason), /ID is read from the key.* 7/);
-  await assert.rejects(executeStatements(service, "INSERT INTO t (id, n) VALUES (5, 6);"), /read-only/);
-});
-
 test("a table with only a VALUE_FORMAT reads keys with a payload", async (context) => {
   const service = openTestService();
   context.after(() => service.close());

@@ -15,12 +15,24 @@ import type { SqlValue } from "../../values/sql-value.ts";
 import type { SampleRecord } from "./newest-records.ts";
 import { TopicTypeDetector } from "./topic-types.ts";
 
+type RecordsOf = (topic: string) => Promise<readonly SampleRecord[]>;
+
 /** `recordsOf` is only called if there may be a warning. */
 export async function findColumnWarnings(
   source: DataSource,
   registry: SchemaRegistry,
-  recordsOf: (topic: string) => Promise<readonly SampleRecord[]>,
+  recordsOf: RecordsOf,
 ): Promise<string[]> {
+  const ofValues = await valueWarnings(source, registry, recordsOf);
+  const subject = columnsWithRole(source, "key").length === 0 ? source.keyFormat.schemas : undefined;
+  if ((await subject?.current()) === undefined) return ofValues;
+  return [
+    ...ofValues,
+    `${source.name} has no key column, so it does not read the keys of ${source.topic}, and INSERT writes none.`,
+  ];
+}
+
+async function valueWarnings(source: DataSource, registry: SchemaRegistry, recordsOf: RecordsOf): Promise<string[]> {
   const { topic, valueFormat, envelope } = source;
   const columns = columnsWithRole(source, "value").filter(
     ({ name }) => envelope === undefined || source.kind === "TABLE" || name !== operationColumnName,

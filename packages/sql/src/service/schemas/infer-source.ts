@@ -5,7 +5,7 @@
 import { type Field, isPlainObject, type Type } from "@samsa/values";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { DefaultFormats } from "../../catalogue/define-source.ts";
-import { isRegistryFormat } from "../../formats/create-format.ts";
+import { hasMap, isRegistryFormat } from "../../formats/create-format.ts";
 import {
   hasMongoDocumentStrings,
   mongoDocumentStringsErrorText,
@@ -19,10 +19,11 @@ import type { Statement } from "../../parser/statement.ts";
 import type { CreateSource } from "../../parser/statements/create-source.ts";
 import type { TextRange, WithClauseProperty } from "../../parser/tree.ts";
 import { tryDecodePrintableText } from "../../queries/detected-format.ts";
-import type { ChangeEnvelopeKind } from "../../sources/source.ts";
+import { type ChangeEnvelopeKind, columnsWithRole } from "../../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../sources/source-properties.ts";
 import { StatementError } from "../../statement-error.ts";
 import { type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
+import { withKeptTypes } from "./kept-types.ts";
 import type { SampleRecord } from "./newest-records.ts";
 import { type DetectedKeyOrValueType, TopicTypeDetector } from "./topic-types.ts";
 
@@ -68,7 +69,10 @@ async function completed(
   const needsValues = valueFormat === undefined || (!hasValues && (isOpen || isRegistryFormat(valueFormat)));
   const guessesKey = isOpen || (create.kind === "TABLE" && needsValues && !hasKeys);
   const keyFormat = given.keyFormat ?? (guessesKey ? undefined : formats.key);
-  const needsKeys = keyFormat === undefined ? guessesKey : !hasKeys && (guessesKey || isRegistryFormat(keyFormat));
+  const old = create.isReplacing && !isOpen ? context.catalogue.sources.get(create.name.name) : undefined;
+  const staysKeyless = old !== undefined && columnsWithRole(old, "key").length === 0;
+  const needsKeys =
+    keyFormat === undefined ? guessesKey : !hasKeys && !staysKeyless && (guessesKey || isRegistryFormat(keyFormat));
   if (topic === undefined || formats.registry === undefined || !(needsValues || needsKeys)) return create;
   const types = new TopicTypeDetector(topic, await recordsOf(topic), formats.registry);
   const value = needsValues
@@ -81,8 +85,13 @@ async function completed(
   let envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
   const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope);
   const inferKey = () => keyOf(create, types, { ...given, ...(keyFormat && { keyFormat }) }, envelope, all);
-  let key = needsKeys ? await inferKey() : undefined;
-  if (needsKeys && !hasKeys && envelope === undefined) {
+  // Such a stream is valid and writable without key columns, so its keys cause neither a refusal nor an ENVELOPE.
+  const isKeyOptional = create.kind === "STREAM" && !isOpen && (given.window ?? given.keySchemaId) === undefined;
+  const skipsKey = needsKeys && isKeyOptional && !(await types.hasPlainKeysOf(keyFormat));
+  let key = needsKeys && !skipsKey ? await inferKey() : undefined;
+  if (isKeyOptional) {
+    if (key?.columns.some(({ name, type }) => hasColumn(all, name) || hasMap(type))) key = undefined;
+  } else if (needsKeys && !hasKeys && envelope === undefined) {
     // Only an ENVELOPE reads the payload of a key, and compares a key column with the field that it hides.
     const hasPayload = !isOpen && (await types.of("key", { name: keyFormat }))?.hasPayload === true;
     if (hasPayload || key?.columns.some(({ name }) => hasColumn(all, name))) {
@@ -95,7 +104,7 @@ async function completed(
   const takesKeys = !hasKeys && key?.columns.every(({ name }) => !listed.has(name)) === true;
   const keys = takesKeys ? (key?.columns ?? []) : [];
   for (const { name } of keys) listed.add(name);
-  const values = all.filter(({ name }) => !listed.has(name));
+  const values = withKeptTypes(all, old?.columns ?? []).filter(({ name }) => !listed.has(name));
   const isSingle = values.length === 1 && formats.isWrapped === false && given.isWrapped === undefined;
   const properties = {
     KEY_FORMAT: given.keyFormat === undefined && (takesKeys || envelope !== undefined) ? key?.format : undefined,

@@ -1,0 +1,92 @@
+/** Statements with given formats, whose keys and columns come from the registry. */
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { findColumnWarnings } from "../service/schemas/column-warnings.ts";
+import { formatSqlType } from "../values/sql-type.ts";
+import { executeStatements, openTestService } from "./open-test-service.ts";
+import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
+import type { TestService } from "./test-service.ts";
+
+function open(context: TestContext): TestService {
+  const service = openTestService();
+  context.after(() => service.close());
+  return service;
+}
+
+const registerMessage = (service: TestService, part: string, fields: string) =>
+  registerTestSerializer(service, `t-${part}`, "PROTOBUF", `syntax = "proto3"; message M { ${fields} }`);
+
+const registerRecord = (service: TestService, part: string, fields: Record<string, unknown>) =>
+  registerTestSerializer(service, `t-${part}`, "AVRO", avroRecordSchema(fields));
+
+async function warningsOf(service: TestService): Promise<string> {
+  const source = service.catalogue.sources.get("T");
+  assert(source !== undefined);
+  return String(await findColumnWarnings(source, service.registry, async () => []));
+}
+
+const columnsOf = (service: TestService) =>
+  service.catalogue.sources.get("T")?.columns.map(({ name, type }) => `${name} ${formatSqlType(type)}`);
+
+async function writeDifferentIds(service: TestService): Promise<void> {
+  const key = await registerMessage(service, "key", "int32 id = 1;");
+  const value = await registerMessage(service, "value", "int32 id = 1; int32 n = 2;");
+  service.write("t", { key: key({ id: 1 }), value: value({ id: 7, n: 5 }), timestamp: 1 });
+}
+
+test("a stream whose Protobuf key would hide a field reads and writes the field, and CREATE warns", async (context) => {
+  for (const columns of ["", "(id INT, n INT)"]) {
+    const service = open(context);
+    await writeDifferentIds(service);
+    await executeStatements(service, `CREATE STREAM t ${columns} WITH (KAFKA_TOPIC='t', FORMAT='PROTOBUF');`);
+    await executeStatements(service, "INSERT INTO t VALUES (8, 6);");
+    assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), ["[7,5]", "[8,6]"]);
+    assert.match(await warningsOf(service), /no key column/);
+  }
+});
+
+test("a table whose Protobuf key hides a field reports a different value", async (context) => {
+  const service = open(context);
+  await writeDifferentIds(service);
+  await executeStatements(service, "CREATE TABLE t WITH (KAFKA_TOPIC='t', FORMAT='PROTOBUF');");
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), ["[1,5]"]);
+  assert.match(String(service.problems[0]?.reason), /ID is read from the key.* 7/);
+});
+
+test("a stream gets no key column if the key has a map, another format or a window", async (context) => {
+  const header = JSON.stringify({ topic: "t", key: "struct<id int32>", window: "session" });
+  const keys: ((service: TestService) => Promise<unknown>)[] = [
+    (service) => registerRecord(service, "key", { tags: { type: "map", values: "int" } }),
+    (service) => registerMessage(service, "key", "int32 id = 1;"),
+    async (service) => {
+      const key = (await registerRecord(service, "key", { id: "int" }))({ id: 1 });
+      const value = (await registerRecord(service, "value", { n: "int" }))({ n: 1 });
+      service.write("t", { key, value, timestamp: 1, headers: [{ key: "samsa.types", value: header }] });
+    },
+  ];
+  for (const registerKey of keys) {
+    const service = open(context);
+    await registerKey(service);
+    await registerRecord(service, "value", { n: "int" });
+    await executeStatements(service, "CREATE STREAM t WITH (KAFKA_TOPIC='t', FORMAT='AVRO');");
+    assert.deepEqual(columnsOf(service), ["N INTEGER"]);
+    assert.match(await warningsOf(service), /no key column/);
+  }
+});
+
+test("CREATE OR REPLACE adds a new field, and keeps a missing key and the types that read the others", async (context) => {
+  const service = open(context);
+  const time = { type: "long", logicalType: "local-timestamp-millis" };
+  const fields = { made: time, times: { type: "array", items: time } };
+  await registerRecord(service, "value", fields);
+  const properties = "WITH (KAFKA_TOPIC='t', FORMAT='AVRO')";
+  await executeStatements(service, `CREATE STREAM t (made BIGINT, times ARRAY<BIGINT>) ${properties};`);
+  assert.equal(await warningsOf(service), "");
+  await registerRecord(service, "key", { id: "int" });
+  await registerRecord(service, "value", { ...fields, n: "int" });
+  const replace = `CREATE OR REPLACE STREAM t ${properties};`;
+  await executeStatements(service, replace);
+  assert.deepEqual(columnsOf(service), ["MADE BIGINT", "TIMES ARRAY<BIGINT>", "N INTEGER"]);
+  await registerRecord(service, "value", { ...fields, n: "long" });
+  await assert.rejects(executeStatements(service, replace), /Column N of T cannot be changed/);
+});
