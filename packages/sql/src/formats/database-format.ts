@@ -29,6 +29,9 @@ import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
 /** The column of a stream that gets the operation of Debezium's envelope. */
 export const operationColumnName = "__OP";
 
+export const isOperationColumn = ({ name, type }: FormatColumn): boolean =>
+  name === operationColumnName && type.kind === "VARCHAR";
+
 export const mongoDocumentStringsErrorText =
   "The topic has MongoDB's documents as JSON strings, which SQL does not apply as rows. Write it with document.format=row in Samsa's connector, or list the column AFTER VARCHAR in a stream without ENVELOPE.";
 
@@ -113,9 +116,7 @@ export function changeEventValueReader(
   const rowTypeOf = memoizeByType((type: AnnotatedType | undefined) => ({
     row: type && rowTypeOfEnvelope(type.withEncodings?.({ kind: "struct", fields }) ?? type),
   }));
-  const operationAt = columns.findIndex(
-    ({ name, type }) => isStream && name === operationColumnName && type.kind === "VARCHAR",
-  );
+  const operationAt = isStream ? columns.findIndex(isOperationColumn) : -1;
   return (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
     const { plain, type, isJson, replacedText } = document;

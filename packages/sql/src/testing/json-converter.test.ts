@@ -217,3 +217,11 @@ test("a row's own field __op keeps its value in Debezium's envelope", async (con
   await assertRows(await open(context, createTable, [{ id: 1 }, event({ id: 1, __OP: "x" })]), '[1,"x"]');
   await assertRows(await open(context, createStream, [{ id: 1 }, event({ id: 1, __op: 7 })]), '[1,"c",7]');
 });
+
+test("CREATE warns of a column __op that gets neither the operation nor a field", async (context) => {
+  const value = { before: null, after: { id: 1, n: 5 }, op: "c", source: {} };
+  for (const [type, warning] of Object.entries({ INT: /no field for __OP/, VARCHAR: /^$/ })) {
+    const create = `CREATE STREAM t (id INT KEY, __op ${type}) WITH (KAFKA_TOPIC='t');`;
+    assert.match(String(await warningsOf(await open(context, create, [{ id: 1 }, value]), { id: 1 }, value)), warning);
+  }
+});

@@ -3,9 +3,9 @@ import { isPlainObject, type Type } from "@samsa/values";
 import { hasWrappedColumns } from "../../formats/create-format.ts";
 import {
   hasMongoDocumentStrings,
+  isOperationColumn,
   isSameKeyValue,
   mongoDocumentStringsErrorText,
-  operationColumnName,
 } from "../../formats/database-format.ts";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { matchFieldsToColumns } from "../../formats/typed/aligned-types.ts";
@@ -34,9 +34,8 @@ export async function findColumnWarnings(
 
 async function valueWarnings(source: DataSource, registry: SchemaRegistry, recordsOf: RecordsOf): Promise<string[]> {
   const { topic, valueFormat, envelope } = source;
-  const columns = columnsWithRole(source, "value").filter(
-    ({ name }) => envelope === undefined || source.kind === "TABLE" || name !== operationColumnName,
-  );
+  const hasOperation = envelope === "DEBEZIUM" && source.kind === "STREAM";
+  const columns = columnsWithRole(source, "value").filter((column) => !(hasOperation && isOperationColumn(column)));
   const hasFields = valueFormat.schemas !== undefined || envelope !== undefined;
   const hasTimes = valueFormat.name === "JSON" && columns.some(({ type }) => formatSqlType(type).includes("TIME"));
   if (!(hasFields || hasTimes) || !hasWrappedColumns(valueFormat, columns, "value")) return [];
