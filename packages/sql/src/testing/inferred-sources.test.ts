@@ -90,3 +90,26 @@ test("CREATE OR REPLACE adds a new field, and keeps a missing key and the types 
   await registerRecord(service, "value", { ...fields, n: "long" });
   await assert.rejects(executeStatements(service, replace), /Column N of T cannot be changed/);
 });
+
+test("a text with more digits than its time field is reported when it is written", async (context) => {
+  const service = open(context);
+  const time = (unit: string) => ({ type: "long", logicalType: `timestamp-${unit}` });
+  await registerRecord(service, "value", { a: time("millis"), b: time("micros"), c: [time("millis"), "string"] });
+  await executeStatements(
+    service,
+    "CREATE STREAM t (a VARCHAR, b VARCHAR, c VARCHAR) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='AVRO');",
+  );
+  for (const fraction of ["123000", "123456", "1234567"]) {
+    const text = `'2024-02-29T10:00:00.${fraction}Z'`;
+    await executeStatements(service, `INSERT INTO t VALUES (${text}, ${text}, ${text});`);
+  }
+  assert.deepEqual(
+    service.problems.map(({ reason }) =>
+      reason
+        .match(/^(\w) .*\.(\d+)Z' is truncated/)
+        ?.slice(1)
+        .join(),
+    ),
+    ["A,123456", "A,1234567", "B,1234567"],
+  );
+});

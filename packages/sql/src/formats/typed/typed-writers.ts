@@ -4,8 +4,8 @@ import { createConverter, createEncoder, findTypeMismatch, throwIfUnconvertible 
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { alignTypeToColumn, matchFieldsToColumns, namesBranches, nestedKindsByColumnKind } from "./aligned-types.ts";
-import { createNullLossCheck } from "./lost-nulls.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
+import { createWriteLossCheck } from "./write-losses.ts";
 
 /**
  * Throws if the schema has no field for a column, or requires one that has no column. The returned function throws if
@@ -28,11 +28,11 @@ export function typedRowWriter(
     createEncoder(target),
     createNullFieldRemover(target),
   ];
-  const checkNulls = createNullLossCheck(whole, target, isWrapped ? "" : columns[0]?.name);
+  const checkLosses = createWriteLossCheck(whole, target, isWrapped ? "" : columns[0]?.name);
   return (row, from, report) => {
     const value = isWrapped ? row.slice(from, from + columns.length) : (row[from] ?? null);
     const plain = withoutNulls(encode(throwIfUnconvertible(toTarget(value))));
-    if (report !== undefined) checkNulls?.(value, report);
+    if (report !== undefined) checkLosses?.(value, report);
     return plain;
   };
 }

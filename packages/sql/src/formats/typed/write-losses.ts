@@ -1,4 +1,4 @@
-/** Finds the NULLs that a schema cannot keep: readers get the field's default, such as 0 or an empty list. */
+/** Finds what a schema cannot keep: NULLs that become a default, such as 0 or an empty list, and digits of times. */
 import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
@@ -6,10 +6,11 @@ import { matchFieldsToColumns, namesBranches } from "./aligned-types.ts";
 
 type Check = (value: SqlValue, report: (loss: string) => void) => void;
 
-/** `type` is aligned with `column`, and has only the written branches. Returns undefined if the schema keeps or refuses each NULL. */
-export function createNullLossCheck(column: SqlType, type: AnnotatedType, path = ""): Check | undefined {
+/** `type` is aligned with `column`, and has only the written branches. Returns undefined if the schema keeps or refuses each value. */
+export function createWriteLossCheck(column: SqlType, type: AnnotatedType, path = ""): Check | undefined {
+  if (column.kind === "VARCHAR") return "digits" in type ? cutTimeCheck(type.digits, path) : undefined;
   if (column.kind === "ARRAY" && type.kind === "list") {
-    const check = createNullLossCheck(column.items, type.items, `${path}[]`);
+    const check = createWriteLossCheck(column.items, type.items, `${path}[]`);
     if (check === undefined) return undefined;
     return (list, report) => {
       for (const item of (list ?? []) as Row) check(item, report);
@@ -29,7 +30,7 @@ export function createNullLossCheck(column: SqlType, type: AnnotatedType, path =
     };
   }
   const [branch] = type.kind === "union" && !namesBranches(column, type) ? type.branches : [];
-  if (branch !== undefined) return createNullLossCheck(column, branch.type, path);
+  if (branch !== undefined) return createWriteLossCheck(column, branch.type, path);
   if (column.kind !== "STRUCT" || (type.kind !== "struct" && type.kind !== "union")) return undefined;
   const fields = matchFieldsToColumns(type.kind === "struct" ? type.fields : type.branches, column.fields);
   const checks = column.fields.flatMap(({ name, type: own }, index) => {
@@ -43,8 +44,16 @@ export function createNullLossCheck(column: SqlType, type: AnnotatedType, path =
   };
 }
 
+function cutTimeCheck(digits: number, path: string): Check {
+  const hasMoreDigits = new RegExp(`[.,]\\d{${digits}}0*[1-9]`);
+  return (text, report) => {
+    if (typeof text === "string" && hasMoreDigits.test(text))
+      report(`${path} has a field with ${digits} decimal places, so '${text}' is truncated.`);
+  };
+}
+
 function ofField(column: SqlType, { type, hasPresence }: AnnotatedField, path: string): Check | undefined {
-  const inner = createNullLossCheck(column, type, path);
+  const inner = createWriteLossCheck(column, type, path);
   if (hasPresence !== false) return inner;
   const loss = `${path} is NULL, which its field cannot keep. Readers get its default value.`;
   const isUnion = namesBranches(column, type);
