@@ -1,16 +1,17 @@
 /**
  * Translates the offsets of groups, writes them as checkpoints, and commits them in the target cluster.
  *
- * Invariant: a group never continues behind a record that it has not read. It may get some records again.
+ * Invariant: a group never continues behind a copied record that it has not read. It may get some records again.
  */
 import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import { messageWithCauses } from "../../../connect-error.ts";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
+import { fetchPartitionOffset } from "../../partition-offset.ts";
 import { isAssignedToTask } from "../../task-split.ts";
 import { createInternalTopic, MirrorInternalTopic, nonZeroTopicId } from "../internal-topics.ts";
-import { decodeCheckpoint, decodeOffsetSync, encodeCheckpoint, type MirrorCheckpoint } from "../mirror-records.ts";
+import { decodeCheckpoint, decodeOffsetSync, encodeCheckpoint, type MirrorCheckpoint, type OffsetSyncPartition } from "../mirror-records.ts";
 import type { ReplicationPolicy } from "../replication-policy.ts";
 import {
   type ClusterMigrationOptions,
@@ -19,6 +20,7 @@ import {
   type groupMirrorSettings,
   type replicationFlowSettings,
 } from "../settings.ts";
+import { findForeignRecord } from "./foreign-records.ts";
 import { OffsetSyncStore } from "./offset-syncs.ts";
 
 type Context = SourceContext<typeof replicationFlowSettings & typeof groupMirrorSettings> & InternalSourceContext;
@@ -26,6 +28,9 @@ type Context = SourceContext<typeof replicationFlowSettings & typeof groupMirror
 interface Translated extends MirrorCheckpoint {
   /** In the target. A checkpoint after it belongs to records that the target has lost. */
   readonly firstUnread: number;
+  /** The first offset in the target. */
+  readonly logStart: number;
+  readonly synced: OffsetSyncPartition;
 }
 
 const nameOf = ({ topic, partition }: Pick<MirrorCheckpoint, "topic" | "partition">): string => `${topic}-${partition}`;
@@ -39,6 +44,8 @@ export class GroupMirror {
   readonly #syncs = new OffsetSyncStore();
   /** The last ones, by group and then by partition. */
   readonly #checkpoints = new Map<string, Map<string, MirrorCheckpoint>>();
+  /** The topics and groups whose skipped records are reported. */
+  readonly #reported = new Set<string>();
   #groups: readonly string[] = [];
   #nextRefreshMs = 0;
   #nextCommitMs = 0;
@@ -144,7 +151,7 @@ export class GroupMirror {
       const synced = { ...offset, topicId: sourceIds.get(offset.topic), targetTopicId: targetIds.get(topic) };
       const downstream = this.#syncs.translate(synced, offset.upstream);
       const firstUnread = this.#syncs.firstUnread(synced, offset.upstream);
-      return [{ ...offset, topic, downstream, firstUnread, end: this.#syncs.endOf(synced) }];
+      return [{ ...offset, topic, synced, downstream, firstUnread, end: this.#syncs.endOf(synced) }];
     });
     const ranges = await rangesOf(target, found);
     return found.flatMap(({ downstream, firstUnread, end, ...offset }) => {
@@ -153,7 +160,8 @@ export class GroupMirror {
       if (range === undefined || (end ?? 0) > range.end) return [];
       // A group that is before all syncs reads the whole copy. Without an offset it might start at the end.
       if (end === undefined && range.start < range.end) return [];
-      return [{ ...offset, downstream: downstream ?? range.start, firstUnread: firstUnread ?? range.end }];
+      const logStart = range.start;
+      return [{ ...offset, logStart, downstream: downstream ?? logStart, firstUnread: firstUnread ?? range.end }];
     });
   }
 
@@ -217,7 +225,27 @@ export class GroupMirror {
       metadata,
     }));
     for (const topic of new Set(changed.map((each) => each.topic))) this.#reportOtherSources(topic);
+    for (const each of changed) await this.#reportSkipped(each, present.get(nameOf(each)) ?? 0);
     for (const { error } of await groups.alterOffsets(group, offsets)) if (error !== undefined) throw error;
+  }
+
+  /** Reports once for each group and topic, because an application may write between any two copies. */
+  async #reportSkipped(moved: Translated, present: number): Promise<void> {
+    const { group, topic, synced, upstream, logStart } = moved;
+    if (this.#reported.has(`${topic} ${group}`)) return;
+    const from = Math.max(present, logStart);
+    for (const gap of this.#syncs.gapsBetween(synced, from, upstream)) {
+      // After a move back, the target's earlier records are those that the group has read in the source.
+      if (gap.start === undefined && gap.upstream > (await fetchPartitionOffset(this.#source, synced, "earliest")))
+        continue;
+      const offset = await findForeignRecord(this.#context, moved, gap, from);
+      if (offset === undefined) continue;
+      this.#reported.add(`${topic} ${group}`);
+      const message = `The group ${group} is moved past records that another producer has written to this cluster, such as that at offset ${offset} of ${nameOf(moved)}. To read them, add the group to groups.exclude, and then reset its offsets in ${topic}.`;
+      this.#context.logger.warn(message);
+      this.#context.reportLoss?.(message);
+      return;
+    }
   }
 
   /** One offset cannot show which records of each source a group has read. */

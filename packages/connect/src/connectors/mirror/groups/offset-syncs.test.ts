@@ -82,3 +82,12 @@ test("offset syncs of records that are copied again replace the earlier ones, al
     [16, 26, 27, 97],
   );
 });
+
+test("a group passes the gaps before and between offset syncs that have room for more than a marker", () => {
+  const synced = { topic: "t", partition: 0, targetTopicId: "a" };
+  const syncs = new OffsetSyncStore();
+  for (const [run, first] of [1, 12, 25].entries())
+    syncs.add({ ...synced, since: run * 10, upstream: run * 10 + 9, downstream: first + 9 });
+  const ends = (from: number, upstream: number) => syncs.gapsBetween(synced, from, upstream).map(({ end }) => end);
+  assert.deepEqual([ends(0, 19), ends(0, 20), ends(24, 99), ends(25, 99)], [[1], [1, 25], [25], []]);
+});

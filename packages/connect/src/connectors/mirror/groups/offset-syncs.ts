@@ -10,6 +10,18 @@ interface Run {
   upstream: number;
   downstream: number;
   readonly since: number;
+  /** Set if the offsets before the run have room for more than a transaction marker. */
+  readonly gap?: SyncGap;
+}
+
+/** Offsets of the target that no sync explains: aborted records, copies whose syncs are lost, or others' records. */
+export interface SyncGap {
+  /** The offset after the previous run; undefined before the first one. */
+  readonly start: number | undefined;
+  /** The first offset of the next run. */
+  readonly end: number;
+  /** The source's offset of the record at `end`. */
+  readonly upstream: number;
 }
 
 interface PartitionRuns {
@@ -53,7 +65,10 @@ export class OffsetSyncStore {
       last.downstream = downstream;
       return;
     }
-    known.runs.push({ upstream, downstream, since });
+    const gap = { start: last && last.downstream + 1, end: downstream - (upstream - since), upstream: since };
+    // MirrorMaker 2's syncs, which have no ids, leave out most records.
+    const hasGap = targetTopicId !== undefined && gap.end > (gap.start ?? -1) + 1;
+    known.runs.push(hasGap ? { upstream, downstream, since, gap } : { upstream, downstream, since });
     if (++this.#runCount > this.#runsMax + this.#partitions.size * (newestRuns + 1)) this.#thinOut();
   }
 
@@ -80,6 +95,18 @@ export class OffsetSyncStore {
   /** Returns the offset in the target after the last synced record; undefined if there is none. */
   endOf(partition: OffsetSyncPartition): number | undefined {
     return this.translate(partition, Number.POSITIVE_INFINITY);
+  }
+
+  /** Returns the gaps that a group passes on its way from the target's offset `from` to the source's offset `upstream`. */
+  gapsBetween(partition: OffsetSyncPartition, from: number, upstream: number): SyncGap[] {
+    const runs = this.#runsOf(partition);
+    const gaps: SyncGap[] = [];
+    for (let index = Math.min(findRunFrom(runs, upstream), runs.length - 1); index >= 0; index--) {
+      const { gap, since, downstream } = runs[index] as Run;
+      if (downstream <= from) break;
+      if (gap !== undefined && since <= upstream && gap.end > from) gaps.push(gap);
+    }
+    return gaps.reverse();
   }
 
   /** Records are copied again if the target has lost them, so their earlier offsets may belong to others now. */
