@@ -13,7 +13,10 @@ interface Batch {
   readonly isReadable: boolean;
 }
 
-/** Returns the offset of the first such record in the gap from `from` on. `logStart`: the partition's first offset. */
+/**
+ * Returns the offset of the first such record in the gap from `from` on. Rejects while a transaction in it is open.
+ * `logStart`: the partition's first offset.
+ */
 export async function findForeignRecord(
   { kafka: { cluster }, signal }: { readonly kafka: Kafka; readonly signal: AbortSignal },
   { topic, partition, logStart }: TopicPartition & { readonly logStart: number },
@@ -36,10 +39,11 @@ export async function findForeignRecord(
       }
     }
   }
+  const { value: after } = await batchesFrom(end).next();
+  if (after === undefined) throw new Error(`${topic}-${partition} has an open transaction before offset ${end}`);
+  const before = start === undefined || start <= logStart ? after : (await batchesFrom(start - 1).next()).value;
   // The mirror has written the records on both sides of the gap, perhaps with different tasks.
-  const own = new Set<number | undefined>();
-  for (const offset of start === undefined || start <= logStart ? [end] : [start - 1, end])
-    own.add((await batchesFrom(offset).next()).value?.producerId);
+  const own = new Set([before?.producerId, after.producerId]);
   for await (const { offset, producerId, isReadable } of batchesFrom(Math.max(from, start ?? 0))) {
     if (offset >= end) break;
     if (isReadable && !own.has(producerId)) return offset;

@@ -11,7 +11,13 @@ import type { InternalSourceContext } from "../../../connector/internal-source-c
 import { fetchPartitionOffset } from "../../partition-offset.ts";
 import { isAssignedToTask } from "../../task-split.ts";
 import { createInternalTopic, MirrorInternalTopic, nonZeroTopicId } from "../internal-topics.ts";
-import { decodeCheckpoint, decodeOffsetSync, encodeCheckpoint, type MirrorCheckpoint, type OffsetSyncPartition } from "../mirror-records.ts";
+import {
+  decodeCheckpoint,
+  decodeOffsetSync,
+  encodeCheckpoint,
+  type MirrorCheckpoint,
+  type OffsetSyncPartition,
+} from "../mirror-records.ts";
 import type { ReplicationPolicy } from "../replication-policy.ts";
 import {
   type ClusterMigrationOptions,
@@ -44,8 +50,8 @@ export class GroupMirror {
   readonly #syncs = new OffsetSyncStore();
   /** The last ones, by group and then by partition. */
   readonly #checkpoints = new Map<string, Map<string, MirrorCheckpoint>>();
-  /** The topics and groups whose skipped records are reported. */
-  readonly #reported = new Set<string>();
+  /** The groups whose skipped records are logged, by topic. */
+  readonly #skipping = new Map<string, Set<string>>();
   #groups: readonly string[] = [];
   #nextRefreshMs = 0;
   #nextCommitMs = 0;
@@ -229,10 +235,11 @@ export class GroupMirror {
     for (const { error } of await groups.alterOffsets(group, offsets)) if (error !== undefined) throw error;
   }
 
-  /** Reports once for each group and topic, because an application may write between any two copies. */
+  /** The status gets one report for each topic, because it keeps only a few, and others must remain. */
   async #reportSkipped(moved: Translated, present: number): Promise<void> {
     const { group, topic, synced, upstream, logStart } = moved;
-    if (this.#reported.has(`${topic} ${group}`)) return;
+    const skipping = this.#skipping.get(topic) ?? new Set();
+    if (skipping.has(group)) return;
     const from = Math.max(present, logStart);
     for (const gap of this.#syncs.gapsBetween(synced, from, upstream)) {
       // After a move back, the target's earlier records are those that the group has read in the source.
@@ -240,10 +247,10 @@ export class GroupMirror {
         continue;
       const offset = await findForeignRecord(this.#context, moved, gap, from);
       if (offset === undefined) continue;
-      this.#reported.add(`${topic} ${group}`);
       const message = `The group ${group} is moved past records that another producer has written to this cluster, such as that at offset ${offset} of ${nameOf(moved)}. To read them, add the group to groups.exclude, and then reset its offsets in ${topic}.`;
       this.#context.logger.warn(message);
-      this.#context.reportLoss?.(message);
+      if (skipping.size === 0) this.#context.reportLoss?.(`${message} The worker's log names all such groups.`);
+      this.#skipping.set(topic, skipping.add(group));
       return;
     }
   }
