@@ -2,7 +2,7 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import { decodeTextToBytes, getOwnField, isPlainObject } from "@samsa/values";
 import { mapEntriesOf } from "../value-mappers.ts";
-import { registryValueReader } from "./read-values.ts";
+import { registryValueReader, selectByForm } from "./read-values.ts";
 import { withoutDebeziumLogicalType } from "./registry-types.ts";
 
 /** Returns the first loss, as the object of a sentence. */
@@ -73,15 +73,18 @@ function lossCheck(given: AnnotatedType, traits: SchemaTraits, path: string): Fi
     return (plain) => (hasBytes(plain) ? loss : undefined);
   }
   if (type.kind === "union" && traits.hasDecimals) {
+    if (type.encoding !== "named") {
+      const checkOf = selectByForm(type.branches, (branch) => lossCheck(branch, traits, path));
+      return (plain) => checkOf(plain)?.(plain);
+    }
     const branches = type.branches.map(({ name, property = name, type }) => ({
       property,
       find: lossCheck(type, traits, path),
     }));
-    const isNamed = type.encoding === "named";
     return (plain) =>
-      firstOf(branches, ({ property, find }) =>
-        find?.(isNamed && isPlainObject(plain) ? getOwnField(plain, property) : plain),
-      );
+      isPlainObject(plain)
+        ? firstOf(branches, ({ property, find }) => find?.(getOwnField(plain, property)))
+        : undefined;
   }
   if (type.kind === "struct") {
     const prefix = path === "" ? "" : `${path}.`;

@@ -1,5 +1,5 @@
 /** Turns the values of the registry's codecs into Connect's. Throws ConversionError. */
-import type { AnnotatedType } from "@samsa/registry/types";
+import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import {
   createDecoder,
   getOwnField,
@@ -7,6 +7,7 @@ import {
   isRawJsonNumber,
   type PlainObject,
   printUnquotedJson,
+  roundTripsAsDouble,
   shortestFloat32,
   throwIfUnconvertible,
 } from "@samsa/values";
@@ -85,12 +86,21 @@ function avroUnionReader({ branches, encoding }: Extract<AnnotatedType, { kind: 
     return (value) =>
       Object.fromEntries(mapEntriesOf(value).map(([name, each]) => [name, (readers.get(String(name)) ?? same)(each)]));
   }
-  const readers = new Map(
-    branches.map(({ type }) => [formOfType(withoutDebeziumLogicalType(type)), registryValueReader(type)]),
-  );
+  const readerOf = selectByForm(branches, registryValueReader);
+  return (value) => (readerOf(value) ?? same)(value);
+}
+
+/** A union whose values do not name their branch has at most one branch of each form. Primitive values select none. */
+export function selectByForm<Result>(
+  branches: readonly AnnotatedField[],
+  create: (type: AnnotatedType) => Result,
+): (value: unknown) => Result | undefined {
+  const results = new Map(branches.map(({ type }) => [formOfType(withoutDebeziumLogicalType(type)), create(type)]));
   return (value) => {
-    if (typeof value !== "object") return value;
-    return (readers.get(ArrayBuffer.isView(value) ? "bytes" : Array.isArray(value) ? "list" : "object") ?? same)(value);
+    if (typeof value !== "object") return undefined;
+    if (ArrayBuffer.isView(value)) return results.get("bytes");
+    const form = Array.isArray(value) ? "list" : "object";
+    return results.get(results.has(form) ? form : "untyped");
   };
 }
 
@@ -131,8 +141,8 @@ const propertiesReader =
       ? Object.fromEntries(Object.entries(value).map(([name, each]) => [name, (readers.get(name) ?? other)(each)]))
       : value;
 
-/** A union whose values do not name their branch has at most one branch of each form. */
-function formOfType(type: AnnotatedType): "bytes" | "list" | "object" | undefined {
+function formOfType(type: AnnotatedType): "bytes" | "list" | "object" | "untyped" | undefined {
+  if (type.kind === "json") return "untyped";
   if (type.kind === "list") return "list";
   if (type.kind === "struct" || type.kind === "map") return "object";
   return type.kind === "decimal" ? "bytes" : undefined;
@@ -140,8 +150,9 @@ function formOfType(type: AnnotatedType): "bytes" | "list" | "object" | undefine
 
 const decodeFloat = createDecoder({ kind: "float64" });
 
-/** A `number` of JSON Schema can have more digits than a double. */
+/** A `number` of JSON Schema can have more digits than a double. Even an integer that a double holds can print as another one. */
 function floatOrExact(value: unknown): unknown {
   const float = decodeFloat(value);
-  return typeof float === "number" ? float : value;
+  if (typeof float !== "number") return value;
+  return Math.abs(float) < 2 ** 53 || roundTripsAsDouble(float, printUnquotedJson(value)) ? float : value;
 }

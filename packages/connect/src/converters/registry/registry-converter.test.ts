@@ -738,3 +738,27 @@ test("the JSON Schema converter neither drops nor adds properties if the branche
   const { value, loss } = await readWithId("json-schema", id, [...Buffer.from('{"size":"S","more":1}')]);
   assert.deepEqual([value, loss], [{ size: "S", more: 1 }, undefined]);
 });
+
+test("the Avro converter reports a loss in a union only for the branch that has the value", async () => {
+  const price = { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 };
+  const cases = [
+    [[price, { type: "array", items: ["int", "string"] }], [0, 4, 4, 206], "12.30"],
+    [[price, { type: "map", values: "R" }], [0, 4, 4, 206], "12.30"],
+    [[price, "R"], [0, 4, 4, 206], "12.30"],
+    [[{ type: "array", items: price }, "R"], [0, 2, 4, 4, 206, 0], ["12.30"]],
+    [[price, "R"], [2, 0, 4, 4, 206], undefined],
+  ] as const;
+  for (const [index, [type, data, total]] of cases.entries()) {
+    const schema = JSON.stringify({ type: "record", name: "R", fields: [{ name: "total", type }] });
+    const { value, loss } = await readWithId("avro", registry.add(`branch-${index}-value`, schema), data);
+    if (total === undefined) assert.match(String(loss), /decimals within total/);
+    else assert.deepEqual([value, loss], [{ total }, undefined]);
+  }
+});
+
+test("the JSON Schema converter keeps the digits of a number that a double holds but prints differently", async () => {
+  const id = registry.add("printed-value", '{"type":"array","items":{"type":"number"}}', { schemaType: "JSON" });
+  const text = "[1790000000123456768,1790000000123456768.0,1790000000123456800,0.10000000000000001]";
+  const read = await readWithId("json-schema", id, [...Buffer.from(text)]);
+  assert.equal(String(plainConverter.toBytes("", read)), text.replace("0.10000000000000001", "0.1"));
+});
