@@ -13,6 +13,7 @@ import {
   logicalTypeOfSchemaName,
   resolveAmbiguousDecimals,
   toPostgresEraNotation,
+  typeOfDecimalMessage,
 } from "./typed-text.ts";
 
 export interface RowDocument {
@@ -48,8 +49,8 @@ function fieldValue(column: TypedColumnValue, name: string, onAmbiguous: () => v
 
 function jsonValue(value: unknown, schema: Schema | undefined, path: string, onAmbiguous: () => void): unknown {
   if (value === null || value === undefined) return null;
-  const type = logicalTypeOfSchemaName(schema);
-  if (schema === undefined && isAmbiguousDecimal(value)) onAmbiguous();
+  const type = schema === undefined ? typeOfDecimalMessage(value) : logicalTypeOfSchemaName(schema);
+  if ((schema === undefined || schema.type === "map") && isAmbiguousDecimal(value)) onAmbiguous();
   const hasTextValue =
     type === undefined && schema?.fields?.some((each) => each.field === "value" && each.type === "string");
   const text = hasTextValue ? undefined : formatTypedValue(value, type, path);

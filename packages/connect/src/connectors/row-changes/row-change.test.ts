@@ -134,3 +134,13 @@ test("an object of scale and value stays an object if its schema says that the v
   const schema = { type: "struct", fields: [{ field: "n", type: "struct", fields }] } as const;
   assert.deepEqual(documentOf({ n }, { schema }), [n, []]);
 });
+
+test("a document reports an object of scale and value that is the whole value of a free-form field", () => {
+  const schema = { type: "struct", fields: [{ field: "n", type: "map" }] } as const;
+  assert.deepEqual(documentOf({ n: { scale: 2, value: "good" } }, { schema }), ["-82221.79", ["n"]]);
+});
+
+test("a document has the number of Protobuf's Decimal message in a value without a schema", () => {
+  const price = { value: Buffer.from([4, 206]), precision: 4, scale: 2 };
+  assert.deepEqual(documentOf({ n: { price } }), [{ price: "12.30" }, []]);
+});

@@ -78,6 +78,15 @@ const isVariableDecimal = (plain: unknown): plain is PlainObject =>
   Number.isInteger(plain.scale) &&
   (Buffer.isBuffer(plain.value) || (typeof plain.value === "string" && base64.test(plain.value)));
 
+/** Confluent's Decimal keeps its form in the recursive part of a Protobuf message. */
+export const typeOfDecimalMessage = (plain: unknown): Type | undefined =>
+  isPlainObject(plain) &&
+  Buffer.isBuffer(plain.value) &&
+  Number.isInteger(plain.scale) &&
+  Object.keys(plain).sort().join() === "precision,scale,value"
+    ? variableDecimal
+    : undefined;
+
 const base64 = /^(?=.)(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/;
 /** An amount such as "1234" is valid base64, too. */
 const isAmount = ({ value }: PlainObject): boolean => typeof value === "string" && parseDecimal(value) !== undefined;
