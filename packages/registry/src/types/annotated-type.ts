@@ -12,6 +12,8 @@ interface Annotations {
   readonly declaredScale?: number | undefined;
   /** Only for a type that is JSON because it is recursive, too large or one of several objects. Returns its structure. */
   readonly expand?: (() => AnnotatedType) | undefined;
+  /** Only for a part of a JSON Schema that is JSON. Its values are objects or null. */
+  readonly isObject?: boolean | undefined;
   /** Only for a whole Protobuf message. It has a message that contains itself, or is nested too deeply for a type. */
   readonly isRecursive?: true;
   /** Only for a whole JSON Schema. A part of it has no keyword `type` of its own, or has several alternatives. */

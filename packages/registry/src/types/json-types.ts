@@ -34,6 +34,8 @@ export class JsonSchemaTypeMapper {
   readonly #notNull = new Set<unknown>();
   /** The schemas that allow nothing but null. */
   readonly #onlyNull = new Set<unknown>([false]);
+  /** The schemas that allow nothing but objects and null. */
+  readonly #onlyObjects = new Set<unknown>();
 
   /** Whether several alternative objects become one struct instead of JSON. */
   readonly #isExpanding: boolean;
@@ -51,7 +53,8 @@ export class JsonSchemaTypeMapper {
   expandableTypeOf(schema: unknown): AnnotatedType {
     const type = this.#typeOf(schema);
     if (type !== fallbackJsonType) return type;
-    return { ...type, expand: () => new JsonSchemaTypeMapper(this.#documents, true).#typeOf(schema) };
+    const expand = (): AnnotatedType => new JsonSchemaTypeMapper(this.#documents, true).#typeOf(schema);
+    return { ...type, expand, isObject: this.#onlyObjects.has(schema) };
   }
 
   #build(schema: JsonSchemaObject): AnnotatedType {
@@ -64,10 +67,13 @@ export class JsonSchemaTypeMapper {
     if ((names.length > 0 && !names.includes("null")) || parts.some((part) => this.#notNull.has(part)))
       this.#notNull.add(schema);
     if (names.join() === "null" || parts.some((part) => this.#onlyNull.has(part))) this.#onlyNull.add(schema);
+    if (names.filter((name) => name !== "null").join() === "object") this.#onlyObjects.add(schema);
     const alternatives = listOf(oneOf ?? anyOf);
     if (alternatives.length === 0) return this.#intersection(types);
     const union = this.#ofAlternatives(alternatives);
     if (alternatives.every((each) => this.#notNull.has(each))) this.#notNull.add(schema);
+    if (alternatives.every((each) => this.#onlyObjects.has(each) || this.#onlyNull.has(each)))
+      this.#onlyObjects.add(schema);
     // A struct would lose the properties that only some alternatives have.
     const hasMore = alternatives.filter((each) => this.#typeOf(each).kind === "struct").length > 1;
     const areObjects = alternatives.every((each) => this.#onlyNull.has(each) || this.#typeOf(each).kind === "struct");

@@ -762,3 +762,15 @@ test("the JSON Schema converter keeps the digits of a number that a double holds
   const read = await readWithId("json-schema", id, [...Buffer.from(text)]);
   assert.equal(String(plainConverter.toBytes("", read)), text.replace("0.10000000000000001", "0.1"));
 });
+
+test("the JSON Schema converter keeps the Connect schema of a record with a free-form object, and that object's content", async () => {
+  const price = { type: "number", title: `${connect}Decimal`, "connect.parameters": { scale: "2" } };
+  const free = { type: "object" };
+  for (const [index, tags] of [free, { type: ["object", "null"] }, { oneOf: [{ type: "null" }, free] }].entries()) {
+    const schema = JSON.stringify({ type: "object", properties: { price, note: { type: "string" }, tags } });
+    const id = registry.add(`free-${index}-value`, schema, { schemaType: "JSON" });
+    const read = await readWithId("json-schema", id, [...Buffer.from('{"price":12.3,"tags":{"a":[1,{"b":"c"}]}}')]);
+    assert.equal(String(plainConverter.toBytes("", read)), '{"price":12.30,"note":null,"tags":{"a":[1,{"b":"c"}]}}');
+    assert.equal(read.loss, undefined);
+  }
+});

@@ -93,7 +93,7 @@ function readerFor(source: SchemaSource, message: readonly number[] | undefined)
   const written = declared.isRecursive ? withCodecFieldNames(declared) : declared;
   const isOpen = source.schemaType === "JSON";
   // Converters write `type` everywhere. Other JSON Schemas describe documents, which must keep their properties.
-  const schema = written.lacksTypeKeywords ? undefined : registryTypeToConnectSchema(written);
+  const schema = written.lacksTypeKeywords ? undefined : registryTypeToConnectSchema(written, true);
   const type = schema === undefined ? withUnmarkedEntries(written) : written;
   const keepsProperties = isOpen && schema === undefined;
   const read = registryValueReader(type, keepsProperties);

@@ -81,25 +81,36 @@ const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
   ...{ uint32: "int64", uint64: "int64", float32: "float", float64: "double", string: "string", bytes: "bytes" },
 };
 
-/** Returns undefined if the type contains one that Connect lacks: a union, a recursion, or any JSON. */
-export function registryTypeToConnectSchema(given: AnnotatedType, optional = false): Schema | undefined {
+/**
+ * Returns undefined if the type contains one that Connect lacks: a union, a recursion, or any JSON. `isForReading`: a
+ * nested free-form object is a map whose values have no schema, which no registry format could write.
+ */
+export function registryTypeToConnectSchema(
+  given: AnnotatedType,
+  isForReading = false,
+  optional = false,
+): Schema | undefined {
   const type = withoutDebeziumLogicalType(given);
+  const inner = (member: AnnotatedType, optional: boolean): Schema | undefined =>
+    isForReading && member.isObject
+      ? { type: "map", optional, keys: { type: "string" }, logical: { kind: "json", encoding: "inline" } }
+      : registryTypeToConnectSchema(member, isForReading, optional);
   const { name, version, parameters } = type.connect ?? {};
   const named = { optional, ...(name && { name }), ...(version && { version }), ...(parameters && { parameters }) };
   switch (type.kind) {
     case "struct": {
       const fields = type.fields.flatMap(({ name: field, type, isRequired }) => {
-        const schema = registryTypeToConnectSchema(type, isRequired !== true);
+        const schema = inner(type, isRequired !== true);
         return schema === undefined ? [] : [{ ...schema, field }];
       });
       return fields.length < type.fields.length ? undefined : { type: "struct", ...named, fields };
     }
     case "list": {
-      const items = registryTypeToConnectSchema(type.items, true);
+      const items = inner(type.items, true);
       return items && { type: "array", ...named, items };
     }
     case "map": {
-      const [keys, values] = [registryTypeToConnectSchema(type.keys), registryTypeToConnectSchema(type.values, true)];
+      const [keys, values] = [inner(type.keys, false), inner(type.values, true)];
       return keys && values && { type: "map", ...named, keys, values };
     }
     case "union":
