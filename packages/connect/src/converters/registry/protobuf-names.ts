@@ -5,15 +5,18 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import { isPlainObject } from "@samsa/values";
 
-export function withCodecFieldNames(type: AnnotatedType): AnnotatedType {
-  if (type.kind === "list") return { ...type, items: withCodecFieldNames(type.items) };
+/** The type with the codec's field names. Times stay messages, as they do in the recursive parts. */
+export function withCodecForms(type: AnnotatedType): AnnotatedType {
+  if ((type.kind === "date" || "digits" in type) && type.encoding === "message")
+    return { kind: "json", encoding: "inline" };
+  if (type.kind === "list") return { ...type, items: withCodecForms(type.items) };
   if (type.kind === "map")
-    return type.base ? withCodecFieldNames(type.base) : { ...type, values: withCodecFieldNames(type.values) };
+    return type.base ? withCodecForms(type.base) : { ...type, values: withCodecForms(type.values) };
   if (type.kind !== "struct") return type;
   const fields = type.fields.map((field) => ({
     ...field,
     name: field.property ?? field.name,
-    type: withCodecFieldNames(field.type),
+    type: withCodecForms(field.type),
   }));
   return { ...type, fields };
 }

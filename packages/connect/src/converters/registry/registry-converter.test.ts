@@ -774,3 +774,11 @@ test("the JSON Schema converter keeps the Connect schema of a record with a free
     assert.equal(read.loss, undefined);
   }
 });
+
+test("the Protobuf converter keeps a time as its message, with all digits, if the schema is recursive", async () => {
+  const schema = `syntax = "proto3"; import "google/protobuf/struct.proto"; import "google/protobuf/timestamp.proto";
+    message M { google.protobuf.Timestamp at = 1; google.protobuf.Struct tags = 2; }`;
+  const id = registry.add("recursive-times-value", schema, { schemaType: "PROTOBUF" });
+  const { value, loss } = await readWithId("protobuf", id, [0, 10, 4, 8, 7, 16, 5]);
+  assert.deepEqual([value, loss], [{ at: { seconds: 7, nanos: 5 }, tags: null }, undefined]);
+});

@@ -15,7 +15,7 @@ import { parseLosslessJson } from "@samsa/values";
 import type { Data } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
 import type { Converter, ConverterContext } from "../converter.ts";
-import { withCodecFieldNames, withDeclaredFieldNames } from "./protobuf-names.ts";
+import { withCodecForms, withDeclaredFieldNames } from "./protobuf-names.ts";
 import { createConversionLossCheck } from "./read-losses.ts";
 import { registryValueReader } from "./read-values.ts";
 import { registryRetryOptions } from "./registry-settings.ts";
@@ -90,7 +90,7 @@ export class RegistryConverter implements Converter {
 /** If Connect has no schema for a field, such as a union, the record has none, and `logical` has the types. */
 function readerFor(source: SchemaSource, message: readonly number[] | undefined): Reader {
   const declared = schemaToAnnotatedType(source, message);
-  const written = declared.isRecursive ? withCodecFieldNames(declared) : declared;
+  const written = declared.isRecursive ? withCodecForms(declared) : declared;
   const isOpen = source.schemaType === "JSON";
   // Converters write `type` everywhere. Other JSON Schemas describe documents, which must keep their properties.
   const schema = written.lacksTypeKeywords ? undefined : registryTypeToConnectSchema(written, true);
