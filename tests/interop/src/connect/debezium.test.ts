@@ -23,6 +23,12 @@ const tables = `
     tags text[], numbers int[], prices numeric(8,2)[], times timestamptz[], ip inet, net cidr, mac macaddr, c char(5),
     vc varchar(20), mo money, bi bit(4), vb varbit, xm xml, pt point, ra int4range, hs hstore, ct citext, ce cents,
     o oid, doubled int GENERATED ALWAYS AS (quantity * 2) STORED);
+  CREATE TABLE defaults (id int PRIMARY KEY, atz timestamptz NOT NULL, ttz timetz NOT NULL, weight numeric NOT NULL,
+    pt point NOT NULL, tags text[] DEFAULT '{}', b bytea DEFAULT 'a', n numeric DEFAULT 1.5, p point DEFAULT '(1,2)',
+    ip inet DEFAULT '10.0.0.1', mo money DEFAULT '1', hs hstore DEFAULT '', ct citext DEFAULT 'a', o oid DEFAULT 1,
+    tz timetz DEFAULT '10:00+00', ra int4range DEFAULT '[1,5)', m mood DEFAULT 'sad', jb jsonb DEFAULT '{}',
+    u uuid DEFAULT 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11', day date DEFAULT '2026-12-20', t time DEFAULT '10:00',
+    iv interval DEFAULT '1 day');
   CREATE TABLE whole (a int, b text);
   ALTER TABLE whole REPLICA IDENTITY FULL;
   CREATE TABLE parted (id int, day date, v text, PRIMARY KEY (id, day)) PARTITION BY RANGE (day);
@@ -36,6 +42,8 @@ const row = (
   '{1,NULL,3}', '{1.10,2.20}', '{2026-12-20 10:00+00}', '10.0.0.1', '10.0.0.0/8', '08:00:2b:01:02:03', 'ab', 'ab', 12.30,
   B'1010', B'11', '<a/>', '(1,2)', '[1,5)', 'a=>1,b=>NULL', 'Text', 5, 42, DEFAULT)`;
 const first = [
+  `INSERT INTO defaults SELECT * FROM json_populate_record(NULL::defaults,
+     '{"id": 1, "atz": "2026-12-20 10:00+00", "ttz": "10:00+00", "weight": 1.5, "pt": "(1,2)"}')`,
   "INSERT INTO whole VALUES (1, 'one')",
   "INSERT INTO parted VALUES (1, '2026-12-20', 'x')",
   `INSERT INTO "Order Lines" VALUES (1, 9.99, 3)`,
@@ -48,6 +56,7 @@ const later = [
   "DELETE FROM items WHERE id = 3",
   "UPDATE whole SET b = 'two'",
   "DELETE FROM whole",
+  "DELETE FROM defaults",
   `UPDATE "Order Lines" SET "With.Dot" = NULL`,
 ];
 
@@ -96,7 +105,7 @@ test("Samsa's PostgreSQL source writes the same records as Debezium", { timeout:
   for (const statement of later) await change(statement);
 
   // Debezium writes later rows of a partitioned table to a topic of the partition, so only the first one is compared.
-  const counts = { items: 9, whole: 3, parted: 1, Order_Lines: 2 };
+  const counts = { items: 9, whole: 3, parted: 1, Order_Lines: 2, defaults: 3 };
   for (const [table, count] of Object.entries(counts)) {
     const [ours, theirs] = await Promise.all(
       ["ours", "theirs"].map(async (prefix) =>

@@ -6,7 +6,7 @@ import type { Schema } from "../../../connector/index.ts";
 import { logicalTypeNames } from "../../../connector/logical-names.ts";
 import { toJsonValue } from "../../../converters/json-values.ts";
 import type { CatalogColumn } from "../catalog/table-catalog.ts";
-import { PostgresRecordBuilder } from "./change-records.ts";
+import { fitsPlaceholder, PostgresRecordBuilder } from "./change-records.ts";
 import { buildPostgresTableMapping, type PostgresTableMapping, type TableMappingSettings } from "./table-mapping.ts";
 
 const origin = { snapshot: "false", committedUs: 0n, transactionId: 1, lsn: 1n, lastCommitLsn: undefined } as const;
@@ -43,6 +43,10 @@ test("an unchanged list is reported if it was not queried and its items cannot h
   const narrow: Schema = { type: "bytes", name: logicalTypeNames.decimal, parameters };
   for (const items of [{ type: "struct" }, { type: "boolean" }, { type: "bytes" }, narrow] as const)
     assert.match(reportsOf(defaultUnavailablePlaceholder, items).join(), /orders\.prices .* has null instead/);
+});
+
+test("a numeric that is written as a double cannot hold the placeholder", () => {
+  assert.deepEqual([fitsPlaceholder({ type: "double" }), fitsPlaceholder({ type: "string" })], [false, true]);
 });
 
 /** A table with one column that is NOT NULL and outside the replica identity. */

@@ -229,7 +229,7 @@ export class PostgresRecordBuilder {
 
 /** The placeholder is a text or its bytes. In a list, each byte is a number with up to three digits. */
 export function fitsPlaceholder({ type, name, items }: Schema): boolean {
-  if (items === undefined) return type !== "struct" && name !== logicalTypeNames.decimal;
+  if (items === undefined) return /^(?:string|bytes|map)$/.test(type) && name !== logicalTypeNames.decimal;
   if (items.name !== logicalTypeNames.decimal) return /^(?:string|int\d+|float|double)$/.test(items.type);
   const { scale = 0, "connect.decimal.precision": precision = Infinity } = items.parameters ?? {};
   return Number(scale) >= 0 && Number(precision) - Number(scale) >= 3;

@@ -102,7 +102,7 @@ export function buildPostgresTableMapping(
     if (codec === undefined) return { ...column, codec, isKey, isRequired: false, valueWhenUnknown: undefined };
     // Columns that earlier versions left out are optional, so that a registry accepts the new schema.
     const isRequired = current?.isNotNull === true && (isKey || (known !== undefined && !column.isReselected));
-    const field = fieldOf(column, codec, isRequired);
+    const field = fieldOf(column, codec, isRequired, isRequired || hasDefaultInDebezium(type, codec));
     fields.push(field);
     columnTypes.push([name, types.texts[index] ?? "text"]);
     return { ...column, codec, isKey, isRequired, valueWhenUnknown: valueWhenUnknown(field, codec) };
@@ -131,9 +131,19 @@ function hasDeferrableKey(columns: readonly MappedColumn[]): boolean {
   );
 }
 
-function fieldOf({ name, typeId, current }: RowColumn, codec: PostgresCodec, isRequired: boolean): SchemaField {
+const typesWithDefault: ReadonlySet<string | undefined> = new Set([
+  ...["bool", "int2", "int4", "int8", "float4", "float8", "numeric", "bit", "varbit", "text", "varchar", "bpchar"],
+  ...["json", "jsonb", "xml", "uuid", "date", "time", "timestamp", "timestamptz", "interval"],
+]);
+
+/** Kafka's JsonConverter replaces NULL with the default, so a further default would change values that Debezium keeps. */
+const hasDefaultInDebezium = (type: PostgresType | undefined, { schema }: PostgresCodec): boolean =>
+  type?.labels !== undefined || (typesWithDefault.has(type?.name) && schema.type !== "struct");
+
+function fieldOf(column: RowColumn, codec: PostgresCodec, isRequired: boolean, hasDefault: boolean): SchemaField {
+  const { name, typeId, current } = column;
   const constant = current?.defaultText && current.typeId === typeId ? constantOf(current.defaultText) : undefined;
-  const defaultValue = constant === undefined ? undefined : readDefault(codec, constant);
+  const defaultValue = constant === undefined || !hasDefault ? undefined : readDefault(codec, constant);
   return {
     ...withLogicalColumnType(codec.schema),
     optional: !isRequired,
@@ -173,6 +183,8 @@ function valueWhenUnknown({ type, name, optional, default: defaultValue }: Schem
   if (defaultValue !== undefined) return defaultValue;
   if (optional) return null;
   if (name === logicalTypeNames.decimal) return "0";
+  if (name === "io.debezium.time.ZonedTimestamp") return "1970-01-01T00:00:00Z";
+  if (name === "io.debezium.time.ZonedTime") return "00:00:00Z";
   if (type === "struct") return codec.read(name === pointCodec.schema.name ? "(0,0)" : "0");
   return emptyValues[type] ?? 0;
 }
