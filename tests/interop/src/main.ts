@@ -110,6 +110,7 @@ const suites: readonly Suite[] = [
   { name: "database-names", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "database-truncates", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "database-standbys", needs: ["postgres-server"], brokers: ["samsa"] },
+  { name: "database-alters", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "database-unseen-changes", needs: ["postgres-server"], brokers: ["samsa"] },
   {
     name: "long-database-setups",

@@ -236,8 +236,11 @@ export class TableDiscovery {
       const customKey = (this.#customKeyOf(name) ?? []).filter((each) =>
         state.columns.some((column) => column.name === each),
       );
+      const { isWritten } = this.#alterationChecks(table);
+      const omitted = state.columns.filter((column) => !isWritten(column)).map(({ position }) => position);
       const mark = {
         ...tableFingerprintOf(state, earlier),
+        ...(omitted.length > 0 && { omitted }),
         customKey,
         publication: publisher.publication?.version,
       };

@@ -23,6 +23,8 @@ export interface TableFingerprint {
   readonly placement?: string | null;
   /** Also those that were dropped, since a sink keeps their values. */
   readonly columns: readonly ColumnMark[];
+  /** The positions of the columns that records do not have. */
+  readonly omitted?: readonly number[];
   /** See `TypeVersion.entries`. By the ids of its columns' types. */
   readonly types?: Readonly<Record<number, readonly string[] | undefined>>;
   /** The positions of the key's columns. */
@@ -88,8 +90,12 @@ export function tableFingerprintOf(
   };
 }
 
-function columnMark({ position, name, typeId, typeModifier, isFilled, version }: CatalogColumn): ColumnMark {
-  return [position, name, typeId, typeModifier, isFilled ? null : version];
+/** Its values are computed when they are read, so they change without a rewrite. */
+const isVirtual = ({ isGenerated, isFilled }: CatalogColumn): boolean => isGenerated && isFilled;
+
+function columnMark(column: CatalogColumn): ColumnMark {
+  const { position, name, typeId, typeModifier, isFilled, version } = column;
+  return [position, name, typeId, typeModifier, isFilled && !isVirtual(column) ? null : version];
 }
 
 /** The levels of a partition that were created or attached since the fingerprint was taken. */
@@ -144,6 +150,20 @@ function hasNewFiles(earlier: TableFingerprint, table: PostgresTableInfo): boole
   return table.fileId !== earlier.fileId || partitionsWithNewFiles(earlier, table.partitions).length > 0;
 }
 
+/** `integer` becomes `oid` without a rewrite, although negative numbers get another value. */
+const oidTypeId = 26;
+
+/** Whether ALTER COLUMN may have changed the stored values of a column that the fingerprint has. */
+function isColumnRewritten(earlier: TableFingerprint, table: PostgresTableInfo, column: ColumnMark): boolean {
+  const [position, , typeId, typeModifier, version] = column;
+  const [, , oldType, oldModifier, oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
+  if (!hasNewFiles(earlier, table)) return oldType !== typeId && [oldType, typeId].includes(oidTypeId);
+  if (oldType !== typeId || oldModifier !== typeModifier) return true;
+  if (oldVersion !== null) return oldVersion !== version;
+  const withRows = table.isPartitioned ? table.partitions : [table];
+  return version !== null && relationsRewrittenByAlter(earlier, withRows).length > 0;
+}
+
 /** Whether ALTER TYPE has changed the text of stored values. */
 function isTypeAltered(
   earlier: TableFingerprint,
@@ -169,12 +189,12 @@ export function isKeyRedefined(
   };
   const before = keyOf(earlier, earlier.customKey ?? customKey);
   const now = keyOf(tableFingerprintOf(current, earlier), customKey);
-  const isRewritten = hasNewFiles(earlier, current.table);
-  const isSame = ([position, name, typeId, typeModifier, version]: ColumnMark, index: number): boolean => {
-    const [oldPosition, oldName, oldType = 0, oldModifier, oldVersion] = before[index] ?? [];
+  const isSame = (column: ColumnMark, index: number): boolean => {
+    const [position, name, typeId, typeModifier] = column;
+    const [oldPosition, oldName, oldType = 0, oldModifier] = before[index] ?? [];
     if (oldPosition !== position || oldName !== name || isTypeAltered(earlier, current, typeId)) return false;
     const isSameType = oldType === typeId && oldModifier === typeModifier;
-    if (isRewritten) return isSameType && (oldVersion ?? version) === version;
+    if (isColumnRewritten(earlier, current.table, column)) return false;
     return isSameType || (textTypeIds.has(oldType) && textTypeIds.has(typeId));
   };
   return before.length !== now.length || !now.every(isSame);
@@ -210,15 +230,17 @@ export async function describeTableAlteration(
     if (event !== undefined && !(await isEmpty(partition))) return `the partition ${partition.table} was ${event}`;
   }
   const isRewritten = hasNewFiles(earlier, table);
-  for (const { position, name, typeId, typeModifier, isFilled, version } of columns.filter(isWritten)) {
-    const [, oldName, oldType, oldModifier, oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
+  for (const column of columns.filter(isWritten)) {
+    const { position, name, typeId, isFilled, version } = column;
+    const [, oldName, , , oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
     if (oldName === undefined) {
       const isReplacement = earlier.columns.some(([, former]) => former === name);
       if (isFilled || isReplacement || isRewritten) return `the column ${name} was added`;
     } else if (oldName !== name) return `the column ${oldName} was renamed`;
     else if (isTypeAltered(earlier, current, typeId)) return `the type of the column ${name} was altered`;
-    else if (isRewritten && (oldType !== typeId || oldModifier !== typeModifier || (oldVersion ?? version) !== version))
-      return `the column ${name} was rewritten`;
+    else if (isColumnRewritten(earlier, table, columnMark(column))) return `the column ${name} was rewritten`;
+    else if (isVirtual(column) && (oldVersion ?? version) !== version) return `the column ${name} was altered`;
+    else if (earlier.omitted?.includes(position)) return `the column ${name} was excluded`;
   }
   return undefined;
 }
