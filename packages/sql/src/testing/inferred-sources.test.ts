@@ -45,6 +45,42 @@ test("a stream whose Protobuf key would hide a field reads and writes the field,
   }
 });
 
+test("a stream with given formats gets no key column from the key's schema, and CREATE warns", async (context) => {
+  const defaults = "SET 'ksql.persistence.default.format.key'='AVRO'; SET 'ksql.persistence.default.format.value'='AVRO';";
+  for (const create of [
+    "CREATE STREAM t (a INT, b INT) WITH (KAFKA_TOPIC='t', FORMAT='AVRO');",
+    "CREATE STREAM t (a INT, b INT) WITH (KAFKA_TOPIC='t', KEY_FORMAT='AVRO', VALUE_FORMAT='JSON');",
+    "CREATE STREAM t WITH (KAFKA_TOPIC='t', FORMAT='AVRO');",
+    "CREATE OR REPLACE STREAM t WITH (KAFKA_TOPIC='t', KEY_FORMAT='AVRO', VALUE_FORMAT='AVRO');",
+    `${defaults} CREATE STREAM t WITH (KAFKA_TOPIC='t');`,
+  ]) {
+    const service = open(context);
+    await registerRecord(service, "key", { id: "int" });
+    await registerRecord(service, "value", { a: "int", b: "int" });
+    await executeStatements(service, `${create} INSERT INTO t VALUES (7, 8);`);
+    assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), ["[7,8]"]);
+    assert.match(await warningsOf(service), /no key column/);
+  }
+});
+
+test("a stream without VALUE_FORMAT, or with a property of its key, infers the key and keeps it when replaced", async (context) => {
+  for (const properties of [
+    "",
+    ", KEY_FORMAT='AVRO'",
+    ", FORMAT='AVRO', KEY_SCHEMA_ID=1",
+    ", FORMAT='AVRO', KEY_SCHEMA_FULL_NAME='K'",
+    ", FORMAT='AVRO', WINDOW_TYPE='SESSION'",
+  ]) {
+    const service = open(context);
+    await registerTestSerializer(service, "t-key", "AVRO", '"int"');
+    await registerRecord(service, "value", { n: "int" });
+    await executeStatements(service, `CREATE STREAM t WITH (KAFKA_TOPIC='t'${properties});`);
+    await executeStatements(service, "CREATE OR REPLACE STREAM t WITH (KAFKA_TOPIC='t', FORMAT='AVRO');");
+    assert.deepEqual(columnsOf(service), ["ROWKEY INTEGER", "N INTEGER"]);
+    assert.equal(await warningsOf(service), "");
+  }
+});
+
 test("a table whose Protobuf key hides a field reports a different value", async (context) => {
   const service = open(context);
   await writeDifferentIds(service);
