@@ -1,6 +1,10 @@
 /** Statements with given formats, whose keys and columns come from the registry. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { silentLogger } from "@samsa/env";
+import { createSimulation } from "@samsa/env/simulated";
+import { withRegistrySubjects } from "../catalogue/define-source.ts";
+import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
 import { findColumnWarnings } from "../service/schemas/column-warnings.ts";
 import { formatSqlType } from "../values/sql-type.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
@@ -46,7 +50,8 @@ test("a stream whose Protobuf key would hide a field reads and writes the field,
 });
 
 test("a stream with given formats gets no key column from the key's schema, and CREATE warns", async (context) => {
-  const defaults = "SET 'ksql.persistence.default.format.key'='AVRO'; SET 'ksql.persistence.default.format.value'='AVRO';";
+  const defaults =
+    "SET 'ksql.persistence.default.format.key'='AVRO'; SET 'ksql.persistence.default.format.value'='AVRO';";
   for (const create of [
     "CREATE STREAM t (a INT, b INT) WITH (KAFKA_TOPIC='t', FORMAT='AVRO');",
     "CREATE STREAM t (a INT, b INT) WITH (KAFKA_TOPIC='t', KEY_FORMAT='AVRO', VALUE_FORMAT='JSON');",
@@ -148,4 +153,30 @@ test("a text with more digits than its time field is reported when it is written
     ),
     ["A,123456", "A,1234567", "B,1234567"],
   );
+});
+
+test("a key of PROTOBUF_NOSR is not inferred as text, although its bytes are printable", async (context) => {
+  const service = open(context);
+  await executeStatements(
+    service,
+    `CREATE STREAM s (id VARCHAR KEY, n INT) WITH (KAFKA_TOPIC='t', KEY_FORMAT='PROTOBUF_NOSR', VALUE_FORMAT='JSON');
+    INSERT INTO s VALUES ('123e4567-e89b-12d3-a456-426614174000', 1);`,
+  );
+  await assert.rejects(executeStatements(service, "CREATE TABLE t WITH (KAFKA_TOPIC='t');"), /needs a key/);
+});
+
+test("a stream without a key column has no warning about its key format on a server without a registry", async (context) => {
+  const service = open(context);
+  await executeStatements(
+    service,
+    "CREATE STREAM t (n INT) WITH (KAFKA_TOPIC='t', KEY_FORMAT='AVRO', VALUE_FORMAT='JSON');",
+  );
+  const source = service.catalogue.sources.get("T");
+  assert(source !== undefined);
+  const registry = new RemoteRegistry(undefined, {
+    world: createSimulation({ seed: 1 }).world("sql"),
+    logger: silentLogger,
+  });
+  const unconnected = { ...source, ...withRegistrySubjects(source, "t", { registry }) };
+  assert.deepEqual(await findColumnWarnings(unconnected, registry, async () => []), []);
 });

@@ -24,8 +24,8 @@ export async function findColumnWarnings(
   recordsOf: RecordsOf,
 ): Promise<string[]> {
   const ofValues = await valueWarnings(source, registry, recordsOf);
-  const subject = columnsWithRole(source, "key").length === 0 ? source.keyFormat.schemas : undefined;
-  if ((await subject?.current()) === undefined) return ofValues;
+  const mayMissKeys = registry.isConfigured && columnsWithRole(source, "key").length === 0;
+  if (!mayMissKeys || (await source.keyFormat.schemas?.current()) === undefined) return ofValues;
   return [
     ...ofValues,
     `${source.name} has no key column, so it does not read the keys of ${source.topic}, and INSERT writes none. List a KEY column, or omit the formats to infer it.`,

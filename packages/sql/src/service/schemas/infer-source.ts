@@ -198,8 +198,9 @@ async function keyOf(
   const isTyped = envelope !== undefined && columns.some((each) => isKey(each) && each.dataType.type !== "VARCHAR");
   const isText = found?.format === "JSON" && !name && !isTyped && !header?.key && !/^(["{]|null$)/.test(`${bytes}`);
   if (found === undefined || isText) {
+    // A Protobuf message without a schema id begins with a line feed if its first field is a string.
     const isString =
-      (name ?? "KAFKA") === "KAFKA" && bytes !== undefined && tryDecodePrintableText(bytes) !== undefined;
+      (name ?? "KAFKA") === "KAFKA" && bytes && tryDecodePrintableText(bytes)?.startsWith("\n") === false;
     return isString ? { format: "KAFKA", columns: [{ name: keyName, type: varcharType }] } : undefined;
   }
   const { format, type, plain } = found;
