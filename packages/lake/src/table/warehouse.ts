@@ -11,6 +11,8 @@ export interface WarehouseOptions {
 
 /** No topic can have this name. */
 const checkName = "~check";
+/** Each other node deletes the object after its own check, which can be between two writes. */
+const checkWritesMax = 10;
 
 export class Warehouse {
   readonly url: string;
@@ -48,13 +50,12 @@ export class Warehouse {
   async #checkOnce(): Promise<void> {
     const url = `${this.url}/${checkName}`;
     const bytes = Buffer.from("Samsa checks that the store accepts its requests.\n");
-    await this.writeNew(url, bytes);
-    if (await this.writeNew(url, bytes))
-      throw new ObjectStoreError(
-        "refused",
-        `${this.location} replaces existing objects although the request has If-None-Match: *, so tables would lose rows`,
-      );
-    await this.delete([url]);
+    for (let writes = 0; writes < checkWritesMax; writes++)
+      if (!(await this.writeNew(url, bytes))) return this.delete([url]);
+    throw new ObjectStoreError(
+      "refused",
+      `${this.location} replaces existing objects although the request has If-None-Match: *, so tables would lose rows`,
+    );
   }
 
   /** Rejects with `ObjectStoreError`, like all functions here. */
