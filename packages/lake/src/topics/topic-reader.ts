@@ -25,6 +25,8 @@ export interface TopicReadResult {
   readonly positions?: PartitionPositions;
 }
 
+type FetchResponse = Awaited<ReturnType<typeof fetchOnce>>;
+
 interface PartitionRead {
   readonly partition: number;
   readonly position: PartitionPosition;
@@ -53,6 +55,8 @@ const fieldBytes = 16;
 const requestBytes = { min: 64 * 1024, max: 4 * 1024 * 1024 };
 const responseMsMax = 30_000;
 const startOffsetsMsMax = 5000;
+/** The client repeats a request after a storage error, so that can end as a timeout of any step. */
+const storageCodes: readonly string[] = ["KAFKA_STORAGE_ERROR", "TIMED_OUT"];
 /** A broker responds without records while it waits for remote storage. */
 export const emptyReads = { max: 20, pauseMs: 250 };
 
@@ -136,9 +140,16 @@ export class TopicReader {
     field: "offset" | "timestamp",
   ): Promise<ReadonlyMap<number, number>> {
     const values = new Map<number, number>();
-    for (const found of await this.#kafka.admin().records.offsets(await this.partitions(), at)) {
-      if (found.error !== undefined) throw found.error;
-      if (found.offset >= 0) values.set(found.partition, found[field]);
+    const partitions = await this.partitions();
+    try {
+      for (const found of await this.#kafka.admin().records.offsets(partitions, at)) {
+        if (found.error !== undefined) throw found.error;
+        if (found.offset >= 0) values.set(found.partition, found[field]);
+      }
+    } catch (error) {
+      if (at === "earliest" || !KafkaError.is(error) || !storageCodes.includes(error.code)) throw error;
+      const message = `The search by timestamp in ${this.#topic.topic} fails. Remote storage may be unavailable or damaged; see the broker's log.`;
+      throw new KafkaError(error.code, message, { cause: error });
     }
     return values;
   }
@@ -255,7 +266,8 @@ export class TopicReader {
       });
       const fetched = response.records;
       gapEnd = findEndOfLastOffsetGap(response.bytes, offset) ?? gapEnd;
-      for (let taken = fetched.take(); taken.length > 0; taken = fetched.take()) {
+      const take = () => (isApplied ? takeIntactRecords(fetched) : fetched.take());
+      for (let taken = take(); taken.length > 0; taken = take()) {
         for (const record of taken) {
           if (scan?.(partition, record) !== true) {
             const preparation = decoder.prepare(record);
@@ -280,7 +292,7 @@ export class TopicReader {
     partition: number,
     { offset, leaderEpoch }: PartitionPosition,
     { bytesMax, isApplied }: { readonly bytesMax: number; readonly isApplied: boolean },
-  ): Promise<Awaited<ReturnType<typeof fetchOnce>> | undefined> {
+  ): Promise<FetchResponse | undefined> {
     const { cluster } = this.#kafka;
     const { topic, topicId } = this.#topic;
     const request = { topicId, currentLeaderEpoch: leaderEpoch, isReadCommitted: true, bytesMax };
@@ -291,10 +303,22 @@ export class TopicReader {
         const response = await fetchOnce(cluster, { topic, partition, offset }, { ...request, deadline });
         if (!isApplied || response.bytes.length > 0) return response;
       } catch (error) {
-        if (isApplied && KafkaError.is(error) && error.code === "CORRUPT_MESSAGE") return undefined;
+        if (isApplied && isDamage(error)) return undefined;
         throw error;
       }
     }
     throw emptyReadError(topic, partition, offset);
   }
 }
+
+/** A broker does not check CRCs when it reads, so the client can be the one that finds the damage. */
+function takeIntactRecords(fetched: FetchResponse["records"]): readonly RawRecord[] {
+  try {
+    return fetched.take();
+  } catch (error) {
+    if (isDamage(error)) return [];
+    throw error;
+  }
+}
+
+const isDamage = (error: unknown): boolean => KafkaError.is(error) && error.code === "CORRUPT_MESSAGE";

@@ -1,6 +1,6 @@
 /** A table that continues after its topic was no table for a while, so that compaction and retention did not wait. */
 import assert from "node:assert/strict";
-import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, mock, test } from "node:test";
@@ -407,6 +407,22 @@ test("a deleted key stays deleted in an Iceberg table when an older record arriv
   await producer.send(topic, { partition: 1, key: "a", value: "{}", timestamp });
   assert.deepEqual((await writeTable(topic)).warnings, []);
   assert(!(await hasKey(topic, "a")));
+});
+
+test("an Iceberg table accepts a late record with a warning if the batch with its key's tombstone has a wrong CRC", async () => {
+  const [topic, timestamp] = ["damaged-tombstone", Date.now() - 60_000];
+  await admin.topics.create([{ name: topic, partitions: 2 }]);
+  for (const [index, key] of ["b", "c", "marked", "d"].entries())
+    await producer.send(topic, { partition: 0, key, value: null, timestamp: timestamp + 1000 * index });
+  await writeTable(topic);
+  await moveToRemoteStorage(topic);
+  const [path = ""] = globSync(join(remoteFolder, `${topic}-*/0/*00-*.log`));
+  writeFileSync(path, readFileSync(path, "latin1").replace("marked", "MARKED"), "latin1");
+  await producer.send(topic, { partition: 1, key: "marked", value: "{}", timestamp });
+  const { problem, warnings } = await writeTable(topic);
+  assert.equal(problem, null);
+  assert.match(warnings.join(), /deleted keys/);
+  assert(await hasKey(topic, "marked"));
 });
 
 for (const isDamaged of [false, true])
