@@ -65,7 +65,7 @@ export class RecordAppender {
   /** Empty if each record is a row. */
   readonly #keys: KeyIndex;
   readonly #order = new CrossPartitionRecordOrderer();
-  /** The names of columns, each with a wider type that it cannot get. */
+  /** Columns, each with a wider type that it cannot get. */
   readonly #refusedTypes = new Set<string>();
   /** Lowered while the unchanged values of the records are too large for one commit. */
   #rowsMax = Number.POSITIVE_INFINITY;
@@ -79,11 +79,6 @@ export class RecordAppender {
   /** The number of keys in memory. */
   get keys(): number {
     return this.#keys.size;
-  }
-
-  /** Must be called when the table is replaced. */
-  reset(): void {
-    this.#refusedTypes.clear();
   }
 
   /**
@@ -213,15 +208,16 @@ export class RecordAppender {
   async #widen(version: TableVersion, records: readonly DecodedRecord[], listed: FieldTypes): Promise<boolean> {
     const { versions, random, clock } = this.#options;
     const { metadata } = version;
-    const types = findWiderColumnTypes(currentSchema(metadata).fields, records, {
-      mapping: typeMappingVersionOf(metadata),
-      listed,
-    });
-    for (const [name, type] of types) if (this.#refusedTypes.has(`${type} ${name}`)) types.delete(name);
+    const { fields } = currentSchema(metadata);
+    const types = findWiderColumnTypes(fields, records, { mapping: typeMappingVersionOf(metadata), listed });
+    // Any node can rebuild the table. It gets a new UUID then, or new column ids in another catalog.
+    const refusalOf = (name: string) =>
+      `${metadata["table-uuid"]} ${fields.find((column) => column.name === name)?.id} ${types.get(name)}`;
+    for (const name of types.keys()) if (this.#refusedTypes.has(refusalOf(name))) types.delete(name);
     if (types.size === 0) return false;
     const access = { warehouse: versions.warehouse, random, versions };
     for (const name of await widenColumns(access, version, types, clock.nowMs()))
-      this.#refusedTypes.add(`${types.get(name)} ${name}`);
+      this.#refusedTypes.add(refusalOf(name));
     return true;
   }
 }

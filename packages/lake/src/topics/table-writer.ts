@@ -167,7 +167,6 @@ export class TableWriter {
   /** Begins again with an empty table, which gets all records that the topic still has. */
   replace({ upgrade }: { readonly upgrade: boolean }): Promise<void> {
     return this.#exclusively(async () => {
-      this.#appender.reset();
       const starts = await this.#reader.availableStartOffsets();
       for (let conflicts = 0; ; conflicts++) {
         try {

@@ -472,6 +472,26 @@ test("a rebuild of an Iceberg table succeeds if another node commits meanwhile",
   assert.equal((await writeTable(topic, { rebuild: true, versions: new OvertakenVersions(warehouse, topic) })).rows, 1);
 });
 
+test("a column that could not get a wider type gets it after another node has rebuilt its Iceberg table", async (context) => {
+  const topic = "widened";
+  const [created] = await admin.topics.create([{ name: topic, partitions: 1 }]);
+  const options = { world, kafka, values: jsonOnlyValueReader, commitIntervalMs: 1_000_000, committed: () => {} };
+  const tables = new TableService({ ...options, versionsOf: () => new FileMetadataStore(warehouse, topic) });
+  context.after(() => tables.close());
+  tables.setTopics([{ topic, topicId: created?.id ?? "", name: topic, isLed: false, isLatest: true }]);
+  const typeAfter = async (price: string) => {
+    await producer.send(topic, { value: `{"price":${price}}` });
+    await tables.loadForReader(topic);
+    return (await tables.state(topic))?.columns.find(({ name }) => name === "price")?.type;
+  };
+  await typeAfter("9007199254740993");
+  assert.equal(await typeAfter("1.5"), "long");
+  await typeAfter("1");
+  await admin.records.delete([{ topic, partition: 0, offset: 2 }]);
+  await writeTable(topic, { rebuild: true });
+  assert.equal(await typeAfter("2.5"), "double");
+});
+
 test("an Iceberg table in a cluster warns of lost tombstones if its rebuild outlasts delete.retention.ms", async () => {
   const topic = "rebuilt";
   await admin.topics.create([{ name: topic, partitions: 40 }]);
