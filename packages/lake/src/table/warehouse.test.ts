@@ -1,3 +1,4 @@
+/** The check of a store that several nodes share. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MemoryObjectStore } from "../testing/memory-store.ts";

@@ -1,3 +1,4 @@
+/** The errors that a table reports when it cannot read its topic. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Kafka, KafkaError } from "@samsa/client";
