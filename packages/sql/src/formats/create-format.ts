@@ -102,7 +102,7 @@ function refuseMaps(columns: readonly FormatColumn[]): void {
   );
 }
 
-function hasMap(type: SqlType): boolean {
+export function hasMap(type: SqlType): boolean {
   if (type.kind === "ARRAY") return hasMap(type.items);
   if (type.kind === "STRUCT") return type.fields.some((field) => hasMap(field.type));
   return type.kind === "MAP";

@@ -49,15 +49,14 @@ test("a stream whose Protobuf key would hide a field reads and writes the field,
   }
 });
 
-test("a stream with given formats gets no key column from the key's schema, and CREATE warns", async (context) => {
+test("a stream with listed columns and given formats gets no key column from the key's schema, and CREATE warns", async (context) => {
   const defaults =
     "SET 'ksql.persistence.default.format.key'='AVRO'; SET 'ksql.persistence.default.format.value'='AVRO';";
   for (const create of [
     "CREATE STREAM t (a INT, b INT) WITH (KAFKA_TOPIC='t', FORMAT='AVRO');",
     "CREATE STREAM t (a INT, b INT) WITH (KAFKA_TOPIC='t', KEY_FORMAT='AVRO', VALUE_FORMAT='JSON');",
-    "CREATE STREAM t WITH (KAFKA_TOPIC='t', FORMAT='AVRO');",
-    "CREATE OR REPLACE STREAM t WITH (KAFKA_TOPIC='t', KEY_FORMAT='AVRO', VALUE_FORMAT='AVRO');",
-    `${defaults} CREATE STREAM t WITH (KAFKA_TOPIC='t');`,
+    "CREATE OR REPLACE STREAM t (a INT, b INT) WITH (KAFKA_TOPIC='t', KEY_FORMAT='AVRO', VALUE_FORMAT='AVRO');",
+    `${defaults} CREATE STREAM t (a INT, b INT) WITH (KAFKA_TOPIC='t');`,
   ]) {
     const service = open(context);
     await registerRecord(service, "key", { id: "int" });
@@ -68,10 +67,11 @@ test("a stream with given formats gets no key column from the key's schema, and 
   }
 });
 
-test("a stream without VALUE_FORMAT, or with a property of its key, infers the key and keeps it when replaced", async (context) => {
+test("a stream without listed columns infers the key, and keeps it when replaced", async (context) => {
   for (const properties of [
     "",
     ", KEY_FORMAT='AVRO'",
+    ", FORMAT='AVRO'",
     ", FORMAT='AVRO', KEY_SCHEMA_ID=1",
     ", FORMAT='AVRO', KEY_SCHEMA_FULL_NAME='K'",
     ", FORMAT='AVRO', WINDOW_TYPE='SESSION'",

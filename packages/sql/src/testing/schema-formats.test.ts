@@ -165,7 +165,7 @@ test("key schemas are inferred, and keys are equal regardless of their schema id
   ];
   await executeStatements(
     service,
-    `CREATE STREAM s WITH (KAFKA_TOPIC = 't');
+    `CREATE STREAM s WITH (KAFKA_TOPIC = 't', FORMAT = 'AVRO');
     CREATE TABLE page_sums AS SELECT ROWKEY, SUM(n) AS n FROM s GROUP BY ROWKEY;
     CREATE TABLE pairs AS SELECT ROWKEY, n, COUNT(*) AS c FROM s GROUP BY ROWKEY, n;`,
   );

@@ -28,7 +28,7 @@ export async function findColumnWarnings(
   if (!mayMissKeys || (await source.keyFormat.schemas?.current()) === undefined) return ofValues;
   return [
     ...ofValues,
-    `${source.name} has no key column, so it does not read the keys of ${source.topic}, and INSERT writes none. List a KEY column, or omit the formats to infer it.`,
+    `${source.name} has no key column, so it does not read the keys of ${source.topic}, and INSERT writes none. List a KEY column, or omit the columns and formats to infer it.`,
   ];
 }
 

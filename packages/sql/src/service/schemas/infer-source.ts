@@ -5,7 +5,7 @@
 import { type Field, isPlainObject, type Type } from "@samsa/values";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { DefaultFormats } from "../../catalogue/define-source.ts";
-import { isRegistryFormat } from "../../formats/create-format.ts";
+import { hasMap, isRegistryFormat } from "../../formats/create-format.ts";
 import {
   hasMongoDocumentStrings,
   mongoDocumentStringsErrorText,
@@ -70,10 +70,11 @@ async function completed(
   const guessesKey = isOpen || (create.kind === "TABLE" && needsValues && !hasKeys);
   const keyFormat = given.keyFormat ?? (guessesKey ? undefined : formats.key);
   const old = create.isReplacing && !isOpen ? context.catalogue.sources.get(create.name.name) : undefined;
-  // A stream that is valid without key columns gets none: they would shift the values of INSERT and SELECT *.
+  // Such a stream is valid and writable without key columns, so its keys cause neither a refusal nor an ENVELOPE.
   const isKeyOptional =
     create.kind === "STREAM" && !isOpen && (given.window ?? given.keySchemaId ?? given.keyFullName) === undefined;
-  const staysKeyless = old === undefined ? isKeyOptional : columnsWithRole(old, "key").length === 0;
+  // A key before the listed columns would shift the values of INSERT and SELECT *.
+  const staysKeyless = old === undefined ? isKeyOptional && hasValues : columnsWithRole(old, "key").length === 0;
   const needsKeys =
     keyFormat === undefined ? guessesKey : !hasKeys && !staysKeyless && (guessesKey || isRegistryFormat(keyFormat));
   if (topic === undefined || formats.registry === undefined || !(needsValues || needsKeys)) return create;
@@ -88,8 +89,11 @@ async function completed(
   let envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
   const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope);
   const inferKey = () => keyOf(create, types, { ...given, ...(keyFormat && { keyFormat }) }, envelope, all);
-  let key = needsKeys ? await inferKey() : undefined;
-  if (needsKeys && !hasKeys && envelope === undefined) {
+  const skipsKey = needsKeys && isKeyOptional && !(await types.hasPlainKeysOf(keyFormat));
+  let key = needsKeys && !skipsKey ? await inferKey() : undefined;
+  if (isKeyOptional) {
+    if (key?.columns.some(({ name, type }) => hasColumn(all, name) || hasMap(type))) key = undefined;
+  } else if (needsKeys && !hasKeys && envelope === undefined) {
     // Only an ENVELOPE reads the payload of a key, and compares a key column with the field that it hides.
     const hasPayload = !isOpen && (await types.of("key", { name: keyFormat }))?.hasPayload === true;
     if (hasPayload || key?.columns.some(({ name }) => hasColumn(all, name))) {

@@ -72,6 +72,12 @@ export class TopicTypeDetector {
     return name === undefined || name === "JSON" ? this.#ofJson(part) : undefined;
   }
 
+  /** False if the keys are windowed, or if their subject has a schema of another format. */
+  async hasPlainKeysOf(format: FormatName | undefined): Promise<boolean> {
+    const stored = await this.#registry.latest(`${this.#topic}-key`);
+    return this.header?.window === undefined && (stored === undefined || formatOfSchema(stored) === format);
+  }
+
   async #ofRegistry(
     part: RecordPart,
     given: DeclaredFormat,
