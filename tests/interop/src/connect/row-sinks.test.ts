@@ -382,6 +382,14 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await worker.daemon.printed(/The index piped cannot be read by id/);
   },
 
+  async "the status says that a truncation misses the documents which the filter of an alias hides"() {
+    await search("PUT", "sifted-1", { aliases: { sifted: { filter: { term: { changes: 1 } } } } });
+    await send("db.sifted", [row(1), row(2, 1), { op: "t" }, row(3)]);
+    await add("sifted", "opensearch", "db.sifted");
+    await eventuallyEquals(() => copies.rowsInSearch("sifted-1"), ["1 0", "3 0"]);
+    await statusMatches(worker, "sifted", /^RUNNING .* alias sifted has a filter/);
+  },
+
   async "an ingest pipeline that leaves documents in their place is not reported, also behind an alias"() {
     await search("PUT", "_ingest/pipeline/empty", { processors: [] });
     await search("PUT", "passed-1", { settings: { final_pipeline: "empty" }, aliases: { passed: {} } });

@@ -313,6 +313,10 @@ class SearchWriter {
     }
     const version = documentVersionOf(await index.generationOf(record), record.offset);
     index.reportIfChangesCanMiss(this.#store.report);
+    if (await this.#api.isFilteredAlias(index.name))
+      this.#report(
+        `The table of ${record.topic} was truncated or is read again, but the alias ${index.name} has a filter, so its index keeps the earlier rows that do not match it. Delete their documents, and let the sink write to the index.`,
+      );
     const others = (await index.topics()).filter((topic) => topic !== record.originalTopic);
     const partitions = this.#context.kafka.cluster.metadata.topics.get(record.originalTopic)?.partitions.length;
     const offsetOf = await index.offsetReader(record);

@@ -104,6 +104,18 @@ export class OpenSearchApi {
     return status === missing ? {} : (parseRoundedJson(text) as Record<string, { mappings?: IndexMapping }>);
   }
 
+  /** False if the user may not read aliases. The server responds with 404 if the name is that of an index. */
+  async isFilteredAlias(name: string): Promise<boolean> {
+    try {
+      const { text } = await this.#request("GET", `_alias/${encodeURIComponent(name)}`);
+      const indexes = JSON.parse(text) as Record<string, { aliases?: Record<string, { filter?: unknown }> }>;
+      return Object.values(indexes).some(({ aliases }) => aliases?.[name]?.filter !== undefined);
+    } catch (error) {
+      if (error instanceof RequestRefused) return false;
+      throw error;
+    }
+  }
+
   /** Replaces `_meta` as a whole. */
   async setMeta(index: string, meta: DocumentFields): Promise<void> {
     await this.#request("PUT", `${encodeURIComponent(index)}/_mapping`, JSON.stringify({ _meta: meta }));
