@@ -15,6 +15,7 @@ import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { valueToTextBytes } from "../../converters/value-text.ts";
+import { serializeOrRefuse } from "../serialize-or-refuse.ts";
 import { escapeCsvFormula, unescapeCsvFormula } from "./csv-formulas.ts";
 import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
 import {
@@ -85,7 +86,8 @@ function fileSinkFor(defaultFormat: "auto" | FileFormat): SinkConnector {
       const format = resolveFileFormat(config.format, path);
       await (await files.open(path, "write")).close();
       if (format === "csv") return openCsv(context, path, config.columns, parseDelimiter(config.delimiter));
-      const lineOf = format === "json" ? jsonLine : textLine;
+      const serialize = format === "json" ? jsonLine : textLine;
+      const lineOf = (record: SinkRecord): Buffer => serializeOrRefuse(record, () => serialize(record));
       return { write: (records) => withFile(context, path, (append) => append(Buffer.concat(records.map(lineOf)))) };
     },
   });
@@ -199,7 +201,7 @@ function openCsv(
           record,
           `The record has the field ${other}, but ${path} has only the columns ${columns.join(", ")}. Set columns to some of these, or choose another file.`,
         );
-      return columns.map((name) => cellOf(record, name));
+      return serializeOrRefuse(record, () => columns.map((name) => cellOf(record, name)));
     });
     // Records without fields have no text, and cannot give the file its header.
     if (columns.length === 0) return;

@@ -332,6 +332,14 @@ test("the CSV file sink refuses a chosen column that the file lacks, and a file 
   await assert.rejects(async () => wide.write([recordOf({ id: 1 })]), /see line 2 .*choose another file/);
 });
 
+test("a value that is nested too deeply is a bad record of the file sink", async () => {
+  const record = recordOf({ lists: JSON.parse("[".repeat(150) + "]".repeat(150)) });
+  for (const file of ["deep.json", "deep.csv", "deep.txt"]) {
+    const sink = await openSink({ file });
+    await assert.rejects(async () => sink.write([record]), { name: "RecordRefused", message: /levels deep/ });
+  }
+});
+
 test("a restarted file source keeps using a CSV file's header, even if appended rows look like another layout", async () => {
   save("growing.csv", "name\nAda\na;b\nBob\n");
   const { offset } = await read({ file: "growing.csv" });

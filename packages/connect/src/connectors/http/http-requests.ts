@@ -1,9 +1,10 @@
 /** Records as HTTP requests. */
 import { printJson } from "@samsa/values";
-import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
+import type { SinkRecord } from "../../connector/index.ts";
 import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
+import { serializeOrRefuse } from "../serialize-or-refuse.ts";
 
 export interface HttpContent {
   readonly body: string | Uint8Array<ArrayBuffer>;
@@ -55,12 +56,10 @@ export function buildRequestBody(
 
 function jsonOf(record: SinkRecord, format: HttpBodyFormat): string {
   const { originalTopic: topic, partition, offset, timestampMs: timestamp } = record;
-  try {
+  return serializeOrRefuse(record, () => {
     const value = toJsonValue(record.value.schema, record.value.value, "NUMERIC");
     if (format === "value") return printJson(value);
     const key = toJsonValue(record.key.schema, record.key.value, "NUMERIC");
     return printJson({ id: idempotencyKey([record]), topic, partition, offset, timestamp, key, value });
-  } catch (error) {
-    throw new RecordRefused(record, `The record cannot be written as JSON: ${String(error)}`, { cause: error });
-  }
+  });
 }

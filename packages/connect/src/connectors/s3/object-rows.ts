@@ -7,6 +7,7 @@ import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { escapeCsvFormula } from "../files/csv-formulas.ts";
+import { serializeOrRefuse } from "../serialize-or-refuse.ts";
 import { isCsvFormat, type S3Settings } from "./settings.ts";
 
 export interface S3ObjectFormat {
@@ -39,7 +40,7 @@ export function createS3ObjectFormat(config: S3Settings, key?: string): S3Object
   return {
     suffix: `${isTable ? ".csv" : ".json"}${isCompressed ? ".gz" : ""}`,
     rowOf(record) {
-      const row = written(record);
+      const row = serializeOrRefuse(record, () => written(record));
       if (isTable && !isPlainObject(row))
         throw new RecordRefused(record, "The record has no fields for the columns of a CSV file.");
       for (const cell of isTable ? Object.entries(row as Fields).flat() : [])

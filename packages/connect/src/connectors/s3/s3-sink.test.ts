@@ -160,6 +160,15 @@ test("the S3 sink writes no duplicate if a bad record follows the last record of
   );
 });
 
+test("a value that is nested too deeply is a bad record of the S3 sink", async () => {
+  const store = new MemoryStore();
+  await using worker = await opened(store);
+  await write(worker, "deep", [JSON.parse("[".repeat(150) + "]".repeat(150)), { id: 1 }]);
+  await worker.worker.configure("deep", { ...config, topics: "deep", "flush.size": "1", "errors.tolerance": "all" });
+  await waitUntil(worker.kafka, () => store.lines.length > 0);
+  assert.deepEqual(store.lines, ['{"id":1}']);
+});
+
 test("after an outage, the S3 sink writes its pending object without waiting for further records", async () => {
   const store = new MemoryStore();
   let isAway = true;
