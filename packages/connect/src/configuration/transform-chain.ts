@@ -11,6 +11,7 @@ import {
   type Transform,
   type TransformPlugin,
 } from "../transforms/index.ts";
+import { withoutFreeFormSchema } from "../transforms/structs.ts";
 import { findKeyChangingTransforms, type TransformStep } from "./key-transforms.ts";
 import { formatDidYouMeanHint } from "./nearest-name.ts";
 import { findPlugin } from "./plugins.ts";
@@ -123,14 +124,19 @@ export function createTransformChain(
     if (read.errors.length > 0) continue;
     const transform = made(`${prefix}type`, () => plugin.create(read.values, side, nowMs));
     if (transform === undefined) continue;
-    const apply: Transform =
-      condition === undefined
-        ? transform
-        : (record, report) => (condition(record) === negate ? record : transform(record, report));
+    const apply: Transform = (record, report) =>
+      condition?.(record) === negate ? record : withoutFreeFormSchemas(transform(record, report));
     steps.push({ apply, name: plugin.names[0], settings: read.values, hasSide: plugin.hasSides === true });
   }
   const keySteps = (record: ConnectRecord): unknown[] => findKeyChangingTransforms(steps, record);
   return { apply: chained(steps.map(({ apply }) => apply)), keySteps, hasCustomTransform, errors, definitions };
+}
+
+/** A transform can make a nested object the key or the value. */
+function withoutFreeFormSchemas(record: ConnectRecord | undefined): ConnectRecord | undefined {
+  if (record === undefined) return undefined;
+  const [key, value] = [withoutFreeFormSchema(record.key), withoutFreeFormSchema(record.value)];
+  return key === record.key && value === record.value ? record : { ...record, key, value };
 }
 
 function chained(steps: readonly Transform[]): Transform {

@@ -18,6 +18,7 @@ import {
   structWithFields,
   TransformedSchemaCache,
   withFields,
+  withoutFreeFormSchema,
   withRenamedFields,
 } from "./structs.ts";
 import {
@@ -67,7 +68,7 @@ const extractField = defineTransformPlugin({
         if (found.schema === undefined && data.schema !== undefined)
           throw new Error(`The record has no field ${config.field}.`);
         if (data.schema === undefined && value !== null && !Object.hasOwn(value, name)) report?.(missing);
-        data = found;
+        data = withoutFreeFormSchema(found);
       }
       return { ...record, [side]: data };
     };

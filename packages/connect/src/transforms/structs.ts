@@ -113,6 +113,12 @@ export function schemaOfField(schema: Schema | undefined, name: string): Schema 
   return withoutField(found);
 }
 
+/** The schema of a free-form object names no fields, so transforms would take its properties for missing. */
+export function withoutFreeFormSchema(data: Data): Data {
+  const { schema, value } = data;
+  return schema?.type === "map" && schema.logical?.kind === "json" ? { value } : data;
+}
+
 const bare = new WeakMap<SchemaField, Schema>();
 
 /** The schema of a field alone. It is the same object each time, since converters keep what they make of it. */

@@ -703,3 +703,38 @@ test("TimestampConverter counts the spaces that pad a number toward its width in
   for (const text of ["20240112  930", "2024 112 0930", " 20240112  0930"])
     assert.equal(written(convert(recordOf(text))), String(Date.UTC(2024, 0, 12, 9, 30)), text);
 });
+
+test("transforms find the properties of a free-form object that was extracted from a struct", () => {
+  const free: Schema = { type: "map", keys: { type: "string" }, logical: { kind: "json", encoding: "inline" } };
+  const record = {
+    ...recordOf(null),
+    value: {
+      schema: { type: "struct", fields: [{ ...free, field: "payload" }] } satisfies Schema,
+      value: { payload: { card: "4111" } },
+    },
+  };
+  const extracted = chainOf({ type: "ExtractField", field: "payload" })(record);
+  const unwrapped = chainOf({ type: "unwrap" })({
+    ...record,
+    value: {
+      schema: {
+        type: "struct",
+        name: "shop.Envelope",
+        fields: [
+          { ...free, field: "after" },
+          { ...text, field: "op" },
+        ],
+      },
+      value: { before: null, after: { card: "4111" }, source: {}, op: "c" },
+    },
+  });
+  assert.ok(extracted && unwrapped);
+  assert.equal(written(chainOf({ type: "MaskField", fields: "card" })(unwrapped)), '{"card":""}');
+  assert.equal(written(chainOf({ type: "MaskField", fields: "card" })(extracted)), '{"card":""}');
+  assert.equal(written(chainOf({ type: "Cast", spec: "card:int32" })(extracted)), '{"card":4111}');
+  assert.deepEqual(chainOf({ type: "ValueToKey", fields: "card" })(extracted)?.key.value, { card: "4111" });
+  assert.equal(
+    written(chainOf({ type: "ExtractField", field: "payload.card", "field.syntax.version": "V2" })(record)),
+    "4111",
+  );
+});
