@@ -392,6 +392,7 @@ class SinkTask {
       const headers: ConnectRecord["headers"][number][] = [];
       for (const { key, value } of consumed.headerList)
         if (key !== typesHeaderName) headers.push({ key, ...(await converters.header.fromBytes(topic, value)) });
+      for (const { loss } of headers) this.#reportLoss(topic, loss);
       const typesHeader = header(typesHeaderName);
       const typed = this.#types.apply(typesHeader, topic, key, value, consumed.key);
       this.#reportOtherPlaceholder(topic, typesHeader);

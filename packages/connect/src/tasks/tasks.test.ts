@@ -237,3 +237,18 @@ test("a Set that a custom transform returns reaches the sink as an array", async
   assert.deepEqual(values, [[{ tags: ["a"] }]]);
   for (const name of worker.names) await worker.delete(name);
 });
+
+test("a sink's status names what the header converter leaves out", async () => {
+  const header = { key: "place", value: { schema: { type: "struct", fields: [] }, payload: { city: "Oslo" } } };
+  const connectors = {
+    placed: once({ records: [{ value: { value: "a" }, headers: [header] }], offset: {} }),
+    places: sink({ config: {}, write: () => {} }),
+  };
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors });
+  const { worker, kafka } = opened;
+  await worker.configure("placed", { "connector.class": "placed", topic: "placed" });
+  assert.equal(await outcomeOf(opened, "placed", 1), undefined);
+  await worker.configure("places", { "connector.class": "places", topics: "placed", "header.converter": "json" });
+  await waitUntil(kafka, () => /such as city/.test(worker.storage.statuses.tasks("places").get(0)?.trace ?? ""));
+  for (const name of worker.names) await worker.delete(name);
+});
