@@ -27,6 +27,15 @@ for (const [replacesNull, expected] of [
   });
 }
 
+test("the JSON converter reports a property that its schema lacks within a map that is written as pairs", () => {
+  const converter = new JsonConverter({ hasSchemas: true, decimals: "BASE64", replacesNull: false });
+  const envelope = {
+    schema: { type: "map", keys: { type: "int32" }, values: schema },
+    payload: [[1, { city: "Oslo" }]],
+  };
+  assert.match(String(converter.fromBytes("t", Buffer.from(JSON.stringify(envelope))).loss), /such as city/);
+});
+
 const text = async (data: Data): Promise<string> => String(await plainConverter.toBytes("t", data));
 
 test("the default converter keeps non-JSON text unchanged, and keeps all digits of JSON numbers", async () => {

@@ -106,11 +106,15 @@ function lossCheck(given: AnnotatedType, traits: SchemaTraits, path: string): Fi
   }
   if (type.kind === "list" || type.kind === "map") {
     const find = lossCheck(type.kind === "list" ? type.items : type.values, traits, path);
-    if (find === undefined) return undefined;
+    const hasEntries = type.kind === "map" && type.encoding === "entries";
+    if (find === undefined && !hasEntries) return undefined;
+    const nullKey = `the null key of ${path || "their value"}, which becomes the text null`;
     return (plain) => {
       if (typeof plain !== "object" || plain === null) return undefined;
-      if (!Array.isArray(plain)) return firstOf(mapEntriesOf(plain), ([, value]) => find(value));
-      return firstOf(plain, (item) => find(type.kind === "list" ? item : item?.value));
+      if (!Array.isArray(plain)) return firstOf(mapEntriesOf(plain), ([, value]) => find?.(value));
+      if (hasEntries) return firstOf(plain, ({ key, value }) => (key === null ? nullKey : find?.(value)));
+      // JsonConverter writes pairs if the keys are not strings.
+      return firstOf(plain, (item) => find?.(type.kind === "list" ? item : item?.[1]));
     };
   }
   if (type.encoding !== "message" || !("digits" in type)) return undefined;

@@ -20,7 +20,7 @@ import {
   toPrintedInteger,
   type ValueMapper,
 } from "../value-mappers.ts";
-import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
+import { endOfDay, typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
 
 /** `keepsProperties`: objects keep exactly their own properties, instead of getting the fields of their type. */
 export function registryValueReader(type: AnnotatedType, keepsProperties = false): ValueMapper {
@@ -75,10 +75,14 @@ function presentReaderOf(type: AnnotatedType, keepsProperties = false): ValueMap
     default: {
       if (type.encoding !== "message") return type.kind.endsWith("int64") || "digits" in type ? toPrintedInteger : same;
       const decode = createDecoder(type, typeOfDecodedValues(type));
-      return (value) => throwIfUnconvertible(decode(value));
+      return (value) =>
+        type.kind === "time" && isEndOfDay(value as PlainObject) ? endOfDay.ms : throwIfUnconvertible(decode(value));
     }
   }
 }
+
+const isEndOfDay = (time: PlainObject): boolean =>
+  time.hours === 24 && time.minutes === 0 && time.seconds === 0 && time.nanos === 0;
 
 function avroUnionReader({ branches, encoding }: Extract<AnnotatedType, { kind: "union" }>): ValueMapper {
   if (encoding === "named") {

@@ -782,3 +782,47 @@ test("the Protobuf converter keeps a time as its message, with all digits, if th
   const { value, loss } = await readWithId("protobuf", id, [0, 10, 4, 8, 7, 16, 5]);
   assert.deepEqual([value, loss], [{ at: { seconds: 7, nanos: 5 }, tags: null }, undefined]);
 });
+
+test("the Protobuf converter writes and reads the time 24:00:00, and refuses later ones", async () => {
+  const converter = converterNamed("protobuf");
+  const schema: Schema = { type: "struct", fields: [{ field: "closes", type: "int32", name: `${connect}Time` }] };
+  const write = async (closes: number) => converter.toBytes("hours", { schema, value: { closes } });
+  const bytes = await write(86_400_000);
+  assert.deepEqual((await converter.fromBytes("hours", bytes)).value, { closes: 86_400_000 });
+  await assert.rejects(write(86_400_001), /outside the range/);
+  const id = bytes?.readInt32BE(1) ?? 0;
+  assert.deepEqual((await readWithId("protobuf", id, [0, 10, 2, 8, 24])).value, { closes: 86_400_000 });
+  await assert.rejects(readWithId("protobuf", id, [0, 10, 4, 8, 24, 16, 1]), /outside the range/);
+});
+
+test("a Protobuf decimal without a scale keeps its fractions when a record extends the schema", async () => {
+  const schema =
+    'syntax = "proto3"; import "confluent/type/decimal.proto"; message M { confluent.type.Decimal price = 1; }';
+  registry.add("unscaled-value", schema, { schemaType: "PROTOBUF" });
+  const converter = converterNamed("protobuf");
+  const bytes = await converter.toBytes("unscaled", { value: { price: 12.3, note: "new" } });
+  assert.deepEqual((await converter.fromBytes("unscaled", bytes)).value, { price: "12.3", note: "new" });
+});
+
+function schemaOfEntries(key: unknown): string {
+  const fields = [
+    { name: "key", type: key },
+    { name: "value", type: "int" },
+  ];
+  const items = { type: "record", name: "Entry", fields, "connect.internal.type": "MapEntry" };
+  return JSON.stringify({ type: "record", name: "R", fields: [{ name: "counts", type: { type: "array", items } }] });
+}
+
+test("the Avro converter reports a map's null key, which becomes text", async () => {
+  const id = registry.add("null-keys-value", schemaOfEntries(["null", "string"]));
+  const named = [2, 8, ...Buffer.from("null"), 4];
+  assert.equal((await readWithId("avro", id, [2, ...named, 0])).loss, undefined);
+  assert.match(String((await readWithId("avro", id, [4, 0, 2, ...named, 0])).loss), /null key of counts/);
+});
+
+test("the Avro converter refuses properties that are the same key of a map of numbers", async () => {
+  registry.add("number-keys-value", schemaOfEntries("int"));
+  const write = async (counts: object) => converterNamed("avro").toBytes("number-keys", { value: { counts } });
+  assert.ok(await write({ 1: 2, "02": 3 }));
+  await assert.rejects(write({ 1: 2, "01": 3 }), /counts: .* has two properties that are the same key/);
+});

@@ -14,17 +14,19 @@ const connectTimes: ReadonlySet<unknown> = new Set([
   logicalTypeNames.timestamp,
 ]);
 
-/** Only Connect's own logical types have a counterpart in the formats. `keepsLogical`: so do the times and UUIDs of `logical`. */
+/** Connect's Time and Protobuf's TimeOfDay allow 24:00:00, which the type `time` lacks. */
+export const endOfDay = { ms: 86_400_000, message: { hours: 24, minutes: 0, seconds: 0, nanos: 0 } } as const;
+
+/** Only Connect's own logical types have a counterpart in the formats. So do those of `logical` that `keeps` selects. */
 export function connectSchemaToRegistryType(
   schema: Schema,
   decimals: DecimalEncoding,
-  keepsLogical = false,
+  keeps?: (logical: Type) => boolean,
 ): AnnotatedType {
-  const logical = keepsLogical ? schema.logical : undefined;
-  if (logical !== undefined && ("digits" in logical || logical.kind === "uuid")) return logical;
+  if (schema.logical !== undefined && keeps?.(schema.logical)) return schema.logical;
   const { type, name, version, parameters, items = unknownSchema, values = unknownSchema } = schema;
   const connect = { name, version, parameters };
-  const inner = (member: Schema): AnnotatedType => connectSchemaToRegistryType(member, decimals, keepsLogical);
+  const inner = (member: Schema): AnnotatedType => connectSchemaToRegistryType(member, decimals, keeps);
   if (name === logicalTypeNames.decimal) {
     const precision = Number(parameters?.["connect.decimal.precision"] ?? defaultPrecision);
     return { kind: "decimal", precision, scale: decimalScaleOf(schema), encoding: decimals, connect };

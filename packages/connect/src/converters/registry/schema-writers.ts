@@ -14,6 +14,7 @@ import {
   schemaToAnnotatedType,
 } from "@samsa/registry/types";
 import type { SchemaStore } from "@samsa/registry/values";
+import type { Type } from "@samsa/values";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
 import { ConverterUnavailableError } from "../converter.ts";
@@ -47,6 +48,12 @@ export interface SchemaWriterCacheOptions {
 type Write = (value: unknown) => Buffer;
 
 const numberedTextsMax = 1000;
+
+/** The types that Connect lacks, and that a registered schema keeps when it is extended. */
+const keptTypes: Partial<Record<RegistryFormat["type"], (type: Type) => boolean>> = {
+  AVRO: (type) => "digits" in type || type.kind === "uuid",
+  PROTOBUF: (type) => type.kind === "numeric",
+};
 
 export class SchemaWriterCache {
   readonly #options: SchemaWriterCacheOptions;
@@ -91,7 +98,7 @@ export class SchemaWriterCache {
   async #register(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
     const { format } = this.#options;
     const subject = this.#subjectOf(topic, schema);
-    const type = connectSchemaToRegistryType(schema, format.decimals, isInferred && format.type === "AVRO");
+    const type = connectSchemaToRegistryType(schema, format.decimals, isInferred ? keptTypes[format.type] : undefined);
     const text =
       format.type === "PROTOBUF"
         ? await this.#protobufText(subject, type)

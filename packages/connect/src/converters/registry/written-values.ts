@@ -1,6 +1,13 @@
 /** Turns Connect's values into those that the registry's codecs take. Throws ConversionError. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { createDecoder, createEncoder, isRawJsonNumber, type Type, throwIfUnconvertible } from "@samsa/values";
+import {
+  createDecoder,
+  createEncoder,
+  isRawJsonNumber,
+  printJson,
+  type Type,
+  throwIfUnconvertible,
+} from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import {
   dateValueMapper,
@@ -11,7 +18,7 @@ import {
   throwConversionError,
   type ValueMapper,
 } from "../value-mappers.ts";
-import { typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
+import { endOfDay, typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
 
@@ -71,7 +78,11 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
       if (type.encoding !== "entries")
         return (value) => Object.fromEntries(namedEntriesOf(value).map(([key, each]) => [key, change(each)]));
       const keyOf = encoding(type.keys.kind === "decimal" ? { kind: "numeric" } : type.keys, type.keys);
-      return (value) => mapEntriesOf(value).map(([key, each]) => ({ key: keyOf(key), value: change(each) }));
+      return (value) => {
+        const entries = mapEntriesOf(value).map(([key, each]) => ({ key: keyOf(key), value: change(each) }));
+        const isDistinct = new Set(entries.map(({ key }) => printJson(key))).size === entries.length;
+        return isDistinct ? entries : throwConversionError(value, "has two properties that are the same key");
+      };
     }
     case "decimal":
     case "numeric":
@@ -88,7 +99,10 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
       const ofDate = dateValueMapper(schema);
       if (type.encoding !== "message") return ofDate;
       const encode = encoding(typeOfDecodedValues(type), type);
-      return (value) => encode(ofDate(value));
+      return (value) => {
+        const number = ofDate(value);
+        return type.kind === "time" && number === endOfDay.ms ? endOfDay.message : encode(number);
+      };
     }
   }
 }
