@@ -140,3 +140,14 @@ test("a controller with a new disk that was formatted as standalone does not sta
     await formatSimulatedNode(world, config, { clusterId: cluster.clusterId, isStandalone: true });
     await assert.rejects((await createNode(world, config)).start(), /already has a controller quorum/);
   }));
+
+test("a leader that stops while a Produce request waits for unreachable followers releases the request", () =>
+  withCluster(combined, async (cluster, kafka) => {
+    const producer = kafka.producer({ deliveryTimeoutMs: 40_000 });
+    await producer.send("t", { value: "a", partition: 0 });
+    for (const id of [2, 3]) cluster.losePower(id);
+    const refused = assert.rejects(producer.send("t", { value: "b", partition: 0 }));
+    // It fails if the node still holds a buffer.
+    await cluster.stop(1);
+    await refused;
+  }));

@@ -1,5 +1,6 @@
 /** The clients' side of a stop: no new requests, waiting ones get their responses, connections close. */
 import type { World } from "@samsa/env";
+import { errorCode } from "@samsa/protocol";
 import type { RequestListener } from "../connections/request-listener.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import type { NodeCloseOptions } from "./opening/node-startup.ts";
@@ -7,13 +8,15 @@ import type { NodeCloseOptions } from "./opening/node-startup.ts";
 export async function stopServingClients(
   world: World,
   listeners: readonly RequestListener[],
-  { parkedFetches, groups, transactions, shareCoordinator }: NodeServices,
+  { partitions, parkedFetches, groups, transactions, shareCoordinator }: NodeServices,
   closing: NodeCloseOptions,
 ): Promise<void> {
   const drained = drainListeners(world, listeners, closing);
   parkedFetches.stop();
   groups.close();
   await Promise.all([drained, transactions.close(), shareCoordinator.close()]);
+  // No follower can fetch any more. The timers of waiting requests would outlive the node, and keep its process alive.
+  for (const partition of partitions.all()) partition.endWaits(errorCode.NOT_LEADER_OR_FOLLOWER);
   world.logger.debug("All client connections are closed");
 }
 

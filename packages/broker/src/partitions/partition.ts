@@ -261,6 +261,11 @@ export class HostedPartition {
 
   #endLeadership(error: number): void {
     this.#leadership = undefined;
+    this.endWaits(error);
+  }
+
+  /** Ends the waits for other replicas with `error`. */
+  endWaits(error: number): void {
     this.#commitWaits?.end(error);
     this.#startWaits?.end(error);
   }
@@ -504,10 +509,7 @@ export class HostedPartition {
 
   #listenForOtherChanges(): void {
     this.log.onOtherChange = () => {
-      if (this.log.failure !== undefined) {
-        this.#commitWaits?.end(errorCode.KAFKA_STORAGE_ERROR);
-        this.#startWaits?.end(errorCode.KAFKA_STORAGE_ERROR);
-      }
+      if (this.log.failure !== undefined) this.endWaits(errorCode.KAFKA_STORAGE_ERROR);
       this.#wakeWaiters();
     };
   }
