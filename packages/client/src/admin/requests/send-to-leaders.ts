@@ -40,11 +40,14 @@ export async function sendToLeaders<Item extends TopicPartition, Result extends 
     deadline.check();
     const { results, notReached } = await sendOnce(requests, open, deadline, send);
     for (const outcome of [...results, ...notReached]) outcomes.set(nameOf(outcome), outcome);
-    const isOpen = new Set(results.filter(({ error }) => error?.retriable === true).map(nameOf));
+    const retriable = results.filter(({ error }) => error?.retriable === true);
+    const isOpen = new Set(retriable.map(nameOf));
     open = open.filter((item) => isOpen.has(nameOf(item)));
     if (open.length === 0 || brokerTimeouts.isOver) break;
     backoff.failed();
     await deadline.sleep(backoff.leftMs);
+    // Another round would time out in its Metadata request, which is not the cause.
+    if (deadline.isOver) throw deadline.error("the request to a partition's leader", retriable[0]?.error);
   }
   return items.map((item) => {
     const outcome = outcomes.get(nameOf(item)) ?? { error: leftOut(item) };
