@@ -1,7 +1,7 @@
 /** The transforms of a connector, from the settings `transforms` and `predicates`. */
 
 import { messageWithCauses } from "../connect-error.ts";
-import type { SettingDefinitions, SettingError } from "../connector/index.ts";
+import type { Data, SettingDefinitions, SettingError } from "../connector/index.ts";
 import {
   builtInPredicates,
   builtInTransforms,
@@ -11,7 +11,7 @@ import {
   type Transform,
   type TransformPlugin,
 } from "../transforms/index.ts";
-import { withoutFreeFormSchema } from "../transforms/structs.ts";
+import { withoutFreeFormSchema, withoutInterimType } from "../transforms/structs.ts";
 import { findKeyChangingTransforms, type TransformStep } from "./key-transforms.ts";
 import { formatDidYouMeanHint } from "./nearest-name.ts";
 import { findPlugin } from "./plugins.ts";
@@ -124,18 +124,18 @@ export function createTransformChain(
     if (read.errors.length > 0) continue;
     const transform = made(`${prefix}type`, () => plugin.create(read.values, side, nowMs));
     if (transform === undefined) continue;
+    // A transform can make a nested object the key or the value.
     const apply: Transform = (record, report) =>
-      condition?.(record) === negate ? record : withoutFreeFormSchemas(transform(record, report));
+      condition?.(record) === negate ? record : mapKeyAndValue(transform(record, report), withoutFreeFormSchema);
     steps.push({ apply, name: plugin.names[0], settings: read.values, hasSide: plugin.hasSides === true });
   }
   const keySteps = (record: ConnectRecord): unknown[] => findKeyChangingTransforms(steps, record);
   return { apply: chained(steps.map(({ apply }) => apply)), keySteps, hasCustomTransform, errors, definitions };
 }
 
-/** A transform can make a nested object the key or the value. */
-function withoutFreeFormSchemas(record: ConnectRecord | undefined): ConnectRecord | undefined {
+function mapKeyAndValue(record: ConnectRecord | undefined, change: (data: Data) => Data): ConnectRecord | undefined {
   if (record === undefined) return undefined;
-  const [key, value] = [withoutFreeFormSchema(record.key), withoutFreeFormSchema(record.value)];
+  const [key, value] = [change(record.key), change(record.value)];
   return key === record.key && value === record.value ? record : { ...record, key, value };
 }
 
@@ -146,6 +146,6 @@ function chained(steps: readonly Transform[]): Transform {
       current = step(current, report);
       if (current === undefined) return undefined;
     }
-    return current;
+    return mapKeyAndValue(current, withoutInterimType);
   };
 }

@@ -150,6 +150,21 @@ export function fieldDataAtPath(data: Data, path: readonly string[]): Data | und
   return found;
 }
 
+const interimTypes = new WeakSet<Type>();
+
+/**
+ * Returns a copy of the type that only later transforms get. They need the unit of a time in a value that came without a
+ * type, but readers of `samsa.types` would take the fields of such a type for all that the value has.
+ */
+export function toInterimType(type: Type): Type {
+  const copy = { ...type };
+  interimTypes.add(copy);
+  return copy;
+}
+
+export const withoutInterimType = (data: Data): Data =>
+  data.logical !== undefined && interimTypes.has(data.logical) ? { value: data.value } : data;
+
 export interface SchemaTransformation {
   schema(schema: Schema): Schema;
   /** For values without a schema. */
@@ -168,7 +183,11 @@ export class TransformedSchemaCache {
   apply({ schema, logical }: Data, value: unknown, change: SchemaTransformation): Data {
     if (schema !== undefined) return { schema: this.of(schema, () => change.schema(schema)), value };
     if (logical === undefined || change.logical === undefined) return { schema, value };
-    return { schema, value, logical: this.of(logical, () => change.logical?.(logical) ?? logical) };
+    const changed = this.of(logical, () => {
+      const type = change.logical?.(logical) ?? logical;
+      return interimTypes.has(logical) ? toInterimType(type) : type;
+    });
+    return { schema, value, logical: changed };
   }
 }
 
@@ -201,11 +220,16 @@ function withoutMisleadingMapSchema(data: Data, added: readonly NamedFieldData[]
   return { value: data.value, logical: { kind: "struct", fields } };
 }
 
+const interimStruct = toInterimType({ kind: "struct", fields: [] });
+
 /** Adds fields, or replaces those with the same names, and so also their `logical`. */
 export function withFields(data: Data, added: readonly NamedFieldData[], schemas: TransformedSchemaCache): Data {
   const value = { ...(data.value as PlainObject) };
   for (const field of added) setOwnField(value, field.name, field.value);
-  return schemas.apply(withoutMisleadingMapSchema(data, added), value, {
+  const needsType =
+    (data.schema ?? data.logical) === undefined && added.some(({ schema }) => schema?.name !== undefined);
+  const given = needsType ? { value, logical: interimStruct } : withoutMisleadingMapSchema(data, added);
+  return schemas.apply(given, value, {
     schema(schema) {
       if (schema.type !== "struct") return schema;
       const fields = new Map<string, SchemaField>((schema.fields ?? []).map((field) => [field.field, field]));

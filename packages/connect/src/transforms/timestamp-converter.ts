@@ -10,7 +10,7 @@ import {
 } from "@samsa/values";
 import type { Data, Schema } from "../connector/index.ts";
 import { dateSchema, timeSchema, timestampSchema } from "../connector/logical-names.ts";
-import { valueTypeOfConnectData } from "../connector/types.ts";
+import { valueTypeOfConnectData, valueTypeOfConnectSchema } from "../connector/types.ts";
 import { isDate, toPlainForm } from "../converters/plain-forms.ts";
 import { toPrintedInteger } from "../converters/value-mappers.ts";
 import { isBlankText, numberOfObject } from "./cast-values.ts";
@@ -23,6 +23,7 @@ import {
   replaceNullSetting,
   requireChangeableValue,
   TransformedSchemaCache,
+  toInterimType,
   withFields,
 } from "./structs.ts";
 import { defineTransformPlugin, kafkaTransformsPackage, type TransformPlugin } from "./transform.ts";
@@ -156,13 +157,15 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
     const forms = { pattern: parseDatePattern(format), beginsLikeIso, readsText, unit, nowMs };
     // Also for a required field, since an empty cell becomes null.
     const schema: Schema = { ...targetSchema, optional: true };
+    const logical = toInterimType(valueTypeOfConnectSchema(schema));
     const converted = (data: Data): unknown =>
       data.value === null || isBlankText(data.value) ? null : write(timeMsOf(data, forms), forms);
     const schemas = new TransformedSchemaCache();
     return (record, report) => {
       const given = record[side];
       if (given.value === null) return record;
-      if (field === "") return { ...record, [side]: { schema: given.schema && schema, value: converted(given) } };
+      if (field === "")
+        return { ...record, [side]: { ...(given.schema ? { schema } : { logical }), value: converted(given) } };
       const data = {
         ...given,
         value: requireChangeableValue(

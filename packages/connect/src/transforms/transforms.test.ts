@@ -30,9 +30,12 @@ function recordOf(value: unknown, hasSchema = false): ConnectRecord {
   return { ...rest, key, value: hasSchema ? { schema, value } : { value } };
 }
 
-function chainOf(settings: Readonly<Record<string, string>>) {
-  const texts = Object.fromEntries(Object.entries(settings).map(([name, value]) => [`transforms.it.${name}`, value]));
-  const chain = createTransformChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, Date.now);
+function chainOf(...steps: readonly Readonly<Record<string, string>>[]) {
+  const texts = Object.fromEntries(
+    steps.flatMap((step, index) => Object.entries(step).map(([name, value]) => [`transforms.${index}.${name}`, value])),
+  );
+  const transforms = Object.keys(steps);
+  const chain = createTransformChain({ transforms, predicates: [] }, { written: texts, texts }, Date.now);
   assert.deepEqual(chain.errors, []);
   return chain.apply;
 }
@@ -737,4 +740,28 @@ test("transforms find the properties of a free-form object that was extracted fr
     written(chainOf({ type: "ExtractField", field: "payload.card", "field.syntax.version": "V2" })(record)),
     "4111",
   );
+});
+
+const toDate = { type: "TimestampConverter", "target.type": "Date", format: "yyyy-MM-dd" };
+const toSeconds = { type: "TimestampConverter", "target.type": "unix", "unix.precision": "seconds" };
+
+test("TimestampConverter reads the time that an earlier transform has put into a value without a schema", () => {
+  const renamed = chainOf(
+    { ...toDate, field: "day" },
+    { type: "ReplaceField", renames: "day:at" },
+    { ...toDate, field: "at", "target.type": "string", format: "dd.MM.yyyy" },
+  );
+  assert.equal(written(renamed(recordOf({ id: 1, day: "2024-02-29" }))), '{"id":1,"at":"29.02.2024"}');
+  const inserted = chainOf({ type: "InsertField", "timestamp.field": "at" }, { ...toSeconds, field: "at" });
+  assert.equal(written(inserted(recordOf({}))), '{"at":1709208000}');
+  assert.equal(written(chainOf(toDate, toSeconds)(recordOf("2024-02-29"))), "1709164800");
+});
+
+test("a key or value without a type has none after a transform has put a time into it", () => {
+  const hoist = { type: "HoistField", field: "row" };
+  const chain = chainOf({ ...toDate, field: "day" }, { type: "ValueToKey", fields: "id,day" }, hoist);
+  const { key, value } = chain(recordOf({ id: 1, day: "1970-01-03" })) ?? {};
+  const row = { id: 1, day: 2 };
+  assert.deepEqual([key, value], [{ value: row }, { value: { row } }]);
+  assert.deepEqual(chainOf(toDate, hoist)(recordOf("1970-01-03"))?.value, { value: { row: 2 } });
 });
