@@ -4,6 +4,8 @@ export interface InternalSourceContext {
   readonly storageTopics?: readonly string[];
   /** Returns the names of the source connectors that have written to the topic. */
   readonly sourcesOf?: (topic: string) => readonly string[];
+  /** Resolves when no transaction is in progress and `onStored` has been called, or after a timeout. */
+  readonly waitForCommits?: () => Promise<void>;
   /** Whether records can get the header `samsa.types`. */
   readonly hasTypesHeader?: boolean;
   /** Shows the reason in the status until a user restarts the connector, also after a failure or a rebalance. */

@@ -19,7 +19,13 @@ import { type RoutedRecord, recordSizeInBytes, sendRecords } from "./send-record
 import { createSnapshotRequestReader } from "./snapshot-requests.ts";
 import { SourceLagTracker } from "./source-lag.ts";
 import { type QueuedBatch, restoreYieldedPosition, SourceQueue } from "./source-queue.ts";
-import { createConnectorContext, type TaskContext, taskStopTimeoutMs, whenAborted } from "./task-context.ts";
+import {
+  createConnectorContext,
+  type TaskContext,
+  taskStopTimeoutMs,
+  waitForWorkOrTimeout,
+  whenAborted,
+} from "./task-context.ts";
 import { MissingTopicCreator } from "./topics.ts";
 import {
   droppedBeforeImageWarning,
@@ -112,6 +118,7 @@ class SourceTask {
   readonly #types: TypesHeaderCache | undefined;
   readonly #keys: SourceKeyFormatChecker;
   #hasEnded = false;
+  #lastCommit: Promise<void> | undefined;
   #wake = (): void => {};
   #committed: (offset: SourceOffset, partition: SourcePartition) => void = () => {};
 
@@ -180,13 +187,20 @@ class SourceTask {
   }
 
   async #read(signal: AbortSignal): Promise<void> {
-    const { connectorName, progress } = this.#context;
+    const { connectorName, progress, kafka } = this.#context;
     const { connector, storage, reportLoss, sourcesOf } = this.#options;
     const offsetOf = (partition: SourcePartition) => storage.offsets.get(connectorName, partition);
     const hasTypesHeader = this.#types !== undefined;
+    const waitForCommits = () => waitForWorkOrTimeout(kafka.cluster.world.clock, taskStopTimeoutMs, this.#whenIdle());
     const batches = connector.read({
       ...createConnectorContext({ ...this.#context, signal }),
-      ...({ storageTopics: storage.topics, reportLoss, sourcesOf, hasTypesHeader } satisfies InternalSourceContext),
+      ...({
+        storageTopics: storage.topics,
+        reportLoss,
+        sourcesOf,
+        waitForCommits,
+        hasTypesHeader,
+      } satisfies InternalSourceContext),
       task: this.#context.settings,
       offset: offsetOf({}),
       offsetOf,
@@ -224,6 +238,12 @@ class SourceTask {
     });
   }
 
+  async #whenIdle(): Promise<void> {
+    const commit = this.#lastCommit;
+    await commit?.catch(() => {});
+    if (this.#lastCommit !== commit) await this.#whenIdle();
+  }
+
   async #commitAll(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       const batches = this.#queue.take();
@@ -232,7 +252,8 @@ class SourceTask {
         else await this.#next();
         continue;
       }
-      await this.#commit(batches);
+      this.#lastCommit = this.#commit(batches);
+      await this.#lastCommit;
       this.#queue.release(batches);
       this.#lag.setUncommitted(this.#queue.records);
       this.#wake();

@@ -137,6 +137,7 @@ export const mirrorConnector: SourceConnector = source({
     const move = {
       isGroupSelected: createNameFilter(context.config.groups, context.config["groups.exclude"]),
       copiesHeartbeats: context.config["heartbeats.replication.enabled"],
+      emitsOffsetSyncs: context.config["emit.offset-syncs.enabled"],
     };
     const merged = new AsyncIteratorMerger<SourceBatch>();
     merged.add(new TopicMirror(both, other, move).run());

@@ -208,6 +208,7 @@ export type TopicMirrorSettings = ReplicationFlowSettings & Settings<typeof topi
 export interface ClusterMigrationOptions {
   readonly isGroupSelected: (group: string) => boolean;
   readonly copiesHeartbeats: boolean;
+  readonly emitsOffsetSyncs: boolean;
 }
 
 export function createReplicationPolicy(

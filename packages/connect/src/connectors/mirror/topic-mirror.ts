@@ -116,6 +116,8 @@ export class TopicMirror {
       signal.removeEventListener("abort", stop);
       this.#partitions.close();
       this.#schemaIds?.close();
+      // The last transaction provides its offset syncs when it is committed.
+      await this.#context.waitForCommits?.();
       await this.#runs?.close();
       await this.#direction?.end();
     }

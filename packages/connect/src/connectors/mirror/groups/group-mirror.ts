@@ -47,6 +47,7 @@ export class GroupMirror {
   readonly #policy: ReplicationPolicy;
   readonly #isGroupSelected: (group: string) => boolean;
   readonly #isTopicSelected: (topic: string) => boolean;
+  readonly #emitsOffsetSyncs: boolean;
   readonly #syncs = new OffsetSyncStore();
   /** The last ones, by group and then by partition. */
   readonly #checkpoints = new Map<string, Map<string, MirrorCheckpoint>>();
@@ -60,6 +61,7 @@ export class GroupMirror {
     const { config } = context;
     this.#context = context;
     this.#source = source;
+    this.#emitsOffsetSyncs = move?.emitsOffsetSyncs === true;
     this.#policy = createReplicationPolicy(config, move);
     this.#isGroupSelected = createSelectionFilter(this.#policy, config.groups, config["groups.exclude"]);
     this.#isTopicSelected = createSelectionFilter(this.#policy, config.topics, config["topics.exclude"]);
@@ -164,11 +166,21 @@ export class GroupMirror {
       const range = ranges.get(nameOf(offset));
       // A restored target has lost synced records, and gets them again at other offsets.
       if (range === undefined || (end ?? 0) > range.end) return [];
-      // A group that is before all syncs reads the whole copy. Without an offset it might start at the end.
-      if (end === undefined && range.start < range.end) return [];
       const logStart = range.start;
-      return [{ ...offset, logStart, downstream: downstream ?? logStart, firstUnread: firstUnread ?? range.end }];
+      if (end === undefined && logStart < range.end && !this.#hasUnreadCopies(offset)) return [];
+      const unread = firstUnread ?? range.end;
+      const isAtDeletedMarker = downstream === logStart - 1 && (downstream === end || unread >= logStart);
+      // A group that is before all syncs reads the whole copy. Without an offset in the log it might start at the end.
+      const position = downstream === undefined || isAtDeletedMarker ? logStart : downstream;
+      return [{ ...offset, logStart, downstream: position, firstUnread: Math.max(unread, logStart) }];
     });
+  }
+
+  /** A killed worker can lose all offset syncs of a partition, but not its source offset. */
+  #hasUnreadCopies({ synced: { topic, partition }, upstream }: Pick<Translated, "synced" | "upstream">): boolean {
+    const { offsetOf, config } = this.#context;
+    const copied = offsetOf({ cluster: config["source.cluster.alias"], partition, topic });
+    return this.#emitsOffsetSyncs && Number(copied?.offset) >= upstream;
   }
 
   async #sourceOffsets(): Promise<Omit<MirrorCheckpoint, "downstream">[]> {
