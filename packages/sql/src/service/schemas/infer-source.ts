@@ -78,7 +78,7 @@ async function completed(
   const needsKeys =
     keyFormat === undefined ? guessesKey : !hasKeys && !staysKeyless && (guessesKey || isRegistryFormat(keyFormat));
   if (topic === undefined || formats.registry === undefined || !(needsValues || needsKeys)) return create;
-  const types = new TopicTypeDetector(topic, await recordsOf(topic), formats.registry);
+  const types = new TopicTypeDetector(topic, withoutWindows(await recordsOf(topic), given), formats.registry);
   const value = needsValues
     ? await types.of("value", { name: valueFormat, schemaId: valueSchemaId, fullName: valueFullName })
     : undefined;
@@ -109,12 +109,19 @@ async function completed(
   const values = withKeptTypes(all, old?.columns ?? []).filter(({ name }) => !listed.has(name));
   const isSingle = values.length === 1 && formats.isWrapped === false && given.isWrapped === undefined;
   const properties = {
-    KEY_FORMAT: given.keyFormat === undefined && (takesKeys || envelope !== undefined) ? key?.format : undefined,
+    KEY_FORMAT: given.keyFormat === undefined && (hasKeys || takesKeys || envelope) ? key?.format : undefined,
     VALUE_FORMAT: valueFormat === undefined ? value?.format : undefined,
     ENVELOPE: given.envelope === undefined ? envelope : undefined,
     WRAP_SINGLE_VALUE: isSingle ? "TRUE" : undefined,
   };
   return withAdded(create, keys, values, properties);
+}
+
+/** A windowed key ends with one timestamp, or with two for a session. */
+function withoutWindows(records: readonly SampleRecord[], { window }: SourceProperties): readonly SampleRecord[] {
+  if (window === undefined) return records;
+  const windowBytes = window.type === "SESSION" ? 16 : 8;
+  return records.map((record) => ({ ...record, key: record.key?.subarray(0, -windowBytes) ?? null }));
 }
 
 function nothingFound(name: string, topic: string, format: FormatName | undefined, types: TopicTypeDetector): string {
@@ -180,7 +187,7 @@ interface InferredKey {
 
 /** Undefined if the topic has no keys that can be columns. */
 async function keyOf(
-  { columns }: CreateSource,
+  { kind, columns }: CreateSource,
   types: TopicTypeDetector,
   { keyFormat: name, keySchemaId: schemaId, keyFullName: fullName, window }: SourceProperties,
   envelope: ChangeEnvelopeKind | undefined,
@@ -199,13 +206,17 @@ async function keyOf(
   let keyName = "ROWKEY";
   for (let number = 1; hasColumn(values, keyName); number++) keyName = `ROWKEY_${number}`;
   // The text 1.10 is also JSON, but more likely a string of the format KAFKA, which differs from 1.1.
-  const isTyped = envelope !== undefined && columns.some((each) => isKey(each) && each.dataType.type !== "VARCHAR");
+  const isTyped = columns.some((each) => isKey(each) && !["VARCHAR", "BYTES"].includes(each.dataType.type));
   const isText = found?.format === "JSON" && !name && !isTyped && !header?.key && !/^(["{]|null$)/.test(`${bytes}`);
+  // The text 0012 is not JSON, and the format KAFKA would read its bytes as a binary number.
+  if (isTyped && !name && /^0\d+$/.test(`${bytes}`)) return { format: "DELIMITED", columns: [] };
   if (found === undefined || isText) {
+    if ((name ?? "KAFKA") !== "KAFKA" || bytes === undefined) return undefined;
     // A Protobuf message without a schema id begins with a line feed if its first field is a string.
-    const isString =
-      (name ?? "KAFKA") === "KAFKA" && bytes && tryDecodePrintableText(bytes)?.startsWith("\n") === false;
-    return isString ? { format: "KAFKA", columns: [{ name: keyName, type: varcharType }] } : undefined;
+    const isString = tryDecodePrintableText(bytes)?.startsWith("\n") === false;
+    // A table without a key column is refused, but a stream would lose its keys.
+    if (!isString && (kind === "TABLE" || columns.some(isKey))) return undefined;
+    return { format: "KAFKA", columns: [{ name: keyName, type: isString ? varcharType : { kind: "BYTES" } }] };
   }
   const { format, type, plain } = found;
   const options = { isKey: true, keepsCase: schemaId !== undefined };
