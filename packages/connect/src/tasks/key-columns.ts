@@ -1,5 +1,14 @@
 /** The columns of a key whose bytes are one bare value or have a window, as in the results of SQL queries. */
-import { type Field, isPlainObject, parseExactJson, type RecordTypes, type StructType, type Type } from "@samsa/values";
+import { sanitizeName } from "@samsa/registry/types";
+import {
+  type Field,
+  isNestedType,
+  isPlainObject,
+  parseExactJson,
+  type RecordTypes,
+  type StructType,
+  type Type,
+} from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
 
@@ -20,7 +29,7 @@ export function decodeKeyColumns(bytes: Buffer | null, converted: Data, types: R
   if (end < 0 || first === undefined) return undefined;
   const own = bytes.subarray(0, end);
   const plain = keyFormat === "kafka" ? kafkaValue(own, first.type) : jsonValue(own, converted);
-  const isBare = type.fields.length === 1 && !(isPlainObject(plain) && Object.keys(plain).join() === first.name);
+  const isBare = type.fields.length === 1 && !isWrapped(plain, first);
   const fields = isBare ? { [first.name]: plain } : plain;
   if (plain === undefined || !isPlainObject(fields) || (!isBare && window === undefined)) return undefined;
   const times = bounds.map((name, index) => [name, Number(bytes.readBigInt64BE(end + index * longBytes))]);
@@ -29,6 +38,12 @@ export function decodeKeyColumns(bytes: Buffer | null, converted: Data, types: R
     return { kind: "struct", fields: [...type.fields, ...added] };
   });
   return { value: { ...fields, ...Object.fromEntries(times) }, logical };
+}
+
+/** Whether the key is an object around its only column, whose name may be one that Avro and Protobuf allow. */
+function isWrapped(plain: unknown, { name, type }: Field): boolean {
+  if (!isPlainObject(plain)) return false;
+  return !isNestedType(type) || [name, sanitizeName(name)].includes(Object.keys(plain).join());
 }
 
 function kafkaValue(bytes: Buffer, { kind }: Type): unknown {
@@ -42,7 +57,9 @@ function kafkaValue(bytes: Buffer, { kind }: Type): unknown {
 }
 
 /** Formats with a registry begin with a zero, and only their converter reads them. */
-function jsonValue(bytes: Buffer, { value }: Data): unknown {
+function jsonValue(bytes: Buffer, { schema, value }: Data): unknown {
+  // The bytes of JSON with a schema also have that schema.
+  if (schema?.type === "struct") return value;
   if (bytes[0] === 0) return Buffer.isBuffer(value) || String(value).startsWith("\0") ? undefined : value;
   try {
     return parseExactJson(bytes);
