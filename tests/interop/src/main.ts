@@ -111,6 +111,7 @@ const suites: readonly Suite[] = [
   { name: "database-truncates", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "database-standbys", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "database-alters", needs: ["postgres-server"], brokers: ["samsa"] },
+  { name: "database-starts", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "database-unseen-changes", needs: ["postgres-server"], brokers: ["samsa"] },
   {
     name: "long-database-setups",

@@ -273,7 +273,8 @@ cases.set(
     await shop.operations("routed", "t");
     await shop.sql.unsafe("INSERT INTO log VALUES (2)");
     await shop.untilCopied("log");
-    assert.doesNotMatch((await shop.status()) + (await shop.sinkStatus()), /trace/);
+    assert.match(await shop.status(), /"trace":"[^\\]*public.items has earlier records[^\\]*\\nWhen that/);
+    assert.doesNotMatch(await shop.sinkStatus(), /trace/);
     const mask = { "transforms.b.type": "MaskField$Key", "transforms.b.fields": "id" };
     const sink = {
       "connector.class": "postgresql-sink",

@@ -142,6 +142,8 @@ function tableErrorsOf(tables: readonly PostgresTableInfo[], publisher: Publicat
       table.isReadable && !mode.startsWith("initial") ? undefined : missingReadPrivilegeProblem(table, user),
     ),
     ...errors((table) => (needsPublishing(table) ? unpublishableTableProblem(table, publisher) : undefined)),
-    ...errors((table) => (publication?.of(table) === undefined ? replicaIdentityProblem(table) : undefined)),
+    ...errors((table) =>
+      publication?.of(table) === undefined ? replicaIdentityProblem(table, publication) : undefined,
+    ),
   ];
 }

@@ -2,6 +2,7 @@
 import { tableKeyChangedWarning } from "../debezium/earlier-rows.ts";
 import {
   type CatalogColumn,
+  type CatalogRelation,
   formatTableName,
   type PostgresTableInfo,
   quoteIdentifier,
@@ -19,12 +20,42 @@ export function missingReadPrivilegeProblem(table: PostgresTableInfo, user: stri
   return `${user} may not read ${formatTableName(table)}: GRANT SELECT ON ${quoteTableName(table)} TO ${quoteIdentifier(user)}, and USAGE on its schema`;
 }
 
-export function replicaIdentityProblem({ withoutIdentity: table }: PostgresTableInfo): string | undefined {
-  return (
-    table &&
-    `${formatTableName(table)} has no primary key, so its updates and deletes would fail: ALTER TABLE ${quoteTableName(table)} REPLICA IDENTITY FULL`
-  );
+export function replicaIdentityProblem(
+  table: PostgresTableInfo,
+  publication: PublicationState | undefined,
+): string | undefined {
+  const { withoutIdentity, partitions } = table;
+  if (withoutIdentity !== undefined)
+    return `${formatTableName(withoutIdentity)} has no primary key, so its updates and deletes would fail: ALTER TABLE ${quoteTableName(withoutIdentity)} REPLICA IDENTITY FULL`;
+  const isInsertOnly = [table, ...partitions].every((each) => each.isInsertOnly);
+  return isInsertOnly ? undefined : generatedIdentityProblems(table, publication)[0];
 }
+
+export function generatedIdentityProblems(
+  table: PostgresTableInfo,
+  publication: PublicationState | undefined,
+): string[] {
+  const withRows: readonly CatalogRelation[] = table.isPartitioned ? table.partitions : [table];
+  const found = withRows.find(
+    ({ generatedIdentity: kind }) => kind === "v" || (kind === "s" && !publication?.sendsGenerated),
+  );
+  if (found === undefined || ["update", "delete"].every((each) => publication?.omitted.includes(each))) return [];
+  return [
+    `${formatTableName(found)} has a generated column in its replica identity, so PostgreSQL refuses its updates and deletes while it is published. ${generatedKeyHint}`,
+  ];
+}
+
+const generatedKeyHint =
+  "Use a primary key of other columns with REPLICA IDENTITY DEFAULT, or stored columns and PostgreSQL 18's publication option publish_generated_columns = stored.";
+
+export const generatedKeyWarning = (table: TableName, columns: string): string =>
+  `Changes of ${formatTableName(table)} lack the generated key columns ${columns}, so copies can merge or double rows. ${generatedKeyHint} Then read it again with samsa connect snapshot.`;
+
+export const generatedWithoutKeyWarning = (table: TableName, columns: string): string =>
+  `The generated columns ${columns} of ${formatTableName(table)} are left out, because the table has no key. Add a primary key, or list them in column.exclude.list.`;
+
+export const earlierRecordsWarning = (table: TableName): string =>
+  `The connector has started without offsets, but the topic of ${formatTableName(table)} has earlier records. Copies of all tables keep the rows that were deleted in between, until you read them again with samsa connect snapshot.`;
 
 export const keyNotInReplicaIdentityProblem = (table: TableName): string =>
   `the replica identity of ${formatTableName(table)} lacks columns of the record's key, so PostgreSQL does not send the old key: ALTER TABLE ${quoteTableName(table)} REPLICA IDENTITY FULL, or set message.key.columns to the columns of the replica identity`;
@@ -54,6 +85,21 @@ export function missingKeyColumnWarnings(
   if (missing.length === 0 || missing.length === requested.length) return [];
   return [
     `${formatTableName(table)} has no column ${missing.join(" or ")}, so its records have only a part of their key, and copies can merge different rows. Write the exact names in message.key.columns.`,
+  ];
+}
+
+/** `entries`: the columns of each entry of `message.key.columns` that matches the table. Debezium joins them. */
+export function ignoredKeyColumnWarnings(
+  table: TableName,
+  columns: readonly CatalogColumn[],
+  entries: readonly (readonly string[])[],
+): string[] {
+  const ignored = columns
+    .map(({ name }) => name)
+    .filter((name) => entries.findIndex((each) => each.includes(name)) > 0);
+  if (ignored.length === 0) return [];
+  return [
+    `The key of ${formatTableName(table)} lacks ${ignored.join(", ")}, because only its first entry in message.key.columns counts, so copies can merge different rows. Give it one entry.`,
   ];
 }
 

@@ -25,6 +25,10 @@ export interface CatalogRelation extends TableName {
   readonly isAnnouncedAfterTruncate: boolean;
   /** It was a table of its own before, so it may have brought rows. */
   readonly isAttached: boolean;
+  /** Its replica identity has a virtual column, or only stored generated ones. Null before PostgreSQL 18, which checks that. */
+  readonly generatedIdentity: "v" | "s" | null;
+  /** According to PostgreSQL's statistics. */
+  readonly isInsertOnly: boolean;
 }
 
 export interface TablePartition extends CatalogRelation {
@@ -97,6 +101,11 @@ const isAttached = `c.relispartition AND NOT EXISTS (
     SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
        AND a.xmin = h.xmin AND a.cmin::text::int8 < h.cmin::text::int8)`;
 
+const generatedIdentity = `(SELECT max(attgenerated::text) FROM pg_attribute
+    WHERE attrelid = c.oid AND attnum > 0 AND attgenerated <> '' AND current_setting('server_version_num')::int >= 180000
+      AND (c.relreplident = 'f' OR EXISTS (SELECT FROM pg_index i WHERE indrelid = c.oid AND attnum = ANY(${indexKey})
+            AND CASE c.relreplident WHEN 'i' THEN indisreplident WHEN 'd' THEN indisprimary END)))`;
+
 interface RelationRow extends Omit<PostgresTableInfo, "partitions" | "withoutIdentity"> {
   /** Also null for a partition that is being detached. */
   readonly parentId: number | null;
@@ -105,8 +114,6 @@ interface RelationRow extends Omit<PostgresTableInfo, "partitions" | "withoutIde
   /** Whether an index is its replica identity. A deferrable primary key is none. */
   readonly hasKey: boolean;
   readonly hasPrimaryKey: boolean;
-  /** According to PostgreSQL's statistics. */
-  readonly isInsertOnly: boolean;
 }
 
 /** All tables of applications. The rows of partitions come under the name of the partitioned table. */
@@ -119,7 +126,7 @@ export async function listTables(database: PostgresDatabase): Promise<PostgresTa
             c.xmin::text AS version, c.relkind <> 'f' AND c.relpersistence = 'p' AS "hasWal",
             (SELECT d.xmin::text FROM pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = c.oid
                 AND d.refclassid = 'pg_namespace'::regclass LIMIT 1) AS placement,
-            c.relreplident = 'f' AS "isFull",
+            c.relreplident = 'f' AS "isFull", ${generatedIdentity} AS "generatedIdentity",
             c.relhasindex AND current_setting('server_version_num')::int >= 140000 AS "isAnnouncedAfterTruncate",
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND CASE c.relreplident WHEN 'i' THEN indisreplident
                       WHEN 'n' THEN false WHEN 'f' THEN indisprimary ELSE indisprimary AND indimmediate END) AS "hasKey",

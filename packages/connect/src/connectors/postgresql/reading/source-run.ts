@@ -96,15 +96,17 @@ export class PostgresSourceRun {
     this.#identity = await readDatabaseIdentity(this.#options.database);
     const offset = context.offsetOf(this.#partition);
     const stored = await resolveStoredPosition(context, this.#replication, offset, this.#identity);
-    const position = stored ?? (await prepareInitialPosition(context, this.#replication));
+    const { position, warning } =
+      stored === undefined
+        ? await prepareInitialPosition(context, this.#replication)
+        : { position: stored, warning: await possibleChangeLossWarning(this.#replication.slot, offset) };
     this.#committedUnfinished = new Set(position.unfinished);
     try {
       const isFirst = stored === undefined;
       const moneyScale = await readMoneyScale(this.#options.address, context.name);
       const options = { ...this.#options, position, isFirst, moneyScale };
       const parts = createPostgresReaderComponents(context, this.#replication, options);
-      const loss = isFirst ? undefined : await possibleChangeLossWarning(this.#replication.slot, offset);
-      if (loss !== undefined) parts.status.addDifference(loss);
+      if (warning !== undefined) parts.status.addDifference(warning);
       yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
       yield* this.#follow(parts);
     } finally {

@@ -10,7 +10,7 @@ import {
   type SourceBatch,
   type SourceContext,
 } from "../../../connector/index.ts";
-import { findTruncateProblem } from "../../debezium/earlier-rows.ts";
+import { findTruncateProblem, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { droppedSnapshotRequestWarning, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
@@ -38,6 +38,9 @@ import {
   droppedPrimaryKeyWarning,
   droppedTablePartitionWarning,
   droppedTableWarning,
+  earlierRecordsWarning,
+  generatedIdentityProblems,
+  ignoredKeyColumnWarnings,
   interruptedSnapshotWarning,
   listedPartitionWarnings,
   missingKeyColumnWarnings,
@@ -105,6 +108,7 @@ export class TableDiscovery {
   readonly #isRead: (table: TableName) => boolean;
   readonly #isColumnRead: (column: string) => boolean;
   readonly #customKeyOf: (table: string) => readonly string[] | undefined;
+  readonly #customKeyEntries: readonly ((table: string) => readonly string[] | undefined)[];
   readonly #known: SnapshottedTables<TableFingerprint>;
   readonly #remembered = new Map<number, RememberedTable>();
   /** All tables and partitions at the last survey, by their ids. A table is its own root. */
@@ -127,6 +131,7 @@ export class TableDiscovery {
     this.#isRead = capturedTableFilter(context.config);
     this.#isColumnRead = tableNameMatcher(context.config["column.include.list"], context.config["column.exclude.list"]);
     this.#customKeyOf = parseMessageKeyColumns(context.config["message.key.columns"]);
+    this.#customKeyEntries = context.config["message.key.columns"].split(";").map(parseMessageKeyColumns);
     this.#known = new SnapshottedTables(context, topicPrefixOf(context.config, context.name));
     for (const [name, mark] of this.#known.tables ?? []) {
       const dot = name.indexOf(".");
@@ -227,7 +232,9 @@ export class TableDiscovery {
       const denied = missingReadPrivilegeProblem(state.table, publisher.user);
       const unpublishable = published
         ? undefined
-        : (replicaIdentityProblem(state.table) ?? unpublishableTableProblem(state.table, publisher) ?? denied);
+        : (replicaIdentityProblem(state.table, publisher.publication) ??
+          unpublishableTableProblem(state.table, publisher) ??
+          denied);
       // The snapshot of a table that is only partly published would ignore the filters of its partitions.
       const unreadable =
         denied ?? (publisher.publication?.restrictsPartitions(state.table) ? unpublishable : undefined);
@@ -250,9 +257,7 @@ export class TableDiscovery {
       const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
       const cause = found ?? (request && "it was requested");
       if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
-      problems.push(...partlyPublishedKeyWarnings(table, state.columns, published?.columns));
-      problems.push(...missingKeyColumnWarnings(table, state.columns, this.#customKeyOf(name)));
-      problems.push(...partitionWarnings(table, published));
+      problems.push(...this.#keyWarnings(table, state.columns, publisher), ...partitionWarnings(table, published));
       if (earlier?.id === table.id && earlier.entry !== null) this.#reportNewFiles(table, earlier);
       if (earlier?.id !== table.id) this.#newlyNamed.add(table.id);
       else if (!loading.has(table)) this.#newlyNamed.delete(table.id);
@@ -288,6 +293,7 @@ export class TableDiscovery {
     for (const name of requests.keys()) if (!marks.has(name)) status.addDifference(droppedSnapshotRequestWarning(name));
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
     for (const text of sharedTopicWarnings(prefix, marks.keys())) status.addDifference(text);
+    if (isFirst && this.#takesSnapshots) await this.#reportEarlierRecords(marks);
     yield* status.store();
     if (isFirst || loading.unfinished.join() !== unfinished) yield position();
     yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
@@ -298,6 +304,38 @@ export class TableDiscovery {
     if (gone.length > 0) yield position();
   }
 
+  #keyWarnings(
+    table: DiscoveredTable,
+    columns: readonly CatalogColumn[],
+    { publication }: PublicationContext,
+  ): string[] {
+    const { published } = table;
+    const entries = this.#customKeyEntries.map((of) => of(formatTableName(table))).filter((each) => each !== undefined);
+    return [
+      // A column list can have generated columns.
+      ...(published && !published.columns ? generatedIdentityProblems(table, publication) : []),
+      ...partlyPublishedKeyWarnings(table, columns, published?.columns),
+      ...missingKeyColumnWarnings(table, columns, entries[0]),
+      ...ignoredKeyColumnWarnings(table, columns, entries),
+    ];
+  }
+
+  /** A snapshot does not show deletions. That of a table without a key begins with a truncate record, as a requested one can. */
+  async #reportEarlierRecords(marks: ReadonlyMap<string, TableFingerprint>): Promise<void> {
+    for (const table of this.#readable) {
+      const { key = [], customKey = [], isRekeyed } = marks.get(formatTableName(table)) ?? {};
+      if (isRekeyed || key.length + customKey.length === 0) continue;
+      if (!(await tableTopicsHaveRecords(this.#context, this.#topicOf(table)))) continue;
+      this.#options.status.addDifference(earlierRecordsWarning(table));
+      return;
+    }
+  }
+
+  #topicOf(table: TableName): string {
+    const { config, name } = this.#context;
+    return sanitizeTopicName(`${topicPrefixOf(config, name)}.${formatTableName(table)}`);
+  }
+
   /** `request`: undefined if the table's key was redefined. */
   async #canTruncate(
     table: TableName,
@@ -305,8 +343,7 @@ export class TableDiscovery {
     request?: SnapshotRequest,
   ): Promise<boolean> {
     if (key.length + customKey.length === 0) return true;
-    const { config, name } = this.#context;
-    const topic = sanitizeTopicName(`${topicPrefixOf(config, name)}.${formatTableName(table)}`);
+    const topic = this.#topicOf(table);
     if (request === undefined) return (await findTruncateProblem(this.#context, topic)) === undefined;
     const { truncates, warning } = await planTruncateRecord(this.#context, request, topic);
     if (warning !== undefined) this.#options.status.addDifference(warning);

@@ -23,7 +23,13 @@ import {
   type PostgresTableMapping,
   type TableMappingSettings,
 } from "../records/table-mapping.ts";
-import { droppedTablePartitionWarning, droppedTableWarning, partitionIdentityWarning } from "../table-problems.ts";
+import {
+  droppedTablePartitionWarning,
+  droppedTableWarning,
+  generatedKeyWarning,
+  generatedWithoutKeyWarning,
+  partitionIdentityWarning,
+} from "../table-problems.ts";
 import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 
 export interface TableMappingsOptions {
@@ -65,12 +71,14 @@ export class TableMappings {
   ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<PostgresTableMapping> {
     const { settings, addDifference } = this.#options;
     let columns = listedColumnsOf(catalog, table.published?.columns);
-    const generated = this.#generatedAmong(table, columns);
+    // A virtual column is never sent.
+    const unsent = columns.filter(
+      ({ isGenerated, isFilled }) => isGenerated && (isFilled || !table.published?.sendsGenerated),
+    );
+    const generated = this.#generatedAmong(table, unsent);
     if (generated !== "" && settings.reselectsGenerated && rowLayoutOfCatalog(columns).identity.length === 0) {
-      addDifference(
-        `The generated columns ${generated} of ${formatTableName(table)} are left out, because the table has no key. Add a primary key, or list them in column.exclude.list.`,
-      );
-      columns = columns.filter(({ isGenerated }) => !isGenerated);
+      addDifference(generatedWithoutKeyWarning(table, generated));
+      columns = columns.filter((each) => !unsent.includes(each));
     }
     return this.#shape(table, table.id, rowLayoutOfCatalog(columns));
   }
@@ -162,17 +170,30 @@ export class TableMappings {
       reselectsGenerated: settings.reselectsGenerated,
     });
     if (table !== relation && !fitsPartitionedTable(layout, catalog)) addDifference(partitionIdentityWarning(table));
-    const sent = new Set(relation.columns.map(({ name }) => name));
-    const unsent = this.#generatedAmong(
-      table,
-      catalog.filter(({ name }) => !sent.has(name) && (listed?.includes(name) ?? true)),
+    const shape = await this.#shape(table, table.id, layout);
+    this.#reportGenerated(shape, relation, listedColumnsOf(catalog, listed));
+    this.#ofRelations.set(relation.id, shape);
+  }
+
+  /** Reports the generated columns that PostgreSQL does not send, unless a query can find them. */
+  #reportGenerated(
+    shape: PostgresTableMapping,
+    { columns, identity }: PgoutputRelation,
+    catalog: readonly CatalogColumn[],
+  ): void {
+    const { settings, addDifference } = this.#options;
+    const unsent = catalog.filter(
+      ({ name, isGenerated }) => isGenerated && !columns.some((each) => each.name === name),
     );
-    if (unsent !== "" && !settings.reselectsGenerated) {
+    const usesPrimaryKey = identity === "key" || !shape.hasCustomKey;
+    const inKey = unsent.filter((each) => each.isInIdentityIndex || (each.isPrimaryKey && usesPrimaryKey));
+    const names = this.#generatedAmong(shape, unsent);
+    if (inKey.length > 0) addDifference(generatedKeyWarning(shape, inKey.map(({ name }) => name).join(", ")));
+    else if (names !== "" && !settings.reselectsGenerated) {
       addDifference(
-        `Changes of ${formatTableName(table)} lack the generated columns ${unsent}. Set reselect.generated.columns=true, or list them in column.exclude.list.`,
+        `Changes of ${formatTableName(shape)} lack the generated columns ${names}. Set reselect.generated.columns=true and request a snapshot, or list them in column.exclude.list.`,
       );
-    }
-    this.#ofRelations.set(relation.id, await this.#shape(table, table.id, layout));
+    } else if (names !== "" && shape.identity.length === 0) addDifference(generatedWithoutKeyWarning(shape, names));
   }
 
   /** Returns the names of those that records should have, as one text. */
@@ -195,7 +216,7 @@ export class TableMappings {
       const column = `${formatTableName(shape)}.${name}`;
       if (codec !== undefined || !settings.isIncluded(column)) continue;
       addDifference(
-        `The column ${column} is left out, because its type has no equivalent in Connect. Set include.unknown.datatypes=true, or list it in column.exclude.list.`,
+        `The column ${column} is left out, because its type has no equivalent in Connect. Set include.unknown.datatypes=true and request a snapshot, or list it in column.exclude.list.`,
       );
     }
     return shape;

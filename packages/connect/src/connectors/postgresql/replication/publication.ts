@@ -15,6 +15,8 @@ export interface PublicationEntry {
   readonly id: string;
   /** The publication's column list; undefined for all columns. */
   readonly columns: readonly string[] | undefined;
+  /** Changes have stored generated columns. */
+  readonly sendsGenerated: boolean;
   /** Its partitions have different column lists. `columns` are those that all of them have. */
   readonly hasUnequalLists: boolean;
   /** Like `id`, for the partitions that depend on another entry than the table's. */
@@ -43,6 +45,7 @@ export interface PublicationState {
   readonly omitted: readonly string[];
   readonly isOwned: boolean;
   readonly isViaRoot: boolean;
+  readonly sendsGenerated: boolean;
   /** Undefined unless the changes of all its rows are published. */
   of(table: PostgresTableInfo): PublicationEntry | undefined;
   /** Whether one of the table's partitions has a row filter or a column list. */
@@ -65,6 +68,8 @@ interface PublicationRow {
   readonly truncate: boolean;
   /** PostgreSQL 15 has added schemas, column lists and row filters. */
   readonly hasFilters: boolean;
+  /** PostgreSQL 18 has added `publish_generated_columns`. */
+  readonly sendsGenerated: boolean;
 }
 
 interface Entry {
@@ -94,10 +99,10 @@ export class Publication {
     const [row] = await this.#database.query<PublicationRow>(
       `SELECT oid::int8::float8 AS id, xmin::text AS transaction, pubowner::text AS owner, ${rowPosition} AS position,
               (SELECT json_agg(${rowPosition}) FROM pg_publication) AS positions,
-              puballtables AS "isForAllTables", pubviaroot AS "isViaRoot",
+              puballtables AS "isForAllTables", pubviaroot AS "isViaRoot", to_jsonb(p) @> '{"pubgencols":"s"}' AS "sendsGenerated",
               pg_has_role(pubowner, 'USAGE') AS "isOwned", pubinsert AS insert, pubupdate AS update, pubdelete AS delete,
               pubtruncate AS truncate, to_regclass('pg_catalog.pg_publication_namespace') IS NOT NULL AS "hasFilters"
-         FROM pg_publication WHERE pubname = $1`,
+         FROM pg_publication p WHERE pubname = $1`,
       [this.name],
     );
     if (row === undefined) return undefined;
@@ -121,6 +126,7 @@ export class Publication {
       isAlteredSince: (earlier) => earlier.transaction !== row.transaction && !hasOnlyNewOwner(row, earlier),
       isOwned: row.isOwned,
       isViaRoot: row.isViaRoot,
+      sendsGenerated: row.sendsGenerated,
       of: (table) => publishedOf(table, row, tables, schemas),
       restrictsPartitions: ({ partitions }) =>
         partitions.some(({ ancestors }) => ancestors.some(({ id }) => isRestricted(tables.get(id)))),
@@ -198,6 +204,7 @@ function publishedOf(
   return {
     id: own === undefined ? `partitions in ${publication.id}` : String(own.id),
     columns,
+    sendsGenerated: publication.sendsGenerated,
     hasUnequalLists: [...used].some((each) => each.columns?.length !== columns?.length),
     partitionEntries,
     hiddenPartitions,

@@ -1,4 +1,5 @@
 /** The replication slot: how much of its log PostgreSQL keeps for the connector. */
+import { quoteIdentifier } from "../catalog/table-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
 
@@ -27,6 +28,9 @@ interface SlotRow {
 
 /** How often a slot is checked until its connection has released it. */
 const releaseMs = 50;
+/** Before PostgreSQL 15, empty transactions can precede the first change. */
+const peekedMessagesMax = 1000;
+const undefinedObject = "42704";
 
 export class ReplicationSlot {
   readonly name: string;
@@ -73,6 +77,20 @@ export class ReplicationSlot {
       [this.name],
     );
     return parseLsn(row?.lsn ?? "");
+  }
+
+  /** Before version 18, PostgreSQL fails at a change that is older than the publication. */
+  async canDecode(publication: string): Promise<boolean> {
+    try {
+      await this.#database.query(
+        `SELECT count(*) FROM pg_logical_slot_peek_binary_changes($1, NULL, ${peekedMessagesMax}, 'proto_version', '1', 'publication_names', $2)`,
+        [this.name, quoteIdentifier(publication)],
+      );
+      return true;
+    } catch (error) {
+      if ((error as { readonly code?: unknown }).code === undefinedObject) return false;
+      throw error;
+    }
   }
 
   /** Whether the database has other slots that read publications. */

@@ -81,11 +81,11 @@ export async function possibleChangeLossWarning(
   return `The replication slot ${slot.name} begins after Debezium's position. If the slot was dropped and created again, the changes in between are missing. ${resnapshotHint}`;
 }
 
-/** Prepares the publication and the slot. */
+/** Prepares the publication and the slot. Unless a snapshot replaces them, the changes in an existing slot are read. */
 export async function prepareInitialPosition(
   { config: settings, name, sleep }: Context,
   { database, publication, slot, user }: ReplicationContext,
-): Promise<PostgresSourcePosition> {
+): Promise<{ readonly position: PostgresSourcePosition; readonly warning: string | undefined }> {
   const state = await slot.state();
   if (state?.isActive) {
     throw new Error(
@@ -99,12 +99,21 @@ export async function prepareInitialPosition(
     .filter((table) => published?.of(table) === undefined)
     .filter(
       (table) =>
-        !replicaIdentityProblem(table) && !unpublishableTableProblem(table, { settings, user, publication: published }),
+        !replicaIdentityProblem(table, published) &&
+        !unpublishableTableProblem(table, { settings, user, publication: published }),
     );
   if (missing.length > 0) await publication.add(missing);
   await waitForRunningTransactions(database, sleep);
   // A slot that PostgreSQL has invalidated cannot advance.
   if (state?.isLost) await slot.drop(name, sleep);
-  const lsn = state === undefined || state.isLost ? await slot.create() : await slot.advance();
-  return { lsn, partial: undefined, unfinished: [] };
+  const startAt = (lsn: bigint, warning?: string) => ({
+    position: { lsn, partial: undefined, unfinished: [] },
+    warning,
+  });
+  if (state === undefined) return startAt(await slot.create());
+  const needsChanges = !settings["snapshot.mode"].startsWith("initial");
+  if (needsChanges && !state.isLost && published !== undefined && (await slot.canDecode(publication.name)))
+    return startAt(state.confirmedLsn);
+  const warning = `The earlier changes in the replication slot ${slot.name} were skipped, because it is ${state.isLost ? "invalidated" : "older than the publication"}. Read the tables with samsa connect snapshot.`;
+  return startAt(await (state.isLost ? slot.create() : slot.advance()), needsChanges ? warning : undefined);
 }

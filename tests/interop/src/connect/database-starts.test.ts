@@ -1,0 +1,86 @@
+/** What a connector without offsets finds: a slot, earlier records, and keys that changes cannot have. */
+import assert from "node:assert/strict";
+import { type DatabaseCase, testDatabaseCases } from "./database-cases.ts";
+
+const cases = new Map<string, DatabaseCase>();
+
+const items = "CREATE TABLE items (id int PRIMARY KEY, n int); INSERT INTO items VALUES (1, 1)";
+const twice = "twice int GENERATED ALWAYS AS (n * 2) STORED";
+const keyless = `CREATE TABLE items (n int, ${twice}); ALTER TABLE items REPLICA IDENTITY FULL; INSERT INTO items VALUES (1)`;
+const createSlot = "SELECT pg_create_logical_replication_slot('samsa_' || current_database(), 'pgoutput')";
+
+for (const [mode, expected] of Object.entries({ no_data: ["c2", "c3"], initial: ["r1", "r2", "c3"] })) {
+  cases.set(`a change in an existing slot is written once with snapshot.mode=${mode}`, async (create) => {
+    const shop = await create(`${items}; CREATE PUBLICATION own FOR TABLE items`);
+    for (const statement of [createSlot, "INSERT INTO items VALUES (2)"]) await shop.sql.unsafe(statement);
+    await shop.configure({ "snapshot.mode": mode, "publication.name": "own" });
+    await (mode === "initial" ? shop.operations("items", "r2") : shop.untilStreaming());
+    await shop.sql.unsafe("INSERT INTO items VALUES (3)");
+    assert.deepEqual(await shop.operations("items", "c3"), expected);
+    assert.doesNotMatch(await shop.status(), /trace/);
+  });
+}
+
+cases.set("without snapshots, the status names an existing slot that had no publication", async (create) => {
+  const shop = await create(items);
+  for (const statement of [createSlot, "INSERT INTO items VALUES (2)"]) await shop.sql.unsafe(statement);
+  await shop.configure({ "snapshot.mode": "no_data" });
+  await shop.untilStatus(/earlier changes in the replication slot \w+ were skipped/);
+});
+
+cases.set("after a reset of the offsets, the status says that copies can keep deleted rows", async (create) => {
+  const shop = await create(items);
+  await shop.configure();
+  await shop.operations("items", "r1");
+  await shop.stop();
+  await shop.sql.unsafe("DELETE FROM items");
+  await shop.request("DELETE", "/offsets");
+  await shop.request("PUT", "/resume");
+  await shop.untilStatus(/topic of public.items has earlier records/);
+});
+
+for (const key of ["twice", "id, twice"]) {
+  cases.set(`the status names the generated column in the primary key (${key})`, async (create) => {
+    const shop = await create(`CREATE TABLE items (id int, n int, ${twice}, PRIMARY KEY (${key}))`);
+    await shop.configure();
+    await shop.untilStreaming();
+    await shop.sql.unsafe("INSERT INTO items VALUES (1, 1), (1, 2)");
+    await shop.untilStatus(/lack the generated key columns twice/);
+  });
+}
+
+cases.set("without snapshots, the status names the generated columns of a table without a key", async (create) => {
+  const shop = await create(keyless);
+  await shop.configure({ "snapshot.mode": "no_data" });
+  await shop.untilStreaming();
+  await shop.sql.unsafe("INSERT INTO items VALUES (2)");
+  await shop.untilStatus(/PostgreSQL refuses its updates.*twice of public.items are left out/);
+});
+
+cases.set("an updated table is not published if its replica identity has a generated column", async (create) => {
+  const shop = await create(`${keyless}; UPDATE items SET n = 2; SELECT pg_stat_force_next_flush()`);
+  await assert.rejects(shop.configure(), /publish_generated_columns/);
+});
+
+for (const [kind, ddl] of Object.entries({
+  "no key": "",
+  "a generated key": "ALTER TABLE items ADD PRIMARY KEY (twice)",
+})) {
+  cases.set(`a table with ${kind} is copied if the publication has generated columns`, async (create) => {
+    const shop = await create(`${keyless}; ${ddl}; CREATE PUBLICATION own WITH (publish_generated_columns = stored)`);
+    await shop.configure({ "publication.name": "own" });
+    await shop.addSink("items");
+    await shop.untilCopied("items");
+    await shop.sql.unsafe("UPDATE items SET n = 2");
+    await shop.untilCopied("items");
+    assert.doesNotMatch(await shop.status(), /trace/);
+  });
+}
+
+cases.set("the status names the columns of a table's second entry in message.key.columns", async (create) => {
+  const shop = await create(items);
+  await shop.configure({ "message.key.columns": "public.*:n;public.items:id,n,other" });
+  await shop.untilStatus(/key of public.items lacks id, because/);
+});
+
+testDatabaseCases("the PostgreSQL source continues an existing slot, and reports incomplete keys", cases);
