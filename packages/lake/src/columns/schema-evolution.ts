@@ -6,6 +6,7 @@ import type { Type } from "@samsa/values";
 import { columnTypeOfJson } from "./cells.ts";
 import {
   type Column,
+  childColumnsOf,
   isKafkaMetadataColumn,
   isSupportedColumn,
   kafkaMetadataColumns,
@@ -64,7 +65,7 @@ export function evolveColumns(
   const recordsMin = fields.length <= room ? 0 : (records.length + scanned) * commonShare;
   const added = fields.filter((field) => field.records >= recordsMin).slice(0, room);
   const growth = new NestedSchemaEvolution(current.columns, current.lastId);
-  const own = [
+  const grown = [
     ...current.columns.filter((column) => !isKafkaMetadataColumn(column)),
     ...added.map(({ name, type }) => growth.column(name, type)),
   ].map((column) => {
@@ -75,13 +76,40 @@ export function evolveColumns(
     }
     return { ...column, type };
   });
+  const own = withUniquePaths(current, grown);
   const byId = new Map(own.map((column) => [column.id, column]));
   // Another engine may have moved a column.
-  const columns =
-    added.length === 0
-      ? current.columns.map((column) => byId.get(column.id) ?? column)
-      : [...own, ...current.columns.filter(isKafkaMetadataColumn)];
+  const columns = own.every(({ id }) => id <= current.lastId)
+    ? current.columns.map((column) => byId.get(column.id) ?? column)
+    : [...own, ...current.columns.filter(isKafkaMetadataColumn)];
   return { columns, lastId: growth.lastId };
+}
+
+/**
+ * Engines refuse a schema with both a column `a.b` and a field `b` in a struct `a`. A column that would repeat a path
+ * keeps its earlier type. A new one becomes JSON text, or is left out if its own name is taken.
+ */
+function withUniquePaths(current: EvolvedColumns, grown: readonly Column[]): readonly Column[] {
+  const taken = new Set(pathsOf(current.columns, 0));
+  const take = (column: Column): boolean => {
+    const paths = pathsOf([column], current.lastId + 1);
+    if (new Set(paths).size < paths.length || paths.some((path) => taken.has(path))) return false;
+    for (const path of paths) taken.add(path);
+    return true;
+  };
+  return grown.flatMap((column) => {
+    if (take(column)) return [column];
+    const fallback: Column = current.columns.find(({ id }) => id === column.id) ?? { ...column, type: "string" };
+    return take(fallback) ? [fallback] : [];
+  });
+}
+
+/** The full names of the columns and nested fields with at least this id. */
+function pathsOf(columns: readonly Column[], idMin: number, prefix = ""): readonly string[] {
+  return columns.flatMap(({ id, name, type }) => {
+    const path = prefix + normalizeColumnName(name);
+    return [...(id < idMin ? [] : [path]), ...pathsOf(childColumnsOf(type), idMin, `${path}.`)];
+  });
 }
 
 /** The different types of these records, each with the number of its records. Tombstones add no columns. */
