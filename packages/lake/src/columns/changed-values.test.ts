@@ -74,23 +74,32 @@ test("a time string that loses digits in a column of text or numbers is also kep
   const cut = "1970-01-01T00:00:00.123456Z";
   assert.deepEqual(await rowInEarlierColumn("soon", "timestamptz", nanos), { v: cut, ...unfit(nanos) });
   assert.deepEqual(await rowInEarlierColumn("soon", "timestamptz as text", nanos), { v: nanos });
-  assert.deepEqual(await rowInEarlierColumn(1, "timestamptz as text", nanos), { v: 123_456, ...unfit(nanos) });
+  assert.deepEqual(await rowInEarlierColumn(1, "timestamptz", nanos), { v: 123_456, ...unfit(nanos) });
 });
 
-test("a time string in a union, list or struct is also kept in kafka_unfit if a column of text or numbers cuts it", async () => {
+test("a time string in a union, list or struct is also kept in kafka_unfit if its column cuts it", async () => {
   const [nanos, cut] = ["1970-01-01T00:00:00.123456789Z", "1970-01-01T00:00:00.123456Z"];
   const time = { type: "string", "connect.name": "io.debezium.time.ZonedTimestamp" };
   const struct = (name: string, type: unknown) => ({ type: "record", name: "S", fields: [{ name, type }] });
   const listOf = (items: unknown) => ({ type: "array", items });
   for (const [before, first, after, value, cell] of [
     ["string", "a", [time, "int"], nanos, cut],
-    ["long", 1, [time, "int"], nanos, 123_456],
     [["string", "int"], "a", [time, "int"], nanos, [cut, null]],
     ["string", "a", listOf(time), [nanos], JSON.stringify([cut])],
     ["string", "a", struct("at", time), { at: nanos }, JSON.stringify({ at: cut })],
-    [listOf(struct("AT", "long")), [], listOf(struct("at", time)), [{ at: nanos }], [[123_456]]],
+    [listOf(struct("AT", millis)), [], listOf(struct("at", time)), [{ at: nanos }], [[123_456]]],
   ])
     assert.deepEqual(await rowsAfterChange([before, first], [after, value]), [{ v: cell, ...unfit(value) }]);
+});
+
+test("after a numeric field becomes a time that is written as text, its values go to kafka_unfit", async () => {
+  const times = { timestamptz: "2023-11-14T22:13:20.123456Z", date: "2023-11-14", time: "22:13:20.123456" };
+  for (const first of [1_700_000_000, 0.5])
+    for (const [type, text] of Object.entries(times))
+      assert.deepEqual(await rowInEarlierColumn(first, `${type} as text`, text), unfit(text));
+  const time = { type: "string", "connect.name": "io.debezium.time.ZonedTimestamp" };
+  const rows = await rowsAfterChange(["long", 1], [[time, "int"], times.timestamptz, 2]);
+  assert.deepEqual(rows, [unfit(times.timestamptz), { v: 2 }]);
 });
 
 test("a long column stores a time string in the unit of its declared type", async () => {

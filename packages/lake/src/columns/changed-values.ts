@@ -58,6 +58,8 @@ function scalarTest(source: Type, target: Type): ValueTest | undefined {
   if (source.kind === "bytes") return kind === "string" ? () => true : undefined;
   // Without a listed type, numbers have no time unit, and JSON text has no known fields.
   if (isIntegerKind(source.kind) && isTime) return () => true;
+  if (isIntegerKind(kind) && (source.kind === "date" || "digits" in source) && source.encoding === "text")
+    return () => true;
   const isFloat = kind === "float32" || kind === "float64";
   if (isFloat && isIntegerKind(source.kind)) return (integer) => isRoundedInteger(integer, kind);
   const isRounded = (text: string) => isFloat && isRoundedInteger(text.replace(/\.0+$/, ""), kind);
