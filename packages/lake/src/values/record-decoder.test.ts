@@ -42,6 +42,31 @@ test("a latest-row table unwraps Debezium's envelope, applies deletions and fill
   ]);
 });
 
+test("a latest-row table stores the fields that a transform has added to an envelope in kafka_unfit", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  const envelope = { before: {}, after: { id: 1 }, source: {}, op: "u", ts_ms: 1, ts_us: 1, ts_ns: 1, transaction: {} };
+  await table.send(
+    { key: "a", value: JSON.stringify({ ...envelope, tenant: null }) },
+    { key: "b", value: JSON.stringify({ ...envelope, tenant: "eu", id: [2] }) },
+  );
+  const unfit = '{"kafka_envelope":{"tenant":"eu","id":[2]}}';
+  assert.deepEqual(await table.rows(), [{ id: 1 }, { id: 1, kafka_unfit: unfit }]);
+});
+
+test("a null payload of Connect's JsonConverter deletes the row of its key in a latest-row table", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  const struct = { type: "struct", optional: true, fields: [{ field: "id", type: "int64" }] };
+  const record = (key: string, schema: unknown, payload: unknown) => ({
+    key,
+    value: JSON.stringify({ schema, payload }),
+  });
+  await table.send(...["a", "b", "c"].map((key, id) => record(key, struct, { id })));
+  await table.send(record("a", struct, null), record("b", null, null));
+  assert.deepEqual([await table.columns(), await table.rows()], [{ id: "long" }, [{ id: 2 }]]);
+  await table.send(record("c", "public", null), record("d", { version: 1 }, null));
+  assert.deepEqual(await table.rows(), [{ schema: "public" }, { schema: '{"version":1}' }]);
+});
+
 test("an append-only Iceberg table stores Debezium's before and after as structs, and nulls only the fields that do not fit", async () => {
   const table = new MemoryTable();
   await table.send(change("u", { id: 1, price: "NaN", placed, notes: [unchanged] }), change("d", { id: 1 }));

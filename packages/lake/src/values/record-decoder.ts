@@ -69,6 +69,7 @@ interface ReadKey {
 const truncateHeader = "__samsa.truncate";
 /** Connect adds this header to a truncate record if its topic also has the rows of other tables. */
 const mergedHeader = "__samsa.merged";
+const envelopeNames = new Set(["before", "after", "source", "op", "ts_ms", "ts_us", "ts_ns", "transaction"]);
 const isDefaultPlaceholder = placeholderPredicate();
 
 export class RecordDecoder {
@@ -178,11 +179,15 @@ export class RecordDecoder {
       : schema;
   }
 
-  /** Connect's JsonConverter can write a schema into each record. */
+  /** Connect's JsonConverter can write a schema into each record, also into a tombstone. */
   #payloadOf(value: ReadValue): ReadValue {
     const [schema, payload] = [value.fields?.get("schema"), value.fields?.get("payload")];
-    if (value.fields?.size !== 2 || !(schema instanceof RawJsonText) || !(payload instanceof RawJsonText)) return value;
+    if (value.fields?.size !== 2) return value;
+    const isDeletion = payload === null && this.#options.isLatest;
+    if (!(schema instanceof RawJsonText)) return isDeletion && schema === null ? decodeJsonValue(null) : value;
+    if (!isDeletion && !(payload instanceof RawJsonText)) return value;
     const type = this.#connectTypes.get([schema.text], () => typeOfConnectSchema(schema.toJSON()));
+    if (isDeletion && type.kind !== "json") return decodeJsonValue(null);
     return type.kind === "struct" ? { ...value, schema: type, fields: structFieldsOf(payload, type) } : value;
   }
 
@@ -206,7 +211,7 @@ export class RecordDecoder {
     const { struct, types } = this.#plans.get([schema, declared, key?.type, isRow], () =>
       resolveFieldTypes({ schema, declared, key: key?.type, isRow, isJson: !isDecoded }, listed),
     );
-    const own = isRow ? structFieldsOf(value.fields?.get("after"), struct) : value.fields;
+    const own = isRow ? rowOfEnvelope(value.fields as FieldValues, struct) : value.fields;
     const isTombstone = value.isTombstone === true;
     const fields = key && (own || isTombstone) ? new Map([...key.fields, ...withoutNulls(own)]) : own;
     const canHavePlaceholder = isLatest || operation !== undefined || header !== undefined;
@@ -254,6 +259,15 @@ export class RecordDecoder {
       return row && { envelope: "debezium", value: withInferredTimeEncodings(row, after, this.#options.isLatest) };
     });
   }
+}
+
+/** Fields that Debezium's envelope does not have, such as those of the transform InsertField, are unconvertible. */
+function rowOfEnvelope(envelope: FieldValues, struct: StructType | undefined): FieldValues | undefined {
+  const row = structFieldsOf(envelope.get("after"), struct);
+  let others: Map<string, unknown> | undefined;
+  for (const [name, value] of envelope)
+    if (value !== null && !envelopeNames.has(name)) others = (others ?? new Map()).set(name, value);
+  return others ? row?.set("kafka_envelope", new UnconvertibleFieldValue(others)) : row;
 }
 
 /** For a value with invalid UTF-8. If no field of its row has that text, as with an envelope's `before`, the row is exact. */

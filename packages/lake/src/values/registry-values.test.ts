@@ -230,7 +230,7 @@ test("the fields of a Protobuf envelope's row are columns if the row is a map, a
   ] as const) {
     const table = new MemoryTable({ isLatest: true });
     const schema = `syntax = "proto3"; import "google/protobuf/struct.proto";
-      message Envelope { string op = 1; map<string, string> source = 2; ${type} after = 3; bytes raw_data = 4; }`;
+      message Envelope { string op = 1; map<string, string> source = 2; ${type} after = 3; optional bytes raw_data = 4; }`;
     await table.send({ value: table.encoder("PROTOBUF", schema)({ op: "c", source: {}, after }) });
     assert.deepEqual(await table.rows(), [row]);
   }
