@@ -9,6 +9,6 @@ export interface ReadAheadContext {
   confirmOwnership(): Promise<void>;
   /** Throws if the partition of the current batch was revoked since it was fetched, even if it is assigned again. */
   requireCurrentBatch(): void;
-  /** Returns the offsets of the sink's group, each with the `metadata` that `commitOffsets` got with it. */
+  /** Returns the group's offsets of the newly assigned partitions, with the `metadata` that `commitOffsets` got. */
   committedOffsets(): Promise<readonly (PartitionOffset & { readonly metadata: string })[]>;
 }

@@ -3,12 +3,15 @@
  * has lost it: the offsets of a group without members expire, by default as early as the records after them.
  */
 import type { Consumer, TopicPartition } from "@samsa/client";
+import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import type { SinkPartition } from "../connector/index.ts";
 import type { SinkStateStorage } from "./row-keys/sink-keys.ts";
 import type { TaskContext } from "./task-context.ts";
 
 /** The value of the field `samsa` in the source partitions of the notes. */
 export const begunPartitionKind = "begun";
+
+const brokerTimeoutMs = 5000;
 
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
@@ -20,8 +23,9 @@ export async function createStartOffsetCommitter(
 ): Promise<
   (consumer: Pick<Consumer<unknown, unknown>, "commitOffsets">, assigned: readonly SinkPartition[]) => Promise<void>
 > {
-  const { groups, records, topics } = kafka.admin();
   const from = framework["consumer.override.auto.offset.reset"].toLowerCase();
+  // An offline partition can be left to the consumer only if that begins at its first record.
+  const { records, topics } = kafka.admin(from === "earliest" ? { brokerTimeoutMs } : {});
   const isolation = framework["consumer.override.isolation.level"].toLowerCase() as "read_committed";
   // All records of a later partition are newer than the task.
   const earlier = new Map(from === "latest" ? (await topics.list()).map((each) => [each.name, each]) : []);
@@ -36,7 +40,7 @@ export async function createStartOffsetCommitter(
   };
   return async (consumer, assigned) => {
     if (from === "none" || assigned.length === 0) return;
-    const committed = new Set((await groups.offsets(group)).map(nameOf));
+    const committed = new Set((await fetchGroupOffsets(kafka, group, assigned)).map(nameOf));
     const missing = assigned.filter((each) => !committed.has(nameOf(each)));
     const expired = missing.filter(isNoted).map(nameOf);
     if (expired.length > 0)

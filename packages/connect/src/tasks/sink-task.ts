@@ -7,6 +7,7 @@ import type { ConsumedRecord, Consumer, KafkaError, OffsetToCommit, Producer, To
 import { ReplacedLogDetector } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import { typesHeaderName } from "@samsa/values";
+import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import type {
   OpenSink,
   PartitionOffset,
@@ -69,12 +70,13 @@ export async function runSinkTask(
   const { framework } = configuration;
   const group = sinkGroupId(connectorName, framework);
   const commitStartOffsets = await createStartOffsetCommitter(context, group, storage.own);
+  let newlyAssigned: readonly TopicPartition[] = [];
   const sink = await openUnlessStopped(connector, context, {
     commitOffsets: (offsets) => commitOffsets(context, consumer, offsets),
     readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
     confirmOwnership: () => context.confirmed().then(() => signal.throwIfAborted()),
     requireCurrentBatch: () => task.requireCurrentBatch(),
-    committedOffsets: () => fetchCommittedOffsets(context),
+    committedOffsets: () => fetchGroupOffsets(kafka, group, newlyAssigned),
   });
   const task: SinkTask = new SinkTask(context, sink, storage.keys);
   const subscription = new Subscription(context);
@@ -90,13 +92,13 @@ export async function runSinkTask(
     ...(connector.commitsOffsets === true ? { autoCommit: false } : { commitIntervalMs: commitMs }),
     isolation: framework["consumer.override.isolation.level"].toLowerCase() as "read_committed",
     onAssigned: async (partitions) => {
+      newlyAssigned = partitions;
       for (const { topic } of partitions) context.usesTopic(topic);
       const identified = partitions.map((each) => ({ ...each, topicId: topicIdOf(context, each.topic) }));
       const stored = (await sink.offsets?.(identified)) ?? [];
       for (const { topic, partition } of partitions) committed.delete(`${topic}-${partition}`);
-      for (const { topic, partition, offset } of stored.length === 0 ? [] : await fetchCommittedOffsets(context))
-        if (stored.some((each) => each.topic === topic && each.partition === partition))
-          committed.set(`${topic}-${partition}`, offset);
+      for (const { topic, partition, offset } of await fetchGroupOffsets(kafka, group, stored))
+        committed.set(`${topic}-${partition}`, offset);
       for (const each of stored) await consumer.seek(each);
       const sought = new Set(stored.map(({ topic, partition }) => `${topic}-${partition}`));
       const others = identified.filter(({ topic, partition }) => !sought.has(`${topic}-${partition}`));
@@ -179,10 +181,6 @@ async function commitOffsets(
     if (!assignment.some((each) => each.topic === topic && each.partition === partition))
       throw new Error(`The partition ${topic}-${partition} is no longer assigned to this task.`);
   if (current.length > 0) await consumer.commitOffsets(current);
-}
-
-function fetchCommittedOffsets({ kafka, connectorName, configuration }: TaskContext) {
-  return kafka.admin().groups.offsets(sinkGroupId(connectorName, configuration.framework));
 }
 
 /** Takes raw settings too, because the group counts even if another setting of the connector is wrong. */
@@ -332,7 +330,7 @@ class SinkTask {
 
   /** A worker that freezes during a write cannot take it back. Only sinks with their own offsets refuse such a write. */
   async #reportLateWrite(batch: readonly Consumed[], isComplete: boolean, isAfterGap: boolean): Promise<void> {
-    const { kafka, configuration, confirmed, isHeld, progress } = this.#context;
+    const { kafka, connectorName, configuration, confirmed, isHeld, progress } = this.#context;
     const [first, last] = [batch[0], batch.at(-1)];
     if (!isRowSink(configuration) || this.#sink.offsets !== undefined || !first || !last) return;
     if (!isHeld()) await confirmed();
@@ -342,9 +340,8 @@ class SinkTask {
     const { topic, partition } = last;
     // A part of a batch can undo the rest of it, for example with a truncate record.
     const reached = isComplete ? last.offset + 1 : first.offset;
-    const committed = await fetchCommittedOffsets(this.#context);
-    if (!committed.some((each) => each.topic === topic && each.partition === partition && each.offset > reached))
-      return;
+    const committed = await fetchGroupOffsets(kafka, sinkGroupId(connectorName, configuration.framework), [last]);
+    if (!committed.some(({ offset }) => offset > reached)) return;
     progress.problem(
       `A worker was still writing the offsets ${first.offset} to ${last.offset} of ${topic}-${partition} when another one took over, so rows may be missing or have earlier values in the target. Stop the connector, set this partition's offset to ${first.offset}, and resume it.`,
     );

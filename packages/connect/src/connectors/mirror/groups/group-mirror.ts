@@ -6,6 +6,7 @@
 import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import { messageWithCauses } from "../../../connect-error.ts";
+import { fetchGroupOffsets } from "../../../connector/group-offsets.ts";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import { fetchPartitionOffset } from "../../partition-offset.ts";
@@ -38,6 +39,9 @@ interface Translated extends MirrorCheckpoint {
   readonly logStart: number;
   readonly synced: OffsetSyncPartition;
 }
+
+/** After this time an offline partition is left for the next round. */
+const brokerTimeoutMs = 2000;
 
 const nameOf = ({ topic, partition }: Pick<MirrorCheckpoint, "topic" | "partition">): string => `${topic}-${partition}`;
 
@@ -161,7 +165,7 @@ export class GroupMirror {
       const firstUnread = this.#syncs.firstUnread(synced, offset.upstream);
       return [{ ...offset, topic, synced, downstream, firstUnread, end: this.#syncs.endOf(synced) }];
     });
-    const ranges = await rangesOf(target, found);
+    const ranges = await rangesOf(this.#context, found);
     return found.flatMap(({ downstream, firstUnread, end, ...offset }) => {
       const range = ranges.get(nameOf(offset));
       // A restored target has lost synced records, and gets them again at other offsets.
@@ -184,7 +188,8 @@ export class GroupMirror {
   }
 
   async #sourceOffsets(): Promise<Omit<MirrorCheckpoint, "downstream">[]> {
-    const found = this.#groups.length === 0 ? [] : await this.#source.admin().groups.offsetsOf(this.#groups);
+    const { groups } = this.#source.admin({ brokerTimeoutMs });
+    const found = this.#groups.length === 0 ? [] : await groups.offsetsOf(this.#groups);
     return found.flatMap(({ groupId: group, error, offsets = [] }) => {
       if (error !== undefined)
         this.#context.logger.warn(`The offsets of the group ${group} cannot be read: ${error.message}`);
@@ -227,7 +232,8 @@ export class GroupMirror {
   /** A group with members in the target has moved, and so has one that is past its last checkpoint there. */
   async #commit(group: string, translated: readonly Translated[]): Promise<void> {
     const { groups } = this.#context.kafka.admin();
-    const present = new Map((await groups.offsets(group)).map((each) => [nameOf(each), each.offset]));
+    const committed = await fetchGroupOffsets(this.#context.kafka, group, translated);
+    const present = new Map(committed.map((each) => [nameOf(each), each.offset]));
     const changed = translated.filter((each) => {
       const offset = present.get(nameOf(each)) ?? -1;
       if (offset <= each.downstream) return offset < each.downstream;
@@ -285,18 +291,20 @@ async function idsOf(kafka: Kafka, topics: readonly string[]): Promise<ReadonlyM
 
 /** The first and the end offsets, by partition. Unavailable partitions are missing. */
 async function rangesOf(
-  kafka: Kafka,
+  { kafka, logger }: Context,
   named: readonly Pick<MirrorCheckpoint, "topic" | "partition">[],
 ): Promise<ReadonlyMap<string, { readonly start: number; readonly end: number }>> {
   const partitions = [
     ...new Map(named.map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition }])).values(),
   ];
   if (partitions.length === 0) return new Map();
-  const { records } = kafka.admin();
+  const { records } = kafka.admin({ brokerTimeoutMs });
   const [starts, ends] = await Promise.all([
     records.offsets(partitions, "earliest"),
     records.offsets(partitions, "latest"),
   ]);
+  const error = ends.find((each) => each.error?.retriable)?.error;
+  if (error !== undefined) logger.warn(`Groups get no offsets for an unavailable partition yet: ${error.message}`);
   return new Map(
     starts.flatMap(({ offset: start, ...partition }, index) => {
       const end = ends[index]?.offset;
