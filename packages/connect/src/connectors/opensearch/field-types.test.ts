@@ -1,7 +1,8 @@
 /** The mappings of new fields. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inferIndexFieldMapping } from "./field-types.ts";
+import { parseType } from "@samsa/values";
+import { inferIndexFieldMapping, toSearchableValue } from "./field-types.ts";
 
 test("the OpenSearch sink creates no scalar field mapping for a Protobuf wrapper message", () => {
   const mappingOf = (value: unknown, encoding?: "wrapper") =>
@@ -19,4 +20,18 @@ test("the OpenSearch sink maps an untyped list of integers and fractions as doub
     inferIndexFieldMapping("sizes", { value, type: undefined, schema: undefined, sourceType: undefined }, value);
   assert.equal(mappingOf([1, 1.5])?.type, "double");
   assert.equal(mappingOf([1, 2]), undefined);
+});
+
+const searchable = (value: unknown, type: string, format?: string) =>
+  toSearchableValue(value, parseType(type), { type: "date", format }, "c");
+
+test("the OpenSearch sink converts the dates in each dimension of an array", () => {
+  assert.deepEqual(searchable([["2020-01-01Z"], [null]], "list<date as text>"), [["2020-01-01"], [null]]);
+});
+
+test("the OpenSearch sink keeps the form of a time that the format of an existing field asks for", () => {
+  assert.equal(searchable(1000, "timestamp(3)", "yyyy-MM-dd HH:mm:ss||epoch_millis"), 1000);
+  assert.equal(searchable("2020-01-01Z", "date as text", "yyyy-MM-ddX"), "2020-01-01Z");
+  assert.equal(searchable("2020-01-01Z", "date as text", "yyyy-MM-dd||yyyy-MM-dd'T'HH:mmX"), "2020-01-01");
+  assert.equal(searchable(1000, "timestamp(6)", "date_time||epoch_millis"), "1970-01-01T00:00:00.001000Z");
 });

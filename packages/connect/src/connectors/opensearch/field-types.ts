@@ -83,8 +83,11 @@ const firstOf = (value: unknown): unknown =>
  */
 export function toSearchableValue(value: unknown, type: Type | undefined, mapping: unknown, path: string): unknown {
   if (type === undefined || !isPlainObject(mapping)) return value;
-  if (type.kind === "list" && Array.isArray(value))
-    return value.map((item, index) => toSearchableValue(item, type.items, mapping, `${path}[${index}]`));
+  if (Array.isArray(value)) {
+    // An array of PostgreSQL has one type for all its dimensions.
+    const items = type.kind === "list" ? type.items : type;
+    return value.map((item, index) => toSearchableValue(item, items, mapping, `${path}[${index}]`));
+  }
   if (type.kind === "struct" && isPlainObject(value) && isPlainObject(mapping.properties)) {
     const { properties } = mapping;
     const typeOf = (name: string): Type | undefined => type.fields.find((field) => field.name === name)?.type;
@@ -97,6 +100,10 @@ export function toSearchableValue(value: unknown, type: Type | undefined, mappin
   }
   const isDecimal = type.kind === "decimal" || type.kind === "numeric";
   if (mapping.type !== (isDecimal ? "double" : type.kind === "time" ? "text" : "date")) return value;
-  if (type.kind === "date" && typeof value === "string") return value.replace(/Z$/, "");
+  const format = String(mapping.format ?? "");
+  if (type.kind === "date" && typeof value === "string")
+    return /dd(?:X|Z|'Z')/.test(format) ? value : value.replace(/Z$/, "");
+  const isMilliseconds = typeof value === "number" && "digits" in type && type.digits === 3;
+  if (isMilliseconds && format.includes("epoch_millis")) return value;
   return formatTypedValue(value, type, path) ?? value;
 }
