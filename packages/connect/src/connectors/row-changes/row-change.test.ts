@@ -144,3 +144,13 @@ test("a document has the number of Protobuf's Decimal message in a value without
   const price = { value: Buffer.from([4, 206]), precision: 4, scale: 2 };
   assert.deepEqual(documentOf({ n: { price } }), [{ price: "12.30" }, []]);
 });
+
+test("a time that is a number gets no type from source.columns, which lacks its unit", () => {
+  const after = { a: 1000, b: [null, 1000], c: "2020-01-01T00:00:00Z", d: 1 };
+  const columns = "timestamp(3)|time[]|timestamp(3)|date";
+  const row = changeOf(record(null, { before: null, after, source: { columns }, op: "c" }))?.row;
+  assert.deepEqual(
+    Array.from(row?.values() ?? [], ({ type }) => type?.kind),
+    [undefined, undefined, "timestamp", "date"],
+  );
+});

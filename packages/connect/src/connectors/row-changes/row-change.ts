@@ -170,10 +170,19 @@ const fieldSchema = (schema: Schema | undefined, name: string): Schema | undefin
 
 const microDuration: Schema = { type: "int64", name: "io.debezium.time.MicroDuration", optional: true };
 
+const isTextOrNull = (value: unknown): boolean =>
+  Array.isArray(value) ? value.every(isTextOrNull) : typeof (value ?? "") === "string";
+
+/** The types of `source.columns` assume text. The unit of a number depends on the source's `time.precision.mode`. */
+function withoutAssumedUnit(type: Type | undefined, value: unknown): Type | undefined {
+  const item = type?.kind === "list" ? type.items : type;
+  return item !== undefined && "digits" in item && item.encoding === "text" && !isTextOrNull(value) ? undefined : type;
+}
+
 /** A number from an interval column counts microseconds. JSON without a schema and Protobuf's lists do not say so. */
 function durationSchemaOf(sourceType: string | undefined, value: unknown): Schema | undefined {
   if (!sourceType?.startsWith("interval")) return undefined;
-  if ([value].flat(Infinity).every((each) => each === null || typeof each === "string")) return undefined;
+  if (isTextOrNull(value)) return undefined;
   return Array.isArray(value) ? { type: "array", items: microDuration, optional: true } : microDuration;
 }
 
@@ -216,7 +225,7 @@ function rowOf(
       {
         value,
         schema: durationSchemaOf(sourceTypes?.[index], value) ?? fieldSchema(schema, name),
-        type: types?.get(name),
+        type: withoutAssumedUnit(types?.get(name), value),
         sourceType: sourceTypes?.[index],
         isFromDebezium,
       },
