@@ -470,7 +470,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
       await copy(`shown${at}`, [record]);
       await copy(`hidden${at}`, [record], { url: url.replace("//postgres", "//guest") });
       for (const name of ["shown", "hidden"])
-        await statusMatches(worker, name + at, /^RUNNING The sink cannot verify (?!.*cannot verify)/s);
+        await statusMatches(worker, name + at, /^RUNNING (?!(?:.*cannot verify){2}).*cannot verify/s);
     });
     await Promise.all(checks);
   },
@@ -573,6 +573,43 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     ];
     await copy("dotted", [insertion("a.b", "c", 1), insertion("a", "b.c", 2)]);
     await Promise.all([tableEquals('"a.b".c', ["(1)"]), tableEquals('a."b.c"', ["(2)"])]);
+  },
+
+  async "an array of JSON documents keeps its dimensions"() {
+    await copy("grids", [typed("jsonb[]", [["1"], ["[2]"]])]);
+    await tableEquals("grids", ['("{{1},{[2]}}")']);
+  },
+
+  async "base64 and times without a unit are reported or refused, although the source's column has the same type"() {
+    await copy("hex", [typed("bytea", "00ff")]);
+    await copy("base64", [typed("bytea", "AP8=")]);
+    await copy("clock", [typed("time(3) without time zone", 120_000)]);
+    await copy("millis", [typed("timestamp(3) without time zone", 1_577_836_800_000)]);
+    await statusMatches(worker, "base64", /^RUNNING The column v .* another form/);
+    await statusMatches(worker, "clock", /^FAILED .*v: 120000 is a time without a unit/);
+    await statusMatches(worker, "millis", /^FAILED .* is a time without a unit/);
+    await tableEquals("hex", ['("\\\\x00ff")']);
+    assert.equal(await statusOf(worker, "hex"), "RUNNING");
+  },
+
+  async "the status says if the primary key merges rows of a source without a key"() {
+    const change = (before: number | null, id: number): KeyAndValue => [
+      null,
+      { op: before ? "u" : "c", source: {}, before: before && { id: before }, after: { id } },
+    ];
+    await sql.unsafe("CREATE TABLE ranks (id int PRIMARY KEY); CREATE TABLE twins (id int PRIMARY KEY)");
+    await copy("twins", [change(null, 1), change(null, 1)]);
+    await copy("ranks", [change(null, 1), change(null, 5), change(1, 1), change(5, 2)]);
+    await tableEquals("ranks", ["(1)", "(2)"]);
+    assert.equal(await statusOf(worker, "ranks"), "RUNNING");
+    await append("ranks", [change(1, 2), change(2, 3)]);
+    for (const name of ["ranks", "twins"]) await statusMatches(worker, name, /^RUNNING .* has replaced another row/);
+  },
+
+  async "the status names a table without a primary key if a task's first record is a tombstone"() {
+    await sql.unsafe("CREATE TABLE profiles (id int); INSERT INTO profiles VALUES (1)");
+    await copy("profiles", [["1", null]]);
+    await statusMatches(worker, "profiles", /^RUNNING .* has no primary key/);
   },
 
   async "a widened column keeps its collation"() {

@@ -21,6 +21,13 @@ export const isUnitlessInterval = (written: unknown, { typeText }: TargetColumn)
   /^interval(?:\(\d\))?(?:\[\])?$/.test(typeText) &&
   [written].flat(Infinity).some((each) => /^-?\d+$/.test(String(each)));
 
+export const base64TextsWarning = (table: string, name: string): string =>
+  `The column ${name} of ${table} gets base64 instead of the text of its values. Set binary.handling.mode=hex in the source, and copy the table again.`;
+
+/** With `binary.handling.mode=bytes`, a source writes the text of a type that it does not know as bytes. */
+export const isBase64OfText = ({ value, type, sourceType = "bytea" }: TypedColumnValue): boolean =>
+  typeof value === "string" && type?.kind === "bytes" && !type.encoding && !/^(?:bytea|bit)\b/.test(sourceType);
+
 const day = String.raw`\d{4,}-\d\d-\d\d`;
 const time = String.raw`\d\d:\d\d(?::[0-5]\d(?:\.\d+)?)?`;
 const zone = String.raw`(?:Z| UTC|[+-]\d\d(?::?\d\d){0,2})?`;
@@ -57,7 +64,8 @@ export function isValueReplaced(
   const { arrayDepth = 0 } = column;
   // A list does not show whether a further dimension belongs to the outer or the inner array.
   if (depth === 0 && arrayDepth > 1 && [written].flat(arrayDepth).some(Array.isArray)) return true;
-  if (written === null || sourceType === column.typeText) return false;
+  // The source's type does not say how bytes are encoded.
+  if (written === null || (sourceType === column.typeText && !column.name.endsWith("bytea"))) return false;
   const isItem = depth >= Math.max(arrayDepth, 1);
   if (column.name.startsWith("_") && Array.isArray(written) && Array.isArray(value)) {
     // PostgreSQL has no empty inner arrays.
@@ -95,7 +103,7 @@ function verdictOf(given: TypedColumnValue, written: unknown, name: string): "ke
     }
     case "bytea":
       // Without its type, a text can be hexadecimal, base64, or escaped.
-      return isBinary || value === "" || (written === value && text.startsWith("\\x")) ? "kept" : "replaced";
+      return text.startsWith("\\x") && (isBinary || value === "" || written === value) ? "kept" : "replaced";
     case "bit":
     case "varbit": {
       const isBits =

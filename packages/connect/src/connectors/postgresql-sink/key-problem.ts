@@ -7,6 +7,9 @@ import type { TargetColumns } from "./target-columns.ts";
 export const missingPrimaryKeyErrorText = (table: string): string =>
   `${table} has no primary key, so deletions are not applied and each change is a new row. Add a primary key with the columns of the records' key.`;
 
+export const mergedRowsWarning = (table: string): string =>
+  `A row of a source without a key has replaced another row with its primary key in ${table}. Unless the same rows were copied again, rows may be lost. Give the source's table that key, or drop it in the target, and copy the table again.`;
+
 const advice = "If the source has changed its key, do the same in the target.";
 
 /** Returns undefined if the primary key cannot merge or double rows, or if the record's key may mean anything. */

@@ -4,7 +4,14 @@ import type { TransactionSql } from "postgres";
 import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { Row, TypedColumnValue } from "../row-changes/row-change.ts";
 import { ambiguousDecimalsWarning } from "../row-changes/typed-text.ts";
-import { isUnitlessInterval, isValueReplaced, replacedValuesWarning, unitlessIntervalsWarning } from "./coercions.ts";
+import {
+  base64TextsWarning,
+  isBase64OfText,
+  isUnitlessInterval,
+  isValueReplaced,
+  replacedValuesWarning,
+  unitlessIntervalsWarning,
+} from "./coercions.ts";
 import {
   canColumnRoundValues,
   ignoredTimeZonesWarning,
@@ -164,6 +171,11 @@ export class RowWriteStatements {
     }
   }
 
+  /** `key` must be the primary key, which has no nulls. */
+  async hasStoredKey(key: readonly string[], rows: readonly Row[]): Promise<boolean> {
+    return rows[0] !== undefined && (await this.#hasMatch(key, rows, equal(key, rows[0])));
+  }
+
   /** Whether a stored row `t` and one of the rows `k` meet the condition. */
   async #hasMatch(names: readonly string[], rows: readonly Row[], condition: string): Promise<boolean> {
     return (await this.#run(names, rows, (given) => `SELECT FROM ${this.#stored} t, ${given} WHERE ${condition}`)) > 0;
@@ -282,6 +294,8 @@ export class RowWriteStatements {
       this.#report(scaledMoneyWarning(this.#table, name, this.#moneyScale));
     if (written.some((value) => isUnitlessInterval(value, column)))
       return this.#report(unitlessIntervalsWarning(this.#table, name));
+    if (column.name !== "bytea" && given.some((value) => value && isBase64OfText(value)))
+      return this.#report(base64TextsWarning(this.#table, name));
     if (column.isComposite) {
       if (given.some((value, at) => written[at] !== null && !value?.sourceType))
         return this.#report(uncheckedFieldsWarning(this.#table, name, column));

@@ -1,9 +1,10 @@
 /** Values of records as PostgreSQL takes them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseExactJson } from "@samsa/values";
+import { parseExactJson, parseType } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import { valueTypeOfConnectSchema } from "../../connector/types.ts";
+import { isBase64OfText } from "./coercions.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
 import { isDecimalGuessed, isRoundedByColumn, isTimeZoneIgnored } from "./rounding.ts";
 import { toPostgresValue } from "./sql-value.ts";
@@ -141,4 +142,18 @@ test("values for hstore, point and bit columns keep their content or are refused
   );
   assert.equal(written(parseExactJson('{"x":0.12345678901234567890,"y":2}'), "point"), '"(0.12345678901234567890,2)"');
   for (const value of [5, "x1F"]) assert.throws(() => written(value, "varbit"), /neither a bit string nor base64/);
+});
+
+test("each dimension of an array has the type of its items, but a list in untyped JSON stays a document", () => {
+  const days: Schema = { type: "array", items: { type: "int32", name: "io.debezium.time.Date" } };
+  assert.equal(written([[0], [1]], "_date", days), '[["1970-01-01"],["1970-01-02"]]');
+  assert.equal(written([[0], [1]], "_jsonb", { type: "array" }), '["[0]","[1]"]');
+});
+
+test("base64 in place of a text is detected, unlike that of bytes or bits", () => {
+  const isFound = (type: string, sourceType?: string) =>
+    isBase64OfText({ value: "KCwp", schema: undefined, type: parseType(type), sourceType });
+  assert(isFound("bytes", "text"));
+  for (const sourceType of ["bytea", "bit(24)", undefined]) assert(!isFound("bytes", sourceType), sourceType);
+  assert(!isFound("bytes as hex", "text"));
 });

@@ -31,30 +31,30 @@ export interface ColumnType {
   readonly arrayDepth?: number;
 }
 
+type GivenValue = Omit<TypedColumnValue, "sourceType"> & Partial<Pick<TypedColumnValue, "sourceType">>;
+
 export const numberColumns = /^(?:int[248]|float[48]|numeric)$/;
 const timeColumns = /^(?:date|time|timetz|timestamp|timestamptz)$/;
 /** PostgreSQL's first and last years in ISO 8601. */
 const years = { first: -4713, lastOfDate: 5_874_897, lastOfTimestamp: 294_276 } as const;
 
 /** Returns what `JSON.stringify` writes. Throws RecordRefused if the column cannot have the value. */
-export function toPostgresValue(
-  given: Omit<TypedColumnValue, "sourceType">,
-  column: ColumnType,
-  path: string,
-): unknown {
+export function toPostgresValue(given: GivenValue, column: ColumnType, path: string): unknown {
   const { value, schema, type } = given;
   if (value === null || value === undefined) return null;
   if (column.name.startsWith("_") && Array.isArray(value)) {
     const inner = { ...given, schema: schema?.items, type: type?.kind === "list" ? type.items : undefined };
     const { arrayDepth = 1 } = column;
+    // An inner list is a document, unless the documents are texts.
+    const hasDimensions = !column.name.startsWith("_json") || (inner.type?.kind === "json" && !inner.type.encoding);
     return value.map((item, index) => {
       const place = `${path}[${index}]`;
       if (arrayDepth > 1)
         return toPostgresValue({ ...inner, value: item }, { ...column, arrayDepth: arrayDepth - 1 }, place);
       // An array has one type for all its dimensions.
-      const own =
-        Array.isArray(item) && !column.name.startsWith("_json") ? column : { ...column, name: column.name.slice(1) };
-      return toPostgresValue({ ...inner, value: item }, own, place);
+      if (Array.isArray(item) && hasDimensions)
+        return toPostgresValue({ ...(inner.type?.kind === "list" ? inner : given), value: item }, column, place);
+      return toPostgresValue({ ...inner, value: item }, { ...column, name: column.name.slice(1) }, place);
     });
   }
   switch (column.name) {
@@ -114,7 +114,7 @@ function bytesOf({ value, type }: Pick<TypedColumnValue, "value" | "type">, path
 }
 
 /** Protobuf's wrappers and Avro's binary UUIDs get the column of the value that they contain. */
-function unwrapped(given: Omit<TypedColumnValue, "sourceType">, path: string): Omit<TypedColumnValue, "sourceType"> {
+function unwrapped(given: GivenValue, path: string): GivenValue {
   const { value, type } = given;
   if (type === undefined || !("encoding" in type)) return given;
   if (type.encoding !== "wrapper" && !(type.kind === "uuid" && type.encoding === "bytes")) return given;
@@ -122,17 +122,18 @@ function unwrapped(given: Omit<TypedColumnValue, "sourceType">, path: string): O
   return { ...given, value: type.kind === "float32" ? shortestFloat32(Number(decoded)) : decoded };
 }
 
-function scalarValue(
-  { value, schema, type }: Omit<TypedColumnValue, "sourceType">,
-  column: ColumnType,
-  path: string,
-): unknown {
+function scalarValue({ value, schema, type, sourceType }: GivenValue, column: ColumnType, path: string): unknown {
   if (schema?.name === "io.debezium.time.MicroDuration" && column.name === "interval") return `${value} microseconds`;
   const known = logicalTypeOfSchemaName(schema) ?? type;
   const isTime = known?.kind === "date" || (known !== undefined && "digits" in known);
   // Without its type, an earlier record has made the column a number.
   const text = isTime && numberColumns.test(column.name) ? undefined : formatTypedValue(value, known, path);
   if (text !== undefined) return text;
+  if (typeof value !== "string" && sourceType?.startsWith("time") && timeColumns.test(column.name))
+    convertOrRejectRecord(
+      new UnconvertibleValue(value, "is a time without a unit, so the source needs types.header=true or a schema"),
+      path,
+    );
   if (isRawJsonNumber(value)) return value.rawJSON;
   if (typeof value === "bigint") return String(value);
   // JSON has no NaN and Infinity, and jsonb has no -0.

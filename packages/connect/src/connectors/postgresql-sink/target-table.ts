@@ -13,7 +13,12 @@ import {
   withKeyColumns,
 } from "../row-changes/row-change.ts";
 import { missingToastValuesWarning, supersededHeaderName } from "../row-changes/row-settings.ts";
-import { hasConflictingKeyField, missingPrimaryKeyErrorText, primaryKeyError } from "./key-problem.ts";
+import {
+  hasConflictingKeyField,
+  mergedRowsWarning,
+  missingPrimaryKeyErrorText,
+  primaryKeyError,
+} from "./key-problem.ts";
 import { isDecimalGuessed } from "./rounding.ts";
 import { missingRowWarning, RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
@@ -32,7 +37,6 @@ export class TargetTable {
   #columns: TargetColumns = new Map();
   #primaryKey: readonly string[] = [];
   #hasWiderKeys = false;
-  #hasPlainRows = false;
   /** Whether the last record with a value was an envelope. */
   #followsEnvelope = false;
 
@@ -113,6 +117,9 @@ export class TargetTable {
       // The envelope before it has deleted its row, and the primary key could match another one.
       if (isTombstone && this.#isWiderKey([...(change.key?.keys() ?? [])]) && this.#hasWiderKeys) continue;
       const key = this.#keyOf(change);
+      // The tombstone after an envelope has nothing more to delete.
+      if (isTombstone && !isOfEnvelopes && key.length === 0)
+        this.#options.report(missingPrimaryKeyErrorText(formatTableName(this.name)));
       this.#hasWiderKeys ||= key !== this.#primaryKey;
       const last = runs.at(-1);
       if (last?.key.join("\0") === key.join("\0")) last.changes.push(change);
@@ -151,6 +158,8 @@ export class TargetTable {
     const replaced = new Set<string>();
     /** Rows that a later record deletes. */
     const superseded = new Set<string>();
+    /** The keys of rows from a source without a key, which no stored row should have. */
+    const added: Row[] = [];
     const put = (change: RowChange, candidates: readonly (Row | undefined)[], row: Row | undefined): void => {
       const values = this.#keyValues(change, key, candidates);
       const identity = printJson(
@@ -159,6 +168,10 @@ export class TargetTable {
         ),
       );
       const before = newest.get(identity)?.row;
+      if (row !== undefined && change.isEnvelope && change.key === undefined && (change.before || !change.altersRow)) {
+        if (before !== undefined) this.#options.report(mergedRowsWarning(formatTableName(this.name)));
+        else if (!newest.has(identity)) added.push(values);
+      }
       newest.delete(identity);
       if (row === undefined) superseded.delete(identity);
       else if (change.record.headers.some(({ key }) => key === supersededHeaderName)) superseded.add(identity);
@@ -189,6 +202,7 @@ export class TargetTable {
       await this.#applyKeyed(statements, key, changes.slice(0, half));
       return this.#applyKeyed(statements, key, changes.slice(half));
     }
+    if (await statements.hasStoredKey(key, added)) this.#options.report(mergedRowsWarning(formatTableName(this.name)));
     // An envelope has all columns of its source, and a deletion could cascade.
     const isComplete = changes.some(({ isEnvelope }) => isEnvelope);
     // A row that returns after its deletion must not keep the old values of the columns that an update leaves.
@@ -264,14 +278,9 @@ export class TargetTable {
   async #applyKeyless(statements: RowWriteStatements, changes: readonly RowChange[]): Promise<void> {
     let names: readonly string[] = [];
     let rows: Row[] = [];
-    for (const { key, before, row, isEnvelope, altersRow } of changes) {
+    for (const { key, before, row, altersRow } of changes) {
       if (altersRow && key === undefined && before === undefined)
         this.#options.report(missingRowWarning(formatTableName(this.name)));
-      // The tombstone after an envelope has nothing more to delete.
-      this.#hasPlainRows = row === undefined ? this.#hasPlainRows : !isEnvelope;
-      if (row === undefined && !isEnvelope && this.#hasPlainRows) {
-        this.#options.report(missingPrimaryKeyErrorText(formatTableName(this.name)));
-      }
       const next = row === undefined ? names : this.#namesIn(row);
       if (before !== undefined || next.join("\0") !== names.join("\0")) {
         await statements.insert(names, rows);
