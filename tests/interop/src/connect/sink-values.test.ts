@@ -93,7 +93,7 @@ async function start(context: TestContext): Promise<Services> {
     async put(key, content) {
       const bytes = Buffer.alloc(content.sizeInBytes);
       await content.read(bytes, 0);
-      receive(key.split("/")[1] ?? "", linesOf(bytes.toString()));
+      if (!key.endsWith(".csv")) receive(key.split("/")[1] ?? "", linesOf(bytes.toString()));
     },
     get: (key) => Promise.reject(new ObjectStoreError("missing", key)),
     async *list() {},
