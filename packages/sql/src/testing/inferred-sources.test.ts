@@ -180,3 +180,36 @@ test("a stream without a key column has no warning about its key format on a ser
   const unconnected = { ...source, ...withRegistrySubjects(source, "t", { registry }) };
   assert.deepEqual(await findColumnWarnings(unconnected, registry, async () => []), []);
 });
+
+test("CREATE warns if a key with a schema is read in the format KAFKA, except as BYTES", async (context) => {
+  for (const type of ["VARCHAR", "BYTES"]) {
+    const service = open(context);
+    await executeStatements(
+      service,
+      `CREATE TABLE t (id ${type} PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='AVRO');`,
+    );
+    assert.equal(await warningsOf(service), "");
+    await registerTestSerializer(service, "t-key", "AVRO", '"string"');
+    assert.match(await warningsOf(service), type === "BYTES" ? /^$/ : /KEY_FORMAT = 'AVRO'/);
+  }
+});
+
+test("CREATE without formats uses the Protobuf message of the newest record, unless another is named", async (context) => {
+  const service = open(context);
+  const schema = `syntax = "proto3"; package shop;
+    message Item { int32 item = 1; } message Order { Item item = 1; message Key { int32 id = 1; } }`;
+  const key = await registerTestSerializer(service, "t-key", "PROTOBUF", schema, "Order.Key");
+  const value = await registerTestSerializer(service, "t-value", "PROTOBUF", schema, "Order");
+  service.write("t", { key: key({ id: 1 }), value: value({ item: { item: 2 } }), timestamp: 1 });
+  await executeStatements(
+    service,
+    "CREATE TABLE t WITH (KAFKA_TOPIC='t'); INSERT INTO t VALUES (3, STRUCT(item := 4));",
+  );
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT id, item->item FROM t;"), ["[1,2]", "[3,4]"]);
+  assert.equal(await warningsOf(service), "");
+  await executeStatements(
+    service,
+    "DROP TABLE t; CREATE TABLE t WITH (KAFKA_TOPIC='t', VALUE_SCHEMA_FULL_NAME='shop.Item');",
+  );
+  assert.deepEqual(columnsOf(service), ["ID INTEGER", "ITEM INTEGER"]);
+});

@@ -24,12 +24,24 @@ export async function findColumnWarnings(
   recordsOf: RecordsOf,
 ): Promise<string[]> {
   const ofValues = await valueWarnings(source, registry, recordsOf);
-  const mayMissKeys = registry.isConfigured && columnsWithRole(source, "key").length === 0;
-  if (!mayMissKeys || (await source.keyFormat.schemas?.current()) === undefined) return ofValues;
-  return [
-    ...ofValues,
-    `${source.name} has no key column, so it does not read the keys of ${source.topic}, and INSERT writes none. List a KEY column, or omit the columns and formats to infer it.`,
-  ];
+  return registry.isConfigured ? [...ofValues, ...(await keyWarnings(source, registry, recordsOf))] : ofValues;
+}
+
+async function keyWarnings(source: DataSource, registry: SchemaRegistry, recordsOf: RecordsOf): Promise<string[]> {
+  const { name, topic, keyFormat, valueFormat } = source;
+  const [key] = columnsWithRole(source, "key");
+  if (key === undefined) {
+    if ((await keyFormat.schemas?.current()) === undefined) return [];
+    return [
+      `${name} has no key column, so it does not read the keys of ${topic}, and INSERT writes none. List a KEY column, or omit the columns and formats to infer it.`,
+    ];
+  }
+  // A stream or table without schemas does not wait for the registry.
+  if (keyFormat.name !== "KAFKA" || key.type.kind === "BYTES" || valueFormat.schemas === undefined) return [];
+  if ((await registry.latest(`${topic}-key`)) === undefined) return [];
+  const found = await new TopicTypeDetector(topic, await recordsOf(topic), registry).of("key", {});
+  if (found === undefined || found.format === "JSON") return [];
+  return [`The keys of ${topic} have a schema, which the format KAFKA misreads. Use KEY_FORMAT = '${found.format}'.`];
 }
 
 async function valueWarnings(source: DataSource, registry: SchemaRegistry, recordsOf: RecordsOf): Promise<string[]> {

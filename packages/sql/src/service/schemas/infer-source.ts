@@ -22,6 +22,7 @@ import { tryDecodePrintableText } from "../../queries/detected-format.ts";
 import { type ChangeEnvelopeKind, columnsWithRole } from "../../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../sources/source-properties.ts";
 import { StatementError } from "../../statement-error.ts";
+import { resolveType } from "../../values/resolve-type.ts";
 import { type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 import { withKeptTypes } from "./kept-types.ts";
 import type { SampleRecord } from "./newest-records.ts";
@@ -88,7 +89,9 @@ async function completed(
   }
   let envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
   const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope);
-  const inferKey = () => keyOf(create, types, { ...given, ...(keyFormat && { keyFormat }) }, envelope, all);
+  const keyKinds = create.columns.filter(isKey).map((key) => resolveType(key.dataType, context.catalogue.types).kind);
+  const inferKey = () =>
+    keyOf({ ...create, keyKinds }, types, { ...given, ...(keyFormat && { keyFormat }) }, envelope, all);
   const skipsKey = needsKeys && isKeyOptional && !(await types.hasPlainKeysOf(keyFormat));
   let key = needsKeys && !skipsKey ? await inferKey() : undefined;
   if (isKeyOptional) {
@@ -108,9 +111,12 @@ async function completed(
   for (const { name } of keys) listed.add(name);
   const values = withKeptTypes(all, old?.columns ?? []).filter(({ name }) => !listed.has(name));
   const isSingle = values.length === 1 && formats.isWrapped === false && given.isWrapped === undefined;
+  const addedKey = given.keyFormat === undefined && (hasKeys || takesKeys || envelope) ? key : undefined;
   const properties = {
-    KEY_FORMAT: given.keyFormat === undefined && (hasKeys || takesKeys || envelope) ? key?.format : undefined,
+    KEY_FORMAT: addedKey?.format,
+    KEY_SCHEMA_FULL_NAME: addedKey?.fullName,
     VALUE_FORMAT: valueFormat === undefined ? value?.format : undefined,
+    VALUE_SCHEMA_FULL_NAME: value?.fullName,
     ENVELOPE: given.envelope === undefined ? envelope : undefined,
     WRAP_SINGLE_VALUE: isSingle ? "TRUE" : undefined,
   };
@@ -180,14 +186,13 @@ function valueColumns(
   return columnsOfFields([...operation, ...fields], options);
 }
 
-interface InferredKey {
-  readonly format: FormatName;
+interface InferredKey extends Pick<DetectedKeyOrValueType, "format" | "fullName"> {
   readonly columns: readonly StructField[];
 }
 
 /** Undefined if the topic has no keys that can be columns. */
 async function keyOf(
-  { kind, columns }: CreateSource,
+  { kind, keyKinds }: CreateSource & { readonly keyKinds: readonly SqlType["kind"][] },
   types: TopicTypeDetector,
   { keyFormat: name, keySchemaId: schemaId, keyFullName: fullName, window }: SourceProperties,
   envelope: ChangeEnvelopeKind | undefined,
@@ -197,25 +202,36 @@ async function keyOf(
   if (header?.window !== undefined && window === undefined)
     throw new Error("The keys of the topic are windowed. Add WINDOW_TYPE, and WINDOW_SIZE unless they are sessions.");
   const named = envelope === undefined ? fieldsOf(header?.key) : undefined;
-  if (named !== undefined && header?.keyFormat === "kafka" && (name ?? "KAFKA") === "KAFKA")
-    return { format: "KAFKA", columns: columnsOfFields(named, { keepsCase: true }) };
+  if (named !== undefined && header?.keyFormat === "kafka" && (name ?? "KAFKA") === "KAFKA") {
+    const columns = columnsOfFields(named, { keepsCase: true });
+    const written = columns[0]?.type.kind;
+    if (keyKinds.some((each) => each !== written && each !== "BYTES"))
+      throw new Error(`The keys are ${written} in the format KAFKA. List that type, or add KEY_FORMAT.`);
+    return { format: "KAFKA", columns };
+  }
   const found = await types.of("key", { name, schemaId, fullName });
   const bytes = newest?.key ?? undefined;
+  const isGuessed = (name ?? schemaId ?? fullName) === undefined;
+  if (found !== undefined && isGuessed && envelope !== "DEBEZIUM" && (await types.mayHaveBigintKeys()))
+    throw new Error(`The keys can be ${found.format}, or BIGINTs in the format KAFKA. Add KEY_FORMAT.`);
   // Only an ENVELOPE reads a payload.
   if (found?.hasPayload === true && envelope === undefined) return undefined;
   let keyName = "ROWKEY";
   for (let number = 1; hasColumn(values, keyName); number++) keyName = `ROWKEY_${number}`;
   // The text 1.10 is also JSON, but more likely a string of the format KAFKA, which differs from 1.1.
-  const isTyped = columns.some((each) => isKey(each) && !["VARCHAR", "BYTES"].includes(each.dataType.type));
+  const isTyped = keyKinds.some((each) => each !== "VARCHAR" && each !== "BYTES");
   const isText = found?.format === "JSON" && !name && !isTyped && !header?.key && !/^(["{]|null$)/.test(`${bytes}`);
-  // The text 0012 is not JSON, and the format KAFKA would read its bytes as a binary number.
-  if (isTyped && !name && /^0\d+$/.test(`${bytes}`)) return { format: "DELIMITED", columns: [] };
+  // The format KAFKA would read the bytes of such a text as a binary number.
+  if (isTyped && isGuessed && (found?.format ?? "JSON") === "JSON" && types.hasDelimitedNumberKeys)
+    return { format: "DELIMITED", columns: [] };
   if (found === undefined || isText) {
     if ((name ?? "KAFKA") !== "KAFKA" || bytes === undefined) return undefined;
     // A Protobuf message without a schema id begins with a line feed if its first field is a string.
-    const isString = tryDecodePrintableText(bytes)?.startsWith("\n") === false;
+    const isString = !types.hasBinaryNumberKeys && tryDecodePrintableText(bytes)?.startsWith("\n") === false;
+    if (!isString && keyKinds.includes("VARCHAR"))
+      throw new Error("The keys are not text, and have no known schema. List another type, or add KEY_FORMAT.");
     // A table without a key column is refused, but a stream would lose its keys.
-    if (!isString && (kind === "TABLE" || columns.some(isKey))) return undefined;
+    if (!isString && (kind === "TABLE" || keyKinds.length > 0)) return undefined;
     return { format: "KAFKA", columns: [{ name: keyName, type: isString ? varcharType : { kind: "BYTES" } }] };
   }
   const { format, type, plain } = found;
@@ -229,7 +245,7 @@ async function keyOf(
     const own = fields[index]?.name ?? column.name;
     return envelope !== undefined && hasColumn(values, own) ? { ...column, name: own } : column;
   });
-  return { format, columns: keys };
+  return { format, fullName: found.fullName, columns: keys };
 }
 
 function withAdded(

@@ -1,5 +1,6 @@
 /** The formats and types of a topic, in this order: from the header `samsa.types`, a schema, or JSON's own types. */
-import type { AnnotatedType } from "@samsa/registry/types";
+import { type AnnotatedType, schemaToAnnotatedType } from "@samsa/registry/types";
+import type { StoredSchema } from "@samsa/registry/values";
 import {
   debeziumEnvelopeType,
   type Field,
@@ -23,6 +24,7 @@ import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { RegistrySubject } from "../../formats/registry/subject.ts";
 import type { FormatName, FormatSettings } from "../../formats/row-format.ts";
 import { lastHeaderValue, recordOriginFromHeaders } from "../../graph/row-reader.ts";
+import { tryDecodePrintableText } from "../../queries/detected-format.ts";
 import type { SampleRecord } from "./newest-records.ts";
 
 /** The keys or the values of a topic. */
@@ -35,7 +37,11 @@ export interface DetectedKeyOrValueType {
   readonly plain: unknown;
   /** Whether the JSON is `{ schema, payload }`. */
   readonly hasPayload?: boolean;
+  /** The Protobuf message of the newest record, unless it is the default or the statement names one. */
+  readonly fullName?: string | undefined;
 }
+
+type SchemaDocument = DecodedDocument & Pick<DetectedKeyOrValueType, "format" | "fullName">;
 
 /** The format properties of a statement. */
 export type DeclaredFormat = Pick<FormatSettings, "schemaId" | "fullName"> & { readonly name?: FormatName | undefined };
@@ -46,6 +52,7 @@ export class TopicTypeDetector {
   readonly newest: SampleRecord | undefined;
   readonly #topic: string;
   readonly #records: readonly SampleRecord[];
+  readonly #keys: readonly Buffer[];
   readonly #registry: SchemaRegistry;
 
   /** `samples`: the newest first. */
@@ -56,6 +63,7 @@ export class TopicTypeDetector {
     this.newest = records.find(({ key }) => key !== null && tryParseJson(key)?.plain !== null) ?? records[0];
     this.#topic = topic;
     this.#records = records.slice(this.newest === undefined ? 0 : records.indexOf(this.newest));
+    this.#keys = records.flatMap(({ key }) => (key === null ? [] : [key]));
     this.#registry = registry;
     this.header = new TypesHeaderReader().read(lastHeaderValue(this.newest?.headers ?? [], typesHeaderName), topic);
   }
@@ -64,11 +72,31 @@ export class TopicTypeDetector {
     return this.#registry.isConfigured;
   }
 
+  /** Whether the keys have the size of an INT or a BIGINT, and are not all text. Some can be printable by chance. */
+  get hasBinaryNumberKeys(): boolean {
+    const hasSize = [4, 8].some((size) => this.#keys.every(({ length }) => length === size));
+    return hasSize && this.#keys.some((key) => tryDecodePrintableText(key) === undefined);
+  }
+
+  /** Whether the keys have numbers as text, and are not all JSON: 0012 and +12 are not. */
+  get hasDelimitedNumberKeys(): boolean {
+    const texts = this.#keys.map(tryDecodePrintableText);
+    const hasNumber = !texts.includes(undefined) && texts.some((each) => /^[+-]?[\d.]+$/.test(`${each}`));
+    return hasNumber && this.#keys.some((key) => tryParseJson(key) === undefined);
+  }
+
+  /** A BIGINT from 2^24 on begins like a schema id. A header or a subject of the topic shows that it is one. */
+  async mayHaveBigintKeys(): Promise<boolean> {
+    if (this.header?.key !== undefined || !this.#keys.every((key) => key.length === 8 && key[0] === 0)) return false;
+    return (await this.#registry.latest(`${this.#topic}-key`)) === undefined;
+  }
+
   /** Undefined if the part has neither a schema nor JSON. Rejects if its schema is of another format than the given. */
   async of(part: RecordPart, given: DeclaredFormat): Promise<DetectedKeyOrValueType | undefined> {
     const { name } = given;
     const ofSchema = name === undefined || isRegistryFormat(name) ? await this.#ofRegistry(part, given) : undefined;
     if (ofSchema !== undefined) return this.#withHeader(part, ofSchema);
+    if (name === undefined && part === "key" && this.hasBinaryNumberKeys) return undefined;
     return name === undefined || name === "JSON" ? this.#ofJson(part) : undefined;
   }
 
@@ -78,19 +106,19 @@ export class TopicTypeDetector {
     return this.header?.window === undefined && (stored === undefined || formatOfSchema(stored) === format);
   }
 
-  async #ofRegistry(
-    part: RecordPart,
-    given: DeclaredFormat,
-  ): Promise<(DecodedDocument & Pick<DetectedKeyOrValueType, "format">) | undefined> {
+  async #ofRegistry(part: RecordPart, given: DeclaredFormat): Promise<SchemaDocument | undefined> {
     const [registry, { newest }, { name, schemaId }] = [this.#registry, this, given];
     if (name === undefined && !registry.isConfigured) return undefined;
     const bytes = newest?.[part] ?? undefined;
     const document =
       bytes && (await tryDecodeWithRegistry(registry, bytes, recordOriginFromHeaders(part, newest?.headers ?? [])));
-    if (name === undefined && newest !== undefined && schemaId === undefined) return document;
+    const isOfRecord = name === undefined && newest !== undefined && schemaId === undefined;
+    if (isOfRecord && document?.format !== "PROTOBUF") return document;
     const subjectName = `${this.#topic}-${part}`;
     const stored = await (schemaId === undefined ? registry.latest(subjectName) : registry.fetch(schemaId));
-    if (stored === undefined) return document?.format === name ? document : undefined;
+    if (stored === undefined) return isOfRecord || document?.format === name ? document : undefined;
+    if (isOfRecord && given.fullName === undefined)
+      return document && { ...document, fullName: otherMessageName(document, stored) };
     const format = name !== undefined && isRegistryFormat(name) ? name : formatOfSchema(stored);
     const subject = new RegistrySubject(registry, subjectName, { ...given, name: format });
     return { format, type: subject.typeOf(await subject.required()), plain: document?.plain, isJson: false };
@@ -98,13 +126,13 @@ export class TopicTypeDetector {
 
   #withHeader(
     part: RecordPart,
-    { format, type: schema = text, plain }: DecodedDocument & Pick<DetectedKeyOrValueType, "format">,
+    { format, type: schema = text, plain, fullName }: SchemaDocument,
   ): DetectedKeyOrValueType {
     const { [part]: own, envelope } = this.header ?? {};
     const row = part === "value" ? (envelope ? own : rowTypeOfOldEnvelope(plain)) : undefined;
     const declared = row === undefined ? own : debeziumEnvelopeType(row);
     const type = declared === undefined ? schema : withDeclaredTypes(schema, declared);
-    return { format, type, row: rowTypeOfEnvelope(type), plain };
+    return { format, type, row: rowTypeOfEnvelope(type), plain, fullName };
   }
 
   #ofJson(part: RecordPart): DetectedKeyOrValueType | undefined {
@@ -120,6 +148,17 @@ export class TopicTypeDetector {
     const rows = plains.filter(isDebeziumEnvelope).map(({ after, before }) => after ?? before);
     const row = overlaid(typeOfJson(rows), declared ?? rowTypeOfOldEnvelope(plain));
     return { format: "JSON", type: debeziumEnvelopeType(row), row, plain, hasPayload };
+  }
+}
+
+/** Undefined if the document's message is the first one of the schema, or is not in it. */
+function otherMessageName({ type }: DecodedDocument, { source }: StoredSchema): string | undefined {
+  try {
+    const name = type?.connect?.name;
+    const [first, own] = [undefined, name].map((each) => schemaToAnnotatedType(source, each).connect?.name);
+    return first === own ? undefined : name;
+  } catch {
+    return undefined;
   }
 }
 
