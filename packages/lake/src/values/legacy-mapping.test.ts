@@ -53,3 +53,12 @@ test("Debezium's placeholder for an unchanged value is filled from the previous 
   await table.send(change(2, defaultUnavailablePlaceholder), change(3, defaultUnavailablePlaceholder));
   assert.deepEqual(await table.rows(), [{ after: '{"n":3,"text":"long"}', source: "{}", op: "u" }]);
 });
+
+test("a null payload of Connect's JsonConverter deletes the row of its key, and stays a row without a key", async () => {
+  const table = new MemoryTable({ mapping: 1, isLatest: true });
+  const schema = '{"type":"int32","optional":true}';
+  const value = (payload: number | null) => `{"schema":${schema},"payload":${payload}}`;
+  await table.send({ key: "a", value: value(1) }, { key: "b", value: value(2) });
+  await table.send({ key: "a", value: value(null) }, { value: value(null) });
+  assert.deepEqual(await table.rows(), [{ schema, payload: 2 }, { schema }]);
+});

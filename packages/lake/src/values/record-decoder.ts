@@ -141,6 +141,7 @@ export class RecordDecoder {
     const decoded = value === undefined ? decodeJsonValue(record.value, 1) : toLegacyTypeMapping(value);
     if (!isLatest) return decoded;
     const read = value === undefined ? this.#payloadOf(decoded) : this.#read(record, value);
+    if (read.isTombstone === true && record.key !== null) return read;
     return { ...decoded, isPlaceholder: isDefaultPlaceholder, ...legacyChangeOf(record, read) };
   }
 
