@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
+import { tableWarningsOf } from "../topics/commit-warnings.ts";
 
 /** Returns the rows of the values with the second schema. */
 async function rowsAfterChange(
@@ -44,6 +45,22 @@ test("a string column keeps the base64 of a JSON field that the samsa.types head
   await table.send('{"v":"AAAA"}');
   await table.send({ headers, value: '{"v":"AAAB"}' });
   assert.deepEqual(await table.rows(), [{ v: "AAAA" }, { v: "AAAB" }]);
+});
+
+test("a table warns if a column of text gets bytes in hex, unless the column is listed", async () => {
+  const warningsAfter = async (first: string, listedColumns = "") => {
+    const table = new MemoryTable({ listedColumns });
+    for (const type of [first, "bytes as hex"]) {
+      const value = `struct<v ${type}, after struct<w ${type}>>`;
+      const headers = { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value }) };
+      await table.send({ headers, value: '{"v":"78","after":{"w":"78"}}' });
+    }
+    await table.send("{}");
+    return tableWarningsOf(await table.metadata()).join();
+  };
+  assert.match(await warningsAfter("string"), /bytes for columns of text: v, after\.w\./);
+  assert.equal(await warningsAfter("bytes as hex"), "");
+  assert.equal(await warningsAfter("string", "v string, after struct<w string>"), "");
 });
 
 test("an Iceberg column stores a time string to the microsecond, and a more precise string is also kept in kafka_unfit", async () => {

@@ -1,6 +1,7 @@
 /** What a table's readers should know about its records. Commits store it in properties, and `samsa tables` shows it. */
 import { listTimeDigits } from "../columns/changed-values.ts";
-import type { DecodedRecord } from "../columns/decoded-record.ts";
+import type { Column } from "../columns/column.ts";
+import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
 import { binaryKeyCollisionWarning } from "../latest/key-encodings.ts";
 import { findMissingOrderColumn } from "../latest/required-columns.ts";
@@ -17,6 +18,8 @@ import { recreatedTableWarning } from "./recreated-tables.ts";
 
 /** A JSON list of the columns with times whose source has nanoseconds. */
 const cutProperty = "samsa.cut.columns";
+/** A JSON list of the columns of text whose source has bytes. */
+const encodedProperty = "samsa.encoded.columns";
 const unappliedProperty = "samsa.unapplied.changes";
 /** The time of the last truncate record in a topic with several partitions. */
 const truncationProperty = "samsa.truncation.ms";
@@ -26,26 +29,50 @@ const mergedTruncationProperty = "samsa.truncation.merged";
 const keyFormsProperty = "samsa.key.forms";
 const keyFormLengthMax = 2000;
 
+interface CommittedTable {
+  readonly columns: readonly Column[];
+  /** The types of `--columns`. */
+  readonly listed: FieldTypes;
+  readonly partitions: number;
+}
+
 /** The properties that a commit of these records sets. */
 export function commitWarningProperties(
   { properties }: TableMetadata,
   records: readonly DecodedRecord[],
-  { names, partitions }: { readonly names: ReadonlySet<string>; readonly partitions: number },
+  { columns, listed, partitions }: CommittedTable,
 ): Record<string, string> {
+  const names = new Set(columns.map(({ name }) => name));
+  const unlisted = columns.filter(({ name }) => !listed.has(name));
   const cut = new Set<string>(JSON.parse(properties[cutProperty] ?? "[]"));
-  for (const types of countRecordsByFieldTypes(records).keys())
+  const encoded = new Set<string>(JSON.parse(properties[encodedProperty] ?? "[]"));
+  for (const types of countRecordsByFieldTypes(records).keys()) {
     for (const [name, type] of types) if (names.has(name) && listTimeDigits(type).includes(9)) cut.add(name);
+    for (const path of textColumnsWithBytes(unlisted, types)) encoded.add(path);
+  }
   const unapplied = records.reduce((sum, { isUnapplied }) => sum + Number(isUnapplied === true), 0);
   const truncation = partitions > 1 ? records.findLast(({ isTruncation }) => isTruncation === true) : undefined;
   const keyForms = keyFormsAfter(properties[keyFormsProperty] ?? "[]", records);
   return {
     ...(keyForms !== (properties[keyFormsProperty] ?? "[]") && { [keyFormsProperty]: keyForms }),
     ...(cut.size > 0 && { [cutProperty]: JSON.stringify([...cut]) }),
+    ...(encoded.size > 0 && { [encodedProperty]: JSON.stringify([...encoded]) }),
     ...(unapplied > 0 && { [unappliedProperty]: String(Number(properties[unappliedProperty] ?? 0) + unapplied) }),
     ...(records.some(({ isIgnoredTruncation }) => isIgnoredTruncation) && { [ignoredTruncationProperty]: "true" }),
     ...(records.some(({ isMergedTruncation }) => isMergedTruncation) && { [mergedTruncationProperty]: "true" }),
     ...(truncation && { [truncationProperty]: String(truncation.timestampMs) }),
   };
+}
+
+/** The earlier rows of such a column can have plain text, or the same encoding from records without types. */
+function textColumnsWithBytes(columns: readonly Column[], types: FieldTypes): readonly string[] {
+  return columns.flatMap(({ name, type }) => {
+    const source = types.get(name);
+    if (typeof type === "string") return type === "string" && source?.kind === "bytes" ? [name] : [];
+    if (type.type !== "struct" || source?.kind !== "struct") return [];
+    const members = new Map(source.fields.map((field) => [field.name, field.type]));
+    return textColumnsWithBytes(type.fields, members).map((path) => `${name}.${path}`);
+  });
 }
 
 function keyFormsAfter(stored: string, records: readonly DecodedRecord[]): string {
@@ -62,6 +89,7 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
   const { properties } = metadata;
   const missing = findMissingOrderColumn(metadata);
   const { [cutProperty]: cut, [unappliedProperty]: unapplied, [truncationProperty]: truncatedMs } = properties;
+  const encoded = properties[encodedProperty];
   const [firstKey, laterKey] = JSON.parse(properties[keyFormsProperty] ?? "[]") as readonly string[];
   return [
     rollbackProblem(metadata),
@@ -83,6 +111,8 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
     laterKey &&
       `The records' key has changed from ${firstKey} to ${laterKey}. New records do not replace or delete rows with the earlier key, so rows can be in the table twice. When the source has sent all rows again, delete those with the earlier kafka_key in an engine. Delete nothing if these are the key schemas of two tables that are routed to the topic.`,
     cut && `Times are cut from nanoseconds to microseconds in: ${(JSON.parse(cut) as string[]).join(", ")}.`,
+    encoded &&
+      `Records have bytes for columns of text: ${(JSON.parse(encoded) as string[]).join(", ")}. Their rows have hex or base64, in the column or in kafka_unfit.`,
     unapplied &&
       `${unapplied} updates or deletions have no key, so they changed no row. Each is a row with the change in kafka_unfit. The source table needs a primary key.`,
     truncatedMs &&

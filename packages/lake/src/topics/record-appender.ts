@@ -105,7 +105,6 @@ export class RecordAppender {
     if (await this.#widen(version, records, listed)) return version;
     const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
     const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
-    const names = new Set(columns.map((column) => column.name));
     const compaction = await compactionLossProperties(metadata, {
       ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, readStartMs, nowMs: clock.nowMs() },
       deleteRetentionMs: async () => Number(await reader.config("delete.retention.ms")),
@@ -122,7 +121,7 @@ export class RecordAppender {
         ...history,
         ...properties,
         ...registryUseProperties(metadata, values, all, scanned?.rows),
-        ...commitWarningProperties(metadata, all, { names, partitions: progress.ends.size }),
+        ...commitWarningProperties(metadata, all, { columns, listed, partitions: progress.ends.size }),
       },
     };
     const access = { warehouse: versions.warehouse, random, versions };
