@@ -1,4 +1,4 @@
-/** What a connector without offsets finds: a slot, earlier records, and keys that changes cannot have. */
+/** What a connector finds at its first start: a slot, earlier records, and keys that changes cannot have. */
 import assert from "node:assert/strict";
 import { type DatabaseCase, testDatabaseCases } from "./database-cases.ts";
 
@@ -81,6 +81,18 @@ cases.set("the status names the columns of a table's second entry in message.key
   const shop = await create(items);
   await shop.configure({ "message.key.columns": "public.*:n;public.items:id,n,other" });
   await shop.untilStatus(/key of public.items lacks id, because/);
+});
+
+cases.set("after Debezium's offset, the status names the tables that Debezium gives another key", async (create) => {
+  const shop = await create(`${items}; CREATE UNIQUE INDEX ON items (n, id);
+    CREATE TABLE links (a int, b int, PRIMARY KEY (b, a)); CREATE TABLE listed (LIKE links INCLUDING ALL);
+    CREATE TABLE tags (a int UNIQUE); ALTER TABLE tags REPLICA IDENTITY FULL`);
+  await shop.configure({ "message.key.columns": "public.listed:b,a" });
+  await shop.operations("items", "r1");
+  await shop.stop();
+  await shop.request("PATCH", "/offsets", { offsets: [{ partition: { server: shop.name }, offset: { lsn: 1000 } }] });
+  await shop.request("PUT", "/resume");
+  await shop.untilStatus(/add public.links:b,a;public.tags:a to message.key.columns/);
 });
 
 testDatabaseCases("the PostgreSQL source continues an existing slot, and reports incomplete keys", cases);

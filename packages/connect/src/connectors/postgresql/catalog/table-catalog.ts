@@ -172,6 +172,22 @@ export function findRelationsWithoutWal(database: PostgresDatabase, names: reado
   );
 }
 
+/** Debezium orders a key's columns like its index, and takes any unique index for a table without a key. */
+export function listDifferentDebeziumKeys(
+  database: PostgresDatabase,
+): Promise<(TableName & { readonly key: string })[]> {
+  return database.query<TableName & { readonly key: string }>(
+    `SELECT nspname AS schema, relname AS table, key FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
+            LATERAL (SELECT * FROM pg_index WHERE indrelid = c.oid AND indisunique AND indexprs IS NULL
+                      ORDER BY indisprimary DESC, indisreplident DESC, indexrelid::regclass::text LIMIT 1) i,
+            LATERAL (SELECT string_agg(attname, ',' ORDER BY array_position(${indexKey}, attnum)) AS key,
+                            string_agg(attname, ',' ORDER BY attnum) AS own
+                       FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY(${indexKey})) keys
+      WHERE relkind IN ('r', 'p') AND relpersistence = 'p' AND NOT relispartition AND nspname <> 'pg_catalog'
+        AND (key <> own OR NOT (indisprimary OR indisreplident)) ORDER BY 1, 2`,
+  );
+}
+
 export interface CatalogTableState extends TableName {
   readonly id: number;
   readonly isPartitioned: boolean;

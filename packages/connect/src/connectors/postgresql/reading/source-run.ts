@@ -18,7 +18,7 @@ import { type PostgresSourcePosition, sourceOffsetToWalPosition, walPositionToSo
 import { Publication, waitForRunningTransactions } from "../replication/publication.ts";
 import { ReplicationSlot } from "../replication/slot.ts";
 import {
-  possibleChangeLossWarning,
+  migrationWarnings,
   prepareInitialPosition,
   type ReplicationContext,
   readDatabaseIdentity,
@@ -96,17 +96,17 @@ export class PostgresSourceRun {
     this.#identity = await readDatabaseIdentity(this.#options.database);
     const offset = context.offsetOf(this.#partition);
     const stored = await resolveStoredPosition(context, this.#replication, offset, this.#identity);
-    const { position, warning } =
+    const { position, warnings } =
       stored === undefined
         ? await prepareInitialPosition(context, this.#replication)
-        : { position: stored, warning: await possibleChangeLossWarning(this.#replication.slot, offset) };
+        : { position: stored, warnings: await migrationWarnings(context, this.#replication, offset) };
     this.#committedUnfinished = new Set(position.unfinished);
     try {
       const isFirst = stored === undefined;
       const moneyScale = await readMoneyScale(this.#options.address, context.name);
       const options = { ...this.#options, position, isFirst, moneyScale };
       const parts = createPostgresReaderComponents(context, this.#replication, options);
-      if (warning !== undefined) parts.status.addDifference(warning);
+      for (const warning of warnings) parts.status.addDifference(warning);
       yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
       yield* this.#follow(parts);
     } finally {

@@ -1,6 +1,7 @@
 /** Finds the position at which the replication stream starts, and checks that the slot still has its changes. */
 import { ConfigurationRefused, type SourceContext } from "../../../connector/index.ts";
-import { listTables } from "../catalog/table-catalog.ts";
+import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
+import { formatTableName, listDifferentDebeziumKeys, listTables } from "../catalog/table-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
 import {
@@ -70,22 +71,37 @@ export async function resolveStoredPosition(
   return position;
 }
 
-/** Debezium confirms log without changes beyond its offset, so a later slot is no proof of a loss. */
-export async function possibleChangeLossWarning(
-  slot: ReplicationSlot,
+/** Empty unless the offset is Debezium's. */
+export async function migrationWarnings(
+  { config }: Context,
+  { database, slot }: ReplicationContext,
   offset: PostgresOffset | undefined,
-): Promise<string | undefined> {
-  if (offset?.lsn === undefined || isOffsetWrittenBySamsa(offset)) return undefined;
+): Promise<string[]> {
+  if (offset?.lsn === undefined || isOffsetWrittenBySamsa(offset)) return [];
+  const warnings: string[] = [];
+  // Debezium confirms log without changes beyond its offset, so a later slot is no proof of a loss.
   const lastLsn = BigInt(Math.max(offset.lsn, offset.lsn_commit ?? 0));
-  if (((await slot.state())?.restartLsn ?? 0n) <= lastLsn) return undefined;
-  return `The replication slot ${slot.name} begins after Debezium's position. If the slot was dropped and created again, the changes in between are missing. ${resnapshotHint}`;
+  if (((await slot.state())?.restartLsn ?? 0n) > lastLsn)
+    warnings.push(
+      `The replication slot ${slot.name} begins after Debezium's position. If the slot was dropped and created again, the changes in between are missing. ${resnapshotHint}`,
+    );
+  const customKeyOf = parseMessageKeyColumns(config["message.key.columns"]);
+  const entries = (await listDifferentDebeziumKeys(database))
+    .filter(capturedTableFilter(config))
+    .filter((table) => customKeyOf(formatTableName(table)) === undefined)
+    .map((table) => `${formatTableName(table)}:${table.key}`);
+  if (entries.length > 0)
+    warnings.push(
+      `Debezium has given some tables other keys, so copies may have their rows twice. To keep its keys, add ${entries.join(";")} to message.key.columns.`,
+    );
+  return warnings;
 }
 
 /** Prepares the publication and the slot. Unless a snapshot replaces them, the changes in an existing slot are read. */
 export async function prepareInitialPosition(
   { config: settings, name, sleep }: Context,
   { database, publication, slot, user }: ReplicationContext,
-): Promise<{ readonly position: PostgresSourcePosition; readonly warning: string | undefined }> {
+): Promise<{ readonly position: PostgresSourcePosition; readonly warnings: readonly string[] }> {
   const state = await slot.state();
   if (state?.isActive) {
     throw new Error(
@@ -106,14 +122,14 @@ export async function prepareInitialPosition(
   await waitForRunningTransactions(database, sleep);
   // A slot that PostgreSQL has invalidated cannot advance.
   if (state?.isLost) await slot.drop(name, sleep);
-  const startAt = (lsn: bigint, warning?: string) => ({
+  const startAt = (lsn: bigint, warnings: readonly string[] = []) => ({
     position: { lsn, partial: undefined, unfinished: [] },
-    warning,
+    warnings,
   });
   if (state === undefined) return startAt(await slot.create());
   const needsChanges = !settings["snapshot.mode"].startsWith("initial");
   if (needsChanges && !state.isLost && published !== undefined && (await slot.canDecode(publication.name)))
     return startAt(state.confirmedLsn);
   const warning = `The earlier changes in the replication slot ${slot.name} were skipped, because it is ${state.isLost ? "invalidated" : "older than the publication"}. Read the tables with samsa connect snapshot.`;
-  return startAt(await (state.isLost ? slot.create() : slot.advance()), needsChanges ? warning : undefined);
+  return startAt(await (state.isLost ? slot.create() : slot.advance()), needsChanges ? [warning] : []);
 }
