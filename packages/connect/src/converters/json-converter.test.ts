@@ -76,3 +76,10 @@ test("the JSON converter reads an int64 beyond 2^53 exactly if it has an exponen
     assert.equal(converter.fromBytes("t", bytes).value, 1_790_000_000_123_457_000n);
   }
 });
+
+test("a list of bytes keeps its second dimension, and numbers that are not bytes are refused", async () => {
+  const schema: Schema = { type: "array", items: { type: "bytes", optional: true } };
+  assert.equal(await text({ schema, value: [[Buffer.of(0, 255)], [null]] }), '[["AP8="],[null]]');
+  assert.equal(await text({ schema, value: [[0, 255], [0, -1], []] }), '["AP8=","AP8=",""]');
+  await assert.rejects(text({ schema, value: [[256]] }), /is not a list of bytes/);
+});

@@ -1,6 +1,6 @@
 /**
  * Values in JSON as Connect's JsonConverter writes them: bytes and decimals in Base64, 64-bit integers digit for digit.
- * Each schema is compiled once. Errors are MisfitErrors, with the path of the value.
+ * Each schema is compiled once. Errors are ConversionErrors, with the path of the value.
  */
 import {
   isMap,
@@ -105,8 +105,7 @@ function presentEncoderOf(schema: Schema, rules: WritingRules): ValueMapper {
   }
   switch (schema.type) {
     case "bytes":
-      return (value) =>
-        (ArrayBuffer.isView(value) ? toBufferView(value) : Buffer.from(value as Uint8Array)).toString("base64");
+      return encodeBytes;
     case "float":
       return (value) =>
         withoutSchema(typeof value === "number" && Math.fround(value) === value ? shortestFloat32(value) : value);
@@ -123,6 +122,16 @@ function presentEncoderOf(schema: Schema, rules: WritingRules): ValueMapper {
       return (value) => (typeof value === "string" ? value : withoutSchema(ofObject(value)));
     }
   }
+}
+
+const isByte = (item: unknown): boolean => Number.isInteger(item) && Number(item) >= -128 && Number(item) <= 255;
+
+/** A database's array can have more dimensions than its schema. */
+function encodeBytes(value: unknown): unknown {
+  if (ArrayBuffer.isView(value)) return toBufferView(value).toString("base64");
+  if (!Array.isArray(value) || value.every(isByte)) return Buffer.from(value as Uint8Array).toString("base64");
+  if (value.some((item) => typeof item !== "object")) return throwConversionError(value, "is not a list of bytes");
+  return value.map((item) => item && encodeBytes(item));
 }
 
 /** In an object, a key that is not a string is its text, or its JSON if it is a struct or a list. */
