@@ -134,7 +134,8 @@ function withoutField(field: SchemaField): Schema {
 export function getStructFieldData({ schema, logical, value }: Data, name: string): Data {
   const found = isPlainObject(value) && Object.hasOwn(value, name) ? (value[name] ?? null) : null;
   const type = logical?.kind === "struct" ? logical.fields.find((field) => field.name === name)?.type : undefined;
-  return { schema: schemaOfField(schema, name), value: found, ...(type && { logical: type }) };
+  const own = type && isInterimType(logical) ? toInterimType(type) : type;
+  return { schema: schemaOfField(schema, name), value: found, ...(own && { logical: own }) };
 }
 
 /** A path such as `source.ts_ms`; undefined if a part of it is missing. */
@@ -152,9 +153,11 @@ export function fieldDataAtPath(data: Data, path: readonly string[]): Data | und
 
 const interimTypes = new WeakSet<Type>();
 
+export const isInterimType = (type: Type | undefined): boolean => type !== undefined && interimTypes.has(type);
+
 /**
- * Returns a copy of the type that only later transforms get. They need the unit of a time in a value that came without a
- * type, but readers of `samsa.types` would take the fields of such a type for all that the value has.
+ * Returns a copy of the type that only later transforms get. They need the unit of a time in a map or in a value that came
+ * without a type, but readers of `samsa.types` would take the fields of such a type for all that the value has.
  */
 export function toInterimType(type: Type): Type {
   const copy = { ...type };
@@ -163,7 +166,7 @@ export function toInterimType(type: Type): Type {
 }
 
 export const withoutInterimType = (data: Data): Data =>
-  data.logical !== undefined && interimTypes.has(data.logical) ? { value: data.value } : data;
+  isInterimType(data.logical) ? { ...(data.schema && { schema: data.schema }), value: data.value } : data;
 
 export interface SchemaTransformation {
   schema(schema: Schema): Schema;
@@ -180,12 +183,13 @@ export class TransformedSchemaCache {
   }
 
   /** Returns `value` with the changed schema or type of `data`. */
-  apply({ schema, logical }: Data, value: unknown, change: SchemaTransformation): Data {
-    if (schema !== undefined) return { schema: this.of(schema, () => change.schema(schema)), value };
+  apply({ schema: given, logical }: Data, value: unknown, change: SchemaTransformation): Data {
+    const schema = given && this.of(given, () => change.schema(given));
+    if (schema !== undefined && !isInterimType(logical)) return { schema, value };
     if (logical === undefined || change.logical === undefined) return { schema, value };
     const changed = this.of(logical, () => {
       const type = change.logical?.(logical) ?? logical;
-      return interimTypes.has(logical) ? toInterimType(type) : type;
+      return isInterimType(logical) ? toInterimType(type) : type;
     });
     return { schema, value, logical: changed };
   }
@@ -226,9 +230,10 @@ const interimStruct = toInterimType({ kind: "struct", fields: [] });
 export function withFields(data: Data, added: readonly NamedFieldData[], schemas: TransformedSchemaCache): Data {
   const value = { ...(data.value as PlainObject) };
   for (const field of added) setOwnField(value, field.name, field.value);
-  const needsType =
-    (data.schema ?? data.logical) === undefined && added.some(({ schema }) => schema?.name !== undefined);
-  const given = needsType ? { value, logical: interimStruct } : withoutMisleadingMapSchema(data, added);
+  const kept = withoutMisleadingMapSchema(data, added);
+  const hasFieldTypes = kept.schema?.type === "struct" || kept.logical !== undefined;
+  const needsType = !hasFieldTypes && added.some(({ schema }) => schema?.name !== undefined);
+  const given = needsType ? { ...kept, logical: interimStruct } : kept;
   return schemas.apply(given, value, {
     schema(schema) {
       if (schema.type !== "struct") return schema;

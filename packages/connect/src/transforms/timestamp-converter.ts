@@ -20,6 +20,7 @@ import { dayMs, modulo } from "./date-patterns/hybrid-calendar.ts";
 import { parseTime } from "./date-patterns/parse-time.ts";
 import {
   getStructFieldData,
+  isInterimType,
   replaceNullSetting,
   requireChangeableValue,
   TransformedSchemaCache,
@@ -68,7 +69,7 @@ function timeMsOf(data: Data, forms: TimeForms): number {
   const isoMs = form !== data.value && typeof form === "string" ? parseIsoTimestamp(form, 3) : undefined;
   if (typeof isoMs === "number") return isoMs;
   const value = form !== data.value && isFormattedText(form, forms) ? form : (numberOfObject(data.value) ?? form);
-  const type = valueTypeOfConnectData(data);
+  const type = isInterimType(data.logical) ? data.logical : valueTypeOfConnectData(data);
   if (typeof value === "string") return timeMsOfText(value, type, forms);
   const notTime = (): Error => new Error(`${printJson(value).slice(0, 100)} is not a time.`);
   const number = isRawJsonNumber(value) ? Number(value.rawJSON) : value;

@@ -11,6 +11,7 @@ import { plainConverter } from "../converters/plain-converter.ts";
 import { customTransformPlugin, transform, withPlainValues } from "./custom-transform.ts";
 import { parseDatePattern } from "./date-patterns/date-pattern.ts";
 import { parseTime } from "./date-patterns/parse-time.ts";
+import { builtInTransforms } from "./index.ts";
 import type { ConnectRecord } from "./transform.ts";
 
 const text: Schema = { type: "string", optional: true };
@@ -764,4 +765,39 @@ test("a key or value without a type has none after a transform has put a time in
   const row = { id: 1, day: 2 };
   assert.deepEqual([key, value], [{ value: row }, { value: { row } }]);
   assert.deepEqual(chainOf(toDate, hoist)(recordOf("1970-01-03"))?.value, { value: { row: 2 } });
+});
+
+test("TimestampConverter reads the time that an earlier transform has put into a map, which keeps its schema", () => {
+  const schema: Schema = { type: "map", keys: { type: "string" }, values: { type: "string" } };
+  const record = { ...recordOf(null), value: { schema, value: { day: "2024-02-29" } } };
+  const toText = { ...toDate, "target.type": "string", format: "dd.MM.yyyy" };
+  const day = { ...toDate, field: "day" };
+  const renamed = chainOf(day, { type: "ReplaceField", renames: "day:at" }, { ...toText, field: "at" });
+  assert.deepEqual(renamed(record)?.value, { schema, value: { at: "29.02.2024" } });
+  assert.equal(chainOf(day, { type: "ExtractField", field: "day" }, toText)(record)?.value.value, "29.02.2024");
+  const inserted = chainOf({ type: "InsertField", "timestamp.field": "at" }, { ...toSeconds, field: "at" });
+  assert.equal(written(inserted(record)), '{"day":"2024-02-29","at":1709208000}');
+});
+
+test("a converted time of a value without a type has none after it was extracted and wrapped again", () => {
+  const [extract, hoist] = [
+    { type: "ExtractField", field: "day" },
+    { type: "HoistField", field: "id" },
+  ];
+  const chain = chainOf({ ...toDate, field: "day" }, extract, hoist);
+  assert.deepEqual(chain(recordOf({ day: "1970-01-03" }))?.value, { value: { id: 2 } });
+});
+
+test("a value keeps the schema that a custom transform gives it after a time was inserted", () => {
+  const schema: Schema = { type: "struct", fields: [{ field: "at", type: "int64" }] };
+  const custom = transform((record) => ({ ...record, value: { ...record.value, schema } }));
+  const plugins = [...builtInTransforms, customTransformPlugin("own", custom)];
+  const texts = {
+    "transforms.a.type": "InsertField",
+    "transforms.a.timestamp.field": "at",
+    "transforms.b.type": "own",
+  };
+  const requested = { transforms: ["a", "b"], predicates: [] };
+  const { apply } = createTransformChain(requested, { written: texts, texts }, Date.now, plugins);
+  assert.equal(apply(recordOf({}))?.value.schema, schema);
 });
