@@ -53,6 +53,12 @@ test("a latest-row table stores the fields that a transform has added to an enve
   assert.deepEqual(await table.rows(), [{ id: 1 }, { id: 1, kafka_unfit: unfit }]);
 });
 
+test("a row's own field kafka_envelope keeps its value if the envelope has added fields", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send('{"after":{"kafka_envelope":1},"source":{},"op":"c","tenant":"eu"}');
+  assert.deepEqual(await table.rows(), [{ kafka_envelope: 1, kafka_unfit: '{"kafka_envelope_":{"tenant":"eu"}}' }]);
+});
+
 test("a null payload of Connect's JsonConverter deletes the row of its key in a latest-row table", async () => {
   const table = new MemoryTable({ isLatest: true });
   const struct = { type: "struct", optional: true, fields: [{ field: "id", type: "int64" }] };

@@ -268,7 +268,10 @@ function rowOfEnvelope(envelope: FieldValues, struct: StructType | undefined): F
   let others: Map<string, unknown> | undefined;
   for (const [name, value] of envelope)
     if (value !== null && !envelopeNames.has(name)) others = (others ?? new Map()).set(name, value);
-  return others ? row?.set("kafka_envelope", new UnconvertibleFieldValue(others)) : row;
+  if (others === undefined) return row;
+  let freeName = "kafka_envelope";
+  while (row?.has(freeName)) freeName += "_";
+  return row?.set(freeName, new UnconvertibleFieldValue(others));
 }
 
 /** For a value with invalid UTF-8. If no field of its row has that text, as with an envelope's `before`, the row is exact. */
