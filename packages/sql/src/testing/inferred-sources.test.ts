@@ -213,3 +213,31 @@ test("CREATE without formats uses the Protobuf message of the newest record, unl
   );
   assert.deepEqual(columnsOf(service), ["ID INTEGER", "ITEM INTEGER"]);
 });
+
+test("a text that a bytes field returns differently is reported when it is written", async (context) => {
+  const service = open(context);
+  await registerRecord(service, "value", { a: ["null", "bytes"], b: ["bytes", "string"] });
+  await executeStatements(
+    service,
+    "CREATE STREAM t (a VARCHAR, b VARCHAR) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='AVRO');",
+  );
+  for (const text of ["YWI=", "", "12", "a-b_"])
+    await executeStatements(service, `INSERT INTO t VALUES ('${text}', '${text}');`);
+  assert.deepEqual(
+    service.problems.map(({ reason }) => reason.replace(/ has .* so/, "")),
+    ["A '12' becomes '1w=='.", "A 'a-b_' becomes 'a+b/'."],
+  );
+});
+
+test("a BYTES column over a string field reports a text that base64 would cut", async (context) => {
+  const service = open(context);
+  await executeStatements(
+    service,
+    `CREATE STREAM s (a VARCHAR) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='AVRO');
+    CREATE STREAM t (a BYTES) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='AVRO');`,
+  );
+  for (const text of ["YWI=", "-_8", "", "NO", "a b"])
+    await executeStatements(service, `INSERT INTO s VALUES ('${text}');`);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), ['["YWI="]', '["+/8="]', '[""]']);
+  assert.equal(service.problems.length, 2);
+});

@@ -3,6 +3,7 @@ import type { AnnotatedType } from "@samsa/registry/types";
 import {
   ConversionError,
   createDecoder,
+  decodeTextToBytes,
   findTypeMismatch,
   getOwnField,
   isPlainObject,
@@ -67,9 +68,10 @@ export function typedColumnsReader(
 
 const exactKinds: readonly Type["kind"][] = ["int64", "uint64", "decimal", "numeric"];
 
-/** A DOUBLE column rounds exact numbers, as it does in expressions. They are decoded as text first. */
+/** A DOUBLE column rounds exact numbers, as it does in expressions. They are decoded as text first, and so is base64. */
 function exactType(from: Type, column: SqlType): SqlType {
   if (column.kind === "DOUBLE") return exactKinds.includes(from.kind) ? varcharType : column;
+  if (column.kind === "BYTES" && from.kind === "string") return varcharType;
   if (from.kind === "list" && column.kind === "ARRAY") return { ...column, items: exactType(from.items, column.items) };
   if (from.kind === "map" && column.kind === "MAP") return { ...column, values: exactType(from.values, column.values) };
   if (from.kind !== "struct" || column.kind !== "STRUCT") return column;
@@ -82,9 +84,18 @@ function exactType(from: Type, column: SqlType): SqlType {
 }
 
 function lastStep(from: SqlType, to: SqlType): ValueConversion | undefined {
+  if (from.kind === "VARCHAR" && to.kind === "BYTES") return (value) => decodeExactBase64(value as string);
   if (to.kind !== "TIMESTAMP") return findScalarCast(from, to);
   return (value) =>
     typeof value === "number" ? value : throwIfUnconvertible<never>(new UnconvertibleValue(value, beyondTimestamps));
+}
+
+/** A decoder ignores the last bits of texts such as NO and NL, which would become equal. */
+function decodeExactBase64(text: string): Buffer {
+  const bytes = decodeTextToBytes(text, "base64");
+  const digits = text.replaceAll("=", "").replaceAll("+", "-").replaceAll("/", "_");
+  if (bytes !== undefined && bytes.toString("base64url") === digits) return bytes;
+  return throwIfUnconvertible<never>(new UnconvertibleValue(text, "is not base64"));
 }
 
 const beyondTimestamps = "is outside the range of TIMESTAMP";

@@ -1,4 +1,4 @@
-/** Finds what a schema cannot keep: NULLs that become a default, such as 0 or an empty list, and digits of times. */
+/** Finds what a schema cannot keep: NULLs that become a default, such as 0 or an empty list, and changed texts. */
 import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
@@ -8,6 +8,7 @@ type Check = (value: SqlValue, report: (loss: string) => void) => void;
 
 /** `type` is aligned with `column`, and has only the written branches. Returns undefined if the schema keeps or refuses each value. */
 export function createWriteLossCheck(column: SqlType, type: AnnotatedType, path = ""): Check | undefined {
+  if (column.kind === "VARCHAR" && type.kind === "bytes") return base64Check(path);
   if (column.kind === "VARCHAR") return "digits" in type ? cutTimeCheck(type.digits, path) : undefined;
   if (column.kind === "ARRAY" && type.kind === "list") {
     const check = createWriteLossCheck(column.items, type.items, `${path}[]`);
@@ -41,6 +42,13 @@ export function createWriteLossCheck(column: SqlType, type: AnnotatedType, path 
   if (checks.length === 0) return undefined;
   return (row, report) => {
     if (row !== null) for (const { index, check } of checks) check((row as Row)[index] ?? null, report);
+  };
+}
+
+function base64Check(path: string): Check {
+  return (text, report) => {
+    const read = typeof text === "string" ? Buffer.from(text, "base64").toString("base64") : text;
+    if (read !== text) report(`${path} has a field of bytes in base64, so '${text}' becomes '${read}'.`);
   };
 }
 
