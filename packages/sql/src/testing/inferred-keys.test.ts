@@ -145,3 +145,28 @@ test("a listed key whose custom type is VARCHAR is read as text", async (context
   );
   assert.deepEqual(await queryRowsAsJson(service, "SELECT id FROM t;"), ['["a,b"]', '["1.10"]']);
 });
+
+test("CREATE needs a KEY_FORMAT for a listed BYTES key if the keys are text that is not base64", async (context) => {
+  for (const format of ["JSON", "AVRO", "JSON_SR"]) {
+    const service = await openWithKey(context, format, "VARCHAR");
+    await executeStatements(service, "INSERT INTO s VALUES ('NO', 1); INSERT INTO s VALUES ('NL', 2);");
+    const create = "CREATE TABLE t (id BYTES PRIMARY KEY) WITH (KAFKA_TOPIC='s'";
+    await assert.rejects(executeStatements(service, `${create});`), /KEY_FORMAT/);
+    await executeStatements(service, `${create}, KEY_FORMAT='KAFKA');`);
+    assert.deepEqual(await queryRowsAsJson(service, "SELECT n FROM t;"), ["[1]", "[2]"]);
+  }
+});
+
+test("CREATE needs a KEY_FORMAT if a query writes the keys in a format that records do not show", async (context) => {
+  for (const [format, type, key, row] of [
+    ["PROTOBUF_NOSR", "INT", "20000", "[20000,1]"],
+    ["DELIMITED", "VARCHAR", `'5" nail'`, '["5\\" nail",1]'],
+  ] as const) {
+    const service = await openWithKey(context, format, type);
+    await executeStatements(service, `CREATE STREAM r AS SELECT * FROM s; INSERT INTO s VALUES (${key}, 1);`);
+    const create = `CREATE STREAM t (id ${type} KEY) WITH (KAFKA_TOPIC='R'`;
+    await assert.rejects(executeStatements(service, `${create});`), new RegExp(`KEY_FORMAT = '${format}'`));
+    await executeStatements(service, `${create}, KEY_FORMAT='${format}');`);
+    assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), [row]);
+  }
+});

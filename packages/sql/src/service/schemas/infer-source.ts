@@ -3,7 +3,7 @@
  * statement, so its meaning never depends on later records or schemas.
  */
 import { type Field, isPlainObject, type Type } from "@samsa/values";
-import type { Catalogue } from "../../catalogue/catalogue.ts";
+import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
 import type { DefaultFormats } from "../../catalogue/define-source.ts";
 import { hasMap, isRegistryFormat } from "../../formats/create-format.ts";
 import {
@@ -87,6 +87,7 @@ async function completed(
     if (hasValues) return create;
     throw new Error(nothingFound(create.name.name, topic, valueFormat, types));
   }
+  if (needsKeys && keyFormat === undefined) requireDetectableKeys(topic, context.catalogue);
   let envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
   const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope);
   const keyKinds = create.columns.filter(isKey).map((key) => resolveType(key.dataType, context.catalogue.types).kind);
@@ -121,6 +122,16 @@ async function completed(
     WRAP_SINGLE_VALUE: isSingle ? "TRUE" : undefined,
   };
   return withAdded(create, keys, values, properties);
+}
+
+/** Neither the bytes nor the header of a query's result show these formats. */
+function requireDetectableKeys(topic: string, catalogue: Catalogue): void {
+  for (const source of catalogue.sources.values()) {
+    const { name } = source.keyFormat;
+    if (source.topic !== topic || (name !== "DELIMITED" && name !== "PROTOBUF_NOSR")) continue;
+    if (columnsWithRole(source, "key").length > 0 && queriesUsingSource(source, catalogue).writers.length > 0)
+      throw new Error(`The keys cannot be inferred. List the key columns, and add KEY_FORMAT = '${name}'.`);
+  }
 }
 
 /** A windowed key ends with one timestamp, or with two for a session. */
@@ -235,6 +246,8 @@ async function keyOf(
     return { format: "KAFKA", columns: [{ name: keyName, type: isString ? varcharType : { kind: "BYTES" } }] };
   }
   const { format, type, plain } = found;
+  if (isGuessed && keyKinds.includes("BYTES") && types.hasNonBase64Keys(found))
+    throw new Error(`The keys are text in the format ${format}. List a VARCHAR, or add KEY_FORMAT.`);
   const options = { isKey: true, keepsCase: schemaId !== undefined };
   // A query writes a single key column without a struct around it, and names it in the header.
   const isNamed = named !== undefined && (named.length > 1 || !isPlainObject(plain) || !(`${named[0]?.name}` in plain));

@@ -85,6 +85,12 @@ export class TopicTypeDetector {
     return hasNumber && this.#keys.some((key) => tryParseJson(key) === undefined);
   }
 
+  /** Whether a key is a string that BYTES would not write back unchanged. */
+  hasNonBase64Keys({ type, plain }: DetectedKeyOrValueType): boolean {
+    const keys = type.kind === "bytes" ? [] : [plain, ...this.#keys.map((key) => tryParseJson(key)?.plain)];
+    return keys.some((key) => typeof key === "string" && Buffer.from(key, "base64").toString("base64") !== key);
+  }
+
   /** A BIGINT from 2^24 on begins like a schema id. A header or a subject of the topic shows that it is one. */
   async mayHaveBigintKeys(): Promise<boolean> {
     if (this.header?.key !== undefined || !this.#keys.every((key) => key.length === 8 && key[0] === 0)) return false;
