@@ -22,7 +22,10 @@ export function parseFloatExactly(text: string, kind: "float32" | "float64"): nu
   if (!Number.isFinite(value) || digits.length > precisionMax) return undefined;
   // C and Java write more digits than the shortest text has, such as 0.10000000000000001.
   const texts = [formatFloat(value, kind), value.toPrecision(digits.length)];
-  return texts.some((each) => significantDigits(each) === digits) ? value : undefined;
+  if (texts.some((each) => significantDigits(each) === digits)) return value;
+  // JavaScript rounds a tie up. PostgreSQL and Java round it to the even digit, so they print 150039.125 as 150039.12.
+  const isTie = digits.endsWith("2") && significantDigits(value.toPrecision(precisionMax)) === `${digits}5`;
+  return isTie ? value : undefined;
 }
 
 /** Whether JavaScript prints `value`, the double nearest to `text`, as the same number: true for `12.30` and `1e3`. */

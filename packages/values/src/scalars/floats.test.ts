@@ -1,0 +1,12 @@
+/** The texts of floats, as other systems print them. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseFloatExactly } from "./floats.ts";
+
+test("a float halfway between two texts is read from either, as PostgreSQL and Java round to the even one", () => {
+  const texts = ["150039.12", "150039.13", "-2659.0312", "2.4414062E-4", "150039.37", "150039.124", "16777217"];
+  assert.deepEqual(
+    texts.map((text) => parseFloatExactly(text, "float32")),
+    [150_039.125, 150_039.125, -2659.031_25, 2 ** -12, undefined, undefined, undefined],
+  );
+});
