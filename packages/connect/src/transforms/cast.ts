@@ -1,7 +1,9 @@
 /** Kafka's `Cast`. */
 import type { Data, Schema, SchemaType } from "../connector/index.ts";
-import { castValue } from "./cast-values.ts";
+import { castValue, isBlankText } from "./cast-values.ts";
 import {
+  convertedSchemaOf,
+  createConvertedType,
   getStructFieldData,
   type NamedFieldData,
   replaceNullSetting,
@@ -37,6 +39,18 @@ function castDefault(type: SchemaType, schema: Schema): unknown {
   }
 }
 
+const floatSchema: Schema = { type: "float" };
+const floatType = createConvertedType(floatSchema);
+
+/** Converters would write the default of a required field for the null that an empty text becomes. */
+const isBlankWithDefault = ({ schema, value }: Data): boolean =>
+  schema?.default !== undefined && schema.optional !== true && isBlankText(value);
+
+function withoutDefault(field: NamedFieldData): NamedFieldData {
+  const { schema } = field;
+  return { ...field, schema: schema && { type: schema.type, optional: schema.optional === true } };
+}
+
 /** Returns the function that casts a value with its schema. */
 function caster(type: SchemaType, isWhole: boolean): (data: Data) => Data {
   const schemas = new TransformedSchemaCache();
@@ -47,7 +61,9 @@ function caster(type: SchemaType, isWhole: boolean): (data: Data) => Data {
   };
   return (data) => {
     const { schema } = data;
-    const value = castValue(type, data);
+    const isFloat = type !== "string" && convertedSchemaOf(data) === floatSchema;
+    const value = castValue(type, isFloat ? { ...data, schema: floatSchema } : data);
+    if (type === "float" && !isWhole && schema === undefined) return { schema: optional, logical: floatType, value };
     return { schema: isWhole || schema === undefined ? optional : schemas.of(schema, () => changed(schema)), value };
   };
 }
@@ -69,6 +85,7 @@ export const castTransform: TransformPlugin = defineTransformPlugin({
     const pairs = spec.map((each) => parseColonPair(each, "spec"));
     const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false)] as const);
     const schemas = new TransformedSchemaCache();
+    const schemasWithoutDefaults = new TransformedSchemaCache();
     const names = pairs.map(([name]) => name);
     return (record, report) => {
       if (record[side].value === null) return record;
@@ -80,6 +97,8 @@ export const castTransform: TransformPlugin = defineTransformPlugin({
         const field = getStructFieldData(data, name);
         return data.schema !== undefined && field.schema === undefined ? [] : [{ name, ...castField(field) }];
       });
+      if (changed.some(({ name, value }) => value === null && isBlankWithDefault(getStructFieldData(data, name))))
+        return { ...record, [side]: withFields(data, changed.map(withoutDefault), schemasWithoutDefaults) };
       return { ...record, [side]: withFields(data, changed, schemas) };
     };
   },

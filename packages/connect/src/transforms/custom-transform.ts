@@ -5,6 +5,7 @@ import { isMap, isPlainObject } from "@samsa/values";
 import type { Data, Schema, SettingDefinitions, Settings } from "../connector/index.ts";
 import { copyData } from "../converters/copy-data.ts";
 import { toPlainValue } from "../converters/plain-forms.ts";
+import { withoutInterimType } from "./structs.ts";
 import type { ConnectRecord, TransformPlugin } from "./transform.ts";
 
 export interface CustomTransform<Definitions extends SettingDefinitions = SettingDefinitions> {
@@ -37,10 +38,15 @@ export function customTransformPlugin(name: string, custom: CustomTransform): Tr
         value: copyData(record.value),
         headers: record.headers.map(copyData),
       };
-      const result = custom.apply(own, config);
-      if (result === null) return undefined;
-      const error = resultError(result);
+      const returned = custom.apply(own, config);
+      if (returned === null) return undefined;
+      const error = resultError(returned);
       if (error !== undefined) throw new Error(`The transform ${name} ${error}`);
+      const result = {
+        ...returned,
+        key: withoutOutdatedType(returned.key, record.key),
+        value: withoutOutdatedType(returned.value, record.value),
+      };
       // The worker notices changed keys by their identity.
       if (isDeepStrictEqual(result.key, record.key)) return { ...result, key: record.key };
       // Sinks would take the columns of the original key instead of the new value.
@@ -50,6 +56,10 @@ export function customTransformPlugin(name: string, custom: CustomTransform): Tr
     },
   };
 }
+
+/** A new schema replaces the types that earlier transforms have noted. */
+const withoutOutdatedType = (changed: Data, given: Data): Data =>
+  changed.schema === undefined || changed.schema === given.schema ? changed : withoutInterimType(changed);
 
 /** Sinks get the result of a custom transform without a converter in between. An unchanged key keeps its identity. */
 export function withPlainValues(given: ConnectRecord, changed: ConnectRecord): ConnectRecord {

@@ -4,6 +4,7 @@ import { parseDatePattern } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
 import { compileRegex, regexSyntaxError } from "./patterns.ts";
 import {
+  convertedSchemaOf,
   getStructFieldData,
   replaceNullSetting,
   reportUnhiddenGetters,
@@ -98,10 +99,15 @@ const headerFrom = defineTransformPlugin({
       const data = record[side];
       if (data.value === null) return record;
       const given = { ...data, value: requireReadableValue(data, fields, "HeaderFrom", replacesNull) };
-      const added = fields.map((field, index) => ({
-        key: headers[index] ?? field,
-        ...getStructFieldData(given, field),
-      }));
+      const added = fields.map((field, index) => {
+        const found = getStructFieldData(given, field);
+        const converted = convertedSchemaOf(found);
+        return {
+          key: headers[index] ?? field,
+          ...found,
+          ...(converted?.name === undefined ? {} : { schema: converted }),
+        };
+      });
       const all = { ...record, headers: [...record.headers, ...added] };
       if (!isMoved) return all;
       reportUnhiddenGetters(data, fields, "HeaderFrom", report);

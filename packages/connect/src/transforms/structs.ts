@@ -151,6 +151,17 @@ export function fieldDataAtPath(data: Data, path: readonly string[]): Data | und
   return found;
 }
 
+const convertedSchemas = new WeakMap<Type, Schema | undefined>();
+
+/** The type of a result that Kafka recognizes by its Java class, such as Date or Float, also without a schema. */
+export function createConvertedType(schema: Schema): Type {
+  const type = { ...valueTypeOfConnectSchema(schema) };
+  convertedSchemas.set(type, schema);
+  return type;
+}
+
+export const convertedSchemaOf = ({ logical }: Data): Schema | undefined => logical && convertedSchemas.get(logical);
+
 const interimTypes = new WeakSet<Type>();
 
 export const isInterimType = (type: Type | undefined): boolean => type !== undefined && interimTypes.has(type);
@@ -162,6 +173,7 @@ export const isInterimType = (type: Type | undefined): boolean => type !== undef
 export function toInterimType(type: Type): Type {
   const copy = { ...type };
   interimTypes.add(copy);
+  if (convertedSchemas.has(type)) convertedSchemas.set(copy, convertedSchemas.get(type));
   return copy;
 }
 
@@ -232,7 +244,8 @@ export function withFields(data: Data, added: readonly NamedFieldData[], schemas
   for (const field of added) setOwnField(value, field.name, field.value);
   const kept = withoutMisleadingMapSchema(data, added);
   const hasFieldTypes = kept.schema?.type === "struct" || kept.logical !== undefined;
-  const needsType = !hasFieldTypes && added.some(({ schema }) => schema?.name !== undefined);
+  const needsType =
+    !hasFieldTypes && added.some(({ schema }) => schema?.name !== undefined || schema?.type === "float");
   const given = needsType ? { ...kept, logical: interimStruct } : kept;
   return schemas.apply(given, value, {
     schema(schema) {
@@ -244,7 +257,7 @@ export function withFields(data: Data, added: readonly NamedFieldData[], schemas
     logical(struct) {
       const fields = new Map(structFieldsOf(struct).map((field) => [field.name, field]));
       for (const field of added) {
-        const type = valueTypeOfConnectData(field);
+        const type = convertedSchemaOf(field) ? field.logical : valueTypeOfConnectData(field);
         if (type === undefined) fields.delete(field.name);
         else fields.set(field.name, { name: field.name, type });
       }

@@ -10,7 +10,7 @@ import {
 } from "@samsa/values";
 import type { Data, Schema } from "../connector/index.ts";
 import { dateSchema, timeSchema, timestampSchema } from "../connector/logical-names.ts";
-import { valueTypeOfConnectData, valueTypeOfConnectSchema } from "../connector/types.ts";
+import { valueTypeOfConnectData } from "../connector/types.ts";
 import { isDate, toPlainForm } from "../converters/plain-forms.ts";
 import { toPrintedInteger } from "../converters/value-mappers.ts";
 import { isBlankText, numberOfObject } from "./cast-values.ts";
@@ -19,6 +19,7 @@ import { formatTime } from "./date-patterns/format-time.ts";
 import { dayMs, modulo } from "./date-patterns/hybrid-calendar.ts";
 import { parseTime } from "./date-patterns/parse-time.ts";
 import {
+  createConvertedType,
   getStructFieldData,
   isInterimType,
   replaceNullSetting,
@@ -158,7 +159,8 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
     const forms = { pattern: parseDatePattern(format), beginsLikeIso, readsText, unit, nowMs };
     // Also for a required field, since an empty cell becomes null.
     const schema: Schema = { ...targetSchema, optional: true };
-    const logical = toInterimType(valueTypeOfConnectSchema(schema));
+    const type = createConvertedType(schema);
+    const logical = toInterimType(type);
     const converted = (data: Data): unknown =>
       data.value === null || isBlankText(data.value) ? null : write(timeMsOf(data, forms), forms);
     const schemas = new TransformedSchemaCache();
@@ -179,7 +181,8 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
       };
       const found = getStructFieldData(data, field);
       if (data.schema !== undefined && found.schema === undefined) return record;
-      return { ...record, [side]: withFields(data, [{ name: field, schema, value: converted(found) }], schemas) };
+      const changed = { name: field, schema, logical: type, value: converted(found) };
+      return { ...record, [side]: withFields(data, [changed], schemas) };
     };
   },
 });

@@ -7,6 +7,7 @@ import type { Schema, SinkRecord } from "../connector/index.ts";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
 import { rowToDocument } from "../connectors/row-changes/document.ts";
 import { sinkRecordToRowChange } from "../connectors/row-changes/row-change.ts";
+import { simpleHeaderConverter } from "../converters/header-converter.ts";
 import { plainConverter } from "../converters/plain-converter.ts";
 import { customTransformPlugin, transform, withPlainValues } from "./custom-transform.ts";
 import { parseDatePattern } from "./date-patterns/date-pattern.ts";
@@ -800,4 +801,53 @@ test("a value keeps the schema that a custom transform gives it after a time was
   const requested = { transforms: ["a", "b"], predicates: [] };
   const { apply } = createTransformChain(requested, { written: texts, texts }, Date.now, plugins);
   assert.equal(apply(recordOf({}))?.value.schema, schema);
+});
+
+test("TimestampConverter reads an inserted time by the schema that a custom transform has given it", () => {
+  const schema: Schema = { type: "struct", fields: [{ field: "at", type: "int64" }] };
+  const custom = transform((record) => ({ ...record, value: { ...record.value, schema, value: { at: 86_400 } } }));
+  const plugins = [...builtInTransforms, customTransformPlugin("own", custom)];
+  const texts = {
+    "transforms.a.type": "InsertField",
+    "transforms.a.timestamp.field": "at",
+    "transforms.b.type": "own",
+    "transforms.c.type": "TimestampConverter",
+    "transforms.c.field": "at",
+    "transforms.c.target.type": "Date",
+    "transforms.c.unix.precision": "seconds",
+  };
+  const requested = { transforms: ["a", "b", "c"], predicates: [] };
+  const { apply } = createTransformChain(requested, { written: texts, texts }, Date.now, plugins);
+  assert.equal(written(apply(recordOf({}))), '{"at":1}');
+});
+
+test("without a schema, HeaderFrom writes a converted time as ISO text and an inserted one as a number", () => {
+  const headerAfter = (step: Readonly<Record<string, string>>): string => {
+    const chain = chainOf(step, { type: "HeaderFrom", fields: "at", headers: "at", operation: "copy" });
+    return String(
+      chain(recordOf({ at: 1_709_209_800_000 }))?.headers.map((each) => simpleHeaderConverter.toBytes("", each)),
+    );
+  };
+  assert.deepEqual(
+    ["Date", "Time", "Timestamp", "unix"].map((target) =>
+      headerAfter({ ...toDate, field: "at", "target.type": target }),
+    ),
+    ["2024-02-29", "12:30:00.000Z", "2024-02-29T12:30:00.000Z", "1709209800000"],
+  );
+  assert.equal(headerAfter({ type: "InsertField", "timestamp.field": "at" }), "1709208000000");
+});
+
+test("without a schema, Cast reads the float32 of an earlier Cast by its bits", () => {
+  const chain = chainOf({ type: "Cast", spec: "a:float32" }, { type: "Cast", spec: "a:int64" });
+  assert.deepEqual(chain(recordOf({ a: 2 ** 31 }))?.value, { value: { a: 2 ** 31 } });
+});
+
+test("Cast does not turn an empty text into the default of its required field", () => {
+  const schema: Schema = { type: "struct", fields: [{ field: "a", type: "string", default: "5" }] };
+  const chain = chainOf({ type: "Cast", spec: "a:int32" });
+  const cast = (a: string) => chain({ ...recordOf(null), value: { schema, value: { a } } });
+  assert.equal(written(cast("7")), '{"a":7}');
+  assert.deepEqual(cast("")?.value.value, { a: null });
+  assert.throws(() => written(cast("")), /a: null is not allowed/);
+  assert.equal(cast("7")?.value.schema?.fields?.[0]?.default, 5);
 });
