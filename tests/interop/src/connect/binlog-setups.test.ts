@@ -426,6 +426,52 @@ const cases: Cases = {
     await eventuallyEquals(changes, ["r(id)0", ...Array.from({ length: 71 }, (_, at) => `c(id)${at + 1}`)]);
   },
 
+  async "the binlog source's status names the columns of a table's second entry in message.key.columns"(services) {
+    const shop = await Shop.create(services, "entries", "CREATE TABLE t (a int, b int, PRIMARY KEY (a, b))");
+    await shop.add({ "message.key.columns": "entries.*:a;entries.t:a,b" });
+    await shop.untilStatus(/^RUNNING The key of entries.t lacks b, because/);
+  },
+
+  async "after a reset of the offsets, the binlog source's status says that copies can differ"(services) {
+    const shop = await Shop.create(
+      services,
+      "anew",
+      `CREATE TABLE a (n int); INSERT INTO a VALUES (1); ${keyed("t", 1)}`,
+    );
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.untilStatus(/^RUNNING$/);
+    const warnings = { initial: /anew.t has earlier records.* keep/, no_data: /anew.a has earlier records.* lack/ };
+    for (const [mode, warning] of Object.entries(warnings)) {
+      await shop.stop();
+      await shop.request("DELETE", "offsets");
+      await shop.request("PATCH", "config", { "snapshot.mode": mode });
+      await shop.request("PUT", "resume");
+      await shop.untilStatus(warning);
+    }
+  },
+
+  async "the binlog source's status names a table that returns to the include list"(services) {
+    const shop = await Shop.create(services, "back", keyed("t", 1) + keyed("u", 1));
+    await shop.add({ "table.include.list": "back.t" });
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.request("PATCH", "config", { "table.include.list": "back.u" });
+    await eventuallyEquals(await shop.follow("u"), ["r(id)1"]);
+    await shop.untilStatus(/^RUNNING$/);
+    await shop.request("PATCH", "config", { "table.include.list": "back.t,back.u" });
+    await shop.untilStatus(/^RUNNING back.t was not read for some time/);
+  },
+
+  async "after Debezium's offset, the binlog source's status names a table whose unique index has a prefix"(services) {
+    const tables = Object.entries({ t: "NOT NULL", nullable: "NULL", own: "NOT NULL, id int PRIMARY KEY" }).map(
+      ([name, rest]) => `CREATE TABLE ${name} (a varchar(20) ${rest}, UNIQUE (a(5)));`,
+    );
+    const shop = await Shop.create(services, "prefixed", tables.join(""));
+    await shop.add({}, "STOPPED");
+    await shop.resumeAt({ ...(await shop.position()), server_id: 1 });
+    await shop.untilStatus(/add prefixed.t:a to message.key.columns/);
+  },
+
   async "after RESET MASTER the binlog source fails, even if the new binlog has the stored GTID"(services) {
     const shop = await Shop.create(services, "restarted", `${resetBinlog}; ${keyed("t", 1)}`);
     await shop.add();

@@ -28,16 +28,40 @@ cases.set("without snapshots, the status names an existing slot that had no publ
   await shop.untilStatus(/earlier changes in the replication slot \w+ were skipped/);
 });
 
-cases.set("after a reset of the offsets, the status says that copies can keep deleted rows", async (create) => {
-  const shop = await create(items);
-  await shop.configure();
-  await shop.operations("items", "r1");
-  await shop.stop();
-  await shop.sql.unsafe("DELETE FROM items");
-  await shop.request("DELETE", "/offsets");
-  await shop.request("PUT", "/resume");
-  await shop.untilStatus(/topic of public.items has earlier records/);
-});
+for (const isChanged of [true, false]) {
+  cases.set(
+    `a publication that is newer than the slot is ${isChanged ? "reported after a" : "not reported without an earlier"} change`,
+    async (create) => {
+      const shop = await create(items);
+      await shop.sql.unsafe(createSlot);
+      if (isChanged) await shop.sql.unsafe("INSERT INTO items VALUES (2)");
+      for (const statement of ["CREATE PUBLICATION own FOR TABLE items", "INSERT INTO items VALUES (3)"])
+        await shop.sql.unsafe(statement);
+      await shop.configure({ "snapshot.mode": "no_data", "publication.name": "own" });
+      assert.deepEqual(await shop.operations("items", "c3"), ["c3"]);
+      if (isChanged) await shop.untilStatus(/skipped changes .* publication own did not exist/);
+      else assert.doesNotMatch(await shop.status(), /trace/);
+    },
+  );
+}
+
+for (const mode of ["initial", "no_data"]) {
+  cases.set(
+    `after a reset of the offsets with snapshot.mode=${mode}, the status says that copies can differ`,
+    async (create) => {
+      const shop = await create(items);
+      await shop.configure({ "snapshot.mode": mode });
+      await (mode === "initial" ? shop.operations("items", "r1") : shop.untilStreaming());
+      await shop.sql.unsafe("INSERT INTO items VALUES (2)");
+      await shop.operations("items", "c2");
+      await shop.stop();
+      await shop.sql.unsafe("DELETE FROM items");
+      await shop.request("DELETE", "/offsets");
+      await shop.request("PUT", "/resume");
+      await shop.untilStatus(/topic of public.items has earlier records/);
+    },
+  );
+}
 
 for (const key of ["twice", "id, twice"]) {
   cases.set(`the status names the generated column in the primary key (${key})`, async (create) => {
@@ -86,13 +110,15 @@ cases.set("the status names the columns of a table's second entry in message.key
 cases.set("after Debezium's offset, the status names the tables that Debezium gives another key", async (create) => {
   const shop = await create(`${items}; CREATE UNIQUE INDEX ON items (n, id);
     CREATE TABLE links (a int, b int, PRIMARY KEY (b, a)); CREATE TABLE listed (LIKE links INCLUDING ALL);
-    CREATE TABLE tags (a int UNIQUE); ALTER TABLE tags REPLICA IDENTITY FULL`);
-  await shop.configure({ "message.key.columns": "public.listed:b,a" });
+    CREATE TABLE tags (a int, b int, UNIQUE (a) INCLUDE (b)); ALTER TABLE tags REPLICA IDENTITY FULL;
+    CREATE TABLE same (a int NOT NULL UNIQUE); ALTER TABLE same REPLICA IDENTITY USING INDEX same_a_key;
+    CREATE TABLE two (a int UNIQUE, b int NOT NULL UNIQUE); ALTER TABLE two REPLICA IDENTITY USING INDEX two_b_key`);
+  await shop.configure({ "message.key.columns": "public.listed:b,a;public.*:tenant" });
   await shop.operations("items", "r1");
   await shop.stop();
   await shop.request("PATCH", "/offsets", { offsets: [{ partition: { server: shop.name }, offset: { lsn: 1000 } }] });
   await shop.request("PUT", "/resume");
-  await shop.untilStatus(/add public.links:b,a;public.tags:a to message.key.columns/);
+  await shop.untilStatus(/add public.links:b,a;public.tags:a,b;public.two:a to message.key.columns/);
 });
 
 testDatabaseCases("the PostgreSQL source continues an existing slot, and reports incomplete keys", cases);

@@ -24,6 +24,23 @@ export function parseMessageKeyColumns(text: string): (table: string) => readonl
   return (table) => entries.find(({ isMeant }) => isMeant(table))?.columns;
 }
 
+/** Returns a function for a table's warnings. Debezium joins all entries of `message.key.columns` that match it. */
+export function ignoredKeyColumnCheck(
+  text: string,
+): (table: string, columns: readonly { readonly name: string }[]) => string[] {
+  const all = text.split(";").map(parseMessageKeyColumns);
+  return (table, columns) => {
+    const entries = all.map((of) => of(table)).filter((each) => each !== undefined);
+    const ignored = columns
+      .map(({ name }) => name)
+      .filter((name) => entries.findIndex((each) => each.includes(name)) > 0);
+    if (ignored.length === 0) return [];
+    return [
+      `The key of ${table} lacks ${ignored.join(", ")}, because only its first entry in message.key.columns counts, so copies can merge different rows. Give it one entry.`,
+    ];
+  };
+}
+
 /** Names that differ only in characters that Kafka forbids, such as Chinese ones of equal length, give the same topic. */
 export function sharedTopicWarnings(
   prefix: string,

@@ -111,6 +111,21 @@ export async function readCatalogColumns(
   );
 }
 
+/** The unique indexes of NOT NULL columns that have only a prefix of one. They are keys for Debezium, but not for the server. */
+export async function readUniquePrefixIndexes(
+  server: MysqlDatabase,
+): Promise<(TableName & { readonly key: string })[]> {
+  const found = await server.query(
+    `SELECT TABLE_SCHEMA, TABLE_NAME, GROUP_CONCAT(COLUMN_NAME ORDER BY SEQ_IN_INDEX) AS parts FROM information_schema.STATISTICS
+      WHERE NON_UNIQUE = 0 GROUP BY TABLE_SCHEMA, TABLE_NAME, INDEX_NAME HAVING MAX(NULLABLE) = '' AND COUNT(SUB_PART) > 0`,
+  );
+  return found.map((row) => ({
+    database: String(row.TABLE_SCHEMA),
+    table: String(row.TABLE_NAME),
+    key: String(row.parts),
+  }));
+}
+
 /** Without SELECT on the whole table, the user may not see its foreign keys, or some of its columns. */
 export async function isDefinitionHidden(server: MysqlDatabase, table: TableName): Promise<boolean> {
   const declared = await server.countDeclaredColumns(table);

@@ -84,6 +84,10 @@ export function sourceOffsetToBinlogPosition(offset: SourceOffset | undefined): 
   return { position, isForeign, isInSnapshot };
 }
 
+/** Samsa's offsets have `transaction_id` and no `server_id`. Older versions of Debezium write both. */
+export const isOffsetWrittenByDebezium = (offset: SourceOffset | undefined): boolean =>
+  offset !== undefined && (offset.transaction_id === undefined || offset.server_id !== undefined);
+
 /** Kafka Connect allows no lists in offsets, so they are JSON texts. */
 function listIn<Item>(text: unknown): readonly Item[] {
   return typeof text === "string" ? (JSON.parse(text) as Item[]) : [];

@@ -54,8 +54,8 @@ export const generatedKeyWarning = (table: TableName, columns: string): string =
 export const generatedWithoutKeyWarning = (table: TableName, columns: string): string =>
   `The generated columns ${columns} of ${formatTableName(table)} are left out, because the table has no key. Add a primary key, or list them in column.exclude.list.`;
 
-export const earlierRecordsWarning = (table: TableName): string =>
-  `The connector has started without offsets, but the topic of ${formatTableName(table)} has earlier records. Copies of all tables keep the rows that were deleted in between, until you read them again with samsa connect snapshot.`;
+export const missingPublicationWarning = (publication: string): string =>
+  `PostgreSQL has skipped changes that were made while the publication ${publication} did not exist. Read the tables with samsa connect snapshot.`;
 
 export const keyNotInReplicaIdentityProblem = (table: TableName): string =>
   `the replica identity of ${formatTableName(table)} lacks columns of the record's key, so PostgreSQL does not send the old key: ALTER TABLE ${quoteTableName(table)} REPLICA IDENTITY FULL, or set message.key.columns to the columns of the replica identity`;
@@ -85,21 +85,6 @@ export function missingKeyColumnWarnings(
   if (missing.length === 0 || missing.length === requested.length) return [];
   return [
     `${formatTableName(table)} has no column ${missing.join(" or ")}, so its records have only a part of their key, and copies can merge different rows. Write the exact names in message.key.columns.`,
-  ];
-}
-
-/** `entries`: the columns of each entry of `message.key.columns` that matches the table. Debezium joins them. */
-export function ignoredKeyColumnWarnings(
-  table: TableName,
-  columns: readonly CatalogColumn[],
-  entries: readonly (readonly string[])[],
-): string[] {
-  const ignored = columns
-    .map(({ name }) => name)
-    .filter((name) => entries.findIndex((each) => each.includes(name)) > 0);
-  if (ignored.length === 0) return [];
-  return [
-    `The key of ${formatTableName(table)} lacks ${ignored.join(", ")}, because only its first entry in message.key.columns counts, so copies can merge different rows. Give it one entry.`,
   ];
 }
 

@@ -654,6 +654,18 @@ test("the MongoDB source fails on a lost resume token or a recreated server, and
   await assert.rejects(add("lost", "mongodb", { url }), /not a replica set.*rs.initiate/);
 });
 
+test("after a reset of the offsets without a snapshot, the MongoDB source says that copies may lack changes", async () => {
+  await collection("again", "notes").insertOne({ _id: 1 });
+  await add("again", "mongodb", { url: mongo.url("again") });
+  await eventsOf("again.again.notes", 1);
+  await stop("again");
+  await worker.call("DELETE", "/connectors/again/offsets");
+  await add("again", "mongodb", { url: mongo.url("again"), "snapshot.mode": "no_data" });
+  await resume("again");
+  await statusMatches(worker, "again", /^RUNNING The topic of again.notes has earlier records/);
+  await remove("again");
+});
+
 test("the MongoDB source fails when its replica set becomes a shard, whose documents can move away", async (context) => {
   const shard = await MongodbServer.start();
   context.after(() => shard.close());

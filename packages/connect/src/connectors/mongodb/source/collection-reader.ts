@@ -155,7 +155,9 @@ export class CollectionReader {
     for (const [name, known] of (stored && this.#stored.tables) ?? [])
       if (this.#isCaptured(namespaceOf(name))) this.#known.set(name, known);
     // Debezium has read all collections, but stores no list.
-    if (!this.#takesSnapshots || (stored !== undefined && this.#stored.tables === undefined))
+    const isAfterDebezium = stored !== undefined && this.#stored.tables === undefined;
+    if (!this.#takesSnapshots && !isAfterDebezium) await this.#reportEarlierRecords();
+    if (!this.#takesSnapshots || isAfterDebezium)
       for (const name of this.#listed.keys()) if (!this.#known.has(name)) this.#known.set(name, {});
     for (const name of this.#known.keys()) this.#unverified.add(name);
     const hasList = this.#context.config["collection.include.list"].length > 0;
@@ -167,6 +169,15 @@ export class CollectionReader {
         : unreadable.map(unreadableMessage),
     );
     return this.#server.lastWriteTime();
+  }
+
+  /** Without a snapshot, nothing replaces the changes before a reset of the offsets, or while a collection was excluded. */
+  async #reportEarlierRecords(): Promise<void> {
+    for (const [name, collection] of this.#listed)
+      if (!this.#known.has(name) && (await tableTopicsHaveRecords(this.#context, this.#records.topicOf(collection))))
+        this.#status.addDifference(
+          `The topic of ${name} has earlier records, so copies may lack the changes while it was not read. To read all documents again, set snapshot.mode=initial and reset the offsets.`,
+        );
   }
 
   async *#follow(listedTime: OplogTime): Batches {

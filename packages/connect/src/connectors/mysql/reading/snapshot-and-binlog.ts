@@ -21,12 +21,14 @@ import {
 import type { MysqlDatabase } from "../database.ts";
 import {
   initialBinlogPosition,
+  isOffsetWrittenByDebezium,
   resetOffsetsHint,
   type StoredBinlogPosition,
   sourceOffsetToBinlogPosition,
 } from "../position.ts";
 import { capturedTableFilter, isSnapshotEnabled, productNamesByFlavor } from "../settings.ts";
 import { BinlogChangeReader } from "./change-reader.ts";
+import { reportDifferentDebeziumKeys, reportEarlierRecords, reportReturnedTables } from "./earlier-records.ts";
 import { writeRequestedSnapshot } from "./requested-snapshot.ts";
 import { writeSnapshot } from "./snapshot.ts";
 import { beginSnapshot, beginUpToDateSnapshot, type SnapshotBinlogPosition } from "./snapshot-start.ts";
@@ -43,7 +45,8 @@ export async function* readSnapshotAndBinlog(
   database: MysqlDatabase,
   version: string,
 ): SourceBatches {
-  const stored = sourceOffsetToBinlogPosition(context.offsetOf({ server: topicPrefixOf(context) }));
+  const offset = context.offsetOf({ server: topicPrefixOf(context) });
+  const stored = sourceOffsetToBinlogPosition(offset);
   const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   if (isSnapshotOnly && stored?.isInSnapshot === false) return;
   const isRead = capturedTableFilter(context.config);
@@ -60,6 +63,7 @@ export async function* readSnapshotAndBinlog(
     reading.position = { ...reading.position, gtids: "" };
   if (context.config["include.schema.changes"])
     reading.warn("include.schema.changes has no effect: DDL statements are not written to a topic.");
+  if (stored?.isForeign && isOffsetWrittenByDebezium(offset)) await reportDifferentDebeziumKeys(reading);
   let reported: string | undefined;
   for await (const batch of readRowsAndChanges(reading, start)) {
     // The first batch precedes the first list of tables.
@@ -97,6 +101,7 @@ async function* readRowsAndChanges(
   if (!("position" in start)) {
     reading.tables.clear();
     const tables = await listTables(reading);
+    await reportEarlierRecords(reading, tables);
     yield* addTables(reading, tables);
     yield* writeSnapshot(reading, tables, start);
     await database.query("ROLLBACK");
@@ -147,6 +152,7 @@ async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable
   for (const [database, own] of Map.groupBy(tables, (table) => table.database))
     if (!(await reading.database.mayReadDatabase(database)))
       for (const table of own) await reading.noteHiddenDefinition(table);
+  await reportReturnedTables(reading, tables);
   const names = tables.map(fullTableName);
   const listed = new Set(reading.position.unfinished);
   const needed = names.filter((name) => listed.has(name) || !reading.tables.has(name));
@@ -157,8 +163,9 @@ async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable
   const current = new Set(names);
   for (const name of reading.tables.keys()) {
     const dot = name.indexOf(".");
-    if (!current.has(name) && !reading.isRead({ database: name.slice(0, dot), table: name.slice(dot + 1) }))
-      reading.tables.delete(name);
+    if (current.has(name) || reading.isRead({ database: name.slice(0, dot), table: name.slice(dot + 1) })) continue;
+    reading.tables.delete(name);
+    reading.excludedTables.set(name, true);
   }
   for (const table of tables) {
     const stored = reading.tables.get(fullTableName(table));

@@ -2,7 +2,12 @@
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
-import { parseMessageKeyColumns, sharedTopicWarnings, tableNameMatcher } from "../../debezium/table-names.ts";
+import {
+  ignoredKeyColumnCheck,
+  parseMessageKeyColumns,
+  sharedTopicWarnings,
+  tableNameMatcher,
+} from "../../debezium/table-names.ts";
 import { SourceProblemReporter } from "../../source-status.ts";
 import { createWarnOnce } from "../../warn-once.ts";
 import type { TableName } from "../binlog/statements.ts";
@@ -39,6 +44,8 @@ export class MysqlSourceRun {
   hiddenFiltersProblem: string | undefined;
   /** The columns that were dropped from each table, in upper case. */
   readonly droppedColumns: Map<string, readonly string[]>;
+  /** The tables that were read until the settings excluded them. */
+  readonly excludedTables: Map<string, true>;
   readonly status: SourceProblemReporter;
   /** Logs each text once. */
   readonly warn: (text: string) => void;
@@ -48,6 +55,8 @@ export class MysqlSourceRun {
   readonly #keys: Map<string, readonly string[]>;
   readonly #knownKeys: SnapshottedTables<readonly string[]>;
   readonly #knownDropped: SnapshottedTables<readonly string[]>;
+  readonly #knownExcluded: SnapshottedTables<true>;
+  readonly #ignoredKeyColumnWarnings: ReturnType<typeof ignoredKeyColumnCheck>;
 
   /** `version`: the connector's, for the records. */
   constructor(context: MysqlSourceContext, database: MysqlDatabase, version: string, position: MysqlSourcePosition) {
@@ -95,6 +104,9 @@ export class MysqlSourceRun {
     this.#keys = new Map(this.#knownKeys.tables);
     this.#knownDropped = new SnapshottedTables(context, prefix, "dropped columns");
     this.droppedColumns = new Map(this.#knownDropped.tables);
+    this.#knownExcluded = new SnapshottedTables(context, prefix, "excluded tables");
+    this.excludedTables = new Map(this.#knownExcluded.tables);
+    this.#ignoredKeyColumnWarnings = ignoredKeyColumnCheck(config["message.key.columns"]);
   }
 
   /** Statements do not show each change of a key: a unique index can become one, and `message.key.columns` can change. */
@@ -103,6 +115,7 @@ export class MysqlSourceRun {
     const key = shape.keySchema?.fields?.map(({ field }) => field) ?? [];
     if ((this.#keys.get(name) ?? key).join() !== key.join()) this.status.addDifference(tableKeyChangedWarning(name));
     this.#keys.set(name, key);
+    for (const text of this.#ignoredKeyColumnWarnings(name, shape.columns)) this.status.addDifference(text);
   }
 
   async noteHiddenDefinition(table: TableName): Promise<void> {
@@ -127,9 +140,11 @@ export class MysqlSourceRun {
     const ofKnown = (columns: ReadonlyMap<string, readonly string[]>) =>
       new Map([...columns].filter(([name]) => this.tables.has(name)));
     const hasDropped = this.droppedColumns.size > 0 || this.#knownDropped.tables !== undefined;
+    const hasExcluded = this.excludedTables.size > 0 || this.#knownExcluded.tables !== undefined;
     for (const text of sharedTopicWarnings(this.shapeSettings.prefix, this.tables.keys()))
       this.status.addDifference(text);
     return [
+      ...(hasExcluded ? this.#knownExcluded.store(new Map(this.excludedTables)) : []),
       ...this.#known.store(new Map(this.tables)),
       ...this.#knownKeys.store(ofKnown(this.#keys)),
       ...(hasDropped ? this.#knownDropped.store(ofKnown(this.droppedColumns)) : []),

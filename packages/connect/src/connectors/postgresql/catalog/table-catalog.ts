@@ -172,19 +172,31 @@ export function findRelationsWithoutWal(database: PostgresDatabase, names: reado
   );
 }
 
-/** Debezium orders a key's columns like its index, and takes any unique index for a table without a key. */
-export function listDifferentDebeziumKeys(
-  database: PostgresDatabase,
-): Promise<(TableName & { readonly key: string })[]> {
-  return database.query<TableName & { readonly key: string }>(
-    `SELECT nspname AS schema, relname AS table, key FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
-            LATERAL (SELECT * FROM pg_index WHERE indrelid = c.oid AND indisunique AND indexprs IS NULL
-                      ORDER BY indisprimary DESC, indisreplident DESC, indexrelid::regclass::text LIMIT 1) i,
-            LATERAL (SELECT string_agg(attname, ',' ORDER BY array_position(${indexKey}, attnum)) AS key,
-                            string_agg(attname, ',' ORDER BY attnum) AS own
-                       FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY(${indexKey})) keys
+interface DebeziumKey extends TableName {
+  readonly key: string;
+  /** All columns of the table. */
+  readonly columns: readonly string[];
+}
+
+/**
+ * Debezium orders a key's columns like its index. Without a primary key it takes the first unique index with its included
+ * columns, whatever the replica identity is.
+ */
+export function listDifferentDebeziumKeys(database: PostgresDatabase): Promise<DebeziumKey[]> {
+  return database.query<DebeziumKey>(
+    `SELECT nspname AS schema, relname AS table, key, columns FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
+            LATERAL (SELECT CASE WHEN indisprimary THEN ${indexKey} ELSE indkey::int2[] END AS taken
+                       FROM pg_index i JOIN pg_class x ON x.oid = indexrelid
+                      WHERE indrelid = c.oid AND indisunique AND indexprs IS NULL
+                      ORDER BY indisprimary DESC, indisclustered DESC, x.relname LIMIT 1) debezium,
+            LATERAL (SELECT string_agg(attname, ',' ORDER BY array_position(taken, attnum)) FILTER (WHERE attnum = ANY(taken)) AS key,
+                            json_agg(attname) AS columns FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0) names
       WHERE relkind IN ('r', 'p') AND relpersistence = 'p' AND NOT relispartition AND nspname <> 'pg_catalog'
-        AND (key <> own OR NOT (indisprimary OR indisreplident)) ORDER BY 1, 2`,
+        AND key IS DISTINCT FROM (SELECT string_agg(attname, ',' ORDER BY attnum) FROM pg_index i
+                                    JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY(${indexKey})
+                                   WHERE indrelid = c.oid AND (indisprimary OR indisreplident)
+                                   GROUP BY indisprimary ORDER BY indisprimary DESC LIMIT 1)
+      ORDER BY 1, 2`,
   );
 }
 

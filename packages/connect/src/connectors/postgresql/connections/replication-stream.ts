@@ -19,6 +19,7 @@ const statusIntervalMs = 5000;
 
 const [walData, keepalive, standbyStatus] = [..."wkr"].map((letter) => letter.charCodeAt(0));
 const walDataHeaderBytes = 25;
+const objectNotInPrerequisiteState = "55000";
 
 /** The part of Node's `Duplex` that is used. */
 interface ByteStream {
@@ -44,6 +45,8 @@ export interface ReplicationStreamStart {
   readonly publication: string;
   /** PostgreSQL begins at the slot's confirmed position if that is later. */
   readonly lsn: bigint;
+  /** PostgreSQL 18 skips the changes that are older than the publication. Its warning precedes later messages. */
+  onMissingPublication(): void;
 }
 
 export class ReplicationStream {
@@ -92,7 +95,10 @@ export class ReplicationStream {
       ...options,
       max: 1,
       idle_timeout: null,
-      connection: { ...connection, replication: "database" },
+      onnotice: ({ code }) => {
+        if (code === objectNotInPrerequisiteState) start.onMissingPublication();
+      },
+      connection: { ...connection, replication: "database", client_min_messages: "warning" },
     });
     try {
       const stream = await sql

@@ -25,6 +25,7 @@ import {
   resolveStoredPosition,
 } from "../replication/start-position.ts";
 import { type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
+import { missingPublicationWarning } from "../table-problems.ts";
 import { createPostgresReaderComponents, type PostgresReaderComponents } from "./reader-components.ts";
 import type { DiscoveredTable } from "./table-discovery.ts";
 import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";
@@ -123,7 +124,13 @@ export class PostgresSourceRun {
     const stop = () => items.fail(signal.reason);
     signal.addEventListener("abort", stop);
     if (signal.aborted) stop();
-    const start = { slot: slot.name, publication: publication.name, lsn: parts.changes.position.lsn };
+    const onMissingPublication = () => parts.status.addDifference(missingPublicationWarning(publication.name));
+    const start = {
+      slot: slot.name,
+      publication: publication.name,
+      lsn: parts.changes.position.lsn,
+      onMissingPublication,
+    };
     const stream = await ReplicationStream.open(this.#options.address, name, start, clock);
     try {
       this.#stream = stream;

@@ -10,11 +10,16 @@ import {
   type SourceBatch,
   type SourceContext,
 } from "../../../connector/index.ts";
-import { findTruncateProblem, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
+import { earlierRecordsWarning, findTruncateProblem, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { droppedSnapshotRequestWarning, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
-import { parseMessageKeyColumns, sharedTopicWarnings, tableNameMatcher } from "../../debezium/table-names.ts";
+import {
+  ignoredKeyColumnCheck,
+  parseMessageKeyColumns,
+  sharedTopicWarnings,
+  tableNameMatcher,
+} from "../../debezium/table-names.ts";
 import type { SourceProblemReporter } from "../../source-status.ts";
 import {
   type CatalogColumn,
@@ -38,9 +43,7 @@ import {
   droppedPrimaryKeyWarning,
   droppedTablePartitionWarning,
   droppedTableWarning,
-  earlierRecordsWarning,
   generatedIdentityProblems,
-  ignoredKeyColumnWarnings,
   interruptedSnapshotWarning,
   listedPartitionWarnings,
   missingKeyColumnWarnings,
@@ -108,7 +111,7 @@ export class TableDiscovery {
   readonly #isRead: (table: TableName) => boolean;
   readonly #isColumnRead: (column: string) => boolean;
   readonly #customKeyOf: (table: string) => readonly string[] | undefined;
-  readonly #customKeyEntries: readonly ((table: string) => readonly string[] | undefined)[];
+  readonly #ignoredKeyColumnWarnings: ReturnType<typeof ignoredKeyColumnCheck>;
   readonly #known: SnapshottedTables<TableFingerprint>;
   readonly #remembered = new Map<number, RememberedTable>();
   /** All tables and partitions at the last survey, by their ids. A table is its own root. */
@@ -131,7 +134,7 @@ export class TableDiscovery {
     this.#isRead = capturedTableFilter(context.config);
     this.#isColumnRead = tableNameMatcher(context.config["column.include.list"], context.config["column.exclude.list"]);
     this.#customKeyOf = parseMessageKeyColumns(context.config["message.key.columns"]);
-    this.#customKeyEntries = context.config["message.key.columns"].split(";").map(parseMessageKeyColumns);
+    this.#ignoredKeyColumnWarnings = ignoredKeyColumnCheck(context.config["message.key.columns"]);
     this.#known = new SnapshottedTables(context, topicPrefixOf(context.config, context.name));
     for (const [name, mark] of this.#known.tables ?? []) {
       const dot = name.indexOf(".");
@@ -293,7 +296,7 @@ export class TableDiscovery {
     for (const name of requests.keys()) if (!marks.has(name)) status.addDifference(droppedSnapshotRequestWarning(name));
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
     for (const text of sharedTopicWarnings(prefix, marks.keys())) status.addDifference(text);
-    if (isFirst && this.#takesSnapshots) await this.#reportEarlierRecords(marks);
+    if (isFirst) await this.#reportEarlierRecords(marks);
     yield* status.store();
     if (isFirst || loading.unfinished.join() !== unfinished) yield position();
     yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
@@ -310,13 +313,13 @@ export class TableDiscovery {
     { publication }: PublicationContext,
   ): string[] {
     const { published } = table;
-    const entries = this.#customKeyEntries.map((of) => of(formatTableName(table))).filter((each) => each !== undefined);
+    const name = formatTableName(table);
     return [
       // A column list can have generated columns.
       ...(published && !published.columns ? generatedIdentityProblems(table, publication) : []),
       ...partlyPublishedKeyWarnings(table, columns, published?.columns),
-      ...missingKeyColumnWarnings(table, columns, entries[0]),
-      ...ignoredKeyColumnWarnings(table, columns, entries),
+      ...missingKeyColumnWarnings(table, columns, this.#customKeyOf(name)),
+      ...this.#ignoredKeyColumnWarnings(name, columns),
     ];
   }
 
@@ -324,9 +327,9 @@ export class TableDiscovery {
   async #reportEarlierRecords(marks: ReadonlyMap<string, TableFingerprint>): Promise<void> {
     for (const table of this.#readable) {
       const { key = [], customKey = [], isRekeyed } = marks.get(formatTableName(table)) ?? {};
-      if (isRekeyed || key.length + customKey.length === 0) continue;
+      if (isRekeyed || (this.#takesSnapshots && key.length + customKey.length === 0)) continue;
       if (!(await tableTopicsHaveRecords(this.#context, this.#topicOf(table)))) continue;
-      this.#options.status.addDifference(earlierRecordsWarning(table));
+      this.#options.status.addDifference(earlierRecordsWarning(formatTableName(table), this.#takesSnapshots));
       return;
     }
   }

@@ -28,8 +28,6 @@ interface SlotRow {
 
 /** How often a slot is checked until its connection has released it. */
 const releaseMs = 50;
-/** Before PostgreSQL 15, empty transactions can precede the first change. */
-const peekedMessagesMax = 1000;
 const undefinedObject = "42704";
 
 export class ReplicationSlot {
@@ -79,11 +77,17 @@ export class ReplicationSlot {
     return parseLsn(row?.lsn ?? "");
   }
 
-  /** Before version 18, PostgreSQL fails at a change that is older than the publication. */
+  /** Before version 18, PostgreSQL fails at a change that is older than the publication. After a recreation, that can be any change. */
   async canDecode(publication: string): Promise<boolean> {
+    const newer = await this.#database.query(
+      `SELECT FROM pg_replication_slots, pg_publication p WHERE slot_name = $1 AND pubname = $2
+          AND age(p.xmin) BETWEEN 0 AND age(catalog_xmin) AND current_setting('server_version_num')::int < 180000`,
+      [this.name, publication],
+    );
+    if (newer.length === 0) return true;
     try {
       await this.#database.query(
-        `SELECT count(*) FROM pg_logical_slot_peek_binary_changes($1, NULL, ${peekedMessagesMax}, 'proto_version', '1', 'publication_names', $2)`,
+        `SELECT count(*) FROM pg_logical_slot_peek_binary_changes($1, NULL, NULL, 'proto_version', '1', 'publication_names', $2)`,
         [this.name, quoteIdentifier(publication)],
       );
       return true;

@@ -1,5 +1,6 @@
 /** Finds the position at which the replication stream starts, and checks that the slot still has its changes. */
 import { ConfigurationRefused, type SourceContext } from "../../../connector/index.ts";
+import { differentDebeziumKeysWarning } from "../../debezium/earlier-rows.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
 import { formatTableName, listDifferentDebeziumKeys, listTables } from "../catalog/table-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
@@ -88,12 +89,9 @@ export async function migrationWarnings(
   const customKeyOf = parseMessageKeyColumns(config["message.key.columns"]);
   const entries = (await listDifferentDebeziumKeys(database))
     .filter(capturedTableFilter(config))
-    .filter((table) => customKeyOf(formatTableName(table)) === undefined)
+    .filter((table) => !customKeyOf(formatTableName(table))?.some((name) => table.columns.includes(name)))
     .map((table) => `${formatTableName(table)}:${table.key}`);
-  if (entries.length > 0)
-    warnings.push(
-      `Debezium has given some tables other keys, so copies may have their rows twice. To keep its keys, add ${entries.join(";")} to message.key.columns.`,
-    );
+  if (entries.length > 0) warnings.push(differentDebeziumKeysWarning(entries));
   return warnings;
 }
 

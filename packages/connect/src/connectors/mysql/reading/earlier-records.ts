@@ -1,0 +1,52 @@
+/** Reports earlier records of tables that the next ones do not replace. */
+import {
+  differentDebeziumKeysWarning,
+  earlierRecordsWarning,
+  tableTopicsHaveRecords,
+} from "../../debezium/earlier-rows.ts";
+import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
+import type { TableName } from "../binlog/statements.ts";
+import { fullTableName, readCatalogColumns, readUniquePrefixIndexes } from "../catalog.ts";
+import { isSnapshotEnabled } from "../settings.ts";
+import type { MysqlSourceRun } from "./source-run.ts";
+
+/** For a start without offsets. */
+export async function reportEarlierRecords(reading: MysqlSourceRun, tables: readonly TableName[]): Promise<void> {
+  for (const table of tables) {
+    if (!(await keepsEarlierRows(reading, table))) continue;
+    reading.status.addDifference(
+      earlierRecordsWarning(fullTableName(table), isSnapshotEnabled(reading.context.config)),
+    );
+    return;
+  }
+}
+
+export async function reportReturnedTables(reading: MysqlSourceRun, tables: readonly TableName[]): Promise<void> {
+  for (const table of tables) {
+    const name = fullTableName(table);
+    if (reading.excludedTables.delete(name) && (await keepsEarlierRows(reading, table)))
+      reading.status.addDifference(
+        `${name} was not read for some time. Copies keep the rows that were deleted then, until you read it again with samsa connect snapshot.`,
+      );
+  }
+}
+
+export async function reportDifferentDebeziumKeys(reading: MysqlSourceRun): Promise<void> {
+  const entries: string[] = [];
+  for (const index of await readUniquePrefixIndexes(reading.database))
+    if (reading.isRead(index) && !(await hasKey(reading, index))) entries.push(`${fullTableName(index)}:${index.key}`);
+  if (entries.length > 0) reading.status.addDifference(differentDebeziumKeysWarning(entries));
+}
+
+/** A snapshot does not show deletions, but that of a table without a key begins with a truncate record. */
+async function keepsEarlierRows(reading: MysqlSourceRun, table: TableName): Promise<boolean> {
+  const { context, shapeSettings } = reading;
+  const topic = sanitizeTopicName(`${shapeSettings.prefix}.${fullTableName(table)}`);
+  if (!(await tableTopicsHaveRecords(context, topic))) return false;
+  return !isSnapshotEnabled(context.config) || (await hasKey(reading, table));
+}
+
+async function hasKey({ database, shapeSettings }: MysqlSourceRun, table: TableName): Promise<boolean> {
+  if (shapeSettings.keyColumnsOf(fullTableName(table)) !== undefined) return true;
+  return (await readCatalogColumns(database, table)).some(({ keyPosition }) => keyPosition >= 0);
+}
