@@ -81,8 +81,11 @@ export function isValueReplaced(
 }
 
 function verdictOf(given: TypedColumnValue, written: unknown, name: string): "kept" | "replaced" | "unlisted" {
-  if (name === "text" || name === "citext") return "kept";
   const { value, schema, type, sourceType, isFromDebezium } = given;
+  // Other columns read the bytes of a bit string as characters, so 49 becomes 1.
+  if (schema?.name === "io.debezium.data.Bits" && Buffer.isBuffer(value) && !/^(?:bit|varbit|bytea|jsonb?)$/.test(name))
+    return "replaced";
+  if (name === "text" || name === "citext") return "kept";
   const text = printUnquotedJson(written);
   const isText = sourceType ? /^(?:text|character varying|varchar)/.test(sourceType) : type?.kind === "string";
   const isBinary = Buffer.isBuffer(value) || type?.kind === "bytes" || sourceType?.startsWith("bytea") === true;

@@ -29,6 +29,8 @@ export const numericDigitsMax = 1000;
 
 /** Returns undefined while the type is unknown: the value is null and has none. */
 export function inferPostgresColumnType({ value, schema, type, sourceType }: TypedColumnValue): string | undefined {
+  // MariaDB's and MySQL's binary columns are listed as text if they are written as hexadecimal or base64.
+  if (sourceType === "text" && type?.kind === "bytes") return "bytea";
   // The source names an array of a domain over an array like a plain array, whose inner lists must have the same length.
   const isNested = type?.kind === "list" && type.items.kind === "list";
   if (sourceType !== undefined && !isNested) return sourceType;

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { parseExactJson, parseType } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import { valueTypeOfConnectSchema } from "../../connector/types.ts";
-import { isBase64OfText } from "./coercions.ts";
+import { isBase64OfText, isValueReplaced } from "./coercions.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
 import { isDecimalGuessed, isRoundedByColumn, isTimeZoneIgnored } from "./rounding.ts";
 import { toPostgresValue } from "./sql-value.ts";
@@ -156,4 +156,22 @@ test("base64 in place of a text is detected, unlike that of bytes or bits", () =
   assert(isFound("bytes", "text"));
   for (const sourceType of ["bytea", "bit(24)", undefined]) assert(!isFound("bytes", sourceType), sourceType);
   assert(!isFound("bytes as hex", "text"));
+});
+
+test("the PostgreSQL sink creates a bytea column for bytes that source.columns lists as text", () => {
+  const columnOf = (type: string, sourceType: string) =>
+    inferPostgresColumnType({ value: null, schema: undefined, type: parseType(type), sourceType });
+  assert.equal(columnOf("bytes as hex", "text"), "bytea");
+  assert.equal(columnOf("string", "text"), "text");
+  assert.equal(columnOf("bytes", "bit(9)"), "bit(9)");
+});
+
+test("the PostgreSQL sink reports a bit string whose bytes a column reads as characters", () => {
+  const schema: Schema = { type: "bytes", name: "io.debezium.data.Bits" };
+  const given = { value: Buffer.from([49]), schema, type: parseType("bytes"), sourceType: undefined };
+  const reported = ["int4", "text", "bit", "varbit", "bytea", "jsonb"].filter((name) => {
+    const column = { name, typeText: name } as TargetColumn;
+    return isValueReplaced(given, toPostgresValue(given, column, "c"), column, { items: [], wholes: [] });
+  });
+  assert.deepEqual(reported, ["int4", "text"]);
 });
