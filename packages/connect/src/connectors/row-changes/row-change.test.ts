@@ -154,3 +154,12 @@ test("a time that is a number gets no type from source.columns, which lacks its 
     [undefined, undefined, "timestamp", "date"],
   );
 });
+
+test("a date that is a number gets Debezium's encoding from source.columns, which has numbers for infinity", () => {
+  const after = { a: 2_147_483_647, b: [2_147_483_647], c: "infinity" };
+  const row = changeOf(record(null, { before: null, after, source: { columns: "date|date[]|date" }, op: "c" }))?.row;
+  assert.deepEqual(
+    Array.from(row?.values() ?? [], ({ type }) => type),
+    ["date as debezium", "list<date as debezium>", "date as text"].map((text) => parseType(text)),
+  );
+});

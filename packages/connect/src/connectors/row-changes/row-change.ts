@@ -173,10 +173,17 @@ const microDuration: Schema = { type: "int64", name: "io.debezium.time.MicroDura
 const isTextOrNull = (value: unknown): boolean =>
   Array.isArray(value) ? value.every(isTextOrNull) : typeof (value ?? "") === "string";
 
+const debeziumDate: Type = { kind: "date", encoding: "debezium" };
+const debeziumDates: Type = { kind: "list", items: debeziumDate };
+
 /** The types of `source.columns` assume text. The unit of a number depends on the source's `time.precision.mode`. */
 function withoutAssumedUnit(type: Type | undefined, value: unknown): Type | undefined {
   const item = type?.kind === "list" ? type.items : type;
-  return item !== undefined && "digits" in item && item.encoding === "text" && !isTextOrNull(value) ? undefined : type;
+  if (item === undefined || !(item.kind === "date" || "digits" in item)) return type;
+  if (item.encoding !== "text" || isTextOrNull(value)) return type;
+  if (item.kind !== "date") return undefined;
+  // A date counts days in every mode.
+  return item === type ? debeziumDate : debeziumDates;
 }
 
 /** A number from an interval column counts microseconds. JSON without a schema and Protobuf's lists do not say so. */
