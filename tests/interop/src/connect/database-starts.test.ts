@@ -65,8 +65,10 @@ for (const mode of ["initial", "no_data"]) {
 
 for (const key of ["twice", "id, twice"]) {
   cases.set(`the status names the generated column in the primary key (${key})`, async (create) => {
-    const shop = await create(`CREATE TABLE items (id int, n int, ${twice}, PRIMARY KEY (${key}))`);
-    await shop.configure();
+    const shop = await create(
+      `CREATE TABLE items (id int, n int, ${twice}, PRIMARY KEY (${key})); CREATE PUBLICATION own`,
+    );
+    await shop.configure({ "publication.name": "own" });
     await shop.untilStreaming();
     await shop.sql.unsafe("INSERT INTO items VALUES (1, 1), (1, 2)");
     await shop.untilStatus(/lack the generated key columns twice/);
@@ -74,25 +76,27 @@ for (const key of ["twice", "id, twice"]) {
 }
 
 cases.set("without snapshots, the status names the generated columns of a table without a key", async (create) => {
-  const shop = await create(keyless);
-  await shop.configure({ "snapshot.mode": "no_data" });
+  const shop = await create(`${keyless}; CREATE PUBLICATION own`);
+  await shop.configure({ "publication.name": "own", "snapshot.mode": "no_data" });
   await shop.untilStreaming();
   await shop.sql.unsafe("INSERT INTO items VALUES (2)");
   await shop.untilStatus(/PostgreSQL refuses its updates.*twice of public.items are left out/);
 });
 
 cases.set("an updated table is not published if its replica identity has a generated column", async (create) => {
-  const shop = await create(`${keyless}; UPDATE items SET n = 2; SELECT pg_stat_force_next_flush()`);
-  await assert.rejects(shop.configure(), /publish_generated_columns/);
+  const shop = await create(
+    `${keyless}; UPDATE items SET n = 2; CREATE PUBLICATION own; SELECT pg_stat_force_next_flush()`,
+  );
+  await assert.rejects(shop.configure({ "publication.name": "own" }), /publish_generated_columns/);
 });
 
 for (const [kind, ddl] of Object.entries({
   "no key": "",
   "a generated key": "ALTER TABLE items ADD PRIMARY KEY (twice)",
 })) {
-  cases.set(`a table with ${kind} is copied if the publication has generated columns`, async (create) => {
-    const shop = await create(`${keyless}; ${ddl}; CREATE PUBLICATION own WITH (publish_generated_columns = stored)`);
-    await shop.configure({ "publication.name": "own" });
+  cases.set(`an updated table with ${kind} gets a publication with generated columns`, async (create) => {
+    const shop = await create(`${keyless}; ${ddl}; UPDATE items SET n = 3; SELECT pg_stat_force_next_flush()`);
+    await shop.configure();
     await shop.addSink("items");
     await shop.untilCopied("items");
     await shop.sql.unsafe("UPDATE items SET n = 2");

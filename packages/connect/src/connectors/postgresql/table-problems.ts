@@ -31,13 +31,14 @@ export function replicaIdentityProblem(
   return isInsertOnly ? undefined : generatedIdentityProblems(table, publication)[0];
 }
 
+/** A missing publication is created with stored generated columns if a table needs them. */
 export function generatedIdentityProblems(
   table: PostgresTableInfo,
   publication: PublicationState | undefined,
 ): string[] {
   const withRows: readonly CatalogRelation[] = table.isPartitioned ? table.partitions : [table];
   const found = withRows.find(
-    ({ generatedIdentity: kind }) => kind === "v" || (kind === "s" && !publication?.sendsGenerated),
+    ({ generatedIdentity: kind }) => kind === "v" || (kind === "s" && publication?.sendsGenerated === false),
   );
   if (found === undefined || ["update", "delete"].every((each) => publication?.omitted.includes(each))) return [];
   return [

@@ -134,11 +134,15 @@ export class Publication {
   }
 
   /** The rows of partitions come under the name of the partitioned table. */
-  async create(connector: string): Promise<void> {
+  async create(connector: string, tables: readonly PostgresTableInfo[]): Promise<void> {
     const name = quoteIdentifier(this.name);
     const comment = commentOf(connector).replaceAll(/['\\]/g, "$&$&");
+    const needsGenerated = tables.some((table) =>
+      [table, ...table.partitions].some((each) => each.generatedIdentity === "s"),
+    );
+    const generated = needsGenerated ? ", publish_generated_columns = stored" : "";
     await this.#database.query(
-      `CREATE PUBLICATION ${name} WITH (publish_via_partition_root = true); COMMENT ON PUBLICATION ${name} IS E'${comment}'`,
+      `CREATE PUBLICATION ${name} WITH (publish_via_partition_root = true${generated}); COMMENT ON PUBLICATION ${name} IS E'${comment}'`,
     );
   }
 

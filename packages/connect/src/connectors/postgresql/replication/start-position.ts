@@ -107,9 +107,9 @@ export async function prepareInitialPosition(
     );
   }
   const published = await publication.state();
-  if (published === undefined) await publication.create(name);
-  const missing = (await listTables(database))
-    .filter(capturedTableFilter(settings))
+  const tables = (await listTables(database)).filter(capturedTableFilter(settings));
+  if (published === undefined) await publication.create(name, tables);
+  const missing = tables
     .filter((table) => published?.of(table) === undefined)
     .filter(
       (table) =>
