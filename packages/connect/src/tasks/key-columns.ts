@@ -14,6 +14,7 @@ import { memoize } from "../connector/memoize.ts";
 
 /** In the order of their bytes, each a long of milliseconds. */
 const windowColumns = { time: ["WINDOWSTART"], session: ["WINDOWEND", "WINDOWSTART"] } as const;
+const windowColumnsOf = ({ window }: RecordTypes): readonly string[] => (window ? windowColumns[window] : []);
 const longBytes = 8;
 const windowBound: Type = { kind: "timestamptz", digits: 3 };
 
@@ -23,7 +24,7 @@ const columnTypes = new WeakMap<RecordTypes, StructType>();
 export function decodeKeyColumns(bytes: Buffer | null, converted: Data, types: RecordTypes): Data | undefined {
   const { key: type, window, keyFormat } = types;
   if (bytes === null || type?.kind !== "struct") return undefined;
-  const bounds = window === undefined ? [] : windowColumns[window];
+  const bounds = windowColumnsOf(types);
   const end = bytes.length - bounds.length * longBytes;
   const [first] = type.fields;
   if (end < 0 || first === undefined) return undefined;
@@ -38,6 +39,18 @@ export function decodeKeyColumns(bytes: Buffer | null, converted: Data, types: R
     return { kind: "struct", fields: [...type.fields, ...added] };
   });
   return { value: { ...fields, ...Object.fromEntries(times) }, logical };
+}
+
+/** Reads a key whose converter would refuse the bytes of its window. The result has the window, so that keys stay distinct. */
+export async function readWindowedKey(
+  bytes: Buffer,
+  types: RecordTypes,
+  read: (bytes: Buffer) => Data | Promise<Data>,
+): Promise<Data> {
+  const converted = await read(bytes.subarray(0, bytes.length - windowColumnsOf(types).length * longBytes));
+  const columns = decodeKeyColumns(bytes, converted, types);
+  if (columns === undefined) throw new Error("The windowed key does not have the columns of the header samsa.types.");
+  return { ...columns, columns, loss: converted.loss };
 }
 
 /** Whether the key is an object around its only column, whose name may be one that Avro and Protobuf allow. */

@@ -380,7 +380,7 @@ class SinkTask {
     const header = (name: string) => consumed.headerList.findLast(({ key }) => key === name)?.value;
     let stage: FailureStage = "KEY_CONVERTER";
     try {
-      const key = await converters.key.fromBytes(topic, consumed.key, header);
+      const key = await this.#types.readKey(converters.key, topic, consumed.key, header);
       stage = "VALUE_CONVERTER";
       const value = await converters.value.fromBytes(topic, consumed.value, header);
       this.#reportLoss(topic, key.loss);

@@ -164,3 +164,13 @@ test("a sink gets the types of the columns in an outbox's envelope, whether the 
   ])
     assert.match(String(typeTexts(record)[1]), /price decimal\(10,2\) as text,tax decimal\(30,2\) as number/);
 });
+
+test("a key converter gets a windowed key without its window, and the sink gets both as columns", async () => {
+  const header = Buffer.from(JSON.stringify({ topic: "sums", key: "struct<CITY string>", window: "time" }));
+  const bytes = Buffer.concat([Buffer.from('"Oslo"'), Buffer.from("00000000000003e8", "hex")]);
+  const reader = new DeclaredTypesReader();
+  const read = await reader.readKey(json(false), "sums", bytes, () => header);
+  const { key } = reader.apply(header, "sums", read, { value: null }, bytes);
+  assert.deepEqual(key.value, { CITY: "Oslo", WINDOWSTART: 1000 });
+  assert.deepEqual(key.columns?.value, key.value);
+});

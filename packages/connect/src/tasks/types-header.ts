@@ -1,4 +1,5 @@
 /** The header `samsa.types`: sources add it where a format would lose a type, and sinks get its types with the values. */
+import type { RecordOrigin } from "@samsa/client";
 import { BoundedMap } from "@samsa/env";
 import { sanitizeName } from "@samsa/registry/types";
 import {
@@ -20,9 +21,9 @@ import type { Data, Schema } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
 import { encodedTypeOfConnectSchema } from "../connector/types.ts";
-import type { Converter } from "../converters/index.ts";
+import { type Converter, plainConverter } from "../converters/index.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { decodeKeyColumns } from "./key-columns.ts";
+import { decodeKeyColumns, readWindowedKey } from "./key-columns.ts";
 
 interface WrittenHeader {
   readonly key: string;
@@ -121,6 +122,19 @@ export class DeclaredTypesReader {
     return this.#reader.read(header, topic)?.placeholder;
   }
 
+  /** Like `converter.fromBytes`, but also for the windowed keys of SQL results. */
+  readKey(
+    converter: Converter,
+    topic: string,
+    bytes: Buffer | null,
+    header: RecordOrigin["header"],
+  ): Data | Promise<Data> {
+    const isParsed = converter.structs !== undefined && converter !== plainConverter;
+    const types = isParsed ? this.#reader.read(header(typesHeaderName), topic) : undefined;
+    if (bytes === null || types?.window === undefined) return converter.fromBytes(topic, bytes, header);
+    return readWindowedKey(bytes, types, (own) => converter.fromBytes(topic, own, header));
+  }
+
   /** `header` is ignored if it is invalid, or if it was written for another topic. */
   apply(
     header: Uint8Array | null | undefined,
@@ -135,7 +149,7 @@ export class DeclaredTypesReader {
       key: types.key && new DeclaredType(types.key),
       value: types.value && new DeclaredType(types.envelope ? debeziumEnvelopeType(types.value) : types.value),
     }));
-    const columns = decodeKeyColumns(keyBytes, key, types);
+    const columns = key.columns ?? decodeKeyColumns(keyBytes, key, types);
     const typedKey = columns === undefined ? (declared.key?.apply(key) ?? key) : { ...key, columns };
     return { key: typedKey, value: declared.value?.apply(value) ?? value };
   }

@@ -154,7 +154,7 @@ test("base64 in place of a text is detected, unlike that of bytes or bits", () =
   const isFound = (type: string, sourceType?: string) =>
     isBase64OfText({ value: "KCwp", schema: undefined, type: parseType(type), sourceType });
   assert(isFound("bytes", "text"));
-  for (const sourceType of ["bytea", "bit(24)", undefined]) assert(!isFound("bytes", sourceType), sourceType);
+  for (const sourceType of ["bytea", "bit(24)", undefined]) assert(!isFound("bytes", sourceType), String(sourceType));
   assert(!isFound("bytes as hex", "text"));
 });
 
