@@ -19,6 +19,8 @@ export interface KeyFormatAndColumns {
 interface Keyed {
   readonly key: KeyFormatAndColumns;
   readonly window: KeyWindow | undefined;
+  /** For joins: the topics whose producers have chosen the partitions of the rows. Undefined after repartitioning. */
+  readonly partitionedLike?: readonly string[] | undefined;
 }
 
 export interface RowStream extends Keyed {

@@ -19,6 +19,8 @@ export interface TopologyContext {
   readonly from: (topic: string) => "earliest" | "latest" | readonly number[];
   /** The first offset of a stream in each partition, if its topic is read from the beginning for a table. */
   readonly firstOffsets?: ReadonlyMap<string, readonly number[]>;
+  /** See `QueryTopology`. Push queries have all partitions in one task. */
+  readonly hashedTopics?: Map<string, number | undefined>;
   /** See `PersistentQuery`. */
   readonly earlierSources?: readonly (readonly DataSource[])[] | undefined;
   readonly log: ProcessingLog;

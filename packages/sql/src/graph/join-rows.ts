@@ -30,17 +30,32 @@ export function joinRows(
   const leftStream = keyedAs(key, { ...step.left, isKey }, left, context.log);
   const rowOfKey = (): Row => [];
   if (right.kind === "table") {
-    const table = tableKeyedAs(key, right, context).table;
+    const rightTable = tableKeyedAs(key, right, context);
+    const { table } = rightTable;
     if (repartitioned !== undefined) delayJoinUntilTableCatchesUp(context.builder, table, repartitioned.topic);
     const options = { value: storedRowType(step, context) };
     const stream =
       step.kind === "left"
         ? leftStream.stream.leftJoin(table, joiner, options)
         : leftStream.stream.join(table, joiner, options);
-    return { ...leftStream, stream, rowOfKey };
+    return { ...leftStream, stream, rowOfKey, partitionedLike: copartition(leftStream, rightTable, context) };
   }
   const rightStream = keyedAs(key, step.right, right, context.log);
-  return { ...leftStream, stream: joinStreams(step, leftStream, rightStream, joiner, context), rowOfKey };
+  const stream = joinStreams(step, leftStream, rightStream, joiner, context);
+  return { ...leftStream, stream, rowOfKey, partitionedLike: copartition(leftStream, rightStream, context) };
+}
+
+type Partitioned = Pick<RowStreamOrTable, "partitionedLike">;
+
+/** If only one side is repartitioned, the topics of the other need the same partitioner, which their readers check. */
+function copartition(
+  { partitionedLike: left }: Partitioned,
+  { partitionedLike: right }: Partitioned,
+  { hashedTopics }: TopologyContext,
+): Partitioned["partitionedLike"] {
+  if (left !== undefined && right !== undefined) return [...left, ...right];
+  for (const topic of left ?? right ?? []) hashedTopics?.set(topic, undefined);
+  return undefined;
 }
 
 function joinerOf({ left, right, hasKeyColumn }: JoinStep, log: ProcessingLog): Joiner {
@@ -83,7 +98,7 @@ function keyedAs(
   const stream = flow.stream.rekey((_row, old) => (old && translate?.(old)) as SerializedKey, {
     key: serializedKeyType(flow.window),
   });
-  return { ...flow, key, stream };
+  return { ...flow, key, stream, partitionedLike: undefined };
 }
 
 function tableKeyedAs(key: KeyFormatAndColumns, flow: RowTable, { nameOf, log }: TopologyContext): RowTable {
@@ -94,7 +109,7 @@ function tableKeyedAs(key: KeyFormatAndColumns, flow: RowTable, { nameOf, log }:
   const stream = flow.table
     .toStream()
     .rekey((_row, old) => translate(old) as SerializedKey, { key: serializedKeyType(flow.window) });
-  return { ...flow, key, table: stream.toTable({ store: nameOf("rekeyed-table") }) };
+  return { ...flow, key, table: stream.toTable({ store: nameOf("rekeyed-table") }), partitionedLike: undefined };
 }
 
 function joinStreams(
@@ -133,6 +148,7 @@ function joinTables(
   const options = { value: storedRowType(step, context), store: context.nameOf("joined-table") };
   const rowsOf = (table: RowTable["table"]): RowTable["rows"] => ({ view: table.view, rowOf: (_key, row) => row });
   if (isForeign) {
+    copartition({ partitionedLike: undefined }, right, context);
     const on = foreignKey(step.left, right.key, context.log);
     const table =
       kind === "left"
@@ -140,7 +156,8 @@ function joinTables(
         : left.table.join(right.table, joiner, { ...options, on });
     return { ...left, table, rows: rowsOf(table) };
   }
-  const other = tableKeyedAs(left.key, right, context).table;
+  const rightTable = tableKeyedAs(left.key, right, context);
+  const other = rightTable.table;
   const table =
     kind === "right"
       ? other.leftJoin(left.table, (own, row) => joiner(row, own), options)
@@ -149,7 +166,7 @@ function joinTables(
         : kind === "outer"
           ? left.table.outerJoin(other, joiner, options)
           : left.table.join(other, joiner, options);
-  return { ...left, table, rows: rowsOf(table) };
+  return { ...left, table, rows: rowsOf(table), partitionedLike: copartition(left, rightTable, context) };
 }
 
 function foreignKey(

@@ -18,6 +18,8 @@ export interface QueryTopology {
   readonly builder: Builder;
   /** Where the rows of the resulting table can be looked up. */
   readonly rows: MaterializedRows | undefined;
+  /** The topics whose keys a join expects in the partition of their hash. The start sets their partition counts. */
+  readonly hashedTopics: Map<string, number | undefined>;
 }
 
 /** The materialized rows of a query's table, laid out as in `ReadStep`, as if they came from its topic. */
@@ -41,12 +43,14 @@ export function buildQueryTopology(query: PersistentQuery, target: DataSource, l
     sourcesReadByStep(plan.step).flatMap(({ kind, topic }) => (kind === "TABLE" ? [topic] : [])),
   );
   const firstOffsets = new Map([...(starts ?? [])].filter(([topic]) => tableTopics.has(topic)));
+  const hashedTopics = new Map<string, number | undefined>();
   const context: TopologyContext = {
     builder,
     keyFormat: innerKeyFormat(target, isOfFirstRelease),
     hasRawKeys: isOfFirstRelease,
     from: (topic) => (firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? query.offsetReset)),
     firstOffsets,
+    hashedTopics,
     earlierSources: query.earlierSources,
     log,
     nameOf: processorNameGenerator(),
@@ -54,7 +58,11 @@ export function buildQueryTopology(query: PersistentQuery, target: DataSource, l
   const flow = buildTopologyOfStep(isKeeper ? plan.step.from : plan.step, context);
   const header = version > 2 && isTypesHeaderEnabled(properties) ? buildResultTypesHeader(target) : undefined;
   if (!isKeeper) writeRows(target, flow, { time, header }, context);
-  return { builder, rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined };
+  return {
+    builder,
+    hashedTopics,
+    rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined,
+  };
 }
 
 function keptRows(

@@ -1,6 +1,7 @@
 /** Decodes the records of a topic into a stream or table of rows. */
+import { murmur2PartitionForKey } from "@samsa/client/internals";
 import { keyValueStore, type Stream, type ValueType } from "@samsa/streams";
-import { typesHeaderName } from "@samsa/values";
+import { toBufferView, typesHeaderName } from "@samsa/values";
 import { rowValueType } from "../formats/row-bytes.ts";
 import type { ReadStep } from "../plan/steps.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
@@ -8,13 +9,22 @@ import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import { type RowStreamOrTable, type SerializedKey, tombstoneRow } from "./flow.ts";
 import type { TopologyContext } from "./graph-context.ts";
-import { createRowReader, type RecordHeader, rawBytesValueType, serializedKeyType } from "./row-reader.ts";
+import {
+  createRowReader,
+  keyWithoutWindow,
+  type RecordHeader,
+  rawBytesValueType,
+  serializedKeyType,
+} from "./row-reader.ts";
 import { isRowDeletedByTruncate, SourceChangeDecoder, type SourceRecord } from "./source-changes.ts";
 import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "./source-keys.ts";
 import { storedRowType } from "./stored-row-type.ts";
 
 type Records = Stream<SerializedKey, Uint8Array>;
 type ChangeOf = SourceChangeDecoder["changeOf"];
+
+const misplacedKeyWarning =
+  "Its key is not in the partition of its murmur2 hash, so the join misses it. Join a copy instead (CREATE … AS SELECT), or produce with partitioner=murmur2_random.";
 
 export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrTable {
   const { source, time } = step;
@@ -42,20 +52,25 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
     if ((origin?.offset ?? 0) < (firstOffsets?.[origin?.partition ?? 0] ?? 0)) return undefined;
     if (record.timestamp < 0)
       log({ doing: `reading a record of ${source.topic}`, reason: "The record has no timestamp, so its time is 0." });
-    return changes.changeOf(record, origin, previous);
+    const change = changes.changeOf(record, origin, previous);
+    const count = hasOwnKeys ? undefined : context.hashedTopics?.get(source.topic);
+    if (count === undefined || typeof change !== "object" || change.key === null) return change;
+    if (murmur2PartitionForKey(toBufferView(keyWithoutWindow(change.key)), count) !== origin?.partition)
+      log({ doing: `joining a record of ${source.topic}`, reason: misplacedKeyWarning });
+    return change;
   };
   const rowType = storedRowType(step, context);
   const stream = hasOwnKeys
     ? rekeyedRows(records, source, changeOf, rowType, context)
     : rowsOf(records, changeOf, rowType);
-  const { window } = source;
   const key = sourceKeyFormatAndColumns(source);
+  const keyed = { key, window: source.window, partitionedLike: hasOwnKeys ? undefined : [source.topic] };
   if (source.kind === "STREAM") {
     const reader = createRowReader({ ...source, keyFormat: key.format, envelope: undefined });
-    return { kind: "stream", stream, key, window, rowOfKey: (recordKey) => reader.read(recordKey, undefined) };
+    return { kind: "stream", stream, ...keyed, rowOfKey: (recordKey) => reader.read(recordKey, undefined) };
   }
   const table = stream.toTable({ store: nameOf(`table-${source.name}`) });
-  return { kind: "table", table, key, window, rows: { view: table.view, rowOf: (_key, row) => row, hasOwnKeys } };
+  return { kind: "table", table, ...keyed, rows: { view: table.view, rowOf: (_key, row) => row, hasOwnKeys } };
 }
 
 function rowsOf(records: Records, changeOf: ChangeOf, rowType: ValueType<Row>): Stream<SerializedKey, Row> {

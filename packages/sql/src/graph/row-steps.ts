@@ -111,5 +111,5 @@ export function rekeyStream(
   const newKey = (row: Row, old: SerializedKey): SerializedKey =>
     write(by.map((part) => partOf(part, row, old))) as SerializedKey;
   const stream = flow.stream.rekey(newKey, { key: bytes as ValueType<SerializedKey> });
-  return { ...flow, stream, key, window: undefined };
+  return { ...flow, stream, key, window: undefined, partitionedLike: undefined };
 }

@@ -134,6 +134,14 @@ export class RunningQuery {
     if (this.#query.isKeeper !== true) await fetchWriterSchemas(this.target);
   }
 
+  /** The application reports missing topics. */
+  async #fetchPartitionCounts(): Promise<void> {
+    const { hashedTopics } = this.graph;
+    if (hashedTopics.size === 0) return;
+    for (const topic of await this.#environment.admin.admin().topics.describe([...hashedTopics.keys()]))
+      if (topic.error === undefined) hashedTopics.set(topic.name, topic.partitions.length);
+  }
+
   /** Rejects if the author lacks a permission. */
   async #requirePermissions(): Promise<void> {
     if (this.#query.author === undefined) return;
@@ -154,6 +162,7 @@ export class RunningQuery {
       if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
       for (const source of sourcesReadByStep(this.#query.plan.step)) requireRegistry(source, this.#query);
       await this.#readySchema();
+      await this.#fetchPartitionCounts();
       const options = this.#options();
       await this.#speedUp(options.applicationId);
       const application = await run(this.graph.builder, options);

@@ -1,0 +1,62 @@
+/** Joins over topics whose producer has another partitioner, as librdkafka has by default. */
+import assert from "node:assert/strict";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { murmur2PartitionForKey } from "@samsa/client/internals";
+import { silentLogger } from "@samsa/env";
+import { startNode } from "samsa";
+import { openSql } from "../program/open-sql.ts";
+
+const node = await startNode({
+  properties: { "group.streams.heartbeat.interval.ms": "100", "group.streams.min.heartbeat.interval.ms": "100" },
+});
+const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
+const kafka = new Kafka({ brokers: node.bootstrapServers });
+const service = await openSql({ brokers: node.bootstrapServers, stateDirectory, logger: silentLogger });
+const db = service.with({ properties: { "auto.offset.reset": "earliest" } });
+after(async () => {
+  await db[Symbol.asyncDispose]();
+  await kafka.close();
+  await node.stop();
+  await rm(stateDirectory, { recursive: true, force: true });
+});
+
+const run = (text: string) => db.run([text] as never);
+
+// All records are in one partition. It is that of murmur2 only for the last key.
+const partitionOf = (key: string): number => murmur2PartitionForKey(Buffer.from(key), 2);
+const partition = partitionOf("last");
+const misplaced = [..."abcdefgh"].find((key) => partitionOf(key) !== partition);
+for (const [topic, kind, format] of [
+  ["t", "TABLE", "KAFKA"],
+  ["u", "TABLE", "KAFKA"],
+  ["j", "TABLE", "JSON"],
+  ["s", "STREAM", "KAFKA"],
+] as const) {
+  await run(`CREATE ${kind} ${topic} (id VARCHAR ${kind === "TABLE" ? "PRIMARY" : ""} KEY, other VARCHAR)
+    WITH (KAFKA_TOPIC='${topic}', PARTITIONS=2, KEY_FORMAT='${format}', VALUE_FORMAT='JSON');`);
+  for (const id of [misplaced, "last"]) {
+    const key = format === "JSON" ? `"${id}"` : `${id}`;
+    await kafka.producer().send(topic, { key, value: `{"other":"${id}"}`, partition });
+  }
+}
+
+for (const [name, kind, from, topic] of [
+  ["by_value", "STREAM", "s a JOIN t b ON a.other = b.id", "t"],
+  ["by_foreign_key", "TABLE", "u a JOIN t b ON a.other = b.id", "t"],
+  ["across_formats", "TABLE", "u a JOIN j b ON a.id = b.id", "u"],
+  ["of_streams", "STREAM", "s a JOIN s b WITHIN 1 HOUR ON a.id = b.other", "s"],
+  ["by_key", "TABLE", "u a JOIN t b ON a.id = b.id", undefined],
+] as const)
+  test(`${from} reports ${topic === undefined ? "nothing for" : `in ${topic}`} a key of another partitioner`, async () => {
+    await run(`CREATE ${kind} ${name} AS SELECT * FROM ${from};`);
+    for await (const _row of db.query([`SELECT * FROM ${name} WHERE b_other = 'last' EMIT CHANGES;`] as never)) break;
+    const [result] = await run(`DESCRIBE ${name};`);
+    assert.deepEqual(
+      result?.warnings.map(({ message }) => /a record of (\w+).*murmur2/.exec(message)?.[1]),
+      topic === undefined ? [] : [topic],
+    );
+  });
