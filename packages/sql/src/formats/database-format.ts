@@ -11,10 +11,10 @@ import {
   isChangeOperation,
   isDebeziumEnvelope,
   isPlainObject,
+  parseFloatExactly,
   placeholderPredicate,
   type RecordTypes,
   rowTypeOfEnvelope,
-  shortestFloat32,
 } from "@samsa/values";
 import type { ChangeEnvelopeKind } from "../sources/source.ts";
 import { isSameValue } from "../values/comparing.ts";
@@ -173,7 +173,7 @@ export function isSameKeyValue(one: SqlValue, other: SqlValue): boolean {
   if (Array.isArray(one) && Array.isArray(other))
     return one.length === other.length && one.every((item, index) => isSameKeyValue(item, other[index] ?? null));
   if (typeof one !== "number" || typeof other !== "number") return false;
-  return shortestFloat32(one) === other || shortestFloat32(other) === one;
+  return parseFloatExactly(String(one), "float32") === other || parseFloatExactly(String(other), "float32") === one;
 }
 
 function guardOf(types: RecordTypes | undefined, notes: ChangeEventMetadata): ColumnReaderWrapper {

@@ -1,7 +1,7 @@
 /** The texts of floats, as other systems print them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseFloatExactly } from "./floats.ts";
+import { parseFloatExactly, shortestFloat32 } from "./floats.ts";
 
 test("a float halfway between two texts is read from either, as PostgreSQL and Java round to the even one", () => {
   const texts = ["150039.12", "150039.13", "-2659.0312", "2.4414062E-4", "150039.37", "150039.124", "16777217"];
@@ -9,4 +9,9 @@ test("a float halfway between two texts is read from either, as PostgreSQL and J
     texts.map((text) => parseFloatExactly(text, "float32")),
     [150_039.125, 150_039.125, -2659.031_25, 2 ** -12, undefined, undefined, undefined],
   );
+});
+
+test("a float halfway between two shortest texts is printed with the even digit, as in PostgreSQL and Java", () => {
+  const printed = [150_039.12, -2659.0312, 150_039.38, 2.441_406_2e-4, 12.3, 0.25, 3e-20];
+  assert.deepEqual(printed.map(Math.fround).map(shortestFloat32), printed);
 });

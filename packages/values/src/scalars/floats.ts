@@ -40,8 +40,18 @@ export function formatFloat(value: number, kind: "float32" | "float64"): string 
   return String(kind === "float32" ? shortestFloat32(value) : value);
 }
 
-/** The double with the fewest digits that rounds to this float32. */
+/** The double with the fewest digits that rounds to this float32. A tie gets the even digit, as in PostgreSQL and Java. */
 export function shortestFloat32(value: number): number {
+  const short = shortestFloat32HalfUp(value);
+  // A tie has at most ten digits, so it has fewer than 16 binary places.
+  if (short === value || !Number.isInteger(value * 2 ** 16)) return short;
+  const even = value.toExponential().replace("25e", "2e");
+  const isTie = even.length === short.toExponential().length && Math.fround(Number(even)) === value;
+  return isTie ? Number(even) : short;
+}
+
+/** Like `shortestFloat32`, but 150039.125 becomes 150039.13. */
+export function shortestFloat32HalfUp(value: number): number {
   if (value === 0 || !Number.isFinite(value)) return value;
   for (let digits = 1; digits <= 9; digits++) {
     const short = Number(value.toPrecision(digits));

@@ -37,6 +37,7 @@ test("MySQL values decode to the same result from a snapshot query and from the 
     ["int(10) unsigned", "4294967295", 4_294_967_295, 4_294_967_295],
     ["bigint(20)", "-9223372036854775808", "-9223372036854775808", -9_223_372_036_854_775_808n],
     ["float", "0.1", Math.fround(0.1), 0.1],
+    ["float", "150039.125", 150_039.125, 150_039.13],
     ["binary(4)", Buffer.from([1, 0, 0, 0]), Buffer.from([1]), Buffer.from([1, 0, 0, 0])],
     ["bit(9)", Buffer.from([1, 1]), Buffer.from([1, 1]), Buffer.from([1, 1])],
     ["uuid", "123e4567-e89b-12d3-a456-426655440000", Buffer.from("123e4567e89b12d3a45642665544", "hex"), undefined],

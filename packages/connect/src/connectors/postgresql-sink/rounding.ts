@@ -1,4 +1,5 @@
 /** Finds values that PostgreSQL stores with fewer digits or without their time zone, and without an error. */
+import { parseFloatExactly, shortestFloat32HalfUp } from "@samsa/values";
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import {
   formatTypedValue,
@@ -8,11 +9,9 @@ import {
 } from "../row-changes/typed-text.ts";
 import { bitLengthOf } from "./column-type.ts";
 import type { TargetColumn } from "./target-columns.ts";
-import { fitsColumnType, significantDigitsOf } from "./widening.ts";
+import { fitsColumnType, isStoredExactly, significantDigitsOf } from "./widening.ts";
 
 const roundingTypes = /^_?(?:int[248]|numeric|money|float[48]|date|time|timetz|timestamp|timestamptz|interval|varbit)$/;
-/** The limit of `toExponential`. */
-const floatDigitsMax = 100;
 
 export const roundedValuesWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
   `The column ${name} of ${table} has the type ${typeText}, so it stores some values with fewer digits. Give it a type that holds them, such as text, and reset the offsets.`;
@@ -56,6 +55,7 @@ export function isRoundedByColumn(given: TypedColumnValue, written: unknown, col
   }
   // The literal of an array is read back.
   if (column.name.startsWith("_") && typeof written === "string") return false;
+  if (column.name.endsWith("float4") && isOtherTextOfReal(written, given.type)) return true;
   if (/int|float|numeric|money/.test(column.name)) return isNumberRounded(written, column);
   return (/date|time/.test(column.name) && hasNanoseconds(given)) || !fitsColumnType(written, column.typeText);
 }
@@ -71,10 +71,15 @@ function isNumberRounded(written: unknown, column: TargetColumn): boolean {
   const { digits, scale } = significantDigitsOf(String(written));
   if (digits === "") return false;
   if (isNumeric) return scale > Number(/,(-?\d+)\)/.exec(typeText)?.[1] ?? 0);
-  const stored = name.endsWith("4") ? Math.fround(Number(written)) : Number(written);
-  return (
-    digits.length > floatDigitsMax || significantDigitsOf(stored.toExponential(digits.length - 1)).digits !== digits
-  );
+  return parseFloatExactly(String(written), name.endsWith("4") ? "float32" : "float64") === undefined;
+}
+
+/** A float can have two shortest texts: PostgreSQL prints 150039.13 as 150039.12. That changes all types but float32. */
+function isOtherTextOfReal(written: unknown, type: TypedColumnValue["type"]): boolean {
+  if (type?.kind === "list") return isOtherTextOfReal(written, type.items);
+  if (type?.kind === "float32") return false;
+  if (Array.isArray(written)) return written.some((item) => isOtherTextOfReal(item, type));
+  return shortestFloat32HalfUp(Math.fround(Number(written))) === Number(written) && !isStoredExactly(written, "real");
 }
 
 function hasNanoseconds({ value, schema, type }: Omit<TypedColumnValue, "sourceType">): boolean {

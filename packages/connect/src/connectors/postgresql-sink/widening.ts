@@ -59,14 +59,20 @@ export function widerColumnType(first: string, second: string): string | undefin
   return `${size > numericDigitsMax ? name : `numeric(${size},${scale})`}${a.suffix}`;
 }
 
+/** PostgreSQL never prints a number that is halfway between two floats, such as 33554450. */
+function isShortestReal(number: number): boolean {
+  const isHalfway =
+    Math.fround(Math.abs(number) * (1 - Number.EPSILON)) < Math.fround(Math.abs(number) * (1 + Number.EPSILON));
+  return !isHalfway && Object.is(shortestFloat32(Math.fround(number)), number);
+}
+
 /** Whether the value fits, and is still the same after the column has been widened. */
 export function isStoredExactly(value: unknown, type: string): boolean {
   if (Array.isArray(value)) return value.every((item) => isStoredExactly(item, type));
   if (value === null) return true;
   const { name, size } = parsed(type);
-  const number = Number(value);
   // A real is widened by its shortest text.
-  if (name === "real") return Object.is(shortestFloat32(Math.fround(number)), number);
+  if (name === "real") return isShortestReal(Number(value));
   const losesSpaces = name === "character" && String(value).endsWith(" ") && [...String(value)].length !== size;
   return !losesSpaces && fitsColumnType(value, type);
 }
