@@ -266,6 +266,19 @@ export function withFields(data: Data, added: readonly NamedFieldData[], schemas
   });
 }
 
+/** An interim type lacks most fields, so only the value shows that a renamed field replaces one that it has. */
+function withoutReplacedTypes(data: Data, rename: (name: string) => string | undefined): Data {
+  const { logical, value } = data;
+  if (logical?.kind !== "struct" || !isInterimType(logical)) return data;
+  const newNames = Object.keys(value as PlainObject)
+    .filter((name) => rename(name) !== name)
+    .map(rename);
+  const fields = logical.fields.filter(({ name }) => rename(name) !== name || !newNames.includes(name));
+  return fields.length === logical.fields.length
+    ? data
+    : { ...data, logical: toInterimType({ kind: "struct", fields }) };
+}
+
 /** Keeps the fields for which `rename` returns a name. */
 export function withRenamedFields(
   data: Data,
@@ -282,7 +295,7 @@ export function withRenamedFields(
     const found = rename(name);
     return found === undefined ? [] : [renamed(found)];
   };
-  return schemas.apply(data, value, {
+  return schemas.apply(withoutReplacedTypes(data, rename), value, {
     schema(schema) {
       const fields = schema.fields?.flatMap((each) => kept(each.field, (field) => ({ ...each, field })));
       return fields === undefined ? schema : structWithFields(schema, fields);

@@ -851,3 +851,10 @@ test("Cast does not turn an empty text into the default of its required field", 
   assert.throws(() => written(cast("")), /a: null is not allowed/);
   assert.equal(cast("7")?.value.schema?.fields?.[0]?.default, 5);
 });
+
+test("without a schema, a field that ReplaceField renames does not get the type of the field that it replaces", () => {
+  const rename = { type: "ReplaceField", renames: "b:a" };
+  const chain = chainOf({ type: "Cast", spec: "a:float32" }, rename, { type: "Cast", spec: "a:int64" });
+  assert.deepEqual(chain(recordOf({ a: 1, b: 16_777_217 }))?.value, { value: { a: 16_777_217 } });
+  assert.deepEqual(chain(recordOf({ a: 2 ** 31 }))?.value, { value: { a: 2 ** 31 } });
+});
