@@ -208,6 +208,8 @@ function openCsv(
     const used = former?.delimiter ?? delimiter ?? ",";
     const text = stringify([...(header === undefined ? [columns.map(escapeCsvFormula)] : []), ...rows], {
       delimiter: used,
+      // Readers skip blank lines.
+      quoted_empty: columns.length === 1,
       // Readers trim cells without quotes, and a single column does not show them the delimiter.
       quoted_match: columns.length === 1 ? /^\s|\s$|[,;|\t]/ : /^\s|\s$/,
     });

@@ -315,6 +315,11 @@ test("a restarted CSV file sink appends correctly to a single-column file whose 
   assert.deepEqual((await read({ file: "names.csv" })).values, [{ name: "a;b" }, { name: "c;d" }]);
 });
 
+test("the CSV file sink quotes the empty cell of a single column, because readers skip blank lines", async () => {
+  await (await openSink({ file: "nulls.csv" })).write([1, null, ""].map((id) => recordOf({ id })));
+  assert.equal(readFileSync(join(folder, "nulls.csv"), "utf8"), 'id\n1\n""\n""\n');
+});
+
 test("cells keep their surrounding spaces from the CSV file sink to the file source", async () => {
   const row = { a: " x", b: "y " };
   await (await openSink({ file: "spaces.csv" })).write([recordOf(row)]);
