@@ -4,6 +4,7 @@ import type { Kafka, OffsetToCommit } from "@samsa/client";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { resolveSecrets } from "../configuration/secrets.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
+import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
@@ -41,7 +42,7 @@ export class ConnectorOffsets {
       await this.#storage.ofSources.caughtUp();
       return this.#storage.offsets.of(name);
     }
-    const committed = await this.#committed(sinkGroupId(name, await this.#resolve(config)));
+    const committed = await fetchGroupOffsets(this.#kafka, sinkGroupId(name, await this.#resolve(config)));
     return committed.map(({ topic, partition, offset }) => ({
       partition: { kafka_partition: partition, kafka_topic: topic },
       offset: { kafka_offset: offset },
@@ -79,7 +80,8 @@ export class ConnectorOffsets {
     const groupId = sinkGroupId(name, await this.#resolve(config));
     const { groups } = this.#kafka.admin();
     const requested = entries?.map(sinkOffset);
-    const reset = requested?.filter(({ offset }) => offset === undefined) ?? (await this.#committed(groupId));
+    const reset =
+      requested?.filter(({ offset }) => offset === undefined) ?? (await fetchGroupOffsets(this.#kafka, groupId));
     const moved = requested?.filter((entry): entry is OffsetToCommit => entry.offset !== undefined) ?? [];
     const outcomes = [
       ...(reset.length === 0 ? [] : await groups.deleteOffsets(groupId, reset)),
@@ -126,11 +128,6 @@ export class ConnectorOffsets {
     const { texts, errors } = await resolveSecrets(Object.fromEntries(needed), this.#setup.secrets);
     if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
     return texts;
-  }
-
-  async #committed(groupId: string) {
-    const found = await this.#kafka.admin().groups.offsets(groupId);
-    return found.filter(({ error }) => error === undefined);
   }
 }
 
