@@ -117,7 +117,7 @@ export interface TopicRouting {
 export interface SourceContext<Definitions extends SettingDefinitions>
   extends ConnectorContext<Definitions>,
     TopicRouting {
-  /** The settings of this task as `tasks` has returned them, beside the connector's own as they are written. */
+  /** The settings of this task as `tasks` has returned them. */
   readonly task: TaskSettings;
   /** The committed offset of the partition `{}`; undefined at the first start. */
   readonly offset: SourceOffset | undefined;

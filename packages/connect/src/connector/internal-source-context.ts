@@ -8,6 +8,7 @@ export interface InternalSourceContext {
   readonly waitForCommits?: () => Promise<void>;
   /** Whether records can get the header `samsa.types`. */
   readonly hasTypesHeader?: boolean;
+  readonly compressesRecords?: boolean;
   /** Shows the reason in the status until a user restarts the connector, also after a failure or a rebalance. */
   readonly reportLoss?: (reason: string) => void;
 }

@@ -200,6 +200,7 @@ class SourceTask {
         sourcesOf,
         waitForCommits,
         hasTypesHeader,
+        compressesRecords: this.#context.configuration.framework["producer.override.compression.type"] !== "none",
       } satisfies InternalSourceContext),
       task: this.#context.settings,
       offset: offsetOf({}),

@@ -1,4 +1,5 @@
 /** A partition without a leader does not stop the work on the others. */
+import assert from "node:assert/strict";
 import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -57,13 +58,16 @@ test("sinks with and without offsets that start while a partition is offline wri
   await waitUntil(source.kafka, () => names.every((name) => source.worker.counts(name)[0]?.records === 1));
 });
 
-test("a mirror copies the offsets of a group while other partitions are offline in both clusters", async () => {
+test("the offsets of a sink include that of an offline partition", async () => {
+  const config = { "connector.class": "discard", topics: "orders", "consumer.override.group.id": "billing" };
+  await source.worker.configure("stopped", config, { initialState: "STOPPED" });
+  const connector = source.worker.storage.configurations.get("stopped");
+  assert.ok(connector);
+  assert.equal((await source.worker.offsets.of(connector, "sink")).length, 3);
+});
+
+test("a new mirror copies the offsets of a group while other partitions are offline in both clusters", async () => {
   const { worker, kafka } = target;
-  const { offsets } = worker.storage;
-  const start = { offset: -1, topic_id: (await source.kafka.admin().topics.describe(["orders"]))[0]?.id };
-  await worker.storage.storeOffsets(
-    partitions.flatMap((each) => offsets.recordsForAllKeys("old", { cluster: "old", ...each }, start)),
-  );
   await source.kafka.admin().groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 1 }]);
   await worker.configure("old", {
     ...fastMirrorSettings,
@@ -71,4 +75,7 @@ test("a mirror copies the offsets of a group while other partitions are offline 
   });
   const { groups } = kafka.admin({ brokerTimeoutMs: 1000 });
   await waitUntil(kafka, async () => (await groups.offsets("billing").catch(() => []))[0]?.offset === 1);
+  await waitUntil(kafka, () =>
+    /orders-1 is not copied yet/.test(worker.storage.statuses.tasks("old").get(0)?.trace ?? ""),
+  );
 });

@@ -180,6 +180,20 @@ describe("the mirror connector", { concurrency: 4 }, () => {
     assert.deepEqual(await copied("idle-2", 1), ["while stopped"]);
   });
 
+  test("the mirror reports a topic with retention.bytes whose compressed records it copies uncompressed", async (context) => {
+    const configs = { "retention.bytes": "1000000" };
+    const limited = ["sized-plain", "sized-gzip"].map((name) => ({ name, partitions: 1, configs }));
+    await clusters.source.admin().topics.create(limited);
+    const value = "x".repeat(1000);
+    await clusters.source.producer({ compression: "none" }).send("sized-plain", { value });
+    await write("sized-unlimited", value);
+    await mirror(context, "sized", { topics: "sized-.*" });
+    for (const topic of ["sized-plain", "sized-unlimited"]) await copied(topic, 1);
+    await write("sized-gzip", value);
+    await waitUntil(clusters.target.kafka, () => /sized-gzip has retention.bytes/.test(traceOf("sized")));
+    assert.doesNotMatch(traceOf("sized"), /plain|unlimited/);
+  });
+
   test("the mirror copies the offsets of a streams group", async (context) => {
     await write("words", ..."0123");
     const { cluster } = clusters.source;

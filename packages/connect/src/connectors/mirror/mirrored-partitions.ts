@@ -20,6 +20,8 @@ import type { SourceTopic } from "./target-topics.ts";
 
 /** Records of one partition that are yielded at once. */
 const batchMax = 500;
+/** After this time an offline partition is left for the next refresh. */
+const brokerTimeoutMs = 5000;
 
 interface Position {
   /** The offset of the next record to copy. */
@@ -85,11 +87,14 @@ export class MirroredPartitions {
     return this.#copied.values();
   }
 
-  /** Reads this task's partitions of the topics, and no others. `startsAtEnd` applies to those without a position. */
+  /**
+   * Reads this task's partitions of the topics, and no others. `startsAtEnd` applies to those without a position. Returns
+   * a message for each partition that cannot be started yet.
+   */
   async assign(
     topics: readonly SourceTopic[],
     startsAtEnd: (topic: string, partition: number) => boolean,
-  ): Promise<void> {
+  ): Promise<string[]> {
     const { context, source } = this.#options;
     const own = topics
       .flatMap(({ name: topic, id: topicId, partitions }) =>
@@ -102,14 +107,20 @@ export class MirroredPartitions {
       if (this.#storedOf(each) !== undefined) return undefined;
       return startsAtEnd(each.topic, each.partition) ? "latest" : "earliest";
     });
+    const problems: string[] = [];
     for (const [at, partitions] of byStart) {
+      const canStartLater = at === "earliest" && context.config["refresh.topics.enabled"];
+      const { records } = source.admin(canStartLater ? { brokerTimeoutMs } : {});
       if (at === undefined) for (const each of partitions) this.#resume(each, each.topicId);
       else
-        for (const found of await source.admin().records.offsets(partitions, at)) {
+        for (const found of await records.offsets(partitions, at)) {
           if (found.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") continue;
-          if (found.error !== undefined) throw found.error;
           // It is stored even without records, because the next run may start at the end otherwise.
-          this.#add(found, { next: found.offset, topicId: ids.get(found.topic) }, undefined);
+          if (found.error === undefined)
+            this.#add(found, { next: found.offset, topicId: ids.get(found.topic) }, undefined);
+          else if (canStartLater)
+            problems.push(`${formatTopicPartition(found)} is not copied yet: ${found.error.message}`);
+          else throw found.error;
         }
     }
     const names = new Set(own.map(formatTopicPartition));
@@ -120,6 +131,7 @@ export class MirroredPartitions {
       this.#outOfRange.delete(copied);
       this.#removed.set(name, copied.stored);
     }
+    return problems;
   }
 
   /** Returns undefined unless there are records, or the position has changed without any, as at a transaction marker. */

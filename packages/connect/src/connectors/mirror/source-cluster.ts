@@ -1,9 +1,11 @@
 /** The other cluster, and what both connectors must know about the two. */
 
 import { Kafka } from "@samsa/client";
+import { Deadline, fetchOnce, iterateCompleteBatches } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
+import { compression, recordBatch } from "@samsa/protocol/records";
 import { messageWithCauses } from "../../connect-error.ts";
-import type { ConnectorContext, SettingDefinitions, SettingError } from "../../connector/index.ts";
+import type { ConnectorContext, PartitionOffset, SettingDefinitions, SettingError } from "../../connector/index.ts";
 import { type SourceClusterSettings, sourceClusterClientOptions } from "./connection-settings.ts";
 
 type Context = Pick<ConnectorContext<SettingDefinitions>, "kafka" | "logger"> & {
@@ -11,6 +13,8 @@ type Context = Pick<ConnectorContext<SettingDefinitions>, "kafka" | "logger"> & 
 };
 
 const connectMsMax = 8000;
+const sampleTimeoutMs = 30_000;
+const sampleBytesMax = 64 * 1024;
 
 /** Throws if the login is missing. */
 function sourceCluster({ kafka, logger, config }: Context): Kafka {
@@ -47,4 +51,13 @@ export async function validateSourceCluster(context: Context): Promise<readonly 
   } finally {
     await source.close().catch(() => {});
   }
+}
+
+/** Whether one of the next batches from the offset on is compressed. */
+export async function hasCompressedBatches({ cluster }: Kafka, from: PartitionOffset): Promise<boolean> {
+  const deadline = new Deadline(cluster.world.clock, sampleTimeoutMs);
+  const { bytes } = await fetchOnce(cluster, from, { deadline, isReadCommitted: false, bytesMax: sampleBytesMax });
+  return [...iterateCompleteBatches(bytes, [])].some(
+    ({ at, isMessage }) => !isMessage && recordBatch.compression(bytes, at) !== compression.NONE,
+  );
 }

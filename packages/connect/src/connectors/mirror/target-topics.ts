@@ -2,9 +2,11 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { Logger } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
+import type { PartitionOffset } from "../../connector/index.ts";
 import { createTopic, nonZeroTopicId } from "./internal-topics.ts";
 import type { ReplicationPolicy } from "./replication-policy.ts";
 import { createNameFilter, type TopicMirrorSettings } from "./settings.ts";
+import { hasCompressedBatches } from "./source-cluster.ts";
 
 const timestampSetting = "message.timestamp.type";
 const sizeSetting = "max.message.bytes";
@@ -68,6 +70,8 @@ export class MirrorTargetTopics {
   readonly #settingProblems = new Map<string, string>();
   /** The copies whose own setting replaces the timestamps of records. */
   readonly #restamping = new Set<string>();
+  /** The copies that have `retention.bytes` and no compression of their own, with what is known of their sources. */
+  readonly #sizeLimited = new Map<string, "unchecked" | "checked" | "compressed">();
   /** The copies that were ready at the last `require`. */
   #ready: ReadonlySet<string> = new Set();
   #ids = new Map<string, string | undefined>();
@@ -85,7 +89,31 @@ export class MirrorTargetTopics {
         (name) =>
           `${name} has ${timestampSetting}=LogAppendTime, so copied records lose their timestamps. Remove that setting from the copy, and keep it in config.properties.exclude.`,
       );
-    return [...this.#settingProblems.values(), ...restamped];
+    const larger = [...this.#sizeLimited]
+      .filter(([name, state]) => state === "compressed" && this.#ready.has(name))
+      .map(
+        ([name]) =>
+          `${name} has retention.bytes and is compressed only in the source, so the copy may delete records that the source keeps. Set producer.override.compression.type.`,
+      );
+    return [...this.#settingProblems.values(), ...restamped, ...larger];
+  }
+
+  /** Takes one sample of the source's topic after each `copySettings`, if the size of its copy is limited. */
+  async checkCompression(from: PartitionOffset): Promise<void> {
+    const { source, policy } = this.#options;
+    const name = policy.remoteTopic(from.topic);
+    if (this.#sizeLimited.get(name) !== "unchecked") return;
+    this.#sizeLimited.set(name, "checked");
+    if (await hasCompressedBatches(source, from).catch(() => false)) this.#sizeLimited.set(name, "compressed");
+  }
+
+  #noteSizeLimit(name: string, settings: ReadonlyMap<string, string | null>): void {
+    const isLimited =
+      Number(settings.get("retention.bytes")) >= 0 &&
+      settings.get("cleanup.policy")?.includes("delete") &&
+      settings.get("compression.type") === "producer";
+    if (!isLimited) this.#sizeLimited.delete(name);
+    else if (this.#sizeLimited.get(name) !== "compressed") this.#sizeLimited.set(name, "unchecked");
   }
 
   /** Returns the id that a topic of the target had at the last `require`. */
@@ -152,6 +180,8 @@ export class MirrorTargetTopics {
         if (inherited !== undefined && value !== null && retentionSettings[name]?.(inherited, value))
           set.push([name, inherited]);
       }
+      const values = there.configs.map(({ name, value }): [string, string | null] => [name, value]);
+      if (inheritsRetention) this.#noteSizeLimit(there.name, new Map([...values, ...set]));
       const isRestamped =
         inheritsRetention &&
         there.configs.some((each) => each.name === timestampSetting && each.value === "LogAppendTime");

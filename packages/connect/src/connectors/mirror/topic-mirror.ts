@@ -45,8 +45,9 @@ export class TopicMirror {
   readonly #partitions: MirroredPartitions;
   readonly #lag: MirrorLag;
   readonly #direction: MirrorCycleGuard | undefined;
-  readonly #problems: Record<"uncreated" | "excluded" | "acls" | "schemas", readonly string[]> = {
+  readonly #problems: Record<"uncreated" | "unstarted" | "excluded" | "acls" | "schemas", readonly string[]> = {
     uncreated: [],
+    unstarted: [],
     excluded: [],
     acls: [],
     schemas: [],
@@ -155,6 +156,8 @@ export class TopicMirror {
       remoteTopic,
       Math.max(0, ...records.map(sizeOf)) + remoteTopic.length - topic.length,
     );
+    if (records[0] !== undefined && !this.#context.compressesRecords)
+      void this.#targets.checkCompression({ topic, partition, offset: records[0].offset });
     const copyHeader = createHeaderCopier(topic, remoteTopic);
     const copies = records.map((record) => copyOf(record, remoteTopic, partition, copyHeader));
     const targetTopicId = this.#targets.idOf(remoteTopic);
@@ -176,7 +179,8 @@ export class TopicMirror {
     const problems = kinds.flatMap((messages) => messages.slice(0, problemsMax));
     if (this.#direction?.problem !== undefined) problems.push(this.#direction.problem);
     if (this.#lag.problem !== undefined) problems.unshift(this.#lag.problem);
-    const behind = this.#problems.uncreated.length > 0 ? null : this.#lag.recordsBehind(this.#partitions.all);
+    const { uncreated, unstarted } = this.#problems;
+    const behind = uncreated.length + unstarted.length > 0 ? null : this.#lag.recordsBehind(this.#partitions.all);
     const behindRecords = behind === 0 && this.#isYielding ? null : behind;
     this.#context.report({ behindRecords, problem: problems.length === 0 ? null : problems.join("\n") });
   }
@@ -292,7 +296,7 @@ export class TopicMirror {
     const { ready, problems } = await this.#targets.require(found);
     this.#topics = ready;
     this.#problems.uncreated = problems;
-    await this.#partitions.assign(ready, (topic, partition) => {
+    this.#problems.unstarted = await this.#partitions.assign(ready, (topic, partition) => {
       const first = this.#firstTopics?.get(topic);
       const isOld = first !== undefined && first.id === byName.get(topic)?.id && partition < first.partitions;
       return isOld && this.#startsAtEnd;

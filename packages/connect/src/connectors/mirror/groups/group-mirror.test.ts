@@ -73,3 +73,38 @@ test("a mirror that is paused during a transaction writes the offset syncs of it
   await worker.setTarget("paused", "STARTED");
   await groupReaches("paused", copy);
 });
+
+test("a group whose next records only the source still has begins at the start of the copy, and is reported", async () => {
+  const { kafka, worker, read } = clusters.target;
+  const topics = ["expired", "shortened"];
+  const deleted = topics.map((topic) => ({ topic, partition: 0, offset: 3 }));
+  for (const topic of topics) await write(topic, ["0", "1", "2", "3"]);
+  await clusters.mirror("shortened", { topics: topics.join() });
+  for (const topic of topics) await read(topic, 4);
+  for (const topic of topics) await commit(topic, 1);
+  for (const topic of topics) await groupReaches(topic, 1);
+  await clusters.source.admin().records.delete(deleted.slice(0, 1));
+  await kafka.admin().records.delete(deleted);
+  await groupReaches("shortened", 3);
+  const trace = () => worker.storage.statuses.tasks("shortened").get(0)?.trace ?? "";
+  await waitUntil(kafka, () => /group shortened .* before offset 3 of shortened-0/.test(trace()));
+  assert.doesNotMatch(trace(), /expired/);
+  await groupReaches("expired", 1);
+});
+
+test("a moved group with offsets in an open transaction does not delay the other groups", async () => {
+  const topics = ["moved", "waiting"];
+  for (const topic of topics) await write(topic, ["0", "1", "2"]);
+  await commit("moved", 1);
+  await clusters.mirror("moved", { topics: topics.join() });
+  await groupReaches("moved", 1);
+  await using producer = clusters.target.kafka.producer({ transactionalId: "moved" });
+  await producer.transaction(async (transaction) => {
+    const group = { groupId: "moved", memberId: "", instanceId: null, generation: -1 };
+    await transaction.commitOffsets(group, [{ topic: "moved", partition: 0, offset: 2 }]);
+    for (const offset of [1, 2, 3]) {
+      await commit("waiting", offset);
+      await groupReaches("waiting", offset);
+    }
+  });
+});

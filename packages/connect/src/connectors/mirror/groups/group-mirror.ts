@@ -38,6 +38,8 @@ interface Translated extends MirrorCheckpoint {
   /** The first offset in the target. */
   readonly logStart: number;
   readonly synced: OffsetSyncPartition;
+  /** Whether the target has deleted copies that the group has not read. */
+  readonly hasDeletedCopies: boolean;
 }
 
 /** After this time an offline partition is left for the next round. */
@@ -57,6 +59,8 @@ export class GroupMirror {
   readonly #checkpoints = new Map<string, Map<string, MirrorCheckpoint>>();
   /** The groups whose skipped records are logged, by topic. */
   readonly #skipping = new Map<string, Set<string>>();
+  /** The status gets only one such report, so that abandoned groups do not displace the others. */
+  #isDeletionReported = false;
   #groups: readonly string[] = [];
   #nextRefreshMs = 0;
   #nextCommitMs = 0;
@@ -123,7 +127,8 @@ export class GroupMirror {
     await this.#refreshGroups();
     const isDue = clock.monotonicMs() >= this.#nextCommitMs;
     if (isDue) this.#nextCommitMs = clock.monotonicMs() + config["sync.group.offsets.interval.seconds"] * 1000;
-    for (const [group, translated] of Map.groupBy(await this.#translated(), (each) => each.group)) {
+    const offsets = await this.#withinLogs(await this.#translated());
+    for (const [group, translated] of Map.groupBy(offsets, (each) => each.group)) {
       const isReset = translated.some((each) => this.#isReset(each));
       try {
         // A reset is committed first, because only the previous checkpoint shows it.
@@ -176,8 +181,23 @@ export class GroupMirror {
       const isAtDeletedMarker = downstream === logStart - 1 && (downstream === end || unread >= logStart);
       // A group that is before all syncs reads the whole copy. Without an offset in the log it might start at the end.
       const position = downstream === undefined || isAtDeletedMarker ? logStart : downstream;
-      return [{ ...offset, logStart, downstream: position, firstUnread: Math.max(unread, logStart) }];
+      const hasDeletedCopies = unread < Math.min(logStart, end ?? 0);
+      return [{ ...offset, logStart, hasDeletedCopies, downstream: position, firstUnread: Math.max(unread, logStart) }];
     });
+  }
+
+  /** A group is left to its `auto.offset.reset` only if it is out of range in the source, too. */
+  async #withinLogs(translated: Translated[]): Promise<Translated[]> {
+    const { config, logger } = this.#context;
+    if (!config["sync.group.offsets.enabled"]) return translated;
+    const isBehind = (each: Translated): boolean => each.hasDeletedCopies || each.downstream < each.logStart;
+    const behind = translated.filter(isBehind).map(({ synced }) => synced);
+    const ranges = await rangesOf({ kafka: this.#source, logger }, behind);
+    return translated.map((each) =>
+      each.upstream >= (ranges.get(nameOf(each.synced))?.start ?? Number.POSITIVE_INFINITY)
+        ? { ...each, downstream: Math.max(each.downstream, each.logStart) }
+        : { ...each, hasDeletedCopies: false },
+    );
   }
 
   /** A killed worker can lose all offset syncs of a partition, but not its source offset. */
@@ -249,6 +269,7 @@ export class GroupMirror {
       metadata,
     }));
     for (const topic of new Set(changed.map((each) => each.topic))) this.#reportOtherSources(topic);
+    for (const each of changed) this.#reportDeleted(each);
     for (const each of changed) await this.#reportSkipped(each, present.get(nameOf(each)) ?? 0);
     for (const { error } of await groups.alterOffsets(group, offsets)) if (error !== undefined) throw error;
   }
@@ -273,6 +294,15 @@ export class GroupMirror {
     }
   }
 
+  #reportDeleted(moved: Translated): void {
+    const { group, logStart, hasDeletedCopies } = moved;
+    if (!hasDeletedCopies) return;
+    const message = `The group ${group} has not read records before offset ${logStart} of ${nameOf(moved)}, which only the source still has. Let it read them there before it moves.`;
+    this.#context.logger.warn(message);
+    if (!this.#isDeletionReported) this.#context.reportLoss?.(`${message} The worker's log names all such groups.`);
+    this.#isDeletionReported = true;
+  }
+
   /** One offset cannot show which records of each source a group has read. */
   #reportOtherSources(topic: string): void {
     const sources = this.#context.sourcesOf?.(topic) ?? [];
@@ -291,7 +321,7 @@ async function idsOf(kafka: Kafka, topics: readonly string[]): Promise<ReadonlyM
 
 /** The first and the end offsets, by partition. Unavailable partitions are missing. */
 async function rangesOf(
-  { kafka, logger }: Context,
+  { kafka, logger }: Pick<Context, "kafka" | "logger">,
   named: readonly Pick<MirrorCheckpoint, "topic" | "partition">[],
 ): Promise<ReadonlyMap<string, { readonly start: number; readonly end: number }>> {
   const partitions = [
