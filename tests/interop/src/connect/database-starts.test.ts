@@ -28,6 +28,14 @@ cases.set("without snapshots, the status names an existing slot that had no publ
   await shop.untilStatus(/earlier changes in the replication slot \w+ were skipped/);
 });
 
+cases.set("without snapshots, the status names a table that was altered after its slot was created", async (create) => {
+  const shop = await create(`${items}; CREATE PUBLICATION own FOR TABLE items`);
+  for (const statement of [createSlot, "INSERT INTO items VALUES (2)", "ALTER TABLE items ADD m int DEFAULT 7"])
+    await shop.sql.unsafe(statement);
+  await shop.configure({ "snapshot.mode": "no_data", "publication.name": "own" });
+  await shop.untilStatus(/records of public.items may be outdated/);
+});
+
 for (const isChanged of [true, false]) {
   cases.set(
     `a publication that is newer than the slot is ${isChanged ? "reported after a" : "not reported without an earlier"} change`,

@@ -55,6 +55,9 @@ export const generatedKeyWarning = (table: TableName, columns: string): string =
 export const generatedWithoutKeyWarning = (table: TableName, columns: string): string =>
   `The generated columns ${columns} of ${formatTableName(table)} are left out, because the table has no key. Add a primary key, or list them in column.exclude.list.`;
 
+export const alteredSinceSlotWarning = (table: TableName): string =>
+  `The records of ${formatTableName(table)} may be outdated, because the replication slot is older than a change of its columns. Read it with samsa connect snapshot.`;
+
 export const missingPublicationWarning = (publication: string): string =>
   `PostgreSQL has skipped changes that were made while the publication ${publication} did not exist. Read the tables with samsa connect snapshot.`;
 

@@ -655,14 +655,19 @@ test("the MongoDB source fails on a lost resume token or a recreated server, and
 });
 
 test("after a reset of the offsets without a snapshot, the MongoDB source says that copies may lack changes", async () => {
-  await collection("again", "notes").insertOne({ _id: 1 });
+  for (const name of ["notes", "old"]) await collection("again", name).insertOne({ _id: 1 });
   await add("again", "mongodb", { url: mongo.url("again") });
-  await eventsOf("again.again.notes", 1);
+  for (const name of ["notes", "old"]) await eventsOf(`again.again.${name}`, 1);
   await stop("again");
+  await collection("again", "old").drop();
   await worker.call("DELETE", "/connectors/again/offsets");
   await add("again", "mongodb", { url: mongo.url("again"), "snapshot.mode": "no_data" });
   await resume("again");
-  await statusMatches(worker, "again", /^RUNNING The topic of again.notes has earlier records/);
+  await statusMatches(
+    worker,
+    "again",
+    /^RUNNING The topic of again.notes has earlier records.*again.old .* no collection/s,
+  );
   await remove("again");
 });
 

@@ -154,6 +154,7 @@ export class CollectionReader {
     for (const each of listed) if (each.uuid !== undefined) this.#listed.set(formatMongoNamespace(each), each);
     for (const [name, known] of (stored && this.#stored.tables) ?? [])
       if (this.#isCaptured(namespaceOf(name))) this.#known.set(name, known);
+    if (stored === undefined) await this.#reportDroppedCollections();
     // Debezium has read all collections, but stores no list.
     const isAfterDebezium = stored !== undefined && this.#stored.tables === undefined;
     if (!this.#takesSnapshots && !isAfterDebezium) await this.#reportEarlierRecords();
@@ -169,6 +170,20 @@ export class CollectionReader {
         : unreadable.map(unreadableMessage),
     );
     return this.#server.lastWriteTime();
+  }
+
+  /** After a reset of the offsets, only their topics show them. */
+  async #reportDroppedCollections(): Promise<void> {
+    const { kafka } = this.#context;
+    const current = new Set([...this.#listed.values()].map((each) => this.#records.topicOf(each)));
+    for (const { name: topic } of await kafka.admin().topics.list()) {
+      const namespace = namespaceOf(topic.slice(this.#prefix.length + 1));
+      if (current.has(topic) || this.#records.topicOf(namespace) !== topic || !this.#isCaptured(namespace)) continue;
+      if (await topicHasRecords(kafka, topic))
+        this.#status.addDifference(
+          `The topic ${topic} has earlier records, but no collection. If that was dropped, delete its documents in the copies.`,
+        );
+    }
   }
 
   /** Without a snapshot, nothing replaces the changes before a reset of the offsets, or while a collection was excluded. */

@@ -3,6 +3,7 @@ import { ConfigurationRefused, type SourceContext } from "../../../connector/ind
 import { differentDebeziumKeysWarning } from "../../debezium/earlier-rows.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
 import { formatTableName, listDifferentDebeziumKeys, listTables } from "../catalog/table-catalog.ts";
+import { findTablesAlteredSinceSlot } from "../catalog/type-catalog.ts";
 import type { PostgresDatabase } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
 import {
@@ -12,7 +13,7 @@ import {
   sourceOffsetToWalPosition,
 } from "../position.ts";
 import { capturedTableFilter, type postgresSettingDefinitions } from "../settings.ts";
-import { replicaIdentityProblem, unpublishableTableProblem } from "../table-problems.ts";
+import { alteredSinceSlotWarning, replicaIdentityProblem, unpublishableTableProblem } from "../table-problems.ts";
 import { type Publication, waitForRunningTransactions } from "./publication.ts";
 import type { ReplicationSlot } from "./slot.ts";
 
@@ -126,8 +127,11 @@ export async function prepareInitialPosition(
   });
   if (state === undefined) return startAt(await slot.create());
   const needsChanges = !settings["snapshot.mode"].startsWith("initial");
-  if (needsChanges && !state.isLost && published !== undefined && (await slot.canDecode(publication.name)))
-    return startAt(state.confirmedLsn);
+  if (needsChanges && !state.isLost && published !== undefined && (await slot.canDecode(publication.name))) {
+    const ids = tables.map(({ id }) => id);
+    const altered = await findTablesAlteredSinceSlot(database, ids, slot.name);
+    return startAt(state.confirmedLsn, tables.filter(({ id }) => altered.has(id)).map(alteredSinceSlotWarning));
+  }
   const warning = `The earlier changes in the replication slot ${slot.name} were skipped, because it is ${state.isLost ? "invalidated" : "older than the publication"}. Read the tables with samsa connect snapshot.`;
   return startAt(await (state.isLost ? slot.create() : slot.advance()), needsChanges ? [warning] : []);
 }
