@@ -61,7 +61,30 @@ test("the Iceberg catalog requires DELETE permission for snapshot changes, excep
     "another parent": withSnapshot(before, 3, { "parent-snapshot-id": 1 }),
     "a second snapshot": { ...merged, snapshots: withSnapshot(merged, 4).snapshots },
     "a reset": { ...merged, "current-snapshot-id": 1 },
-    "another reference": { ...merged, refs: { ...merged.refs, old: { type: "tag", "snapshot-id": 1 } } },
+    "a deletion after a merge": withSnapshot(merged, 4, { summary: { operation: "delete" } }),
+    "a second snapshot with another parent": withSnapshot(merged, 4, { "parent-snapshot-id": 1 }),
   };
   for (const [name, after] of Object.entries(others)) assert.equal(await needsDelete(after), true, name);
+});
+
+test("several appends in one commit and an append to a branch need no DELETE permission, unless another reference moves", async () => {
+  const branch = (id: number) => ({ type: "branch", "snapshot-id": id }) as const;
+  const before = { ...withSnapshot(withSnapshot(empty, 1), 2), refs: { main: branch(2), audit: branch(1) } };
+  const needsDelete = async (metadata: TableMetadata, main: number, audit: number) => {
+    const after = { ...metadata, "current-snapshot-id": main, refs: { main: branch(main), audit: branch(audit) } };
+    return mayChangeRemoveRows(before, await withoutMergeSnapshot({ read }, before, after));
+  };
+  const append = { summary: { operation: "append" } } as const;
+  const twice = withSnapshot(withSnapshot(before, 3, append), 4, append);
+  const onBranch = withSnapshot(before, 3, { ...append, "parent-snapshot-id": 1 });
+  assert.equal(await needsDelete(twice, 4, 1), false);
+  assert.equal(await needsDelete(onBranch, 2, 3), false);
+  assert.equal(await needsDelete(twice, 4, 4), true);
+  assert.equal(await needsDelete(onBranch, 1, 3), true);
+  assert.equal(await needsDelete(onBranch, 3, 3), true);
+});
+
+test("an append to a table without snapshots needs no DELETE permission", async () => {
+  const after = withSnapshot(empty, 1, { summary: { operation: "append" } });
+  assert.equal(mayChangeRemoveRows(empty, await withoutMergeSnapshot({ read }, empty, after)), false);
 });

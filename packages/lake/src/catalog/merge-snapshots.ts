@@ -9,7 +9,7 @@ import type { Warehouse } from "../table/warehouse.ts";
 const keepingRows: readonly unknown[] = ["replace", "append"];
 
 /**
- * Returns `after` without its new snapshot if that keeps all rows. The operation that a snapshot names is trusted only
+ * Returns `after` without its new snapshots if they keep all rows. The operation that a snapshot names is trusted only
  * if a manifest was written for it: a user who can write the table's files could destroy them anyway. Rejects with
  * `ObjectStoreError` if the store is unavailable.
  */
@@ -18,19 +18,29 @@ export async function withoutMergeSnapshot(
   before: TableMetadata,
   after: TableMetadata,
 ): Promise<TableMetadata> {
-  const added = after.snapshots[before.snapshots.length];
-  if (added === undefined || !keepingRows.includes(added.summary?.operation)) return after;
-  const id = printJson(added["snapshot-id"]);
-  const isNext =
-    printJson(added["parent-snapshot-id"] ?? null) === printJson(before["current-snapshot-id"] ?? null) &&
-    printJson(after["current-snapshot-id"] ?? null) === id &&
-    printJson(after.refs.main?.["snapshot-id"] ?? null) === id;
-  if (!isNext || !(await hasOwnManifest(warehouse, before, added))) return after;
-  const snapshots = after.snapshots.filter((snapshot) => snapshot !== added);
-  const hasOtherReferences = printJson({ ...after.refs, main: 0 }) !== printJson({ ...before.refs, main: 0 });
-  return hasOtherReferences
-    ? after
-    : { ...before, schemas: after.schemas, "current-schema-id": after["current-schema-id"], snapshots };
+  const added = after.snapshots.slice(before.snapshots.length);
+  // A table without snapshots has the current id -1, and its first snapshot has no parent.
+  const isSame = (one: unknown, other: unknown) => printJson(one ?? -1) === printJson(other ?? -1);
+  const lastId = added.at(-1)?.["snapshot-id"];
+  const branch = ["main", ...Object.keys(after.refs)].find((name) => isSame(after.refs[name]?.["snapshot-id"], lastId));
+  if (lastId === undefined || branch === undefined) return after;
+  const [earlier, currentId] = [before.refs[branch], before["current-snapshot-id"]];
+  if (earlier?.type === "tag" || !isSame(after["current-snapshot-id"], branch === "main" ? lastId : currentId))
+    return after;
+  let parentId = earlier?.["snapshot-id"] ?? currentId;
+  for (const snapshot of added) {
+    const isNext =
+      keepingRows.includes(snapshot.summary?.operation) && isSame(snapshot["parent-snapshot-id"], parentId);
+    if (!isNext || !(await hasOwnManifest(warehouse, before, snapshot))) return after;
+    parentId = snapshot["snapshot-id"];
+  }
+  return {
+    ...before,
+    schemas: after.schemas,
+    "current-schema-id": after["current-schema-id"],
+    snapshots: after.snapshots.slice(0, before.snapshots.length),
+    refs: earlier === undefined ? after.refs : { ...after.refs, [branch]: earlier },
+  };
 }
 
 /** The sequence number rules out the files of earlier snapshots, and the name those that Samsa wrote before a rebuild. */

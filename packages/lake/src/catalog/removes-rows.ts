@@ -1,24 +1,31 @@
 /** Which commits of other engines need the permission to delete records. */
 import { printJson } from "@samsa/values";
-import type { TableMetadata } from "../table/table-metadata.ts";
+import { type Column, childColumnsOf } from "../columns/column.ts";
+import { isPromotion } from "../table/supported-features.ts";
+import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 
 /**
- * Whether rows or values may be missing after a change. Any other set of snapshots counts; `withoutMerge` finds the
- * exception.
+ * Whether rows or values may be missing after a change. Any other set of snapshots counts; `withoutMergeSnapshot` finds
+ * the exceptions. A new tag or branch removes nothing.
  */
 export function mayChangeRemoveRows(before: TableMetadata, after: TableMetadata): boolean {
   const snapshotsOf = (metadata: TableMetadata): string =>
     printJson([
       metadata["current-snapshot-id"] ?? null,
       metadata["last-sequence-number"],
-      metadata.refs,
+      Object.keys(before.refs).map((name) => metadata.refs[name] ?? null),
       metadata.snapshots,
     ]);
-  const kept = new Set(columnsOf(after));
-  return snapshotsOf(before) !== snapshotsOf(after) || columnsOf(before).some((column) => !kept.has(column));
+  return (
+    snapshotsOf(before) !== snapshotsOf(after) ||
+    !keepsColumns(currentSchema(before).fields, currentSchema(after).fields)
+  );
 }
 
-function columnsOf({ schemas, "current-schema-id": current }: TableMetadata): readonly string[] {
-  const fields = schemas.find((schema) => schema["schema-id"] === current)?.fields ?? [];
-  return fields.map(({ id, type }) => printJson([id, type]));
+function keepsColumns(before: readonly Column[], after: readonly Column[]): boolean {
+  const types = new Map(after.map(({ id, type }) => [id, type]));
+  return before.every(({ id, type }) => {
+    const kept = types.get(id);
+    return kept !== undefined && isPromotion(type, kept) && keepsColumns(childColumnsOf(type), childColumnsOf(kept));
+  });
 }

@@ -71,7 +71,8 @@ function kindOf(type: ColumnType): string {
   return typeof type === "string" ? type : type.type;
 }
 
-function isPromotion(from: ColumnType, to: ColumnType): boolean {
+/** Of nested types, only the kinds are compared. */
+export function isPromotion(from: ColumnType, to: ColumnType): boolean {
   if (from === to) return true;
   if (typeof from !== "string" || typeof to !== "string") return kindOf(from) === kindOf(to);
   // Engines differ in the spaces of a decimal's type.
