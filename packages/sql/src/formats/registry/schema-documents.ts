@@ -13,7 +13,7 @@ import {
 import { parseExactJson } from "@samsa/values";
 import type { DecodedDocument } from "../documents.ts";
 import type { RegistryFormatName } from "../row-format.ts";
-import type { SchemaRegistry } from "./schema-registry.ts";
+import { RegistryUnavailable, type SchemaRegistry } from "./schema-registry.ts";
 
 export const schemaTypesByFormat: Readonly<Record<RegistryFormatName, SchemaType>> = {
   AVRO: "AVRO",
@@ -67,6 +67,7 @@ export async function tryDecodeWithRegistry(
   registry: SchemaRegistry,
   bytes: Buffer,
   origin: RecordOrigin | undefined,
+  { rejectsIfUnavailable = false }: { readonly rejectsIfUnavailable?: boolean } = {},
 ): Promise<(DecodedDocument & { readonly format: RegistryFormatName }) | undefined> {
   try {
     const { key } = readSchemaPrefix(bytes, origin);
@@ -74,7 +75,8 @@ export async function tryDecodeWithRegistry(
     if (key === 0) return undefined;
     const format = formatOfSchema(await registry.fetch(key));
     return { ...decodeWithRegistrySchema(registry, bytes, origin), format };
-  } catch {
+  } catch (error) {
+    if (rejectsIfUnavailable && error instanceof RegistryUnavailable) throw error;
     return undefined;
   }
 }

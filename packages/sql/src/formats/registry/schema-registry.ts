@@ -1,12 +1,17 @@
 /** What streams and tables need from a schema registry, and its implementation by HTTP. */
 import { loggerFromOptions } from "@samsa/client/internals";
-import type { Logger, World } from "@samsa/env";
+import { type Clock, type Logger, messageOf, type World } from "@samsa/env";
 import { RegistryApi, RegistryError, type RegistryOptions, resolveRegistryOptions } from "@samsa/registry/api";
 import type { SchemaSource } from "@samsa/registry/schemas";
 import { SchemaStore, type StoredSchema } from "@samsa/registry/values";
 
 /** A schema's id, or its GUID. */
 export type SchemaIdOrGuid = number | string;
+
+/** The registry has not said whether a schema exists. */
+export class RegistryUnavailable extends Error {
+  override readonly name = "RegistryUnavailable";
+}
 
 /** Everything throws or rejects if the server has no registry. */
 export interface SchemaRegistry {
@@ -15,7 +20,7 @@ export interface SchemaRegistry {
   load(key: SchemaIdOrGuid): Promise<unknown> | undefined;
   /** Throws the reason if the schema is not loaded. */
   get(key: SchemaIdOrGuid): StoredSchema;
-  /** Rejects if there is no such schema, or after the timeout. */
+  /** Rejects if there is no such schema, or with RegistryUnavailable. */
   fetch(key: SchemaIdOrGuid): Promise<StoredSchema>;
   /** Undefined if the subject does not exist. */
   latest(subject: string): Promise<StoredSchema | undefined>;
@@ -28,14 +33,19 @@ export interface SchemaRegistry {
   delete(subject: string): Promise<void>;
 }
 
+/** How long `fetch` waits after the timeout for the last request, whose error has the reason. */
+const lastRequestMs = 10_000;
+
 export class RemoteRegistry implements SchemaRegistry {
   /** Undefined if this server has no registry. Its streams and tables are known all the same. */
   readonly #client: { readonly api: RegistryApi; readonly store: SchemaStore } | undefined;
+  readonly #clock: Clock;
 
   constructor(
     options: RegistryOptions | undefined,
     { world, logger }: { readonly world: World; readonly logger: Logger },
   ) {
+    this.#clock = world.clock;
     if (options === undefined) return;
     const log = loggerFromOptions({ logger });
     const api = new RegistryApi(world, log, resolveRegistryOptions(options, log));
@@ -56,7 +66,15 @@ export class RemoteRegistry implements SchemaRegistry {
 
   async fetch(key: SchemaIdOrGuid): Promise<StoredSchema> {
     const { api, store } = this.#connected();
-    await store.load(key, { forMs: api.timeoutMs });
+    const loading = store.load(key, { forMs: api.timeoutMs });
+    if (loading === undefined) return store.get(key);
+    // A query may have started the request, which then has no timeout.
+    await new Promise<void>((resolve, reject) => {
+      const timer = this.#clock.setTimer(api.timeoutMs + lastRequestMs, () =>
+        reject(new Error("the schema registry does not respond")),
+      );
+      void loading.then(resolve, reject).finally(() => timer.cancel());
+    }).catch((cause: unknown) => throwUnavailable(key, cause));
     return store.get(key);
   }
 
@@ -79,7 +97,9 @@ export class RemoteRegistry implements SchemaRegistry {
   }
 
   async subjectsOf(id: number): Promise<readonly string[]> {
-    const subjects = await this.#request("GET", `/schemas/ids/${id}/subjects?deleted=true`).catch(ignoreMissing);
+    const subjects = await this.#request("GET", `/schemas/ids/${id}/subjects?deleted=true`)
+      .catch(ignoreMissing)
+      .catch((cause: unknown) => throwUnavailable(id, cause));
     return (subjects ?? []) as readonly string[];
   }
 
@@ -96,6 +116,10 @@ export class RemoteRegistry implements SchemaRegistry {
     if (this.#client !== undefined) return this.#client;
     throw new Error("This server has no schema registry. Start it with --registry.");
   }
+}
+
+function throwUnavailable(key: SchemaIdOrGuid, cause: unknown): never {
+  throw new RegistryUnavailable(`The schema ${key} cannot be fetched: ${messageOf(cause)}`, { cause });
 }
 
 function ignoreMissing(error: unknown): undefined {

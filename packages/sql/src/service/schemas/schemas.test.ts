@@ -332,3 +332,16 @@ test("a SQL server that lacks a user-defined overload does not fall back to the 
     /Statement 2 cannot be executed here: The user-defined function SQRT\(INT\w*\) does not exist/,
   );
 });
+
+test("CREATE infers no key format while the registry is unavailable, and PRINT still shows the records", async () => {
+  await db.run`CREATE STREAM longs (id BIGINT KEY, n INT)
+    WITH (KAFKA_TOPIC = 'longs', PARTITIONS = 1, KEY_FORMAT = 'AVRO', VALUE_FORMAT = 'JSON');`;
+  await db.run`INSERT INTO longs VALUES (10000, 1);`;
+  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "outage" };
+  await using other = await openSql({ ...options, registry: { url: `${url}/gone` } });
+  await assert.rejects(
+    other.run`CREATE STREAM longs (id BIGINT KEY) WITH (KAFKA_TOPIC = 'longs');`,
+    /cannot be fetched/,
+  );
+  assert.match((await Array.fromAsync(other.print("longs", { from: "earliest", limit: 1 }))).join(), /"N":1/);
+});

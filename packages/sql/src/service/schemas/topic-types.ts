@@ -116,9 +116,10 @@ export class TopicTypeDetector {
     const [registry, { newest }, { name, schemaId }] = [this.#registry, this, given];
     if (name === undefined && !registry.isConfigured) return undefined;
     const bytes = newest?.[part] ?? undefined;
-    const document =
-      bytes && (await tryDecodeWithRegistry(registry, bytes, recordOriginFromHeaders(part, newest?.headers ?? [])));
     const isOfRecord = name === undefined && newest !== undefined && schemaId === undefined;
+    const origin = recordOriginFromHeaders(part, newest?.headers ?? []);
+    const document =
+      bytes && (await tryDecodeWithRegistry(registry, bytes, origin, { rejectsIfUnavailable: isOfRecord }));
     if (isOfRecord && document?.format !== "PROTOBUF") return document;
     const subjectName = `${this.#topic}-${part}`;
     const stored = await (schemaId === undefined ? registry.latest(subjectName) : registry.fetch(schemaId));
