@@ -5,7 +5,8 @@ import { isPlainObject, parseExactJson, type Type, typeOfConnectLogicalName, wit
 import type { SqlValue } from "../values/sql-value.ts";
 import { runWithExactNumbers } from "./json-digits.ts";
 import { type JsonReaderOptions, jsonFieldsReader, jsonValueReader } from "./json-readers.ts";
-import type { FormatColumn } from "./row-format.ts";
+import type { FormatColumn, FormatReadOptions } from "./row-format.ts";
+import { createTypeChangeDetector } from "./typed/changed-types.ts";
 import { valueTypeOfSqlType } from "./typed/sql-types.ts";
 import { createValueLossCheck } from "./typed/typed-check.ts";
 import { type ColumnsReader, typedColumnsReader, typedValueReader } from "./typed/typed-readers.ts";
@@ -52,6 +53,21 @@ export function withColumnEncodings(
   return schema?.withEncodings?.(valueTypeOfSqlType(single ?? { kind: "STRUCT", fields: columns })) ?? schema;
 }
 
+/** The returned function gets the type of each record's schema. */
+export function createTypeChangeReporter(
+  columns: readonly FormatColumn[],
+  isWrapped: boolean,
+  { written, report }: FormatReadOptions,
+): (type: Type | undefined) => void {
+  const detect = createTypeChangeDetector(columns, isWrapped);
+  const changesOf = memoizeByType((type) =>
+    detect(withHeaderTypes(withColumnEncodings(type, columns, isWrapped), written)),
+  );
+  return (type) => {
+    if (type !== undefined && report !== undefined) for (const change of changesOf(type)) report(change);
+  };
+}
+
 /** `options.written` is the type in the header. The returned function throws if a value does not fit. */
 export function createDocumentRowReader(
   columns: readonly FormatColumn[],
@@ -90,7 +106,9 @@ export function createDocumentRowReader(
       check(plain, row.slice(from, from + columns.length));
     };
   });
+  const reportChanges = createTypeChangeReporter(columns, isWrapped, options);
   return ({ plain, type, isJson, replacedText }, row, from) => {
+    reportChanges(type);
     if (replacedText !== undefined) options.report?.(invalidUtf8Warning(replacedText));
     (isJson ? ofJson : ofSchema)(type)(plain, row, from);
   };

@@ -11,6 +11,7 @@ import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import {
   createDocumentRowReader,
+  createTypeChangeReporter,
   type DecodedDocument,
   memoizeByType,
   withColumnEncodings,
@@ -126,9 +127,12 @@ export class RegistrySubject {
         return undefined;
       }
     };
+    const reportChanges = createTypeChangeReporter(columns, isWrapped, options);
     return (bytes, row, from, origin) => {
       const { key, rest, data } = readSchemaPrefix(bytes, origin);
-      formatFor(typeOf(key)).decode(data ?? rest, row, from);
+      const type = typeOf(key);
+      reportChanges(type);
+      formatFor(type).decode(data ?? rest, row, from);
     };
   }
 }

@@ -1,0 +1,56 @@
+/** Finds fields whose new type gives the same data another meaning in their column. Each type alone is valid there. */
+import type { AnnotatedType } from "@samsa/registry/types";
+import type { SqlType, StructField } from "../../values/sql-type.ts";
+import { matchFieldsToColumns, namesBranches } from "./aligned-types.ts";
+import { joinFieldPath } from "./unread-fields.ts";
+
+/** The returned function gets each schema once, and returns the reports for its records. */
+export function createTypeChangeDetector(
+  columns: readonly StructField[],
+  isWrapped: boolean,
+): (written: AnnotatedType | undefined) => readonly string[] {
+  const single = isWrapped ? undefined : columns[0];
+  const whole: SqlType = single?.type ?? { kind: "STRUCT", fields: columns };
+  const firstMeanings = new Map<string, string>();
+  return (written) => {
+    const meanings = meaningsByPath(written, whole, single ? joinFieldPath("", single.name) : "");
+    return [...Map.groupBy(meanings, ([path]) => path)].flatMap(([path, branches]) => {
+      const meaning = [...new Set(branches.map(([, each]) => each))].sort().join(" or ");
+      const first = firstMeanings.get(path) ?? meaning;
+      firstMeanings.set(path, first);
+      return first === meaning ? [] : [`The field of ${path} has changed from ${first} to ${meaning}.`];
+    });
+  };
+}
+
+function meaningsByPath(type: AnnotatedType | undefined, column: SqlType, path: string): [string, string][] {
+  if (type === undefined) return [];
+  if (type.kind === "union" && !namesBranches(column, type))
+    return type.branches.flatMap((branch) => meaningsByPath(branch.type, column, path));
+  if (type.kind === "list" && column.kind === "ARRAY") return meaningsByPath(type.items, column.items, `${path}[]`);
+  if (type.kind === "map" && column.kind === "MAP") return meaningsByPath(type.values, column.values, `${path}[]`);
+  if ((type.kind === "struct" || type.kind === "union") && column.kind === "STRUCT") {
+    const fields = matchFieldsToColumns(type.kind === "struct" ? type.fields : type.branches, column.fields);
+    return column.fields.flatMap((own, at) =>
+      meaningsByPath(fields[at]?.type, own.type, joinFieldPath(path, own.name)),
+    );
+  }
+  const meaning = meaningOf(type, column);
+  return meaning === undefined ? [] : [[path, meaning]];
+}
+
+const units = { 3: "milliseconds", 6: "microseconds", 9: "nanoseconds" } as const;
+
+/** Undefined if the type agrees with all others. */
+function meaningOf(type: AnnotatedType, { kind }: SqlType): string | undefined {
+  if (kind === "VARCHAR" || kind === "BYTES") {
+    if (type.kind === "bytes") return kind === "BYTES" ? "bytes" : "bytes (read as base64)";
+    if (type.kind === "string") return kind === "VARCHAR" ? "a string" : "a string (read as base64)";
+    return undefined;
+  }
+  const isTime = kind === "TIME" || kind === "TIMESTAMP";
+  if (isTime && /int|float|json/.test(type.kind)) return "a number (read as milliseconds)";
+  if (!("digits" in type) || type.encoding === "text") return undefined;
+  if (!isTime) return units[type.digits];
+  return type.digits > 3 ? "a time finer than milliseconds" : undefined;
+}

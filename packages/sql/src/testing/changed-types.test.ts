@@ -1,0 +1,61 @@
+/** A field whose new type gives the same data another meaning in its column is reported. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { executeStatements, openTestService } from "./open-test-service.ts";
+import { avroRecordSchema, registerTestSerializer } from "./schema-records.ts";
+
+/** Each schema has the field `v`. The name makes it a new version. */
+const schemas = {
+  AVRO: (v: unknown, name: string) => avroRecordSchema({ v }, name),
+  PROTOBUF: (v: unknown, name: string) => `syntax = "proto3"; message ${name} { ${v} v = 1; }`,
+  JSON_SR: (v: unknown, title: string) => ({ title, type: "object", properties: { v } }),
+};
+
+type Version = readonly [type: unknown, plain: unknown];
+
+const text: Version = ["string", "abcd"];
+const bytes: Version = ["bytes", Buffer.from("abcd")];
+const either: Version = [["string", "bytes"], "abcd"];
+const long: Version = ["long", 1000];
+const timestamp = (unit: string): Version => [{ type: "long", logicalType: `timestamp-${unit}` }, 1000];
+const integer = (title?: string): Version => [{ type: "integer", title }, 1000];
+const nested = ([values, k]: Version): Version => [avroRecordSchema({ m: { type: "map", values } }), { m: { k } }];
+const repeated = ([type, plain]: Version): Version => [`repeated ${type}`, [plain]];
+
+const changes: [format: keyof typeof schemas, column: string, change: string, Version[], isReported: boolean][] = [
+  ["AVRO", "VARCHAR", "string to bytes", [text, bytes], true],
+  ["AVRO", "BYTES", "bytes to string", [bytes, text], true],
+  ["AVRO", "VARCHAR", "string to a union with bytes", [text, either], true],
+  ["AVRO", "STRUCT<m MAP<VARCHAR, VARCHAR>>", "string to bytes", [text, bytes].map(nested), true],
+  ["PROTOBUF", "ARRAY<VARCHAR>", "string to bytes", [text, bytes].map(repeated), true],
+  ["AVRO", "TIMESTAMP", "microseconds to long", [timestamp("micros"), long], true],
+  ["AVRO", "TIMESTAMP", "long to microseconds", [long, timestamp("micros")], true],
+  ["AVRO", "BIGINT", "milliseconds to microseconds", ["millis", "micros"].map(timestamp), true],
+  ["JSON_SR", "TIMESTAMP", "microseconds to integer", [integer("io.debezium.time.MicroTimestamp"), integer()], true],
+  ["AVRO", "VARCHAR", "bytes to bytes", [bytes, bytes], false],
+  ["AVRO", "VARCHAR", "a union to its other order", [either, [["bytes", "string"], "abcd"]], false],
+  ["AVRO", "TIMESTAMP", "milliseconds to long", [timestamp("millis"), long], false],
+  ["AVRO", "TIMESTAMP", "milliseconds to microseconds", ["millis", "micros"].map(timestamp), false],
+  ["AVRO", "BIGINT", "long to microseconds", [long, timestamp("micros")], false],
+];
+
+for (const [format, column, change, versions, isReported] of changes)
+  test(`${column} over ${format} keeps its rows from ${change}, ${isReported ? "with" : "without"} a report`, async (context) => {
+    for (const envelope of ["", ", ENVELOPE = 'UNWRAPPED'"]) {
+      const service = openTestService();
+      context.after(() => service.close());
+      await executeStatements(
+        service,
+        `CREATE STREAM t (v ${column}) WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, VALUE_FORMAT = '${format}'${envelope});
+        CREATE STREAM copy WITH (VALUE_FORMAT = 'JSON') AS SELECT * FROM t;`,
+      );
+      for (const [index, [type, v]] of versions.entries()) {
+        const schema = schemas[format](type, `V${index}`);
+        const write = await registerTestSerializer(service, "t-value", format === "JSON_SR" ? "JSON" : format, schema);
+        service.write("t", { key: null, value: write({ v }), timestamp: 0 });
+      }
+      assert.equal(service.records("COPY").length, 2);
+      const reasons = service.problems.map(({ reason }) => reason).join();
+      assert.match(reasons, isReported ? /^The field of `V`\S* has changed from/ : /^$/);
+    }
+  });
