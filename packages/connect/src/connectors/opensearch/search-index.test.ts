@@ -26,3 +26,22 @@ test("unchanged large decimals are decoded once, whether they come from the inde
   assert.deepEqual(await written("same", "same"), ["1234"]);
   assert.deepEqual(await written(["Bw=="], "same"), ["7"]);
 });
+
+test("an index that is deleted while the sink runs gets the types of its fields again", async () => {
+  let [properties, nowMs] = [{}, 0];
+  const api = {
+    mapping: async () => ({ properties }),
+    setMeta: async () => {},
+    addFields: async (_: string, added: object) => void Object.assign(properties, added),
+  };
+  const admin = () => ({ topics: { describe: async () => [{ partitions: [0] }] } });
+  const context = { kafka: { admin }, clock: { monotonicMs: () => nowMs } };
+  const index = new OpenSearchIndex("orders", api as never, context as never);
+  const row = new Map([["price", { value: 3, type: { kind: "float64" } }]]);
+  for (nowMs of [0, 60_000]) {
+    properties = {};
+    await index.generationOf({ originalTopic: "orders", topicId: "id" } as never);
+    await index.addFields([{ change: { row }, document: { price: 3 } } as never]);
+    assert.deepEqual(Object.keys(properties), ["price"]);
+  }
+});

@@ -107,6 +107,8 @@ export class OpenSearchIndex {
   readonly #warnOnce: (text: string) => void;
   /** The mappings of the fields that were written; undefined for those that are left to the server. */
   readonly #fields = new Map<string, unknown>();
+  /** The index was found without fields, as after its deletion. */
+  #hasNoFields = false;
 
   constructor(name: string, api: OpenSearchApi, context: Context) {
     this.name = name;
@@ -122,6 +124,7 @@ export class OpenSearchIndex {
     if (cached?.topicId === topicId && nowMs - this.#readMs < metaAgeMsMax) return cached.number;
     const { _meta: meta = {}, properties = {}, isOfSeveral = false } = await this.#mapping();
     this.#isAliasOfSeveral = isOfSeveral;
+    this.#hasNoFields = Object.keys(properties).length === 0;
     const generations = generationsIn(meta);
     const known = generations[topic] ?? cached;
     const isSame = known?.topicId === topicId;
@@ -264,6 +267,8 @@ export class OpenSearchIndex {
 
   /** Gives new fields the types of their columns. The server would guess them from the first values. */
   async addFields(writes: readonly RowDocumentWrite[]): Promise<void> {
+    if (this.#hasNoFields) this.#fields.clear();
+    this.#hasNoFields = false;
     const types = new Map<string, DocumentFields | undefined>();
     for (const { change, document } of writes) {
       for (const [field, column] of change.row ?? []) {
