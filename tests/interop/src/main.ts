@@ -142,6 +142,7 @@ const suites: readonly Suite[] = [
   { name: "postgresql-targets", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "postgresql-column-types", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "restored-directory", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"] },
+  { name: "restored-targets", needs: ["postgres-server", "redis"], brokers: ["samsa"] },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
   {
     name: "long-unknown-responses",

@@ -141,6 +141,7 @@ export const postgresqlSink = sink({
       needsFingerprints: true,
       write: (records) => write(sql, records, { offsets, writers, tables, isReplica, decodesKeys }),
       offsets: (partitions) => offsets.read(sql, partitions),
+      onRevoked: (partitions) => offsets.forget(partitions),
       close: () => sql.end({ timeout: 0 }),
     };
   },
@@ -152,6 +153,7 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
     await sql.begin(async (transaction) => {
       const moneyScale = await configureTransaction(transaction);
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
+      await offsets.requireAcknowledged(transaction);
       const unwritten = await offsets.unwritten(transaction, records);
       const changes = unwritten.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
       for (const [table, ofTable] of tables.group(withTruncatedColumnNames(changes))) {
@@ -160,6 +162,7 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
       }
       await offsets.store(transaction, records);
     });
+    offsets.onCommitted(records);
   } catch (error) {
     // Tables may have changed, and what this transaction created is gone.
     tables.forget();

@@ -42,6 +42,8 @@ export class SinkOffsetsTable {
   readonly #connector: string;
   readonly #topics: SinkTopicAccess;
   readonly #report: (problem: string) => void;
+  /** The offsets that the database is known to have had, by "topic-partition". */
+  readonly #acknowledged = new Map<string, number>();
 
   constructor(connector: string, topics: SinkTopicAccess, report: (problem: string) => void) {
     this.#connector = connector;
@@ -77,13 +79,42 @@ export class SinkOffsetsTable {
       );
       if (isCommitted || !(await this.#resetIfLost(sql, each))) valid.push(each);
     }
+    for (const { topic, partition, offset } of valid) this.#acknowledged.set(`${topic}-${partition}`, offset);
     return valid;
+  }
+
+  onCommitted(records: readonly SinkRecord[]): void {
+    for (const { originalTopic, partition, offset } of records)
+      this.#acknowledged.set(`${originalTopic}-${partition}`, offset + 1);
+  }
+
+  forget(partitions: readonly Omit<PartitionOffset, "offset">[]): void {
+    for (const { topic, partition } of partitions) this.#acknowledged.delete(`${topic}-${partition}`);
+  }
+
+  /** The client reconnects without an error, also to a server that has lost commits. A restarted task repeats them. */
+  async requireAcknowledged(sql: ISql): Promise<void> {
+    const rows = await sql.unsafe<PartitionOffset[]>(
+      `SELECT topic, partition, next_offset::float8 AS offset FROM ${table} WHERE connector = $1 AND partition >= 0`,
+      [this.#connector],
+    );
+    const stored = new Map(rows.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
+    const missing = [...this.#acknowledged.keys()].filter((name) => !stored.has(name));
+    for (const name of missing) this.#acknowledged.delete(name);
+    if (missing.length > 0)
+      this.#report(
+        `The database has lost the offset of ${missing.join(", ")}, as after a failover or a restore, so its tables may lack rows. Stop the connector, reset the offsets of these partitions, and resume it.`,
+      );
+    for (const [name, offset] of this.#acknowledged)
+      if ((stored.get(name) ?? 0) < offset)
+        throw new Error(`The database has lost committed records of ${name}. They are written again.`);
   }
 
   async #resetIfLost(sql: ISql, stored: StoredSinkOffset): Promise<boolean> {
     if (!(await isLastRecordLost(this.#topics, stored))) return false;
     await this.#topics.confirmOwnership();
     this.#report(lostRecordWarning(stored));
+    this.forget([stored]);
     await sql.unsafe(
       `UPDATE ${table} SET next_offset = 0 WHERE connector = $1 AND topic = $2 AND partition = $3 AND next_offset = $4`,
       [this.#connector, stored.topic, stored.partition, stored.offset],

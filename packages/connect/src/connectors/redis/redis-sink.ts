@@ -62,12 +62,17 @@ type Context = SinkContext<typeof definitions>;
 /** Their values are read together, and can be large. */
 const scannedKeys = 200;
 
+/** The server's `run_id` by the signal of a task, which stays the same when the task starts again after an error. */
+const serverRunIds = new WeakMap<AbortSignal, string>();
+
 export const redisSink = sink({
   config: definitions,
   doc: "Keeps rows in Redis, a key for each.",
   async open(context) {
     const redis = await connect(context);
     const writer = new RedisWriter(redis, context);
+    redis.on("ready", () => void writer.reportRestart());
+    await writer.reportRestart();
     return { write: (records) => writer.write(records), close: () => redis.disconnect() };
   },
 });
@@ -129,6 +134,19 @@ class RedisWriter {
       } else rows.push(...named(change, format));
     }
     await this.#writeRows(rows);
+  }
+
+  /** Does nothing if the user may not use INFO. */
+  async reportRestart(): Promise<void> {
+    const info = await this.#redis.info().catch(() => "");
+    const runId = /^run_id:(\w+)/m.exec(info)?.[1];
+    if (runId === undefined) return;
+    const { signal } = this.#context;
+    if ((serverRunIds.get(signal) ?? runId) !== runId && !info.includes("aof_enabled:1"))
+      this.#report(
+        "Redis has restarted or failed over without an append-only file, so it may have lost changes. To write them again, stop the connector, reset its offsets, and resume it.",
+      );
+    serverRunIds.set(signal, runId);
   }
 
   async #writeRows(changes: readonly ChangeWithRowName[]): Promise<void> {
