@@ -451,6 +451,17 @@ const cases: Cases = {
     }
   },
 
+  async "after a reset of the offsets, the binlog source's status names the topic of a dropped table"(services) {
+    const shop = await Shop.create(services, "orphan", `${keyed("t", 1)} CREATE TABLE u (id int PRIMARY KEY)`);
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.stop();
+    await shop.sql.query("DROP TABLE t");
+    await shop.request("DELETE", "offsets");
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/orphan.t has earlier records, but no table/);
+  },
+
   async "the binlog source's status names a table that returns to the include list"(services) {
     const shop = await Shop.create(services, "back", keyed("t", 1) + keyed("u", 1));
     await shop.add({ "table.include.list": "back.t" });

@@ -36,6 +36,30 @@ cases.set("without snapshots, the status names a table that was altered after it
   await shop.untilStatus(/records of public.items may be outdated/);
 });
 
+for (const added of ["TABLE items", "TABLES IN SCHEMA public", undefined]) {
+  cases.set(
+    `the status names a table that ${added ? `ADD ${added}` : "the connector"} publishes after the slot's start`,
+    async (create) => {
+      const shop = await create(`${items}; CREATE PUBLICATION own`);
+      for (const statement of [createSlot, "INSERT INTO items VALUES (2)"]) await shop.sql.unsafe(statement);
+      if (added) await shop.sql.unsafe(`ALTER PUBLICATION own ADD ${added}`);
+      await shop.configure({ "snapshot.mode": "no_data", "publication.name": "own" });
+      await shop.untilStatus(/public.items was added to the publication/);
+    },
+  );
+}
+
+cases.set("after a reset of the offsets, the status names the topic of a dropped table", async (create) => {
+  const shop = await create(`${items}; CREATE TABLE others (id int PRIMARY KEY)`);
+  await shop.configure();
+  await shop.operations("items", "r1");
+  await shop.stop();
+  await shop.sql.unsafe("DROP TABLE items");
+  await shop.request("DELETE", "/offsets");
+  await shop.request("PUT", "/resume");
+  await shop.untilStatus(/public.items has earlier records, but no table/);
+});
+
 for (const isChanged of [true, false]) {
   cases.set(
     `a publication that is newer than the slot is ${isChanged ? "reported after a" : "not reported without an earlier"} change`,

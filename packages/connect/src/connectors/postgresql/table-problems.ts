@@ -56,7 +56,10 @@ export const generatedWithoutKeyWarning = (table: TableName, columns: string): s
   `The generated columns ${columns} of ${formatTableName(table)} are left out, because the table has no key. Add a primary key, or list them in column.exclude.list.`;
 
 export const alteredSinceSlotWarning = (table: TableName): string =>
-  `The records of ${formatTableName(table)} may be outdated, because the replication slot is older than a change of its columns. Read it with samsa connect snapshot.`;
+  `The records of ${formatTableName(table)} may be outdated, because its columns were altered. If that was after the start of the replication slot, read it with samsa connect snapshot.`;
+
+export const publishedSinceSlotWarning = (table: TableName): string =>
+  `${formatTableName(table)} was added to the publication. If that was after the start of the replication slot, the changes in between are missing, so read it with samsa connect snapshot.`;
 
 export const missingPublicationWarning = (publication: string): string =>
   `PostgreSQL has skipped changes that were made while the publication ${publication} did not exist. Read the tables with samsa connect snapshot.`;

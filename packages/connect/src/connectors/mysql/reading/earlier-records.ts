@@ -3,6 +3,7 @@ import {
   differentDebeziumKeysWarning,
   earlierRecordsWarning,
   tableTopicsHaveRecords,
+  topicWithoutTableWarnings,
 } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import type { TableName } from "../binlog/statements.ts";
@@ -12,6 +13,15 @@ import type { MysqlSourceRun } from "./source-run.ts";
 
 /** For a start without offsets. */
 export async function reportEarlierRecords(reading: MysqlSourceRun, tables: readonly TableName[]): Promise<void> {
+  const dropped = await topicWithoutTableWarnings(reading.context, {
+    prefix: reading.shapeSettings.prefix,
+    schemas: (await reading.database.query("SELECT SCHEMA_NAME FROM information_schema.SCHEMATA")).map((row) =>
+      String(row.SCHEMA_NAME),
+    ),
+    tables: tables.map(fullTableName),
+    isRead: (database, table) => reading.isRead({ database, table }),
+  });
+  for (const text of dropped) reading.status.addDifference(text);
   for (const table of tables) {
     if (!(await keepsEarlierRows(reading, table))) continue;
     reading.status.addDifference(

@@ -146,6 +146,23 @@ export class Publication {
     );
   }
 
+  /** Omits the tables that it was created with. A slot can take its `catalog_xmin` from an older slot, so more can be found. */
+  async findAddedSinceSlot(tables: readonly PostgresTableInfo[], slot: string): Promise<PostgresTableInfo[]> {
+    // Unlike pg_publication_namespace, pg_depend exists in all versions. Each entry depends on its publication and its target.
+    const rows = await this.#database.query<{ id: number }>(
+      `SELECT target.refobjid::int8::float8 AS id FROM pg_replication_slots, pg_publication p
+         JOIN pg_depend entry ON refclassid = p.tableoid AND refobjid = p.oid JOIN pg_depend target USING (classid, objid)
+        WHERE pubname = $1 AND slot_name = $2 AND entry.xmin <> p.xmin AND age(entry.xmin) BETWEEN 0 AND age(catalog_xmin)`,
+      [this.name, slot],
+    );
+    const added = new Set(rows.map(({ id }) => id));
+    return tables.filter((table) =>
+      [table, ...table.partitions.flatMap(({ ancestors }) => ancestors)].some(
+        ({ id, schemaId }) => added.has(id) || added.has(schemaId),
+      ),
+    );
+  }
+
   async isCreatedBy(connector: string): Promise<boolean> {
     const found = await this.#database.query(
       "SELECT FROM pg_publication WHERE pubname = $1 AND obj_description(oid, 'pg_publication') = $2",

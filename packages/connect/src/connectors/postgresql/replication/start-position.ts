@@ -1,6 +1,6 @@
 /** Finds the position at which the replication stream starts, and checks that the slot still has its changes. */
 import { ConfigurationRefused, type SourceContext } from "../../../connector/index.ts";
-import { differentDebeziumKeysWarning } from "../../debezium/earlier-rows.ts";
+import { differentDebeziumKeysWarning, topicWithoutTableWarnings } from "../../debezium/earlier-rows.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
 import { formatTableName, listDifferentDebeziumKeys, listTables } from "../catalog/table-catalog.ts";
 import { findTablesAlteredSinceSlot } from "../catalog/type-catalog.ts";
@@ -12,8 +12,13 @@ import {
   type PostgresSourcePosition,
   sourceOffsetToWalPosition,
 } from "../position.ts";
-import { capturedTableFilter, type postgresSettingDefinitions } from "../settings.ts";
-import { alteredSinceSlotWarning, replicaIdentityProblem, unpublishableTableProblem } from "../table-problems.ts";
+import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
+import {
+  alteredSinceSlotWarning,
+  publishedSinceSlotWarning,
+  replicaIdentityProblem,
+  unpublishableTableProblem,
+} from "../table-problems.ts";
 import { type Publication, waitForRunningTransactions } from "./publication.ts";
 import type { ReplicationSlot } from "./slot.ts";
 
@@ -98,9 +103,10 @@ export async function migrationWarnings(
 
 /** Prepares the publication and the slot. Unless a snapshot replaces them, the changes in an existing slot are read. */
 export async function prepareInitialPosition(
-  { config: settings, name, sleep }: Context,
+  context: Context,
   { database, publication, slot, user }: ReplicationContext,
 ): Promise<{ readonly position: PostgresSourcePosition; readonly warnings: readonly string[] }> {
+  const { config: settings, name, sleep } = context;
   const state = await slot.state();
   if (state?.isActive) {
     throw new Error(
@@ -108,7 +114,15 @@ export async function prepareInitialPosition(
     );
   }
   const published = await publication.state();
-  const tables = (await listTables(database)).filter(capturedTableFilter(settings));
+  const isRead = capturedTableFilter(settings);
+  const tables = (await listTables(database)).filter(isRead);
+  const schemas = await database.query<{ nspname: string }>("SELECT nspname FROM pg_namespace");
+  const dropped = await topicWithoutTableWarnings(context, {
+    prefix: topicPrefixOf(settings, name),
+    schemas: schemas.map(({ nspname }) => nspname),
+    tables: tables.flatMap((table) => [table, ...table.partitions]).map(formatTableName),
+    isRead: (schema, table) => isRead({ schema, table }),
+  });
   if (published === undefined) await publication.create(name, tables);
   const missing = tables
     .filter((table) => published?.of(table) === undefined)
@@ -123,14 +137,17 @@ export async function prepareInitialPosition(
   if (state?.isLost) await slot.drop(name, sleep);
   const startAt = (lsn: bigint, warnings: readonly string[] = []) => ({
     position: { lsn, partial: undefined, unfinished: [] },
-    warnings,
+    warnings: [...dropped, ...warnings],
   });
   if (state === undefined) return startAt(await slot.create());
   const needsChanges = !settings["snapshot.mode"].startsWith("initial");
   if (needsChanges && !state.isLost && published !== undefined && (await slot.canDecode(publication.name))) {
     const ids = tables.map(({ id }) => id);
     const altered = await findTablesAlteredSinceSlot(database, ids, slot.name);
-    return startAt(state.confirmedLsn, tables.filter(({ id }) => altered.has(id)).map(alteredSinceSlotWarning));
+    return startAt(state.confirmedLsn, [
+      ...tables.filter(({ id }) => altered.has(id)).map(alteredSinceSlotWarning),
+      ...(await publication.findAddedSinceSlot(tables, slot.name)).map(publishedSinceSlotWarning),
+    ]);
   }
   const warning = `The earlier changes in the replication slot ${slot.name} were skipped, because it is ${state.isLost ? "invalidated" : "older than the publication"}. Read the tables with samsa connect snapshot.`;
   return startAt(await (state.isLost ? slot.create() : slot.advance()), needsChanges ? [warning] : []);
