@@ -42,7 +42,8 @@ export class ConnectorTasks {
   readonly #reports = new Map<number, ConnectorOrTaskStatus>();
   /** What the tasks were started for. */
   #current: ConfiguredConnector | undefined;
-  #own: readonly number[] = [];
+  /** The tasks of every assignment since the last change began. */
+  #assigned = new Set<number>();
   #isStale = false;
   #isClosed = false;
   #working: Promise<void> | undefined;
@@ -64,6 +65,7 @@ export class ConnectorTasks {
 
   /** The configuration or the assignment has changed, or may have. */
   refresh(): void {
+    for (const task of this.#setup.group.tasksOf(this.#name)) this.#assigned.add(task);
     this.#isStale = true;
     this.#working ??= this.#work().finally(() => {
       this.#working = undefined;
@@ -110,12 +112,12 @@ export class ConnectorTasks {
     const count = requested?.tasks.length ?? 0;
     const own = group.tasksOf(this.#name).filter((task) => task < count);
     const isOther = !isSame(requested, this.#current);
-    const given = this.#own.filter((task) => task < count && !own.includes(task));
+    const given = [...this.#assigned].filter((task) => task < count && !own.includes(task));
+    this.#assigned = new Set(own);
     await this.#stop(
       isOther ? this.running : this.running.filter((task) => !own.includes(task) || !this.#tasks.get(task)?.isOwn()),
     );
     this.#current = requested;
-    this.#own = own;
     for (const task of this.#reports.keys()) if (!own.includes(task)) this.#forget(task, task >= count);
     // Only now may another worker start them.
     if (given.length > 0) group.rebalance();
