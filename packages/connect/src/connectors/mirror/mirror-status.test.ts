@@ -180,6 +180,19 @@ describe("the mirror connector", { concurrency: 4 }, () => {
     assert.deepEqual(await copied("idle-2", 1), ["while stopped"]);
   });
 
+  test("the mirror with auto.offset.reset=latest copies all of a transaction that is open at its start", async (context) => {
+    const { worker, kafka } = clusters.target;
+    await write("open", "old");
+    await using producer = clusters.source.producer({ transactionalId: "open" });
+    await producer.transaction(async (transaction) => {
+      await transaction.send("open", { value: "debit" });
+      await mirror(context, "open", { topics: "open", "consumer.auto.offset.reset": "latest" });
+      await waitUntil(kafka, () => worker.storage.offsets.of("open").length === 1);
+      await transaction.send("open", { value: "credit" });
+    });
+    assert.deepEqual(await copied("open", 1), ["debit"]);
+  });
+
   test("the mirror reports a topic with retention.bytes whose compressed records it copies uncompressed", async (context) => {
     const configs = { "retention.bytes": "1000000" };
     const limited = ["sized-plain", "sized-gzip"].map((name) => ({ name, partitions: 1, configs }));

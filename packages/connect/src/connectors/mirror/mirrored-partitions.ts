@@ -59,6 +59,7 @@ export interface MirroredPartitionsOptions {
 
 export class MirroredPartitions {
   readonly #options: MirroredPartitionsOptions;
+  readonly #isolation: "read_committed" | "read_uncommitted";
   readonly #reader: PartitionReader;
   readonly #replacedLogs: ReplacedLogDetector;
   readonly #copied = new Map<string, MirroredPartition>();
@@ -70,9 +71,10 @@ export class MirroredPartitions {
     this.#options = options;
     const { config } = options.context;
     const isolation = config["source.consumer.isolation.level"] ?? config["consumer.isolation.level"];
+    this.#isolation = isolation.toLowerCase() as "read_committed";
     this.#replacedLogs = new ReplacedLogDetector(options.source.cluster);
     this.#reader = options.source.partitionReader(
-      { isolation: isolation.toLowerCase() as "read_committed" },
+      { isolation: this.#isolation },
       {
         arrived: options.changed,
         outOfRange: (state) => this.#rejected(state),
@@ -113,7 +115,7 @@ export class MirroredPartitions {
       const { records } = source.admin(canStartLater ? { brokerTimeoutMs } : {});
       if (at === undefined) for (const each of partitions) this.#resume(each, each.topicId);
       else
-        for (const found of await records.offsets(partitions, at)) {
+        for (const found of await records.offsets(partitions, at, { isolation: this.#isolation })) {
           if (found.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") continue;
           // It is stored even without records, because the next run may start at the end otherwise.
           if (found.error === undefined)
