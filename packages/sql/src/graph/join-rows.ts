@@ -5,6 +5,7 @@ import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { KeyFormatAndColumns, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "./flow.ts";
 import { evaluateOrLog, type ProcessingLog, type TopologyContext } from "./graph-context.ts";
 import { createKeyConverter, createKeyWriter, isSameFormat } from "./key-writer.ts";
+import { repartitionIfWindowed } from "./read-rows.ts";
 import { serializedKeyType } from "./row-reader.ts";
 import { rekeyStream } from "./row-steps.ts";
 import { hasIrreproducibleKeyBytes } from "./source-keys.ts";
@@ -91,14 +92,17 @@ function keyedAs(
   log: ProcessingLog,
 ): RowStream {
   if (flow.kind === "table") throw new Error("the query plan repartitions a table for a join, which is not supported");
-  if (isKey && isSameFormat(flow.key.format, key.format)) return flow;
+  if (isKey && isSameFormat(flow.key.format, key.format))
+    return flow.partitionedLike === undefined
+      ? { ...flow, stream: repartitionIfWindowed(flow.stream, flow.window) }
+      : flow;
   if (flow.window === undefined) return rekeyStream([on], key, flow, log);
   const translate = createKeyConverter(flow.key, key, (reason) => log({ doing: `partitioning by ${on.text}`, reason }));
   // Records of a stream may have no key, although the type does not show it.
   const stream = flow.stream.rekey((_row, old) => (old && translate?.(old)) as SerializedKey, {
     key: serializedKeyType(flow.window),
   });
-  return { ...flow, key, stream, partitionedLike: undefined };
+  return { ...flow, key, stream: repartitionIfWindowed(stream, flow.window), partitionedLike: undefined };
 }
 
 function tableKeyedAs(key: KeyFormatAndColumns, flow: RowTable, { nameOf, log }: TopologyContext): RowTable {
@@ -109,7 +113,8 @@ function tableKeyedAs(key: KeyFormatAndColumns, flow: RowTable, { nameOf, log }:
   const stream = flow.table
     .toStream()
     .rekey((_row, old) => translate(old) as SerializedKey, { key: serializedKeyType(flow.window) });
-  return { ...flow, key, table: stream.toTable({ store: nameOf("rekeyed-table") }), partitionedLike: undefined };
+  const table = repartitionIfWindowed(stream, flow.window).toTable({ store: nameOf("rekeyed-table") });
+  return { ...flow, key, table, partitionedLike: undefined };
 }
 
 function joinStreams(

@@ -4,7 +4,7 @@ import { keyValueStore, type Stream, type ValueType } from "@samsa/streams";
 import { toBufferView, typesHeaderName } from "@samsa/values";
 import { rowValueType } from "../formats/row-bytes.ts";
 import type { ReadStep } from "../plan/steps.ts";
-import { columnsWithRole, type DataSource } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, type KeyWindow } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import { type RowStreamOrTable, type SerializedKey, tombstoneRow } from "./flow.ts";
@@ -55,7 +55,7 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
     const change = changes.changeOf(record, origin, previous);
     const count = hasOwnKeys ? undefined : context.hashedTopics?.get(source.topic);
     if (count === undefined || typeof change !== "object" || change.key === null) return change;
-    if (murmur2PartitionForKey(toBufferView(keyWithoutWindow(change.key)), count) !== origin?.partition)
+    if (partitionOfKey(change.key, count) !== origin?.partition)
       log({ doing: `joining a record of ${source.topic}`, reason: misplacedKeyWarning });
     return change;
   };
@@ -69,8 +69,22 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
     const reader = createRowReader({ ...source, keyFormat: key.format, envelope: undefined });
     return { kind: "stream", stream, ...keyed, rowOfKey: (recordKey) => reader.read(recordKey, undefined) };
   }
-  const table = stream.toTable({ store: nameOf(`table-${source.name}`) });
+  const partitioned = hasOwnKeys ? repartitionIfWindowed(stream, source.window) : stream;
+  const table = partitioned.toTable({ store: nameOf(`table-${source.name}`) });
   return { kind: "table", table, ...keyed, rows: { view: table.view, rowOf: (_key, row) => row, hasOwnKeys } };
+}
+
+const partitionOfKey = (key: SerializedKey, count: number): number =>
+  murmur2PartitionForKey(toBufferView(keyWithoutWindow(key)), count);
+
+/** Topics have all windows of a key in one partition, but automatic repartitioning would hash the window too. */
+export function repartitionIfWindowed<Value>(
+  stream: Stream<SerializedKey, Value>,
+  window: KeyWindow | undefined,
+): Stream<SerializedKey, Value> {
+  if (window === undefined) return stream;
+  // Outer joins keep records without a key, although the type does not show it.
+  return stream.repartition({ partitioner: (_row, key, count) => (key === null ? 0 : partitionOfKey(key, count)) });
 }
 
 function rowsOf(records: Records, changeOf: ChangeOf, rowType: ValueType<Row>): Stream<SerializedKey, Row> {

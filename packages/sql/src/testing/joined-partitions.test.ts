@@ -60,3 +60,24 @@ for (const [name, kind, from, topic] of [
       topic === undefined ? [] : [topic],
     );
   });
+
+test("windowed sources with several partitions are joined although their key formats differ", async () => {
+  const ids = [..."abcdefgh"];
+  await run("CREATE STREAM w (id VARCHAR KEY, n INT) WITH (KAFKA_TOPIC='w', PARTITIONS=2, VALUE_FORMAT='JSON');");
+  for (const id of ids) await run(`INSERT INTO w (ROWTIME, id, n) VALUES (1, '${id}', 1);`);
+  for (const format of ["kafka", "json", "protobuf_nosr"]) {
+    const topic = `KAFKA_TOPIC='${format}', KEY_FORMAT='${format}', VALUE_FORMAT='JSON'`;
+    await run(`CREATE TABLE t_${format} WITH (${topic}) AS SELECT id, SUM(n) n FROM w WINDOW TUMBLING (SIZE 1 HOUR) GROUP BY id;
+      CREATE STREAM s_${format} (id VARCHAR KEY, n INT) WITH (${topic}, WINDOW_TYPE='TUMBLING', WINDOW_SIZE='1 HOUR');`);
+  }
+  for (const format of ["kafka", "protobuf_nosr"])
+    for (const [kind, from] of [
+      ["STREAM", `s_json a JOIN s_${format} b WITHIN 1 HOUR`],
+      ["TABLE", `t_json a JOIN t_${format} b`],
+    ]) {
+      await run(`CREATE ${kind} ${kind}_${format} AS SELECT a.id, b.n FROM ${from} ON a.id = b.id;`);
+      const query = `SELECT a_id FROM ${kind}_${format} EMIT CHANGES LIMIT ${ids.length};`;
+      const rows = db.with({ signal: AbortSignal.timeout(20_000) }).query<{ A_ID: string }>([query] as never);
+      assert.deepEqual((await Array.fromAsync(rows, ({ A_ID }) => A_ID)).sort(), ids, from);
+    }
+});
