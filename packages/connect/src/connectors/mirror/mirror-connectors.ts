@@ -21,6 +21,7 @@ import {
   groupMirrorSettings,
   mirrorHeartbeatSettings,
   mirrorSettingRules,
+  mirrorStartsAtEnd,
   replicationFlowSettings,
   topicMirrorSettings,
 } from "./settings.ts";
@@ -138,10 +139,13 @@ export const mirrorConnector: SourceConnector = source({
       isGroupSelected: createNameFilter(context.config.groups, context.config["groups.exclude"]),
       copiesHeartbeats: context.config["heartbeats.replication.enabled"],
       emitsOffsetSyncs: context.config["emit.offset-syncs.enabled"],
+      startsAtEnd: mirrorStartsAtEnd(context.config),
+      groupProblems: (): readonly string[] => groups.problems,
     };
+    const groups = new GroupMirror(both, other, move);
     const merged = new AsyncIteratorMerger<SourceBatch>();
     merged.add(new TopicMirror(both, other, move).run());
-    merged.add(new GroupMirror(both, other, move).run());
+    merged.add(groups.run());
     try {
       while (!signal.aborted) yield await merged.next();
     } finally {

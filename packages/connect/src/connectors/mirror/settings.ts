@@ -209,6 +209,13 @@ export interface ClusterMigrationOptions {
   readonly isGroupSelected: (group: string) => boolean;
   readonly copiesHeartbeats: boolean;
   readonly emitsOffsetSyncs: boolean;
+  readonly startsAtEnd: boolean;
+  /** The current warnings about groups, for the status. */
+  readonly groupProblems: () => readonly string[];
+}
+
+export function mirrorStartsAtEnd(config: TopicMirrorSettings): boolean {
+  return (config["source.consumer.auto.offset.reset"] ?? config["consumer.auto.offset.reset"]) === "latest";
 }
 
 export function createReplicationPolicy(

@@ -22,6 +22,7 @@ import {
   type ClusterMigrationOptions,
   createReplicationPolicy,
   createSelectionFilter,
+  mirrorStartsAtEnd,
   type replicationFlowSettings,
   type topicMirrorSettings,
 } from "./settings.ts";
@@ -175,7 +176,7 @@ export class TopicMirror {
   };
 
   #report(): void {
-    const kinds = [...Object.values(this.#problems), this.#targets.settingProblems];
+    const kinds = [...Object.values(this.#problems), this.#targets.settingProblems, this.#move?.groupProblems() ?? []];
     const problems = kinds.flatMap((messages) => messages.slice(0, problemsMax));
     if (this.#direction?.problem !== undefined) problems.push(this.#direction.problem);
     if (this.#lag.problem !== undefined) problems.unshift(this.#lag.problem);
@@ -196,16 +197,11 @@ export class TopicMirror {
       const partition = { cluster, opposite: name };
       if (route === undefined || offsetOf(partition)?.offset === route.offset) continue;
       this.#emptyBatches = [...this.#emptyBatches, { records: [], partition, offset: { offset: route.offset } }];
-      if ((this.#startsAtEnd && !resumed.has(name)) || !(await topicHasRecords(target, name))) continue;
+      if ((mirrorStartsAtEnd(config) && !resumed.has(name)) || !(await topicHasRecords(target, name))) continue;
       this.#lost(
         `${name} was copied from this cluster to the source by ${route.connectors}. Those records are copied back, so this cluster may have them twice.`,
       );
     }
-  }
-
-  get #startsAtEnd(): boolean {
-    const { config } = this.#context;
-    return (config["source.consumer.auto.offset.reset"] ?? config["consumer.auto.offset.reset"]) === "latest";
   }
 
   async #openRuns(): Promise<void> {
@@ -299,7 +295,7 @@ export class TopicMirror {
     this.#problems.unstarted = await this.#partitions.assign(ready, (topic, partition) => {
       const first = this.#firstTopics?.get(topic);
       const isOld = first !== undefined && first.id === byName.get(topic)?.id && partition < first.partitions;
-      return isOld && this.#startsAtEnd;
+      return isOld && mirrorStartsAtEnd(this.#context.config);
     });
     this.#wake();
   }

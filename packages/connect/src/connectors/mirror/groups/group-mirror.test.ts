@@ -108,3 +108,41 @@ test("a moved group with offsets in an open transaction does not delay the other
     }
   });
 });
+
+test("after a move back, the status names a group until its offset can be translated", async () => {
+  const { kafka, worker } = clusters.target;
+  await write("back", ["0", "1"]);
+  await commit("back", 2);
+  await kafka.admin().topics.create([{ name: "back", partitions: 1 }]);
+  for (const value of ["0", "1"]) await kafka.producer().send("back", { value });
+  const partition = { topic: "back", partition: 0 };
+  await kafka.admin().groups.alterOffsets("back", [{ ...partition, offset: 1 }]);
+  for (const each of [kafka, clusters.source])
+    await each.admin().groups.alterOffsets("done", [{ ...partition, offset: 2 }]);
+  await clusters.mirror("back", { topics: "back", "consumer.auto.offset.reset": "latest" });
+  const trace = () => worker.storage.statuses.tasks("back").get(0)?.trace ?? "";
+  await waitUntil(kafka, () => /group back may read records of back-0 again/.test(trace()));
+  assert.doesNotMatch(trace(), /done/);
+  await waitUntil(kafka, () => worker.storage.offsets.of("back").some(({ offset }) => offset.topic_id));
+  await write("back", ["2"]);
+  await groupReaches("back", 2);
+  await waitUntil(kafka, () => trace() === "");
+});
+
+test("after a move back, a group that has read everything before a marker is not set to the start", async () => {
+  const { kafka, worker } = clusters.target;
+  await write("marked", []);
+  await using producer = clusters.source.producer({ transactionalId: "marked" });
+  await producer.transaction((transaction) => transaction.send("marked", { value: "0" }));
+  await kafka.admin().topics.create([{ name: "marked", partitions: 1 }]);
+  await kafka.producer().send("marked", { value: "0" });
+  await clusters.mirror("marked", { topics: "marked,next", "consumer.auto.offset.reset": "latest" });
+  await waitUntil(kafka, () => worker.storage.offsets.of("marked").some(({ offset }) => offset.offset === 1));
+  await commit("marked", 1);
+  await write("next", ["0", "1"]);
+  for (const offset of [1, 2]) {
+    await commit("next", offset);
+    await groupReaches("next", offset);
+  }
+  assert.deepEqual(await kafka.admin().groups.offsets("marked"), []);
+});

@@ -42,18 +42,24 @@ interface Translated extends MirrorCheckpoint {
   readonly hasDeletedCopies: boolean;
 }
 
+/** An offset before all offset syncs. The target's records before `firstUnread` have none either. */
+type Untranslated = Pick<Translated, "group" | "topic" | "partition" | "firstUnread">;
+
 /** After this time an offline partition is left for the next round. */
 const brokerTimeoutMs = 2000;
 
 const nameOf = ({ topic, partition }: Pick<MirrorCheckpoint, "topic" | "partition">): string => `${topic}-${partition}`;
 
 export class GroupMirror {
+  /** A warning for each group whose offset in the target may be out of date. */
+  problems: readonly string[] = [];
   readonly #context: Context;
   readonly #source: Kafka;
   readonly #policy: ReplicationPolicy;
   readonly #isGroupSelected: (group: string) => boolean;
   readonly #isTopicSelected: (topic: string) => boolean;
   readonly #emitsOffsetSyncs: boolean;
+  readonly #startsAtEnd: boolean;
   readonly #syncs = new OffsetSyncStore();
   /** The last ones, by group and then by partition. */
   readonly #checkpoints = new Map<string, Map<string, MirrorCheckpoint>>();
@@ -70,6 +76,7 @@ export class GroupMirror {
     this.#context = context;
     this.#source = source;
     this.#emitsOffsetSyncs = move?.emitsOffsetSyncs === true;
+    this.#startsAtEnd = move?.startsAtEnd === true;
     this.#policy = createReplicationPolicy(config, move);
     this.#isGroupSelected = createSelectionFilter(this.#policy, config.groups, config["groups.exclude"]);
     this.#isTopicSelected = createSelectionFilter(this.#policy, config.topics, config["topics.exclude"]);
@@ -171,19 +178,47 @@ export class GroupMirror {
       return [{ ...offset, topic, synced, downstream, firstUnread, end: this.#syncs.endOf(synced) }];
     });
     const ranges = await rangesOf(this.#context, found);
-    return found.flatMap(({ downstream, firstUnread, end, ...offset }) => {
+    const untranslated: Untranslated[] = [];
+    const translated = found.flatMap(({ downstream, firstUnread, end, ...offset }) => {
       const range = ranges.get(nameOf(offset));
       // A restored target has lost synced records, and gets them again at other offsets.
       if (range === undefined || (end ?? 0) > range.end) return [];
       const logStart = range.start;
-      if (end === undefined && logStart < range.end && !this.#hasUnreadCopies(offset)) return [];
       const unread = firstUnread ?? range.end;
+      if (downstream === undefined && logStart < unread) untranslated.push({ ...offset, firstUnread: unread });
+      if (end === undefined && logStart < range.end && !this.#hasUnreadCopies(offset)) return [];
       const isAtDeletedMarker = downstream === logStart - 1 && (downstream === end || unread >= logStart);
       // A group that is before all syncs reads the whole copy. Without an offset in the log it might start at the end.
       const position = downstream === undefined || isAtDeletedMarker ? logStart : downstream;
       const hasDeletedCopies = unread < Math.min(logStart, end ?? 0);
       return [{ ...offset, logStart, hasDeletedCopies, downstream: position, firstUnread: Math.max(unread, logStart) }];
     });
+    await this.#reportUntranslated(untranslated);
+    return translated;
+  }
+
+  /** After a move back, nothing shows which of the target's earlier records a group has read in the source. */
+  async #reportUntranslated(untranslated: readonly Untranslated[]): Promise<void> {
+    const { kafka, config, logger } = this.#context;
+    if (!this.#startsAtEnd || !config["sync.group.offsets.enabled"]) return;
+    const problems: string[] = [];
+    for (const [group, partitions] of Map.groupBy(untranslated, (each) => each.group)) {
+      const committed = await fetchGroupOffsets(kafka, group, partitions).catch(() => []);
+      const present = new Map(committed.map((each) => [nameOf(each), each.offset]));
+      const behind = partitions.filter((each) => (present.get(nameOf(each)) ?? -1) < each.firstUnread);
+      if (behind.length === 0 || (await this.#hasMembers(group).catch(() => false))) continue;
+      const names = `${behind.slice(0, 10).map(nameOf).join(", ")}${behind.length > 10 ? " and others" : ""}`;
+      problems.push(
+        `The group ${group} may read records of ${names} again, or skip some if it has no offset, because its offsets in the source precede the copied records and cannot be translated. Before it moves, let it read a newer record of each, or reset these offsets in this cluster.`,
+      );
+    }
+    for (const problem of problems) if (!this.problems.includes(problem)) logger.warn(problem);
+    this.problems = problems;
+  }
+
+  async #hasMembers(group: string): Promise<boolean> {
+    const [described] = await this.#context.kafka.admin().groups.describe([group]);
+    return described?.error === undefined && (described?.members.length ?? 0) > 0;
   }
 
   /** A group is left to its `auto.offset.reset` only if it is out of range in the source, too. */
@@ -204,7 +239,8 @@ export class GroupMirror {
   #hasUnreadCopies({ synced: { topic, partition }, upstream }: Pick<Translated, "synced" | "upstream">): boolean {
     const { offsetOf, config } = this.#context;
     const copied = offsetOf({ cluster: config["source.cluster.alias"], partition, topic });
-    return this.#emitsOffsetSyncs && Number(copied?.offset) >= upstream;
+    // A move back begins after the last transaction marker of the opposite mirror.
+    return this.#emitsOffsetSyncs && Number(copied?.offset) >= upstream + (this.#startsAtEnd ? 1 : 0);
   }
 
   async #sourceOffsets(): Promise<Omit<MirrorCheckpoint, "downstream">[]> {
@@ -259,9 +295,7 @@ export class GroupMirror {
       if (offset <= each.downstream) return offset < each.downstream;
       return this.#isReset(each) && offset <= (this.#lastOf(each)?.downstream ?? -1);
     });
-    if (changed.length === 0) return;
-    const [described] = await groups.describe([group]);
-    if (described?.error === undefined && (described?.members.length ?? 0) > 0) return;
+    if (changed.length === 0 || (await this.#hasMembers(group))) return;
     const offsets = changed.map(({ topic, partition, downstream: offset, metadata }) => ({
       topic,
       partition,
