@@ -1,3 +1,4 @@
+/** Reads the committed offsets of a group without waiting for its partitions. */
 import { type Kafka, KafkaError, type TopicPartition } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-request";

@@ -1,3 +1,4 @@
+/** Tasks that move while workers join the group. */
 import { test } from "node:test";
 import { startNode } from "samsa";
 import { sink } from "../connector/index.ts";
