@@ -43,6 +43,13 @@ test("running sinks repeat or report the writes that their target has lost", { t
     await statusMatches(worker, "copy", /^RUNNING .* lost the offset of quiet-0/);
   });
 
+  await context.test("postgresql-sink reports a lost offset when its task starts again after an error", async () => {
+    await sql.unsafe("DROP TABLE samsa_connect_offsets");
+    await append("busy", "c");
+    await tableEquals("busy", "abc");
+    await statusMatches(worker, "copy", /^RUNNING .* lost the offset of busy-0,/);
+  });
+
   await context.test("redis reports a restart without an append-only file, but not a new connection", async (own) => {
     const [port = 0] = await freePorts(1);
     const start = () => startDaemon("redis-server", ["--port", String(port), "--save", "", "--bind", "127.0.0.1"]);
@@ -64,5 +71,16 @@ test("running sinks repeat or report the writes that their target has lost", { t
     await statusMatches(worker, "cache", /^RESTARTING/);
     daemon = start();
     await statusMatches(worker, "cache", /^RUNNING Redis has restarted/);
+
+    await own.test("redis is RESTARTING while the server does not respond to a write", async (paused) => {
+      const admin = new Redis(url, { retryStrategy: () => null });
+      paused.after(() => admin.disconnect());
+      await admin.call("CLIENT", "PAUSE", "600000", "WRITE");
+      await append("cached", "d");
+      await statusMatches(worker, "cache", /^RESTARTING Redis does not respond/);
+      await admin.call("CLIENT", "UNPAUSE");
+      await statusMatches(worker, "cache", /^RUNNING/);
+      assert.equal(await admin.exists("cached:d"), 1);
+    });
   });
 });

@@ -38,17 +38,24 @@ export async function deleteSinkOffsets(
   );
 }
 
+/** By the signal of a task, which stays the same when the task starts again after an error. */
+const writtenPartitions = new WeakMap<AbortSignal, Set<string>>();
+
 export class SinkOffsetsTable {
   readonly #connector: string;
   readonly #topics: SinkTopicAccess;
   readonly #report: (problem: string) => void;
   /** The offsets that the database is known to have had, by "topic-partition". */
   readonly #acknowledged = new Map<string, number>();
+  /** The partitions that had a row, also revoked ones. Only a reset deletes rows, and no task runs then. */
+  readonly #written: Set<string>;
 
   constructor(connector: string, topics: SinkTopicAccess, report: (problem: string) => void) {
     this.#connector = connector;
     this.#topics = topics;
     this.#report = report;
+    this.#written = writtenPartitions.get(topics.signal) ?? new Set();
+    writtenPartitions.set(topics.signal, this.#written);
   }
 
   async create(sql: ISql): Promise<void> {
@@ -67,6 +74,7 @@ export class SinkOffsetsTable {
       `SELECT ${storedColumns}, topic_id AS "topicId" FROM ${table} WHERE connector = $1`,
       [this.#connector],
     );
+    this.#reportMissing(new Set(stored.map(({ topic, partition }) => `${topic}-${partition}`)));
     const own = stored
       .filter(({ topic, partition, topicId }) => idOf.get(`${partition} ${topic}`) === topicId)
       .filter(({ offset }) => offset > 0);
@@ -79,13 +87,18 @@ export class SinkOffsetsTable {
       );
       if (isCommitted || !(await this.#resetIfLost(sql, each))) valid.push(each);
     }
-    for (const { topic, partition, offset } of valid) this.#acknowledged.set(`${topic}-${partition}`, offset);
+    for (const { topic, partition, offset } of valid) this.#acknowledge(`${topic}-${partition}`, offset);
     return valid;
   }
 
   onCommitted(records: readonly SinkRecord[]): void {
     for (const { originalTopic, partition, offset } of records)
-      this.#acknowledged.set(`${originalTopic}-${partition}`, offset + 1);
+      this.#acknowledge(`${originalTopic}-${partition}`, offset + 1);
+  }
+
+  #acknowledge(name: string, offset: number): void {
+    this.#acknowledged.set(name, offset);
+    this.#written.add(name);
   }
 
   forget(partitions: readonly Omit<PartitionOffset, "offset">[]): void {
@@ -99,15 +112,22 @@ export class SinkOffsetsTable {
       [this.#connector],
     );
     const stored = new Map(rows.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
-    const missing = [...this.#acknowledged.keys()].filter((name) => !stored.has(name));
-    for (const name of missing) this.#acknowledged.delete(name);
+    this.#reportMissing(stored);
+    for (const [name, offset] of this.#acknowledged)
+      if ((stored.get(name) ?? 0) < offset)
+        throw new Error(`The database has lost committed records of ${name}. They are written again.`);
+  }
+
+  #reportMissing(stored: Pick<ReadonlySet<string>, "has">): void {
+    const missing = [...this.#written].filter((name) => !stored.has(name));
+    for (const name of missing) {
+      this.#acknowledged.delete(name);
+      this.#written.delete(name);
+    }
     if (missing.length > 0)
       this.#report(
         `The database has lost the offset of ${missing.join(", ")}, as after a failover or a restore, so its tables may lack rows. Stop the connector, reset the offsets of these partitions, and resume it.`,
       );
-    for (const [name, offset] of this.#acknowledged)
-      if ((stored.get(name) ?? 0) < offset)
-        throw new Error(`The database has lost committed records of ${name}. They are written again.`);
   }
 
   async #resetIfLost(sql: ISql, stored: StoredSinkOffset): Promise<boolean> {

@@ -61,6 +61,7 @@ type Context = SinkContext<typeof definitions>;
 
 /** Their values are read together, and can be large. */
 const scannedKeys = 200;
+const responseMsMax = 10_000;
 
 /** The server's `run_id` by the signal of a task, which stays the same when the task starts again after an error. */
 const serverRunIds = new WeakMap<AbortSignal, string>();
@@ -73,9 +74,25 @@ export const redisSink = sink({
     const writer = new RedisWriter(redis, context);
     redis.on("ready", () => void writer.reportRestart());
     await writer.reportRestart();
-    return { write: (records) => writer.write(records), close: () => redis.disconnect() };
+    return {
+      write: (records) => reportIfUnresponsive(redis, context, writer.write(records)),
+      close: () => redis.disconnect(),
+    };
   },
 });
+
+/** The sink keeps waiting, because the commands of an abandoned connection could be executed after later ones. */
+function reportIfUnresponsive(redis: Redis, context: Context, writing: Promise<void>): Promise<void> {
+  let { bytesRead } = redis.stream;
+  const check = (): void => {
+    if (redis.commandQueue.length > 0 && redis.stream.bytesRead === bytesRead)
+      context.retrying("Redis does not respond. The sink waits for it. If the server was replaced, restart the task.");
+    bytesRead = redis.stream.bytesRead;
+    timer = context.clock.setTimer(responseMsMax, check);
+  };
+  let timer = context.clock.setTimer(responseMsMax, check);
+  return writing.finally(() => timer.cancel());
+}
 
 async function connect({ config, logger, signal }: Context): Promise<Redis> {
   // The package is CommonJS, whose names are only found behind `default` once it is bundled.
