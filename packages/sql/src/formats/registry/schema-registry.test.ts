@@ -1,3 +1,4 @@
+/** Requests to a registry that does not respond end after their timeout. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";

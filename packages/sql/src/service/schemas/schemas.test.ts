@@ -343,5 +343,7 @@ test("CREATE infers no key format while the registry is unavailable, and PRINT s
     other.run`CREATE STREAM longs (id BIGINT KEY) WITH (KAFKA_TOPIC = 'longs');`,
     /cannot be fetched/,
   );
-  assert.match((await Array.fromAsync(other.print("longs", { from: "earliest", limit: 1 }))).join(), /"N":1/);
+  const lines: string[] = [];
+  for await (const line of other.print("longs", { from: "earliest", limit: 1 })) lines.push(line);
+  assert.match(lines.join(), /"N":1/);
 });
