@@ -87,13 +87,14 @@ function sharedKey(
 
 function keyedAs(
   key: KeyFormatAndColumns,
-  { on, isKey }: JoinSide,
+  { on, isKey, step }: JoinSide,
   flow: RowStreamOrTable,
   log: ProcessingLog,
 ): RowStream {
   if (flow.kind === "table") throw new Error("the query plan repartitions a table for a join, which is not supported");
   if (isKey && isSameFormat(flow.key.format, key.format))
-    return flow.partitionedLike === undefined
+    // An earlier join has partitioned its result already.
+    return flow.partitionedLike === undefined && step.type !== "join"
       ? { ...flow, stream: repartitionIfWindowed(flow.stream, flow.window) }
       : flow;
   if (flow.window === undefined) return rekeyStream([on], key, flow, log);

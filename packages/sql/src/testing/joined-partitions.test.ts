@@ -78,6 +78,19 @@ test("windowed sources with several partitions are joined although their key for
       await run(`CREATE ${kind} ${kind}_${format} AS SELECT a.id, b.n FROM ${from} ON a.id = b.id;`);
       const query = `SELECT a_id FROM ${kind}_${format} EMIT CHANGES LIMIT ${ids.length};`;
       const rows = db.with({ signal: AbortSignal.timeout(20_000) }).query<{ A_ID: string }>([query] as never);
-      assert.deepEqual((await Array.fromAsync(rows, ({ A_ID }) => A_ID)).sort(), ids, from);
+      const found: string[] = [];
+      for await (const { A_ID } of rows) found.push(A_ID);
+      assert.deepEqual(found.sort(), ids, from);
     }
+});
+
+test("a join of three windowed sources does not repartition the result of its first join", async () => {
+  for (const format of ["kafka", "json"])
+    await run(`CREATE STREAM visits_${format} (id VARCHAR KEY, n INT) WITH (KAFKA_TOPIC='visits_${format}', PARTITIONS=1,
+      KEY_FORMAT='${format}', VALUE_FORMAT='JSON', WINDOW_TYPE='SESSION');`);
+  const explained =
+    await run(`EXPLAIN SELECT a.id, b.n FROM visits_kafka a JOIN visits_json b WITHIN 1 HOUR ON a.id = b.id
+    JOIN visits_kafka c WITHIN 1 HOUR ON a.id = c.id EMIT CHANGES;`);
+  const topics = new Set(JSON.stringify(explained).match(/KSTREAM[\w-]+-repartition/g));
+  assert.equal(topics.size, 1);
 });
