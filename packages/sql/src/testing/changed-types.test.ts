@@ -17,7 +17,10 @@ const text: Version = ["string", "abcd"];
 const bytes: Version = ["bytes", Buffer.from("abcd")];
 const either: Version = [["string", "bytes"], "abcd"];
 const long: Version = ["long", 1000];
-const timestamp = (unit: string): Version => [{ type: "long", logicalType: `timestamp-${unit}` }, 1000];
+const date: Version = [{ type: "int", logicalType: "date" }, 1];
+const uuid: Version = [{ type: "string", logicalType: "uuid" }, "00000000-0000-0000-0000-000000000000"];
+const decimal: Version = [{ type: "bytes", logicalType: "decimal", precision: 4, scale: 2 }, Buffer.of(1)];
+const timestamp = (unit: string): Version => [{ type: "long", logicalType: `timestamp-${unit}` }, 0];
 const integer = (title?: string): Version => [{ type: "integer", title }, 1000];
 const nested = ([values, k]: Version): Version => [avroRecordSchema({ m: { type: "map", values } }), { m: { k } }];
 const repeated = ([type, plain]: Version): Version => [`repeated ${type}`, [plain]];
@@ -32,6 +35,15 @@ const changes: [format: keyof typeof schemas, column: string, change: string, Ve
   ["AVRO", "TIMESTAMP", "long to microseconds", [long, timestamp("micros")], true],
   ["AVRO", "BIGINT", "milliseconds to microseconds", ["millis", "micros"].map(timestamp), true],
   ["JSON_SR", "TIMESTAMP", "microseconds to integer", [integer("io.debezium.time.MicroTimestamp"), integer()], true],
+  ["AVRO", "VARCHAR", "uuid to bytes", [uuid, bytes], true],
+  ["AVRO", "VARCHAR", "decimal to bytes", [decimal, bytes], true],
+  ["AVRO", "TIMESTAMP", "date to long", [date, long], true],
+  ["AVRO", "DATE", "milliseconds to long", [timestamp("millis"), long], true],
+  ["AVRO", "BIGINT", "date to milliseconds", [date, timestamp("millis")], true],
+  ["AVRO", "VARCHAR", "string to uuid and decimal", [text, uuid, decimal], false],
+  ["AVRO", "DATE", "milliseconds to microseconds", ["millis", "micros"].map(timestamp), false],
+  ["AVRO", "DATE", "date to long", [date, long], false],
+  ["AVRO", "TIMESTAMP", "date to microseconds", [date, timestamp("micros")], false],
   ["AVRO", "VARCHAR", "bytes to bytes", [bytes, bytes], false],
   ["AVRO", "VARCHAR", "a union to its other order", [either, [["bytes", "string"], "abcd"]], false],
   ["AVRO", "TIMESTAMP", "milliseconds to long", [timestamp("millis"), long], false],
@@ -54,7 +66,7 @@ for (const [format, column, change, versions, isReported] of changes)
         const write = await registerTestSerializer(service, "t-value", format === "JSON_SR" ? "JSON" : format, schema);
         service.write("t", { key: null, value: write({ v }), timestamp: 0 });
       }
-      assert.equal(service.records("COPY").length, 2);
+      assert.equal(service.records("COPY").length, versions.length);
       const reasons = service.problems.map(({ reason }) => reason).join();
       assert.match(reasons, isReported ? /^The field of `V`\S* has changed from/ : /^$/);
     }

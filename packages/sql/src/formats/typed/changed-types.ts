@@ -46,11 +46,17 @@ function meaningOf(type: AnnotatedType, { kind }: SqlType): string | undefined {
   if (kind === "VARCHAR" || kind === "BYTES") {
     if (type.kind === "bytes") return kind === "BYTES" ? "bytes" : "bytes (read as base64)";
     if (type.kind === "string") return kind === "VARCHAR" ? "a string" : "a string (read as base64)";
-    return undefined;
+    return kind === "VARCHAR" && (type.kind === "uuid" || type.kind === "decimal") ? "a string" : undefined;
   }
-  const isTime = kind === "TIME" || kind === "TIMESTAMP";
-  if (isTime && /int|float|json/.test(type.kind)) return "a number (read as milliseconds)";
-  if (!("digits" in type) || type.encoding === "text") return undefined;
-  if (!isTime) return units[type.digits];
-  return type.digits > 3 ? "a time finer than milliseconds" : undefined;
+  const unit = unitOf(type);
+  if (kind !== "DATE" && kind !== "TIME" && kind !== "TIMESTAMP") return unit;
+  const ownUnit = kind === "DATE" ? "days" : "milliseconds";
+  if (/int|float|json/.test(type.kind)) return `a number (read as ${ownUnit})`;
+  return unit === undefined || unit === ownUnit ? undefined : `a time that is not in ${ownUnit}`;
+}
+
+function unitOf(type: AnnotatedType): string | undefined {
+  if ("encoding" in type && type.encoding === "text") return undefined;
+  if (type.kind === "date") return "days";
+  return "digits" in type ? units[type.digits] : undefined;
 }
