@@ -65,22 +65,29 @@ test("running sinks repeat or report the writes that their target has lost", { t
       await eventuallyEquals(() => redis.exists(`cached:${id}`), 1);
     }
     redis.disconnect();
-    assert.doesNotMatch(await statusOf(worker, "cache"), /has restarted/);
+    assert.doesNotMatch(await statusOf(worker, "cache"), /lost changes/);
     await daemon.end("SIGKILL");
     await append("cached", "c");
     await statusMatches(worker, "cache", /^RESTARTING/);
     daemon = start();
     await statusMatches(worker, "cache", /^RUNNING Redis has restarted/);
 
-    await own.test("redis is RESTARTING while the server does not respond to a write", async (paused) => {
-      const admin = new Redis(url, { retryStrategy: () => null });
-      paused.after(() => admin.disconnect());
+    const admin = new Redis(url, { retryStrategy: () => null }).on("error", () => {});
+    own.after(() => admin.disconnect());
+    await own.test("redis is RESTARTING while the server does not respond to a write", async () => {
       await admin.call("CLIENT", "PAUSE", "600000", "WRITE");
       await append("cached", "d");
       await statusMatches(worker, "cache", /^RESTARTING Redis does not respond/);
       await admin.call("CLIENT", "UNPAUSE");
       await statusMatches(worker, "cache", /^RUNNING/);
       assert.equal(await admin.exists("cached:d"), 1);
+    });
+
+    await own.test("redis reports an empty server after a new connection, also without INFO", async () => {
+      await admin.call("ACL", "SETUSER", "default", "-info");
+      await admin.flushall();
+      await admin.call("CLIENT", "KILL", "TYPE", "normal");
+      await statusMatches(worker, "cache", /^RUNNING Redis no longer has/);
     });
   });
 });

@@ -65,6 +65,8 @@ const responseMsMax = 10_000;
 
 /** The server's `run_id` by the signal of a task, which stays the same when the task starts again after an error. */
 const serverRunIds = new WeakMap<AbortSignal, string>();
+/** The signals of the tasks that have written to the hash of key owners. */
+const claimingTasks = new WeakSet<AbortSignal>();
 
 export const redisSink = sink({
   config: definitions,
@@ -127,7 +129,11 @@ class RedisWriter {
   readonly #replacesHashes: boolean;
   readonly #isPlaceholder: (value: unknown) => boolean;
   readonly #warn: (text: string) => void;
-  readonly #owners = new KeyPrefixOwners((commands) => this.#run(commands));
+  readonly #owners = new KeyPrefixOwners(async (commands) => {
+    const replies = await this.#run(commands);
+    if (commands[0]?.[0] === "hsetnx") claimingTasks.add(this.#context.signal);
+    return replies;
+  });
 
   constructor(redis: Redis, context: Context) {
     this.#redis = redis;
@@ -153,17 +159,21 @@ class RedisWriter {
     await this.#writeRows(rows);
   }
 
-  /** Does nothing if the user may not use INFO. */
+  /** If the user may not use INFO, only the loss of all keys is noticed. */
   async reportRestart(): Promise<void> {
-    const info = await this.#redis.info().catch(() => "");
-    const runId = /^run_id:(\w+)/m.exec(info)?.[1];
-    if (runId === undefined) return;
     const { signal } = this.#context;
-    if ((serverRunIds.get(signal) ?? runId) !== runId && !info.includes("aof_enabled:1"))
-      this.#report(
-        "Redis has restarted or failed over without an append-only file, so it may have lost changes. To write them again, stop the connector, reset its offsets, and resume it.",
-      );
-    serverRunIds.set(signal, runId);
+    const [info, ownerHashes] = await Promise.all([
+      this.#redis.info().catch(() => ""),
+      claimingTasks.has(signal) ? this.#redis.exists(keyOwnersRedisKey).catch(() => undefined) : undefined,
+    ]);
+    const runId = /^run_id:(\w+)/m.exec(info)?.[1];
+    const hasRestarted = runId !== undefined && (serverRunIds.get(signal) ?? runId) !== runId;
+    const consequence =
+      "so it may have lost changes. To write them again, stop the connector, reset its offsets, and resume it.";
+    if (hasRestarted && !info.includes("aof_enabled:1"))
+      this.#report(`Redis has restarted or failed over without an append-only file, ${consequence}`);
+    else if (ownerHashes === 0) this.#report(`Redis no longer has the sink's key ${keyOwnersRedisKey}, ${consequence}`);
+    if (runId !== undefined) serverRunIds.set(signal, runId);
   }
 
   async #writeRows(changes: readonly ChangeWithRowName[]): Promise<void> {
