@@ -5,6 +5,7 @@ import { startNode } from "samsa";
 import type { StringMap } from "../../storage/configurations.ts";
 import { openTestWorker, type TestWorker, waitUntil } from "../../testing/open-worker.ts";
 import { fastMirrorSettings, openMirrorTestClusters } from "../../testing/two-clusters.ts";
+import { encodeHeartbeat } from "./mirror-records.ts";
 
 const traceOf = ({ worker }: TestWorker, name: string): string =>
   worker.storage.statuses.tasks(name).get(0)?.trace ?? "";
@@ -79,4 +80,33 @@ test("a mirror with DefaultReplicationPolicy copies an application's topic heart
   const { kafka, read } = clusters.target;
   await waitUntil(kafka, async () => (await kafka.admin().topics.list()).some(({ name }) => name === "old.heartbeats"));
   assert.equal((await read("old.heartbeats", 1))[0]?.value, "alive");
+});
+
+test("a mirror reports that it cannot find cycles if new heartbeats have old timestamps", async () => {
+  await using clusters = await openMirrorTestClusters(startNode);
+  const { source, target } = clusters;
+  const { clusterId } = await source.admin().cluster.describe();
+  const timestampMs = source.cluster.world.clock.nowMs() - 60_000;
+  const heartbeat = encodeHeartbeat({ source: "other", target: clusterId ?? "", timestampMs });
+  await source.producer().send("heartbeats", heartbeat);
+  await write({ kafka: source }, "orders", "1");
+  await clusters.mirror("ahead", {});
+  await target.read("orders", 1);
+  assert.equal(traceOf(target, "ahead"), "");
+  await source.producer().send("heartbeats", heartbeat);
+  await waitUntil(target.kafka, () => /Synchronize the clocks/.test(traceOf(target, "ahead")));
+});
+
+test("a mirror with DefaultReplicationPolicy reports and skips a topic whose copies keep returning", async () => {
+  await using clusters = await openMirrorTestClusters(startNode);
+  const { source, target } = clusters;
+  const copied = ["B.B.B.B.own", "B.B.orders", "B.orders", "orders"];
+  await source.admin().topics.create([...copied, "B.B.B.orders"].map((name) => ({ name, partitions: 1 })));
+  await clusters.mirror("B", { "replication.policy.class": "DefaultReplicationPolicy" });
+  await waitUntil(target.kafka, () => /^B.B.B.orders is not copied/.test(traceOf(target, "B")));
+  const names = (await target.kafka.admin().topics.list()).map(({ name }) => name);
+  assert.deepEqual(
+    names.filter((name) => /orders|own/.test(name)).toSorted(),
+    copied.map((name) => `B.${name}`),
+  );
 });

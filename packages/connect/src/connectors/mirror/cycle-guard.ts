@@ -21,7 +21,7 @@ const routesMs = 3 * pollMs;
 const silenceMsMax = 30_000;
 /** Further routes that end at the source are ignored. */
 const routesMax = 1000;
-const renamingAdvice =
+export const mirrorRenamingAdvice =
   "use DefaultReplicationPolicy, with the same name for each cluster in all source.cluster.alias and target.cluster.alias";
 
 /** A chain of copies from the target to the source, which may have ended. */
@@ -63,6 +63,10 @@ export class MirrorCycleGuard {
   #from = "";
   #to = "";
   #hasEnded = false;
+  /** When the previous read began. Unread heartbeats were written later. */
+  #lastReadMs = 0;
+  /** When a heartbeat was last found that had expired before it was written. */
+  #lastLateMs = 0;
 
   constructor(options: MirrorCycleGuardOptions) {
     this.#options = options;
@@ -88,13 +92,13 @@ export class MirrorCycleGuard {
     this.#topics = topics;
     if (this.#incoming.has(this.#to))
       throw new Error(
-        `Another connector copies the topics of this cluster to the source, under the same names. Together they would copy every record again and again. Remove one of them, or ${renamingAdvice}. When the other one stops, this one starts by itself, and also copies its records back.`,
+        `Another connector copies the topics of this cluster to the source, under the same names. Together they would copy every record again and again. Remove one of them, or ${mirrorRenamingAdvice}. When the other one stops, this one starts by itself, and also copies its records back.`,
       );
     for (const [name, { connectors, isSelected }] of this.#opposite) {
       const topic = this.#incoming.has(name) ? topics.find(isSelected) : undefined;
       if (topic === undefined) continue;
       throw new Error(
-        `${topic} is copied from this cluster to the source by ${connectors}. With this connector they would copy every record again and again. Remove one of them or add the topic to its topics.exclude, or ${renamingAdvice}.`,
+        `${topic} is copied from this cluster to the source by ${connectors}. With this connector they would copy every record again and again. Remove one of them or add the topic to its topics.exclude, or ${mirrorRenamingAdvice}.`,
       );
     }
   }
@@ -155,7 +159,8 @@ export class MirrorCycleGuard {
   }
 
   async #read(): Promise<void> {
-    const { source, signal } = this.#options;
+    const { source, signal, clock } = this.#options;
+    const nowMs = clock.nowMs();
     const [found] = await source.admin().topics.describe([heartbeatsTopic]);
     this.problem =
       found?.error?.code === "TOPIC_AUTHORIZATION_FAILED"
@@ -165,6 +170,9 @@ export class MirrorCycleGuard {
       this.hasOtherRecords ||= found.partitions.length > 1;
       await this.#heartbeats.catchUp(signal);
     }
+    if (found?.error === undefined) this.#lastReadMs = nowMs;
+    if (nowMs - this.#lastLateMs < silenceMsMax)
+      this.problem ??= `Heartbeats of another mirror reach the source more than ${silenceMsMax / 1000} s late, so a cycle that copies the records again and again may not be noticed. Synchronize the clocks of the workers.`;
     for (const [name, heartbeat] of this.#incoming) if (this.#isExpired(heartbeat)) this.#incoming.delete(name);
     this.check(this.#topics);
   }
@@ -174,6 +182,8 @@ export class MirrorCycleGuard {
       const heartbeat = decodeHeartbeat({ key: key ?? Buffer.alloc(0), value: value ?? Buffer.alloc(0) });
       if (heartbeat.target !== this.#from) return;
       this.#rememberOpposite(heartbeat, offset);
+      if (heartbeat.timestampMs > 0 && this.#lastReadMs - heartbeat.timestampMs > silenceMsMax)
+        this.#lastLateMs = this.#lastReadMs;
       if (this.#isExpired(heartbeat)) this.#incoming.delete(heartbeat.source);
       else if (this.#incoming.size < routesMax || this.#incoming.has(heartbeat.source))
         this.#incoming.set(heartbeat.source, heartbeat);

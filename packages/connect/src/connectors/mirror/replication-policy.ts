@@ -13,6 +13,8 @@ export interface ReplicationPolicyOptions {
 }
 
 export const heartbeatsTopic = "heartbeats";
+/** An ordinary name can have the alias too, as `shop.shop.orders` does. */
+const returnsMax = 3;
 
 export class ReplicationPolicy {
   readonly #options: ReplicationPolicyOptions;
@@ -65,6 +67,14 @@ export class ReplicationPolicy {
       if (rest.slice(0, end) === target) return true;
       rest = rest.slice(end + separator.length);
     }
+  }
+
+  /** Whether the topic is a copy of a copy of a copy of one of the source's topics, in a cycle that the aliases hide. */
+  keepsReturning(topic: string, sourceTopics: ReadonlySet<string>): boolean {
+    if (this.#keepsName(topic)) return false;
+    const prefix = this.#options.source + this.#options.separator;
+    const originals = topic.split(prefix).map((_, index, parts) => parts.slice(index + 1).join(prefix));
+    return originals.filter((name) => sourceTopics.has(name)).length >= returnsMax;
   }
 
   /** Heartbeats always name their source, since each cluster has its own. */

@@ -10,7 +10,7 @@ import type { InternalSourceContext } from "../../connector/internal-source-cont
 import { topicHasRecords } from "../../connector/topic-records.ts";
 import { AclMirror } from "./acls/acl-mirror.ts";
 import { createHeaderCopier } from "./copied-headers.ts";
-import { MirrorCycleGuard } from "./cycle-guard.ts";
+import { MirrorCycleGuard, mirrorRenamingAdvice } from "./cycle-guard.ts";
 import { OffsetSyncWriter } from "./groups/offset-sync-writer.ts";
 import { createInternalTopic, nonZeroTopicId } from "./internal-topics.ts";
 import { MirrorLag, mirrorLagIntervalMs } from "./mirror-lag.ts";
@@ -46,10 +46,14 @@ export class TopicMirror {
   readonly #partitions: MirroredPartitions;
   readonly #lag: MirrorLag;
   readonly #direction: MirrorCycleGuard | undefined;
-  readonly #problems: Record<"uncreated" | "unstarted" | "excluded" | "acls" | "schemas", readonly string[]> = {
+  readonly #problems: Record<
+    "uncreated" | "unstarted" | "excluded" | "returning" | "acls" | "schemas",
+    readonly string[]
+  > = {
     uncreated: [],
     unstarted: [],
     excluded: [],
+    returning: [],
     acls: [],
     schemas: [],
   };
@@ -280,7 +284,14 @@ export class TopicMirror {
     this.#problems.excluded = (byUse.get(false) ?? [])
       .filter(({ name }) => this.#context.config.topics.includes(name) && !this.#policy.isHeartbeats(name))
       .map(({ name }) => `${name} is in topics, and is not copied: it is internal, or matches topics.exclude.`);
-    const copied = byUse.get(true) ?? [];
+    const names = new Set(all.map(({ name }) => name));
+    const { copied = [], returning = [] } = Object.groupBy(byUse.get(true) ?? [], ({ name }) =>
+      this.#policy.keepsReturning(name, names) ? "returning" : "copied",
+    );
+    this.#problems.returning = returning.map(
+      ({ name }) =>
+        `${name} is not copied, because another connector returns each copy to the source. Add the copies to its topics.exclude, or ${mirrorRenamingAdvice}. Then delete the returned topics.`,
+    );
     return copied.map(({ name, id, partitions }) => ({ name, id: nonZeroTopicId(id), partitions: partitions.length }));
   }
 
