@@ -58,6 +58,7 @@ export type { GroupOffsetCommit, OffsetToCommit } from "./offsets/group-identity
 export { type CommittedOffset, commitOffsets, fetchCommittedOffsets } from "./offsets/group-offsets.ts";
 export { listOffsetsForTimestamp, listOffsetsTimestamps } from "./offsets/list-offsets.ts";
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
+export { formatTopicPartition } from "./offsets/topic-partition.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";
 export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.ts";
 export { partitionerNames, resolvePartitioner } from "./producer/partitioners/partitioner.ts";

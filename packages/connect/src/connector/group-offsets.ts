@@ -1,14 +1,12 @@
 /** Reads the committed offsets of a group without waiting for its partitions. */
 import { type Kafka, KafkaError, type TopicPartition } from "@samsa/client";
-import { Deadline } from "@samsa/client/internals";
+import { Deadline, formatTopicPartition } from "@samsa/client/internals";
 import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-request";
 import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 
 const fetchTimeoutMs = 30_000;
 /** Later versions ask for several groups. */
 const api = { request: offsetFetchRequest, response: offsetFetchResponse, lowestVersion: 2, highestVersion: 7 };
-
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 /**
  * Returns the committed offsets of these partitions, by default of all. The admin's `groups.offsets` would wait for
@@ -28,7 +26,7 @@ export async function fetchGroupOffsets(
     if (errorCode !== 0) throw KafkaError.ofCode(errorCode, what);
     return topics;
   };
-  const names = partitions && new Set(partitions.map(nameOf));
+  const names = partitions && new Set(partitions.map(formatTopicPartition));
   return (await cluster.persist(what, deadline, send, target))
     .flatMap((topic) =>
       topic.partitions.map((each) => ({
@@ -38,6 +36,6 @@ export async function fetchGroupOffsets(
         metadata: each.metadata ?? "",
       })),
     )
-    .filter((each) => each.offset >= 0 && (names?.has(nameOf(each)) ?? true))
+    .filter((each) => each.offset >= 0 && (names?.has(formatTopicPartition(each)) ?? true))
     .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
 }

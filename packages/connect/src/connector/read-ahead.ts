@@ -11,4 +11,9 @@ export interface ReadAheadContext {
   requireCurrentBatch(): void;
   /** Returns the group's offsets of the newly assigned partitions, with the `metadata` that `commitOffsets` got. */
   committedOffsets(): Promise<readonly (PartitionOffset & { readonly metadata: string })[]>;
+  /** The partitions whose offsets the target has had. The worker stores them until their offsets are changed or reset. */
+  readonly writtenPartitions: {
+    readonly has: (partition: Omit<PartitionOffset, "offset">) => boolean;
+    readonly add: (partition: Omit<PartitionOffset, "offset">) => void;
+  };
 }

@@ -3,8 +3,10 @@
  * has lost it: the offsets of a group without members expire, by default as early as the records after them.
  */
 import type { Consumer, TopicPartition } from "@samsa/client";
+import { formatTopicPartition } from "@samsa/client/internals";
 import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import type { SinkPartition } from "../connector/index.ts";
+import type { ReadAheadContext } from "../connector/read-ahead.ts";
 import type { SinkStateStorage } from "./row-keys/sink-keys.ts";
 import type { TaskContext } from "./task-context.ts";
 
@@ -13,7 +15,19 @@ export const begunPartitionKind = "begun";
 
 const brokerTimeoutMs = 5000;
 
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
+/** These notes have the same kind, so a change of the offsets deletes them, too. */
+export function createWrittenPartitions(notes: SinkStateStorage): ReadAheadContext["writtenPartitions"] {
+  const keyOf = ({ topic, partition }: TopicPartition) => ({
+    samsa: begunPartitionKind,
+    topic,
+    partition,
+    written: true,
+  });
+  return {
+    has: (each) => notes.offsetOf(keyOf(each))?.topicId === (each.topicId ?? ""),
+    add: (each) => notes.store(keyOf(each), { topicId: each.topicId ?? "" }),
+  };
+}
 
 /** Returns the function for assigned partitions. Call it before the consumer is created. */
 export async function createStartOffsetCommitter(
@@ -40,9 +54,9 @@ export async function createStartOffsetCommitter(
   };
   return async (consumer, assigned) => {
     if (from === "none" || assigned.length === 0) return;
-    const committed = new Set((await fetchGroupOffsets(kafka, group, assigned)).map(nameOf));
-    const missing = assigned.filter((each) => !committed.has(nameOf(each)));
-    const expired = missing.filter(isNoted).map(nameOf);
+    const committed = new Set((await fetchGroupOffsets(kafka, group, assigned)).map(formatTopicPartition));
+    const missing = assigned.filter((each) => !committed.has(formatTopicPartition(each)));
+    const expired = missing.filter(isNoted).map(formatTopicPartition);
     if (expired.length > 0)
       progress.problem(
         `The group ${group} no longer has an offset for ${expired.slice(0, 10).join(", ")}${expired.length > 10 ? " and others" : ""}, so the sink continues at the ${from} record. Its target may lack records or have some twice. Offsets expire if no task runs for offsets.retention.minutes.`,
@@ -52,9 +66,10 @@ export async function createStartOffsetCommitter(
         each.error === undefined ? [{ topic: each.topic, partition: each.partition, offset: each.offset }] : [],
       );
       if (starts.length > 0) await consumer.commitOffsets(starts);
-      for (const each of starts) committed.add(nameOf(each));
+      for (const each of starts) committed.add(formatTopicPartition(each));
     }
     for (const each of assigned)
-      if (committed.has(nameOf(each)) && !isNoted(each)) notes.store(keyOf(each), { group, topicId: each.topicId });
+      if (committed.has(formatTopicPartition(each)) && !isNoted(each))
+        notes.store(keyOf(each), { group, topicId: each.topicId });
   };
 }

@@ -27,7 +27,7 @@ import { readRecordsAhead } from "./read-ahead.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
 import { isRowSink, SinkKeyFormatChecker, type SinkStateStorage } from "./row-keys/sink-keys.ts";
 import type { RoutedRecord } from "./send-records.ts";
-import { createStartOffsetCommitter } from "./sink-start-offsets.ts";
+import { createStartOffsetCommitter, createWrittenPartitions } from "./sink-start-offsets.ts";
 import {
   createConnectorContext,
   raceWithAbort,
@@ -77,11 +77,12 @@ export async function runSinkTask(
     confirmOwnership: () => context.confirmed().then(() => signal.throwIfAborted()),
     requireCurrentBatch: () => task.requireCurrentBatch(),
     committedOffsets: () => fetchGroupOffsets(kafka, group, newlyAssigned),
+    writtenPartitions: createWrittenPartitions(storage.own),
   });
   const task: SinkTask = new SinkTask(context, sink, storage.keys);
   const subscription = new Subscription(context);
   // After a crash the task gets its partitions back at once, not when the session of its former self has expired.
-  const instanceId = `connect-${connectorName}-${context.task}`;
+  const instanceId = `${sinkInstanceIdPrefix(connectorName)}${context.task}`;
   /** The group's offsets of the partitions that continue at an offset of the sink's own. */
   const committed = new Map<string, number>();
   const consumer = kafka.consumer({
@@ -182,6 +183,9 @@ async function commitOffsets(
       throw new Error(`The partition ${topic}-${partition} is no longer assigned to this task.`);
   if (current.length > 0) await consumer.commitOffsets(current);
 }
+
+/** The number of the task follows. */
+export const sinkInstanceIdPrefix = (connectorName: string): string => `connect-${connectorName}-`;
 
 /** Takes raw settings too, because the group counts even if another setting of the connector is wrong. */
 export function sinkGroupId(

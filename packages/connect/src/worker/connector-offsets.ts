@@ -8,7 +8,7 @@ import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
-import { sinkGroupId } from "../tasks/sink-task.ts";
+import { sinkGroupId, sinkInstanceIdPrefix } from "../tasks/sink-task.ts";
 import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
 import { formatConfigurationErrors } from "./check-configuration.ts";
 import type { WorkerContext } from "./connector-setup.ts";
@@ -80,6 +80,7 @@ export class ConnectorOffsets {
     const groupId = sinkGroupId(name, await this.#resolve(config));
     const { groups } = this.#kafka.admin();
     const requested = entries?.map(sinkOffset);
+    await this.#removeTaskMembers(groupId, name);
     const reset =
       requested?.filter(({ offset }) => offset === undefined) ?? (await fetchGroupOffsets(this.#kafka, groupId));
     const moved = requested?.filter((entry): entry is OffsetToCommit => entry.offset !== undefined) ?? [];
@@ -91,6 +92,21 @@ export class ConnectorOffsets {
     await forgetBegunPartitions(this.#setup, name, requested);
     await this.#resetInTarget(connector, requested);
     if (entries === undefined) await clearStoredProblems(this.#setup, name);
+  }
+
+  /** A task that was killed, or stopped while it joined, stays a static member until its session expires. */
+  async #removeTaskMembers(groupId: string, name: string): Promise<void> {
+    const { groups } = this.#kafka.admin();
+    const [group] = await groups.describe([groupId]);
+    if (group === undefined || group.error !== undefined) return;
+    const own = group.members.filter(
+      ({ instanceId }) => instanceId?.replace(/\d+$/, "") === sinkInstanceIdPrefix(name),
+    );
+    if (own.length > 0)
+      await groups.removeMembers(
+        groupId,
+        own.map(({ memberId }) => ({ memberId })),
+      );
   }
 
   /** Offsets that a sink has stored in its target would override those of the group. */

@@ -149,6 +149,26 @@ test("with latest, a sink that has not stored its first records gets them again 
   await worker.delete("buffered");
 });
 
+test("a stopped sink's offsets can be changed although a task's static member is still in the group", async () => {
+  const idle = sink({ config: {}, write() {} });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { idle } });
+  const { worker, kafka } = opened;
+  await kafka.producer().send("abandoned", { value: "a" });
+  const member = { group: "connect-abandoned", instanceId: "connect-abandoned-2", topics: "abandoned" };
+  const consumer = kafka.consumer({ ...member, from: "earliest" });
+  for await (const _ of consumer) break;
+  await consumer.close();
+  const [group] = await kafka.admin().groups.describe([member.group]);
+  assert(group?.error === undefined && group?.members.length === 1);
+  await worker.configure("abandoned", { "connector.class": "idle", topics: "abandoned" });
+  await worker.setTarget("abandoned", "STOPPED");
+  await opened.reaches("abandoned", "STOPPED");
+  const offsets = [{ partition: { kafka_partition: 0, kafka_topic: "abandoned" }, offset: { kafka_offset: 0 } }];
+  await worker.offsets.change(worker.connector("abandoned"), "sink", offsets);
+  assert.deepEqual(await worker.offsets.of(worker.connector("abandoned"), "sink"), offsets);
+  await worker.delete("abandoned");
+});
+
 test("a sink that stores its own offsets reports no data loss if retention has deleted only a transaction marker", async () => {
   const written: number[] = [];
   const storing = sink({

@@ -50,6 +50,25 @@ test("running sinks repeat or report the writes that their target has lost", { t
     await statusMatches(worker, "copy", /^RUNNING .* lost the offset of busy-0,/);
   });
 
+  await context.test(
+    "postgresql-sink reports an offset that is lost while it is stopped, but not one that is reset",
+    async () => {
+      const whileStopped = async (change: () => Promise<unknown>): Promise<void> => {
+        await worker.call("PUT", "/connectors/copy/stop");
+        await eventuallyEquals(async () => (await worker.call("GET", "/connectors/copy/tasks")) as unknown, []);
+        await change();
+        await worker.call("PUT", "/connectors/copy/resume");
+      };
+      await whileStopped(() =>
+        worker.call("DELETE", "/connectors/copy/offsets").then(() => sql.unsafe("DROP TABLE quiet, busy")),
+      );
+      await Promise.all([tableEquals("quiet", "ab"), tableEquals("busy", "abc")]);
+      await statusMatches(worker, "copy", /^RUNNING$/);
+      await whileStopped(() => sql.unsafe("DELETE FROM samsa_connect_offsets WHERE topic = 'quiet'"));
+      await statusMatches(worker, "copy", /^RUNNING .* lost the offset of quiet-0,/);
+    },
+  );
+
   await context.test("redis reports a restart without an append-only file, but not a new connection", async (own) => {
     const [port = 0] = await freePorts(1);
     const start = () => startDaemon("redis-server", ["--port", String(port), "--save", "", "--bind", "127.0.0.1"]);

@@ -5,7 +5,7 @@ import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 import { computeRecordFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
 import { fetchPartitionOffset } from "../partition-offset.ts";
 
-export type SinkTopicAccess = Pick<SinkContext<SettingDefinitions>, "kafka" | "signal"> & ReadAheadContext;
+export type SinkTopicAccess = Pick<SinkContext<SettingDefinitions>, "kafka"> & ReadAheadContext;
 
 export interface StoredSinkOffset extends PartitionOffset {
   /** Offset and fingerprint of the record before the offset. The first release did not store or update it. */

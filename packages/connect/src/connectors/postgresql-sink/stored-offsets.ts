@@ -5,6 +5,7 @@
  * The row with the partition -1 - P has the last record of the partition P as its `topic_id`. A column for it could only
  * be added by the table's owner.
  */
+import { formatTopicPartition } from "@samsa/client/internals";
 import type { ISql } from "postgres";
 import type { PartitionOffset, SinkPartition, SinkRecord } from "../../connector/index.ts";
 import {
@@ -38,24 +39,17 @@ export async function deleteSinkOffsets(
   );
 }
 
-/** By the signal of a task, which stays the same when the task starts again after an error. */
-const writtenPartitions = new WeakMap<AbortSignal, Set<string>>();
-
 export class SinkOffsetsTable {
   readonly #connector: string;
   readonly #topics: SinkTopicAccess;
   readonly #report: (problem: string) => void;
   /** The offsets that the database is known to have had, by "topic-partition". */
   readonly #acknowledged = new Map<string, number>();
-  /** The partitions that had a row, also revoked ones. Only a reset deletes rows, and no task runs then. */
-  readonly #written: Set<string>;
 
   constructor(connector: string, topics: SinkTopicAccess, report: (problem: string) => void) {
     this.#connector = connector;
     this.#topics = topics;
     this.#report = report;
-    this.#written = writtenPartitions.get(topics.signal) ?? new Set();
-    writtenPartitions.set(topics.signal, this.#written);
   }
 
   async create(sql: ISql): Promise<void> {
@@ -74,7 +68,8 @@ export class SinkOffsetsTable {
       `SELECT ${storedColumns}, topic_id AS "topicId" FROM ${table} WHERE connector = $1`,
       [this.#connector],
     );
-    this.#reportMissing(new Set(stored.map(({ topic, partition }) => `${topic}-${partition}`)));
+    const written = partitions.filter(this.#topics.writtenPartitions.has);
+    this.#reportMissing(written.map(formatTopicPartition), new Set(stored.map(formatTopicPartition)));
     const own = stored
       .filter(({ topic, partition, topicId }) => idOf.get(`${partition} ${topic}`) === topicId)
       .filter(({ offset }) => offset > 0);
@@ -87,22 +82,23 @@ export class SinkOffsetsTable {
       );
       if (isCommitted || !(await this.#resetIfLost(sql, each))) valid.push(each);
     }
-    for (const { topic, partition, offset } of valid) this.#acknowledge(`${topic}-${partition}`, offset);
+    for (const each of valid) this.#acknowledge(each);
     return valid;
   }
 
   onCommitted(records: readonly SinkRecord[]): void {
-    for (const { originalTopic, partition, offset } of records)
-      this.#acknowledge(`${originalTopic}-${partition}`, offset + 1);
+    for (const { originalTopic: topic, topicId, partition, offset } of records)
+      this.#acknowledge({ topic, topicId, partition, offset: offset + 1 });
   }
 
-  #acknowledge(name: string, offset: number): void {
-    this.#acknowledged.set(name, offset);
-    this.#written.add(name);
+  #acknowledge(stored: PartitionOffset): void {
+    const name = formatTopicPartition(stored);
+    if (!this.#acknowledged.has(name)) this.#topics.writtenPartitions.add(stored);
+    this.#acknowledged.set(name, stored.offset);
   }
 
   forget(partitions: readonly Omit<PartitionOffset, "offset">[]): void {
-    for (const { topic, partition } of partitions) this.#acknowledged.delete(`${topic}-${partition}`);
+    for (const each of partitions) this.#acknowledged.delete(formatTopicPartition(each));
   }
 
   /** The client reconnects without an error, also to a server that has lost commits. A restarted task repeats them. */
@@ -111,19 +107,16 @@ export class SinkOffsetsTable {
       `SELECT topic, partition, next_offset::float8 AS offset FROM ${table} WHERE connector = $1 AND partition >= 0`,
       [this.#connector],
     );
-    const stored = new Map(rows.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
-    this.#reportMissing(stored);
+    const stored = new Map(rows.map((row) => [formatTopicPartition(row), row.offset]));
+    this.#reportMissing([...this.#acknowledged.keys()], stored);
     for (const [name, offset] of this.#acknowledged)
       if ((stored.get(name) ?? 0) < offset)
         throw new Error(`The database has lost committed records of ${name}. They are written again.`);
   }
 
-  #reportMissing(stored: Pick<ReadonlySet<string>, "has">): void {
-    const missing = [...this.#written].filter((name) => !stored.has(name));
-    for (const name of missing) {
-      this.#acknowledged.delete(name);
-      this.#written.delete(name);
-    }
+  #reportMissing(expected: readonly string[], stored: Pick<ReadonlySet<string>, "has">): void {
+    const missing = expected.filter((name) => !stored.has(name)).toSorted();
+    for (const name of missing) this.#acknowledged.delete(name);
     if (missing.length > 0)
       this.#report(
         `The database has lost the offset of ${missing.join(", ")}, as after a failover or a restore, so its tables may lack rows. Stop the connector, reset the offsets of these partitions, and resume it.`,
