@@ -80,7 +80,11 @@ export function sinkRecordToRowChange(record: SinkRecord, decodesKeys: boolean):
     return key === undefined ? undefined : { ...common, source, row: undefined };
   }
   const fields = value.value;
-  if (!isPlainObject(fields)) throw new RecordRefused(record, "the value is not an object, so it has no columns");
+  if (!isPlainObject(fields))
+    throw new RecordRefused(
+      record,
+      "the value is not an object, so it has no columns (records with a schema id need value.converter)",
+    );
   const { before, after, source, op } = fields;
   // A row may have columns of these names.
   const isRow: boolean =
