@@ -80,7 +80,7 @@ test("windowed sources with several partitions are joined although their key for
       const rows = db.with({ signal: AbortSignal.timeout(20_000) }).query<{ A_ID: string }>([query] as never);
       const found: string[] = [];
       for await (const { A_ID } of rows) found.push(A_ID);
-      assert.deepEqual(found.sort(), ids, from);
+      assert.deepEqual(found.sort(), ids, String(from));
     }
 });
 
