@@ -140,7 +140,14 @@ test("the PostgreSQL sink stores each value equal in a column of any type, or re
   const reportProblem = (): void => {
     isReported = true;
   };
-  const sink = await connector.open!({ name: "cells", config, logger: silentLogger, reportProblem } as never);
+  const writtenPartitions = { has: () => false, add() {} };
+  const sink = await connector.open!({
+    name: "cells",
+    config,
+    logger: silentLogger,
+    reportProblem,
+    writtenPartitions,
+  } as never);
   const wrong: string[] = [];
   let offset = 0;
   for (const type of columnTypes) {
