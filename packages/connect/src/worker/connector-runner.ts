@@ -28,7 +28,7 @@ import {
   whenAborted,
 } from "../tasks/task-context.ts";
 import { reportStatus, storedTaskConfig, transactionalIdOf, type WorkerContext } from "./connector-setup.ts";
-import { clearStoredProblems, forgetBegunPartitions } from "./stored-problems.ts";
+import { clearStoredProblems, forgetRemovedSink } from "./stored-problems.ts";
 
 const removalMsMax = 10_000;
 /** More than a task may take to stop. */
@@ -212,7 +212,7 @@ export class ConnectorRunner {
     try {
       await this.#ended(0, this.#closing.signal);
       await clearStoredProblems(this.#setup, this.#name);
-      await forgetBegunPartitions(this.#setup, this.#name);
+      await forgetRemovedSink(this.#setup, this.#name);
       await storage.storeStatuses([
         statusRecord(this.#name, undefined, undefined),
         ...storage.statuses.topics(this.#name).map((topic) => activeTopicRecord(this.#name, topic, undefined)),

@@ -93,6 +93,14 @@ export function forgetBegunPartitions(
   return deleteStored(setup, connector, notes);
 }
 
+/** A sink that is added again continues at its group's offsets, so the notes of its written partitions stay. Never rejects. */
+export function forgetRemovedSink(setup: WorkerContext, connector: string): Promise<void> {
+  const notes = setup.storage.offsets
+    .of(connector)
+    .filter(({ partition }) => partition.samsa === begunPartitionKind && partition.written !== true);
+  return deleteStored(setup, connector, notes);
+}
+
 async function deleteStored(
   { storage, logger }: WorkerContext,
   connector: string,

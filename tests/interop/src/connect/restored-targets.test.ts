@@ -16,7 +16,9 @@ test("running sinks repeat or report the writes that their target has lost", { t
   const worker = await fixture.startSamsa();
   await using kafka = new Kafka({ brokers: fixture.bootstrap });
   await using producer = kafka.producer();
-  await kafka.admin().topics.create(["quiet", "busy", "cached"].map((name) => ({ name, partitions: 1 })));
+  await kafka
+    .admin()
+    .topics.create(["quiet", "busy", "renewed", "cached", "idle"].map((name) => ({ name, partitions: 1 })));
   const append = (topic: string, id: string) => producer.send(topic, { key: id, value: JSON.stringify({ id }) });
   const tableEquals = (table: string, ids: string) =>
     eventuallyEquals(async () => {
@@ -69,6 +71,33 @@ test("running sinks repeat or report the writes that their target has lost", { t
     },
   );
 
+  await context.test("postgresql-sink reports a lost offset when it is removed and added again", async () => {
+    const config = (await worker.call("GET", "/connectors/copy/config")) as object;
+    await worker.call("DELETE", "/connectors/copy");
+    await eventuallyEquals(async () => {
+      const [group] = await kafka.admin().groups.describe(["connect-copy"]);
+      return group?.error ?? group?.members.length;
+    }, 0);
+    await sql.unsafe("DELETE FROM samsa_connect_offsets");
+    await worker.call("PUT", "/connectors/copy/config", config);
+    await statusMatches(worker, "copy", /^RUNNING .* lost the offset of busy-0, quiet-0,/);
+  });
+
+  await context.test(
+    "postgresql-sink reports an offset that belongs to an earlier topic of the same name",
+    async () => {
+      const config = { "connector.class": "postgresql-sink", url: server.url("postgres"), topics: "renewed" };
+      await append("renewed", "a");
+      await worker.call("PUT", "/connectors/renewed/config", config);
+      await tableEquals("renewed", "a");
+      await sql.unsafe(
+        "UPDATE samsa_connect_offsets SET topic_id = 'earlier' WHERE topic = 'renewed' AND partition = 0",
+      );
+      await append("renewed", "b");
+      await statusMatches(worker, "renewed", /^RUNNING .* lost the offset of renewed-0,/);
+    },
+  );
+
   await context.test("redis reports a restart without an append-only file, but not a new connection", async (own) => {
     const [port = 0] = await freePorts(1);
     const start = () => startDaemon("redis-server", ["--port", String(port), "--save", "", "--bind", "127.0.0.1"]);
@@ -102,11 +131,13 @@ test("running sinks repeat or report the writes that their target has lost", { t
       assert.equal(await admin.exists("cached:d"), 1);
     });
 
-    await own.test("redis reports an empty server after a new connection, also without INFO", async () => {
+    await own.test("redis reports an empty server after a new connection, also without INFO or a write", async () => {
+      await worker.call("PUT", "/connectors/idle/config", { "connector.class": "redis", url, topics: "idle" });
+      await statusMatches(worker, "idle", /^RUNNING$/);
       await admin.call("ACL", "SETUSER", "default", "-info");
       await admin.flushall();
       await admin.call("CLIENT", "KILL", "TYPE", "normal");
-      await statusMatches(worker, "cache", /^RUNNING Redis no longer has/);
+      for (const name of ["cache", "idle"]) await statusMatches(worker, name, /^RUNNING Redis no longer has/);
     });
   });
 });

@@ -44,7 +44,7 @@ export class SinkOffsetsTable {
   readonly #topics: SinkTopicAccess;
   readonly #report: (problem: string) => void;
   /** The offsets that the database is known to have had, by "topic-partition". */
-  readonly #acknowledged = new Map<string, number>();
+  readonly #acknowledged = new Map<string, PartitionOffset>();
 
   constructor(connector: string, topics: SinkTopicAccess, report: (problem: string) => void) {
     this.#connector = connector;
@@ -69,11 +69,13 @@ export class SinkOffsetsTable {
       [this.#connector],
     );
     const written = partitions.filter(this.#topics.writtenPartitions.has);
-    this.#reportMissing(written.map(formatTopicPartition), new Set(stored.map(formatTopicPartition)));
-    const own = stored
-      .filter(({ topic, partition, topicId }) => idOf.get(`${partition} ${topic}`) === topicId)
-      .filter(({ offset }) => offset > 0);
-    const committed = own.length === 0 ? [] : await this.#topics.committedOffsets();
+    const current = stored.filter(({ topic, partition, topicId }) => idOf.get(`${partition} ${topic}`) === topicId);
+    const own = current.filter(({ offset }) => offset > 0);
+    const committed = own.length + written.length === 0 ? [] : await this.#topics.committedOffsets();
+    // A group that was deleted or reset gets the records again.
+    const continued = new Set(committed.filter(({ offset }) => offset > 0).map(formatTopicPartition));
+    const expected = written.map(formatTopicPartition).filter((name) => continued.has(name));
+    this.#reportMissing(expected, new Set(current.map(formatTopicPartition)));
     const valid: PartitionOffset[] = [];
     for (const each of own) {
       // The group's offset is lost together with the records.
@@ -93,8 +95,8 @@ export class SinkOffsetsTable {
 
   #acknowledge(stored: PartitionOffset): void {
     const name = formatTopicPartition(stored);
-    if (!this.#acknowledged.has(name)) this.#topics.writtenPartitions.add(stored);
-    this.#acknowledged.set(name, stored.offset);
+    if (this.#acknowledged.get(name)?.topicId !== stored.topicId) this.#topics.writtenPartitions.add(stored);
+    this.#acknowledged.set(name, stored);
   }
 
   forget(partitions: readonly Omit<PartitionOffset, "offset">[]): void {
@@ -104,12 +106,14 @@ export class SinkOffsetsTable {
   /** The client reconnects without an error, also to a server that has lost commits. A restarted task repeats them. */
   async requireAcknowledged(sql: ISql): Promise<void> {
     const rows = await sql.unsafe<PartitionOffset[]>(
-      `SELECT topic, partition, next_offset::float8 AS offset FROM ${table} WHERE connector = $1 AND partition >= 0`,
+      `SELECT topic, partition, next_offset::float8 AS offset, topic_id AS "topicId" FROM ${table}
+        WHERE connector = $1 AND partition >= 0`,
       [this.#connector],
     );
-    const stored = new Map(rows.map((row) => [formatTopicPartition(row), row.offset]));
+    const current = rows.filter((row) => this.#acknowledged.get(formatTopicPartition(row))?.topicId === row.topicId);
+    const stored = new Map(current.map((row) => [formatTopicPartition(row), row.offset]));
     this.#reportMissing([...this.#acknowledged.keys()], stored);
-    for (const [name, offset] of this.#acknowledged)
+    for (const [name, { offset }] of this.#acknowledged)
       if ((stored.get(name) ?? 0) < offset)
         throw new Error(`The database has lost committed records of ${name}. They are written again.`);
   }

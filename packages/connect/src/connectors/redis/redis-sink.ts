@@ -65,8 +65,8 @@ const responseMsMax = 10_000;
 
 /** The server's `run_id` by the signal of a task, which stays the same when the task starts again after an error. */
 const serverRunIds = new WeakMap<AbortSignal, string>();
-/** The signals of the tasks that have written to the hash of key owners. */
-const claimingTasks = new WeakSet<AbortSignal>();
+/** The signals of the tasks that have found or written the hash of key owners. */
+const tasksWithOwners = new WeakSet<AbortSignal>();
 
 export const redisSink = sink({
   config: definitions,
@@ -131,7 +131,7 @@ class RedisWriter {
   readonly #warn: (text: string) => void;
   readonly #owners = new KeyPrefixOwners(async (commands) => {
     const replies = await this.#run(commands);
-    if (commands[0]?.[0] === "hsetnx") claimingTasks.add(this.#context.signal);
+    if (commands[0]?.[0] === "hsetnx") tasksWithOwners.add(this.#context.signal);
     return replies;
   });
 
@@ -162,9 +162,10 @@ class RedisWriter {
   /** If the user may not use INFO, only the loss of all keys is noticed. */
   async reportRestart(): Promise<void> {
     const { signal } = this.#context;
+    const hadOwners = tasksWithOwners.has(signal);
     const [info, ownerHashes] = await Promise.all([
       this.#redis.info().catch(() => ""),
-      claimingTasks.has(signal) ? this.#redis.exists(keyOwnersRedisKey).catch(() => undefined) : undefined,
+      this.#redis.exists(keyOwnersRedisKey).catch(() => undefined),
     ]);
     const runId = /^run_id:(\w+)/m.exec(info)?.[1];
     const hasRestarted = runId !== undefined && (serverRunIds.get(signal) ?? runId) !== runId;
@@ -172,7 +173,9 @@ class RedisWriter {
       "so it may have lost changes. To write them again, stop the connector, reset its offsets, and resume it.";
     if (hasRestarted && !info.includes("aof_enabled:1"))
       this.#report(`Redis has restarted or failed over without an append-only file, ${consequence}`);
-    else if (ownerHashes === 0) this.#report(`Redis no longer has the sink's key ${keyOwnersRedisKey}, ${consequence}`);
+    else if (hadOwners && ownerHashes === 0)
+      this.#report(`Redis no longer has the sink's key ${keyOwnersRedisKey}, ${consequence}`);
+    if (ownerHashes === 1) tasksWithOwners.add(signal);
     if (runId !== undefined) serverRunIds.set(signal, runId);
   }
 
