@@ -70,7 +70,8 @@ export class BinlogServer {
   /** A server runs as root only if it is told to. Debian's MariaDB has the user `mysql`. */
   get #commonOptions(): string[] {
     const user = isRoot ? [`--user=${this.#version === undefined ? "mysql" : "root"}`] : [];
-    return ["--no-defaults", `--datadir=${join(this.#directory, "data")}`, ...user];
+    // A starting server deletes all temporary tables in its tmpdir, also those of other servers.
+    return ["--no-defaults", `--datadir=${join(this.#directory, "data")}`, `--tmpdir=${this.#directory}`, ...user];
   }
 
   url(database: string): string {
