@@ -3,8 +3,9 @@
  * that the source is down.
  */
 import type { Kafka } from "@samsa/client";
+import { formatTopicPartition } from "@samsa/client/internals";
 import { messageWithCauses } from "../../connect-error.ts";
-import { formatTopicPartition, type MirroredPartition } from "./mirrored-partitions.ts";
+import type { MirroredPartition } from "./mirrored-partitions.ts";
 
 export const mirrorLagIntervalMs = 2000;
 const requestTimeoutMs = 5000;

@@ -8,6 +8,7 @@
 import type { Kafka } from "@samsa/client";
 import {
   type ConsumedPartitionState,
+  formatTopicPartition,
   type PartitionReader,
   type RawRecord,
   ReplacedLogDetector,
@@ -271,8 +272,4 @@ export class MirroredPartitions {
 interface Named {
   readonly topic: string;
   readonly partition: number;
-}
-
-export function formatTopicPartition({ topic, partition }: Named): string {
-  return `${topic}-${partition}`;
 }

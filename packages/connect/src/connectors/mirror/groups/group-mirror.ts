@@ -4,7 +4,7 @@
  * Invariant: a group never continues behind a copied record that it has not read. It may get some records again.
  */
 import type { Kafka } from "@samsa/client";
-import type { RawRecord } from "@samsa/client/internals";
+import { formatTopicPartition, type RawRecord } from "@samsa/client/internals";
 import { messageWithCauses } from "../../../connect-error.ts";
 import { fetchGroupOffsets } from "../../../connector/group-offsets.ts";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
@@ -47,8 +47,6 @@ type Untranslated = Pick<Translated, "group" | "topic" | "partition" | "firstUnr
 
 /** After this time an offline partition is left for the next round. */
 const brokerTimeoutMs = 2000;
-
-const nameOf = ({ topic, partition }: Pick<MirrorCheckpoint, "topic" | "partition">): string => `${topic}-${partition}`;
 
 export class GroupMirror {
   /** A warning for each group whose offset in the target may be out of date. */
@@ -125,7 +123,7 @@ export class GroupMirror {
 
   #remember(checkpoint: MirrorCheckpoint): void {
     const ofGroup = this.#checkpoints.get(checkpoint.group) ?? new Map<string, MirrorCheckpoint>();
-    ofGroup.set(nameOf(checkpoint), checkpoint);
+    ofGroup.set(formatTopicPartition(checkpoint), checkpoint);
     this.#checkpoints.set(checkpoint.group, ofGroup);
   }
 
@@ -180,7 +178,7 @@ export class GroupMirror {
     const ranges = await rangesOf(this.#context, found);
     const untranslated: Untranslated[] = [];
     const translated = found.flatMap(({ downstream, firstUnread, end, ...offset }) => {
-      const range = ranges.get(nameOf(offset));
+      const range = ranges.get(formatTopicPartition(offset));
       // A restored target has lost synced records, and gets them again at other offsets.
       if (range === undefined || (end ?? 0) > range.end) return [];
       const logStart = range.start;
@@ -204,10 +202,10 @@ export class GroupMirror {
     const problems: string[] = [];
     for (const [group, partitions] of Map.groupBy(untranslated, (each) => each.group)) {
       const committed = await fetchGroupOffsets(kafka, group, partitions).catch(() => []);
-      const present = new Map(committed.map((each) => [nameOf(each), each.offset]));
-      const behind = partitions.filter((each) => (present.get(nameOf(each)) ?? -1) < each.firstUnread);
+      const present = new Map(committed.map((each) => [formatTopicPartition(each), each.offset]));
+      const behind = partitions.filter((each) => (present.get(formatTopicPartition(each)) ?? -1) < each.firstUnread);
       if (behind.length === 0 || (await this.#hasMembers(group).catch(() => false))) continue;
-      const names = `${behind.slice(0, 10).map(nameOf).join(", ")}${behind.length > 10 ? " and others" : ""}`;
+      const names = `${behind.slice(0, 10).map(formatTopicPartition).join(", ")}${behind.length > 10 ? " and others" : ""}`;
       problems.push(
         `The group ${group} may read records of ${names} again, or skip some if it has no offset, because its offsets in the source precede the copied records and cannot be translated. Before it moves, let it read a newer record of each, or reset these offsets in this cluster.`,
       );
@@ -229,7 +227,7 @@ export class GroupMirror {
     const behind = translated.filter(isBehind).map(({ synced }) => synced);
     const ranges = await rangesOf({ kafka: this.#source, logger }, behind);
     return translated.map((each) =>
-      each.upstream >= (ranges.get(nameOf(each.synced))?.start ?? Number.POSITIVE_INFINITY)
+      each.upstream >= (ranges.get(formatTopicPartition(each.synced))?.start ?? Number.POSITIVE_INFINITY)
         ? { ...each, downstream: Math.max(each.downstream, each.logStart) }
         : { ...each, hasDeletedCopies: false },
     );
@@ -256,7 +254,7 @@ export class GroupMirror {
   }
 
   #lastOf(checkpoint: MirrorCheckpoint): MirrorCheckpoint | undefined {
-    return this.#checkpoints.get(checkpoint.group)?.get(nameOf(checkpoint));
+    return this.#checkpoints.get(checkpoint.group)?.get(formatTopicPartition(checkpoint));
   }
 
   /** A group only goes back if it did so in the source, or if the target's topic is a new or restored one. */
@@ -289,9 +287,9 @@ export class GroupMirror {
   async #commit(group: string, translated: readonly Translated[]): Promise<void> {
     const { groups } = this.#context.kafka.admin();
     const committed = await fetchGroupOffsets(this.#context.kafka, group, translated);
-    const present = new Map(committed.map((each) => [nameOf(each), each.offset]));
+    const present = new Map(committed.map((each) => [formatTopicPartition(each), each.offset]));
     const changed = translated.filter((each) => {
-      const offset = present.get(nameOf(each)) ?? -1;
+      const offset = present.get(formatTopicPartition(each)) ?? -1;
       if (offset <= each.downstream) return offset < each.downstream;
       return this.#isReset(each) && offset <= (this.#lastOf(each)?.downstream ?? -1);
     });
@@ -304,7 +302,7 @@ export class GroupMirror {
     }));
     for (const topic of new Set(changed.map((each) => each.topic))) this.#reportOtherSources(topic);
     for (const each of changed) this.#reportDeleted(each);
-    for (const each of changed) await this.#reportSkipped(each, present.get(nameOf(each)) ?? 0);
+    for (const each of changed) await this.#reportSkipped(each, present.get(formatTopicPartition(each)) ?? 0);
     for (const { error } of await groups.alterOffsets(group, offsets)) if (error !== undefined) throw error;
   }
 
@@ -320,7 +318,7 @@ export class GroupMirror {
         continue;
       const offset = await findForeignRecord(this.#context, moved, gap, from);
       if (offset === undefined) continue;
-      const message = `The group ${group} is moved past records that another producer has written to this cluster, such as that at offset ${offset} of ${nameOf(moved)}. To read them, add the group to groups.exclude, and then reset its offsets in ${topic}.`;
+      const message = `The group ${group} is moved past records that another producer has written to this cluster, such as that at offset ${offset} of ${formatTopicPartition(moved)}. To read them, add the group to groups.exclude, and then reset its offsets in ${topic}.`;
       this.#context.logger.warn(message);
       if (skipping.size === 0) this.#context.reportLoss?.(`${message} The worker's log names all such groups.`);
       this.#skipping.set(topic, skipping.add(group));
@@ -331,7 +329,7 @@ export class GroupMirror {
   #reportDeleted(moved: Translated): void {
     const { group, logStart, hasDeletedCopies } = moved;
     if (!hasDeletedCopies) return;
-    const message = `The group ${group} has not read records before offset ${logStart} of ${nameOf(moved)}, which only the source still has. Let it read them there before it moves.`;
+    const message = `The group ${group} has not read records before offset ${logStart} of ${formatTopicPartition(moved)}, which only the source still has. Let it read them there before it moves.`;
     this.#context.logger.warn(message);
     if (!this.#isDeletionReported) this.#context.reportLoss?.(`${message} The worker's log names all such groups.`);
     this.#isDeletionReported = true;
@@ -359,7 +357,9 @@ async function rangesOf(
   named: readonly Pick<MirrorCheckpoint, "topic" | "partition">[],
 ): Promise<ReadonlyMap<string, { readonly start: number; readonly end: number }>> {
   const partitions = [
-    ...new Map(named.map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition }])).values(),
+    ...new Map(
+      named.map(({ topic, partition }) => [formatTopicPartition({ topic, partition }), { topic, partition }]),
+    ).values(),
   ];
   if (partitions.length === 0) return new Map();
   const { records } = kafka.admin({ brokerTimeoutMs });
@@ -372,7 +372,7 @@ async function rangesOf(
   return new Map(
     starts.flatMap(({ offset: start, ...partition }, index) => {
       const end = ends[index]?.offset;
-      return start === undefined || end === undefined ? [] : [[nameOf(partition), { start, end }]];
+      return start === undefined || end === undefined ? [] : [[formatTopicPartition(partition), { start, end }]];
     }),
   );
 }

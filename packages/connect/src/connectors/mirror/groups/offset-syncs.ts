@@ -1,4 +1,5 @@
 /** Which offsets of the two clusters belong together. */
+import { formatTopicPartition } from "@samsa/client/internals";
 import type { OffsetSync, OffsetSyncPartition } from "../mirror-records.ts";
 
 /** Of all partitions together: about 50 MB. Beyond that, translations become less exact. */
@@ -31,8 +32,6 @@ interface PartitionRuns {
   runs: Run[];
 }
 
-const nameOf = ({ topic, partition }: OffsetSyncPartition): string => `${topic}-${partition}`;
-
 export class OffsetSyncStore {
   readonly #partitions = new Map<string, PartitionRuns>();
   readonly #runsMax: number;
@@ -46,8 +45,8 @@ export class OffsetSyncStore {
 
   add(sync: OffsetSync): void {
     const { upstream, downstream, since, topicId, targetTopicId } = sync;
-    const known = this.#partitions.get(nameOf(sync)) ?? { topicId, targetTopicId, runs: [] };
-    this.#partitions.set(nameOf(sync), known);
+    const known = this.#partitions.get(formatTopicPartition(sync)) ?? { topicId, targetTopicId, runs: [] };
+    this.#partitions.set(formatTopicPartition(sync), known);
     const before = known.runs.at(-1);
     // Syncs of MirrorMaker 2 have no ids, so a new topic shows only in its lower offsets.
     const isLower = before !== undefined && (upstream < before.upstream || downstream < before.downstream);
@@ -119,7 +118,7 @@ export class OffsetSyncStore {
   }
 
   #runsOf(partition: OffsetSyncPartition): readonly Run[] {
-    const known = this.#partitions.get(nameOf(partition));
+    const known = this.#partitions.get(formatTopicPartition(partition));
     return known === undefined || isOfOtherTopic(known, partition) ? [] : known.runs;
   }
 
