@@ -8,6 +8,7 @@ export { Backoff, type BackoffBounds, backoffMs } from "./common/backoff.ts";
 export { BoundedMap } from "./common/bounded-map.ts";
 export { splitCommaList } from "./common/comma-list.ts";
 export { messageOf, toError } from "./common/errors.ts";
+export { checkedRe2Pattern } from "./common/re2-pattern.ts";
 export { readableDuration, readableSize } from "./common/readable-units.ts";
 export { sleep } from "./common/sleep.ts";
 export { type DirectoryJournal, disklessCacheMarkerFile, type JournalStatus } from "./directory-journal.ts";

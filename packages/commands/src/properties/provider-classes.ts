@@ -5,7 +5,7 @@
 
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, isAbsolute, join } from "node:path";
-import { messageOf } from "@samsa/env";
+import { checkedRe2Pattern, messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 import { isWithinFolder } from "./allowed-paths.ts";
 import { decodeTextFile } from "./file-text.ts";
@@ -37,7 +37,7 @@ async function wholeMatch(pattern: string | undefined): Promise<(text: string) =
   if (pattern === undefined) return () => true;
   const { RE2JS } = await import("re2js");
   try {
-    const compiled = RE2JS.compile(pattern);
+    const compiled = RE2JS.compile(checkedRe2Pattern(pattern));
     return (text) => compiled.matches(text);
   } catch (error) {
     const reason = messageOf(error);

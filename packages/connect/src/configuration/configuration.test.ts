@@ -74,6 +74,7 @@ test("a new sink that would consume its own dead letter queue is rejected, as is
   assert.deepEqual(await refused({ ...letters, topics: "orders,dead" }), [], "a stored one continues");
   const { errors } = await read({ ...letters, topics: "", "topics.regex": "(?!dead).*" });
   assert.match(errors.map(({ message }) => message).join(), /RE2, which has no lookaround/);
+  assert.deepEqual(await refused({ topics: "", "topics.regex": "[a-z&&[^d]].*" }), ["topics.regex"]);
 });
 
 test("a new connector's configuration gets Samsa's defaults, such as snapshot.on.alter, and an existing one does not", async () => {

@@ -1,5 +1,5 @@
 /** Java's regular expressions, in linear time: an expression from a configuration must not stop the worker. */
-import { messageOf } from "@samsa/env";
+import { checkedRe2Pattern, messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
 
 export interface CompiledRegex {
@@ -13,7 +13,7 @@ export interface CompiledRegex {
 
 /** Throws if the expression is invalid. */
 export function compileRegex(expression: string): CompiledRegex {
-  const compiled = RE2JS.compile(expression);
+  const compiled = RE2JS.compile(checkedRe2Pattern(expression));
   return {
     matches: (text) => compiled.matches(text),
     replaced(text, replacement) {
@@ -44,7 +44,7 @@ function expand(replacement: string, compiled: RE2JS, group: (index: number) => 
 /** For `check` of a setting. */
 export function regexSyntaxError(expression: string): string | undefined {
   try {
-    RE2JS.compile(expression);
+    RE2JS.compile(checkedRe2Pattern(expression));
     return undefined;
   } catch (error) {
     const reason = messageOf(error);

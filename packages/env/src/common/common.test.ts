@@ -1,7 +1,7 @@
 /** The small functions that all packages share. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BoundedMap, backoffMs, createRealWorld, messageOf, silentLogger, sleep } from "../index.ts";
+import { BoundedMap, backoffMs, checkedRe2Pattern, createRealWorld, messageOf, silentLogger, sleep } from "../index.ts";
 
 test("messageOf returns the inner errors' messages for an AggregateError without a message", () => {
   assert.equal(messageOf(new AggregateError([new Error("::1 refused"), "timeout"])), "::1 refused, timeout");
@@ -24,4 +24,15 @@ test("backoffMs doubles with each retry up to its maximum", () => {
 test("a full BoundedMap evicts its oldest key", () => {
   const map = new BoundedMap<string, number>(2).set("a", 1).set("b", 2).set("a", 3).set("c", 4);
   assert.deepEqual([...map.keys()], ["b", "c"]);
+});
+
+test("checkedRe2Pattern refuses Java's nested classes and intersections", () => {
+  for (const pattern of ["[a-z&&[^s]]+", "x[a-d[m-p]]", "[[a-c][x-z]]", "[\\w&&\\D]", "[a][^a-z&&def]"])
+    assert.throws(() => checkedRe2Pattern(pattern), /nested classes and && are not supported: \[/, pattern);
+});
+
+test("checkedRe2Pattern accepts literal brackets and ampersands, and POSIX classes", () => {
+  const brackets = ["[^[]+", "[[](.*)[]]", "\\[([^[\\]]*)]", "[(){}[\\]]", "[a\\[b]]", "\\Q[a[b]]\\E", "[[(]a[\\])]"];
+  for (const pattern of [...brackets, "[[:alpha:]_]", "[a]&&[b]", "[&&||]", "[||&&]"])
+    assert.equal(checkedRe2Pattern(pattern), pattern);
 });

@@ -2,7 +2,7 @@
  * ksqlDB's TERMINATE CLUSTER: terminates all queries, drops all streams and tables, and deletes the listed topics if
  * queries have written them. The service itself keeps running, and is empty.
  */
-import { messageOf } from "@samsa/env";
+import { checkedRe2Pattern, messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
 import { printIdentifier, printTextLiteral } from "../parser/names.ts";
 import type { SqlEngine } from "./engine.ts";
@@ -35,7 +35,7 @@ export async function terminateCluster(
 
 function patternOf(text: string): RE2JS {
   try {
-    return RE2JS.compile(text);
+    return RE2JS.compile(checkedRe2Pattern(text));
   } catch (error) {
     const reason = messageOf(error);
     throw new StatementFailed(

@@ -4,7 +4,7 @@
  * Patterns are user input. RE2 matches them in linear time; look-arounds and back references, which Java has, are
  * refused by name.
  */
-import { messageOf } from "@samsa/env";
+import { checkedRe2Pattern, messageOf } from "@samsa/env";
 import { ConfigurationError } from "@samsa/metadata/configuration";
 import { RE2JS } from "re2js";
 
@@ -42,7 +42,7 @@ function ruleOf(text: string): Rule | "DEFAULT" {
     );
   if (pattern === undefined) return "DEFAULT";
   try {
-    const compiled = RE2JS.compile(pattern);
+    const compiled = RE2JS.compile(checkedRe2Pattern(pattern));
     return { pattern: compiled, replacement: literalReferences(replacement, compiled.groupCount()), letters };
   } catch (error) {
     const reason = messageOf(error);

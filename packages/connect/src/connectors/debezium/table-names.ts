@@ -1,4 +1,5 @@
 /** Debezium's lists of regular expressions for tables and columns, and tables whose names give the same topic. */
+import { checkedRe2Pattern } from "@samsa/env";
 import { RE2JS } from "re2js";
 import { sanitizeTopicName } from "./envelope-schema.ts";
 
@@ -7,7 +8,9 @@ const namedTablesMax = 10;
 /** The whole name must match, in any case. Throws if an expression is invalid. */
 export function tableNameMatcher(include: readonly string[], exclude: readonly string[]): (name: string) => boolean {
   const matches = (expressions: readonly string[]) => {
-    const patterns = expressions.map((expression) => RE2JS.compile(expression, RE2JS.CASE_INSENSITIVE));
+    const patterns = expressions.map((expression) =>
+      RE2JS.compile(checkedRe2Pattern(expression), RE2JS.CASE_INSENSITIVE),
+    );
     return (name: string) => patterns.some((pattern) => pattern.matches(name));
   };
   const [isIncluded, isExcluded] = [matches(include), matches(exclude)];

@@ -2,6 +2,7 @@
  * The functions with regular expressions. RE2 runs them in linear time. It has no backreferences and no lookaround, and
  * throws an error that states so.
  */
+import { checkedRe2Pattern } from "@samsa/env";
 import { RE2JS } from "re2js";
 import { memoizeLast } from "../collections/memoize-last.ts";
 import { type FunctionImplementation, type SqlFunction, typedScalar } from "../sql-function.ts";
@@ -68,6 +69,6 @@ function withPattern(
   description: string,
   create: (compile: (pattern: string) => RE2JS) => FunctionImplementation,
 ): SqlFunction {
-  const prepare = () => create(memoizeLast((pattern) => RE2JS.compile(pattern)));
+  const prepare = () => create(memoizeLast((pattern) => RE2JS.compile(checkedRe2Pattern(pattern))));
   return typedScalar(name, parameters, result, prepare, { description });
 }

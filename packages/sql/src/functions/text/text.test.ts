@@ -110,6 +110,8 @@ test("the REGEXP functions extract matches, replace matches and split strings at
     "REGEXP_REPLACE('baababaa', '(ab)+', '<$1>')": "ba<ab>aa",
     "REGEXP_SPLIT_TO_ARRAY('aabcda', '(ab|cd)')": "[a, , a]",
     "REGEXP_SPLIT_TO_ARRAY('abc', '')": "[a, b, c]",
+    "REGEXP_REPLACE('as', '[a-z&&[^s]]', '')":
+      "REGEXP_REPLACE failed: nested classes and && are not supported: [a-z&&[^s]]. List the characters, and escape a literal [ or &.",
     "REGEXP_EXTRACT('(?=a)', 'a')":
       "REGEXP_EXTRACT failed: error parsing regexp: invalid or unsupported Perl syntax: `(?=`",
   });
