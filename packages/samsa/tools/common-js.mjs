@@ -90,7 +90,10 @@ function factsOf(path, code) {
   const exports = module.staticExports.flatMap(({ entries }) => entries);
   const nameOf = ({ exportName }) => exportName.name ?? "default";
   const changing = new Set(exports.filter(({ localName }) => assigned.has(localName.name)).map(nameOf));
-  return { module, awaits, exported: exports.map(nameOf), changing };
+  const last = program.body.at(-1);
+  const exportList =
+    last?.type === "ExportNamedDeclaration" && last.specifiers.length === exports.length ? last : undefined;
+  return { module, awaits, exported: exports.map(nameOf), exportList, changing };
 }
 
 /** @param {string} path @param {string} code */
@@ -120,7 +123,10 @@ function withLineBreaks(path, code) {
   return [...lines, code.slice(lineStart)].join("\n");
 }
 
-/** Replaces imports and `import.meta`. The exports, and the imports of changing variables, are left to esbuild. */
+/**
+ * Replaces imports, `import.meta` and the exports of chunks. The exports of entry points, and the imports of changing
+ * variables, are left to esbuild.
+ */
 function withRequires(path, code, facts) {
   const { staticImports, dynamicImports, importMetas } = facts.get(path).module;
   const edits = [];
@@ -147,6 +153,7 @@ function withRequires(path, code, facts) {
   }
   const meta = loading(path.includes("/") ? "../meta.js" : "./meta.js");
   for (const { start, end } of importMetas) edits.push({ start, end, text: meta });
+  if (path.includes("/")) edits.push(...exportEdits(facts.get(path)));
   let body = code.replace(/^#!.*/, (line) => " ".repeat(line.length));
   for (const { start, end, text } of edits.sort((one, other) => other.start - one.start))
     body = body.slice(0, start) + text + body.slice(end);
@@ -157,6 +164,15 @@ function withRequires(path, code, facts) {
   body = hoisted.join("") + body;
   if (!facts.get(path).awaits) return `${changingImports.join("")}${body}`;
   return `${changingImports.join("")}module.exports=(async()=>{${body.replace(/export\s*\{\};?\s*$/, "")}})();`;
+}
+
+/** esbuild would add half a kilobyte of helper functions to each chunk. Its list of exports is a chunk's last statement. */
+function exportEdits({ exportList, changing }) {
+  if (exportList === undefined) return [];
+  const properties = exportList.specifiers.map(({ exported, local }) =>
+    changing.has(exported.name) ? `get ${exported.name}(){return ${local.name}}` : `${exported.name}:${local.name}`,
+  );
+  return [{ start: exportList.start, end: exportList.end, text: `;module.exports={${properties.join(",")}};` }];
 }
 
 /** Returns the statements for one `import` statement. */
