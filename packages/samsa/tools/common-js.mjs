@@ -21,6 +21,8 @@ const metaFiles = {
   "meta.js": 'import meta from "./meta.cjs";\nmeta.filename ??= import.meta.filename;\n',
 };
 
+/** Stands for `module.exports` until esbuild has renamed a chunk's own variable `module`. */
+const chunkExports = "__chunkExports";
 const escapesMax = 10_000;
 const lineBeginnings = [
   ...["Expression", "If", "For", "ForOf", "Return", "Throw", "Try"].map((kind) => `${kind}Statement`),
@@ -47,7 +49,10 @@ export async function asCommonJs(modules) {
       banner: '"use strict";',
       target: bundling.target,
     });
-    files.set(commonJsPath(path), withLineBreaks(path, shortened(path, converted)));
+    files.set(
+      commonJsPath(path),
+      withLineBreaks(path, shortened(path, converted.replace(chunkExports, "module.exports"))),
+    );
     if (!isEntry) continue;
     const target = JSON.stringify(`./${commonJsPath(path)}`);
     const forward = `import "./meta.js";\nexport { ${exported.join(", ")} } from ${target};\n`;
@@ -172,7 +177,7 @@ function exportEdits({ exportList, changing }) {
   const properties = exportList.specifiers.map(({ exported, local }) =>
     changing.has(exported.name) ? `get ${exported.name}(){return ${local.name}}` : `${exported.name}:${local.name}`,
   );
-  return [{ start: exportList.start, end: exportList.end, text: `;module.exports={${properties.join(",")}};` }];
+  return [{ start: exportList.start, end: exportList.end, text: `;${chunkExports}={${properties.join(",")}};` }];
 }
 
 /** Returns the statements for one `import` statement. */
