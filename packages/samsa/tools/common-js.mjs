@@ -21,8 +21,6 @@ const metaFiles = {
   "meta.js": 'import meta from "./meta.cjs";\nmeta.filename ??= import.meta.filename;\n',
 };
 
-/** Stands for `module.exports` until esbuild has renamed a chunk's own variable `module`. */
-const chunkExports = "__chunkExports";
 const escapesMax = 10_000;
 const lineBeginnings = [
   ...["Expression", "If", "For", "ForOf", "Return", "Throw", "Try"].map((kind) => `${kind}Statement`),
@@ -49,10 +47,7 @@ export async function asCommonJs(modules) {
       banner: '"use strict";',
       target: bundling.target,
     });
-    files.set(
-      commonJsPath(path),
-      withLineBreaks(path, shortened(path, converted.replace(chunkExports, "module.exports"))),
-    );
+    files.set(commonJsPath(path), withLineBreaks(path, shortened(path, converted)));
     if (!isEntry) continue;
     const target = JSON.stringify(`./${commonJsPath(path)}`);
     const forward = `import "./meta.js";\nexport { ${exported.join(", ")} } from ${target};\n`;
@@ -158,7 +153,8 @@ function withRequires(path, code, facts) {
   }
   const meta = loading(path.includes("/") ? "../meta.js" : "./meta.js");
   for (const { start, end } of importMetas) edits.push({ start, end, text: meta });
-  if (path.includes("/")) edits.push(...exportEdits(facts.get(path)));
+  // esbuild renames variables that hide those of CommonJS only if it converts the exports itself.
+  if (path.includes("/") && !/\b(module|exports|require)\b/.test(code)) edits.push(...exportEdits(facts.get(path)));
   let body = code.replace(/^#!.*/, (line) => " ".repeat(line.length));
   for (const { start, end, text } of edits.sort((one, other) => other.start - one.start))
     body = body.slice(0, start) + text + body.slice(end);
@@ -177,7 +173,7 @@ function exportEdits({ exportList, changing }) {
   const properties = exportList.specifiers.map(({ exported, local }) =>
     changing.has(exported.name) ? `get ${exported.name}(){return ${local.name}}` : `${exported.name}:${local.name}`,
   );
-  return [{ start: exportList.start, end: exportList.end, text: `;${chunkExports}={${properties.join(",")}};` }];
+  return [{ start: exportList.start, end: exportList.end, text: `;module.exports={${properties.join(",")}};` }];
 }
 
 /** Returns the statements for one `import` statement. */
