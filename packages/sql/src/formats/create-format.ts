@@ -13,6 +13,7 @@ import type {
   RegistryFormatName,
   RowFormat,
 } from "./row-format.ts";
+import { createTypeChangeDetector } from "./typed/changed-types.ts";
 import { protobufNosrFormat } from "./typed/protobuf-nosr.ts";
 
 export type RecordPart = "key" | "value";
@@ -33,7 +34,7 @@ export function createRowFormat(
   const wraps = hasWrappedColumns(settings, columns, part);
   switch (settings.name) {
     case "JSON":
-      return jsonFormat(columns, wraps, options);
+      return jsonFormatWithTypeChanges(columns, wraps, options);
     case "DELIMITED":
       return delimitedFormat(columns, settings.delimiter, options);
     case "KAFKA":
@@ -46,6 +47,24 @@ export function createRowFormat(
       if (settings.schemas !== undefined) return settings.schemas.format(columns, wraps, options);
       throw new Error(`The format ${settings.name} needs a schema registry, but none is configured.`);
   }
+}
+
+/** Each header `samsa.types` gets its own format, so its types are compared only once. */
+function jsonFormatWithTypeChanges(
+  columns: readonly FormatColumn[],
+  isWrapped: boolean,
+  options: FormatReadOptions,
+): RowFormat {
+  const format = jsonFormat(columns, isWrapped, options);
+  const changes = createTypeChangeDetector(columns, isWrapped, options.firstMeanings)(options.written);
+  if (changes.length === 0) return format;
+  return {
+    ...format,
+    decode(bytes, row, from) {
+      for (const change of changes) options.report?.(change);
+      format.decode(bytes, row, from);
+    },
+  };
 }
 
 /** Whether the columns are the fields of an object, a record or a message. A single key column is not, as in ksqlDB. */

@@ -23,6 +23,7 @@ import { formatSqlValue } from "../values/value-text.ts";
 import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
 import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
 import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
+import type { FieldMeanings } from "./typed/changed-types.ts";
 import { structTypeOfColumns } from "./typed/sql-types.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
 
@@ -50,6 +51,8 @@ export interface ChangeEventMetadata {
   readonly unchanged: number[];
   /** The values that did not arrive equal. */
   readonly losses: Set<string>;
+  /** These remain from one record to the next. */
+  readonly firstMeanings: FieldMeanings;
 }
 
 type Decode = RowFormat["decode"];
@@ -77,6 +80,7 @@ export function changeEventKeyReader(
   const documentOf = documentsOf(settings);
   const options: FormatReadOptions = {
     written: types?.key,
+    firstMeanings: notes.firstMeanings,
     report: (loss) => void notes.losses.add(loss),
     check: { part: isPrimary ? "primaryKey" : "key", hasAllFields: true },
   };
@@ -104,7 +108,13 @@ export function changeEventValueReader(
   const ignored = [operationColumnName, ...keys.map(({ name }) => name.toUpperCase())];
   const check = { part: "value", ignored, hasAllFields: true } as const;
   const isWrapped = envelope === "DEBEZIUM" || hasWrappedColumns(settings, columns, "value");
-  const options = { written: types?.value, guard: guardOf(types, notes), report, check };
+  const options = {
+    written: types?.value,
+    guard: guardOf(types, notes),
+    report,
+    check,
+    firstMeanings: notes.firstMeanings,
+  };
   const readColumns = createDocumentRowReader(columns, isWrapped, options);
   const checkKeys = isWrapped && keys.length > 0 ? hiddenFieldCheck(keys, types, report) : undefined;
   const read: typeof readColumns = (document, row, from) => {

@@ -57,14 +57,18 @@ export function withColumnEncodings(
 export function createTypeChangeReporter(
   columns: readonly FormatColumn[],
   isWrapped: boolean,
-  { written, report }: FormatReadOptions,
+  { written, report, firstMeanings }: FormatReadOptions,
 ): (type: Type | undefined) => void {
-  const detect = createTypeChangeDetector(columns, isWrapped);
+  const detect = createTypeChangeDetector(columns, isWrapped, firstMeanings);
   const changesOf = memoizeByType((type) =>
     detect(withHeaderTypes(withColumnEncodings(type, columns, isWrapped), written)),
   );
+  let ofHeader: readonly string[] | undefined;
   return (type) => {
-    if (type !== undefined && report !== undefined) for (const change of changesOf(type)) report(change);
+    if (report === undefined) return;
+    if (type === undefined) ofHeader ??= detect(written);
+    const changes = type === undefined ? ofHeader : changesOf(type);
+    if (changes?.length) for (const change of changes) report(change);
   };
 }
 

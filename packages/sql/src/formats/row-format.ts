@@ -4,6 +4,7 @@ import type { Type } from "@samsa/values";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { RegistrySubject } from "./registry/subject.ts";
+import type { FieldMeanings } from "./typed/changed-types.ts";
 import type { ProtobufNullRepresentation } from "./typed/generated-schema.ts";
 import type { FieldMismatchOptions } from "./typed/unread-fields.ts";
 
@@ -27,6 +28,8 @@ export interface FormatReadOptions {
   readonly written?: Type | undefined;
   /** Called for values that are read with a loss, as in ksqlDB. */
   readonly report?: ((loss: string) => void) | undefined;
+  /** Shared by the readers of one source, which report a field that gets another meaning. */
+  readonly firstMeanings?: FieldMeanings | undefined;
   /** Reports renamed fields, and what a primary key loses. */
   readonly check?: FieldMismatchOptions | undefined;
 }

@@ -4,10 +4,12 @@ import { messageOf } from "@samsa/env";
 import type { Builder } from "@samsa/streams";
 import { nullOperandError } from "../expressions/compiled.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
+import type { FieldMeanings } from "../formats/typed/changed-types.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { takeValueLosses } from "../values/value-losses.ts";
+import type { PartitionSample } from "./partition-samples.ts";
 
 export interface TopologyContext {
   readonly builder: Builder;
@@ -21,6 +23,8 @@ export interface TopologyContext {
   readonly firstOffsets?: ReadonlyMap<string, readonly number[]>;
   /** See `QueryTopology`. Push queries have all partitions in one task. */
   readonly hashedTopics?: Map<string, number | undefined>;
+  readonly partitionSamples?: ReadonlyMap<string, PartitionSample>;
+  readonly onFirstTypes?: FirstTypesListener | undefined;
   /** See `PersistentQuery`. */
   readonly earlierSources?: readonly (readonly DataSource[])[] | undefined;
   readonly log: ProcessingLog;
@@ -30,6 +34,13 @@ export interface TopologyContext {
    */
   readonly nameOf: (what: string) => string;
 }
+
+/** Called once for each source, after its first record with a field whose meaning depends on its type. */
+export type FirstTypesListener = (
+  source: DataSource,
+  meanings: FieldMeanings,
+  position: { readonly partition: number; readonly offset: number },
+) => void;
 
 /** Called for rows and expressions that could not be read or evaluated. */
 export type ProcessingLog = (problem: ProcessingError) => void;

@@ -48,13 +48,17 @@ export function joinRows(
 
 type Partitioned = Pick<RowStreamOrTable, "partitionedLike">;
 
-/** If only one side is repartitioned, the topics of the other need the same partitioner, which their readers check. */
+/** Topics that are not repartitioned need the partitioner of the other side, which their readers check. */
 function copartition(
   { partitionedLike: left }: Partitioned,
   { partitionedLike: right }: Partitioned,
-  { hashedTopics }: TopologyContext,
+  { hashedTopics, partitionSamples }: TopologyContext,
 ): Partitioned["partitionedLike"] {
-  if (left !== undefined && right !== undefined) return [...left, ...right];
+  if (left !== undefined && right !== undefined) {
+    const samplesOf = (topics: readonly string[]) => topics.flatMap((topic) => partitionSamples?.get(topic) ?? []);
+    for (const sample of samplesOf(left)) for (const other of samplesOf(right)) sample.joinWith(other);
+    return [...left, ...right];
+  }
   for (const topic of left ?? right ?? []) hashedTopics?.set(topic, undefined);
   return undefined;
 }

@@ -8,8 +8,14 @@ import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import { buildTopologyOfStep } from "./build-graph.ts";
 import type { MaterializedStore, RowTable, SerializedKey } from "./flow.ts";
-import { type ProcessingLog, processorNameGenerator, type TopologyContext } from "./graph-context.ts";
+import {
+  type FirstTypesListener,
+  type ProcessingLog,
+  processorNameGenerator,
+  type TopologyContext,
+} from "./graph-context.ts";
 import { createKeyReader, createKeyWriter } from "./key-writer.ts";
+import { PartitionSample } from "./partition-samples.ts";
 import { buildResultTypesHeader } from "./result-types.ts";
 import { keyWithoutWindow } from "./row-reader.ts";
 import { writeRows } from "./write-rows.ts";
@@ -20,6 +26,8 @@ export interface QueryTopology {
   readonly rows: MaterializedRows | undefined;
   /** The topics whose keys a join expects in the partition of their hash. The start sets their partition counts. */
   readonly hashedTopics: Map<string, number | undefined>;
+  /** By topic. The start sets the partition counts of those that are joined without repartitioning. */
+  readonly partitionSamples: ReadonlyMap<string, PartitionSample>;
 }
 
 /** The materialized rows of a query's table, laid out as in `ReadStep`, as if they came from its topic. */
@@ -34,7 +42,12 @@ export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
   readonly keyOf: ((values: Row) => Uint8Array | null) | undefined;
 }
 
-export function buildQueryTopology(query: PersistentQuery, target: DataSource, log: ProcessingLog): QueryTopology {
+export function buildQueryTopology(
+  query: PersistentQuery,
+  target: DataSource,
+  log: ProcessingLog,
+  onFirstTypes?: FirstTypesListener,
+): QueryTopology {
   const { plan, time, properties, starts, isKeeper, version } = query;
   const isOfFirstRelease = version === 1;
   const builder = new Builder();
@@ -44,6 +57,9 @@ export function buildQueryTopology(query: PersistentQuery, target: DataSource, l
   );
   const firstOffsets = new Map([...(starts ?? [])].filter(([topic]) => tableTopics.has(topic)));
   const hashedTopics = new Map<string, number | undefined>();
+  const partitionSamples = new Map(
+    sourcesReadByStep(plan.step).map(({ topic }) => [topic, new PartitionSample(topic)]),
+  );
   const context: TopologyContext = {
     builder,
     keyFormat: innerKeyFormat(target, isOfFirstRelease),
@@ -51,6 +67,8 @@ export function buildQueryTopology(query: PersistentQuery, target: DataSource, l
     from: (topic) => (firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? query.offsetReset)),
     firstOffsets,
     hashedTopics,
+    partitionSamples,
+    onFirstTypes,
     earlierSources: query.earlierSources,
     log,
     nameOf: processorNameGenerator(),
@@ -61,6 +79,7 @@ export function buildQueryTopology(query: PersistentQuery, target: DataSource, l
   return {
     builder,
     hashedTopics,
+    partitionSamples,
     rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined,
   };
 }

@@ -1,7 +1,6 @@
 /** Decodes the records of a topic into a stream or table of rows. */
-import { murmur2PartitionForKey } from "@samsa/client/internals";
 import { keyValueStore, type Stream, type ValueType } from "@samsa/streams";
-import { toBufferView, typesHeaderName } from "@samsa/values";
+import { typesHeaderName } from "@samsa/values";
 import { rowValueType } from "../formats/row-bytes.ts";
 import type { ReadStep } from "../plan/steps.ts";
 import { columnsWithRole, type DataSource, type KeyWindow } from "../sources/source.ts";
@@ -9,13 +8,8 @@ import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import { type RowStreamOrTable, type SerializedKey, tombstoneRow } from "./flow.ts";
 import type { TopologyContext } from "./graph-context.ts";
-import {
-  createRowReader,
-  keyWithoutWindow,
-  type RecordHeader,
-  rawBytesValueType,
-  serializedKeyType,
-} from "./row-reader.ts";
+import { partitionOfKey } from "./partition-samples.ts";
+import { createRowReader, type RecordHeader, rawBytesValueType, serializedKeyType } from "./row-reader.ts";
 import { isRowDeletedByTruncate, SourceChangeDecoder, type SourceRecord } from "./source-changes.ts";
 import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "./source-keys.ts";
 import { storedRowType } from "./stored-row-type.ts";
@@ -47,18 +41,7 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
     ...(time === undefined ? {} : { timestamp: timeOf }),
   });
   const hasOwnKeys = hasIrreproducibleKeyBytes(source);
-  const firstOffsets = source.kind === "STREAM" ? context.firstOffsets?.get(source.topic) : undefined;
-  const changeOf: ChangeOf = (record, origin, previous) => {
-    if ((origin?.offset ?? 0) < (firstOffsets?.[origin?.partition ?? 0] ?? 0)) return undefined;
-    if (record.timestamp < 0)
-      log({ doing: `reading a record of ${source.topic}`, reason: "The record has no timestamp, so its time is 0." });
-    const change = changes.changeOf(record, origin, previous);
-    const count = hasOwnKeys ? undefined : context.hashedTopics?.get(source.topic);
-    if (count === undefined || typeof change !== "object" || change.key === null) return change;
-    if (partitionOfKey(change.key, count) !== origin?.partition)
-      log({ doing: `joining a record of ${source.topic}`, reason: misplacedKeyWarning });
-    return change;
-  };
+  const changeOf = checkedChanges(source, changes, context);
   const rowType = storedRowType(step, context);
   const stream = hasOwnKeys
     ? rekeyedRows(records, source, changeOf, rowType, context)
@@ -74,8 +57,34 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
   return { kind: "table", table, ...keyed, rows: { view: table.view, rowOf: (_key, row) => row, hasOwnKeys } };
 }
 
-const partitionOfKey = (key: SerializedKey, count: number): number =>
-  murmur2PartitionForKey(toBufferView(keyWithoutWindow(key)), count);
+/** Adds the checks that depend on the position of a record. */
+function checkedChanges(source: DataSource, changes: SourceChangeDecoder, context: TopologyContext): ChangeOf {
+  const { log } = context;
+  const hasOwnKeys = hasIrreproducibleKeyBytes(source);
+  const firstOffsets = source.kind === "STREAM" ? context.firstOffsets?.get(source.topic) : undefined;
+  const sample = context.partitionSamples?.get(source.topic);
+  const { firstMeanings } = changes;
+  let { onFirstTypes } = context;
+  return (record, origin, previous) => {
+    const partition = origin?.partition ?? 0;
+    const offset = origin?.offset ?? 0;
+    if (offset < (firstOffsets?.[partition] ?? 0)) return undefined;
+    if (record.timestamp < 0)
+      log({ doing: `reading a record of ${source.topic}`, reason: "The record has no timestamp, so its time is 0." });
+    const change = changes.changeOf(record, origin, previous);
+    if (onFirstTypes !== undefined && firstMeanings.size > 0) {
+      onFirstTypes(source, firstMeanings, { partition, offset });
+      onFirstTypes = undefined;
+    }
+    if (hasOwnKeys || typeof change !== "object" || change.key === null) return change;
+    const count = context.hashedTopics?.get(source.topic);
+    if (count !== undefined && partitionOfKey(change.key, count) !== partition)
+      log({ doing: `joining a record of ${source.topic}`, reason: misplacedKeyWarning });
+    const reason = sample?.add(change.key, record.key ?? change.key, partition);
+    if (reason !== undefined) log({ doing: `joining ${source.topic}`, reason });
+    return change;
+  };
+}
 
 /** Topics have all windows of a key in one partition, but automatic repartitioning would hash the window too. */
 export function repartitionIfWindowed<Value>(

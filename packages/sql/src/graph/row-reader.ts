@@ -46,7 +46,13 @@ export interface RowReader {
 
 export function createRowReader(source: DataSource): RowReader {
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
-  const notes: ChangeEventMetadata = { operation: undefined, isTombstone: false, unchanged: [], losses: new Set() };
+  const notes: ChangeEventMetadata = {
+    operation: undefined,
+    isTombstone: false,
+    unchanged: [],
+    losses: new Set(),
+    firstMeanings: new Map(),
+  };
   const headersAt = columnsWithRole(source, "value").length;
   const timeAt = headersAt + headerColumns.length;
   const keysAt = timeAt + 3;
@@ -156,15 +162,22 @@ function decodersOf(
       }),
     };
   const report = (loss: string): void => void notes.losses.add(loss);
+  const { firstMeanings } = notes;
   const ofValue = types?.envelope !== undefined && types.value ? debeziumEnvelopeType(types.value) : types?.value;
   // `createKeyNormalizer` checks keys without a schema.
   const keyOptions: FormatReadOptions = {
     written: declaredKeyType(source, types),
     report,
+    firstMeanings,
     check: formatHasSchema(keyFormat.name) ? { part: source.kind === "TABLE" ? "primaryKey" : "key" } : undefined,
   };
   const ignored = keys.map(({ name }) => name.toUpperCase());
-  const valueOptions: FormatReadOptions = { written: ofValue, report, check: { part: "value", ignored } };
+  const valueOptions: FormatReadOptions = {
+    written: ofValue,
+    report,
+    firstMeanings,
+    check: { part: "value", ignored },
+  };
   return {
     key: keys.length === 0 ? undefined : createRowFormat(keyFormat, keys, "key", keyOptions).decode,
     value: createRowFormat(valueFormat, values, "value", valueOptions).decode,

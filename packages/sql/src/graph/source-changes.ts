@@ -5,6 +5,7 @@
 
 import { messageOf } from "@samsa/env";
 import type { FormatColumn } from "../formats/row-format.ts";
+import type { FieldMeanings } from "../formats/typed/changed-types.ts";
 import type { ReadStep } from "../plan/steps.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
@@ -83,6 +84,10 @@ export class SourceChangeDecoder {
     this.#keyCount = columnsWithRole(source, "key").length;
     if (hasIrreproducibleKeyBytes(source))
       this.#writeKey = this.#keyCount === 0 ? () => null : createKeyWriter(sourceKeyFormatAndColumns(source));
+  }
+
+  get firstMeanings(): FieldMeanings {
+    return this.#reader.notes.firstMeanings;
   }
 
   /** The time of the record's row; negative if the record is skipped. */

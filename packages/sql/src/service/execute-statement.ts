@@ -72,8 +72,10 @@ function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: F
 export async function executeStatement(statement: Statement, context: StatementContext): Promise<Entity> {
   const statementText = `${printStatement(statement)};`;
   try {
+    const before = context.state.catalogue;
     const { losses = [], ...body } = await bodyOf(statement, context);
-    const warnings = [...losses, ...(await findStatementWarnings(statement, context))].map((message) => ({ message }));
+    const found = await findStatementWarnings(statement, context, before);
+    const warnings = [...losses, ...found].map((message) => ({ message }));
     return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.

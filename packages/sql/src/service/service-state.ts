@@ -13,6 +13,7 @@ import {
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
 import { UnavailableSources } from "../catalogue/outdated-sources.ts";
+import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { defaultFormats } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
@@ -55,6 +56,11 @@ export class SqlServiceState {
   /** Queries that ended before this server started. */
   readonly #endedBefore = new Set<string>();
   readonly #outdated = new UnavailableSources();
+  /** The user-defined overloads that a plan calls although its statement in the log does not name them. */
+  readonly #unloggedOverloads = new WeakMap<
+    PersistentQuery["plan"],
+    { readonly names: string; readonly areNew: boolean }
+  >();
   #catalogue: Catalogue = emptyCatalogue;
   #isReplayed = false;
 
@@ -193,7 +199,16 @@ export class SqlServiceState {
       const [statement] = parseStatements(text);
       if (statement === undefined || !isCatalogueStatement(statement))
         return new Error("the statement does not change a stream, a table, a type or a query");
-      return applyStatement(statement, this.#catalogue, options);
+      const { result, overloads: called } = options.functions.recordOverloads(() =>
+        applyStatement(statement, this.#catalogue, options),
+      );
+      const names = called.filter((name) => !overloads.includes(name)).join(", ");
+      // Statements before version 3 name no overloads.
+      const areNew = (options.version ?? 3) >= 3;
+      if (names !== "")
+        for (const [id, { plan }] of result.catalogue.queries)
+          if (plan !== this.#catalogue.queries.get(id)?.plan) this.#unloggedOverloads.set(plan, { names, areNew });
+      return result;
     } catch (error) {
       return toError(error);
     }
@@ -215,8 +230,23 @@ export class SqlServiceState {
       if (running?.query.plan === query.plan || target === undefined) continue;
       // The new query continues from where the old one has stopped.
       const before = running === undefined ? Promise.resolve() : this.#end(running);
-      this.#running.set(id, new RunningQuery(query, target, this.#options.environment, before));
+      const started = new RunningQuery(query, target, this.#options.environment, before);
+      this.#running.set(id, started);
+      this.#reportUnloggedOverloads(started);
     }
+  }
+
+  #reportUnloggedOverloads({ query, problems }: RunningQuery): void {
+    const { names, areNew } = this.#unloggedOverloads.get(query.plan) ?? {};
+    if (names === undefined) return;
+    const advice = "To keep that, create or replace the query again.";
+    if (areNew) {
+      const reason = `The query now calls the user-defined ${names}, unlike when it was created. ${advice}`;
+      problems.note({ doing: "choosing functions", reason });
+    } else
+      this.#options.logger.warn(
+        `${query.id} calls the user-defined ${names}, but would call the built-in function on a server without it. Create or replace the query again to prevent that.`,
+      );
   }
 
   #end(running: RunningQuery): Promise<void> {

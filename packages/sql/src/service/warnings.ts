@@ -1,14 +1,19 @@
 /** The warnings in the results of statements: rows that queries could not process, and columns that lose something. */
 import { messageOf } from "@samsa/env";
-import { queriesUsingSource } from "../catalogue/catalogue.ts";
+import { type Catalogue, queriesUsingSource } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { Statement } from "../parser/statement.ts";
+import { fetchNewestRecords } from "../queries/newest-records.ts";
 import type { DataSource } from "../sources/source.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
 import { findColumnWarnings } from "./schemas/column-warnings.ts";
-import { fetchNewestRecords } from "./schemas/newest-records.ts";
 
-export async function findStatementWarnings(statement: Statement, context: IntrospectionContext): Promise<string[]> {
+/** `before` is the catalogue before the statement. */
+export async function findStatementWarnings(
+  statement: Statement,
+  context: IntrospectionContext,
+  before: Catalogue,
+): Promise<string[]> {
   const { catalogue } = context.state;
   if (statement.type === "show" && statement.what === "QUERIES")
     return problemsOf([...catalogue.queries.values()], context);
@@ -18,7 +23,8 @@ export async function findStatementWarnings(statement: Statement, context: Intro
   const source = typeof name === "object" ? catalogue.sources.get(name.name) : undefined;
   if (source === undefined) return [];
   const { readers, writers } = queriesUsingSource(source, catalogue);
-  const ofColumns = writers.every(({ isKeeper }) => isKeeper) ? await warningsOfColumns(source, context) : [];
+  const isNew = statement.type === "create source" && !before.sources.has(source.name);
+  const ofColumns = writers.every(({ isKeeper }) => isKeeper) ? await warningsOfColumns(source, context, isNew) : [];
   // EXTENDED has the problems in its result.
   if (statement.type !== "describe" || statement.isExtended) return ofColumns;
   return [...ofColumns, ...problemsOf([...new Set([...writers, ...readers])], context)];
@@ -28,10 +34,16 @@ export async function findStatementWarnings(statement: Statement, context: Intro
 async function warningsOfColumns(
   source: DataSource,
   { kafka, state, session }: IntrospectionContext,
+  isNew: boolean,
 ): Promise<string[]> {
   const { registry } = state.applyOptions(session.properties).formats;
   if (registry === undefined) return [];
-  return findColumnWarnings(source, registry, (topic) => fetchNewestRecords(kafka, topic)).catch((error: unknown) => [
+  const { queries, sources } = state.catalogue;
+  const isResult = [...queries.values()].some(
+    ({ into, isKeeper }) => !isKeeper && sources.get(into)?.topic === source.topic,
+  );
+  const recordsOf = (topic: string) => fetchNewestRecords(kafka, topic);
+  return findColumnWarnings(source, registry, recordsOf, { isNew, isResult }).catch((error: unknown) => [
     `The columns could not be compared with the topic: ${messageOf(error)}`,
   ]);
 }

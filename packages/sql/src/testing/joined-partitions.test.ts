@@ -94,3 +94,12 @@ test("a join of three windowed sources does not repartition the result of its fi
   const topics = new Set(JSON.stringify(explained).match(/KSTREAM[\w-]+-repartition/g));
   assert.equal(topics.size, 1);
 });
+
+test("a join that repartitions neither side reports topics with different partitioners", async () => {
+  await run(`CREATE TABLE own (id VARCHAR PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='own', PARTITIONS=2, VALUE_FORMAT='JSON');
+    INSERT INTO own VALUES ('${misplaced}', 1);
+    CREATE TABLE mixed AS SELECT * FROM own a FULL JOIN t b ON a.id = b.id;`);
+  for await (const _row of db.query`SELECT * FROM mixed EMIT CHANGES LIMIT 3;`);
+  const [result] = await run("DESCRIBE mixed;");
+  assert.match(result?.warnings[0]?.message ?? "", /partitioned differently/);
+});

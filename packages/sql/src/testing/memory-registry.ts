@@ -27,6 +27,10 @@ export class MemoryRegistry implements SchemaRegistry {
     return this.#subjects.get(subject)?.at(-1);
   }
 
+  async versions(subject: string): Promise<readonly StoredSchema[]> {
+    return this.#subjects.get(subject) ?? [];
+  }
+
   async register(subject: string, source: SchemaSource): Promise<void> {
     const known = this.#schemas.find((each) => each.source.schema === source.schema);
     const stored = known ?? { id: this.#schemas.length + 1, guid: undefined, source };

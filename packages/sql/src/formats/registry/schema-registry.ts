@@ -24,6 +24,8 @@ export interface SchemaRegistry {
   fetch(key: SchemaIdOrGuid): Promise<StoredSchema>;
   /** Undefined if the subject does not exist. */
   latest(subject: string): Promise<StoredSchema | undefined>;
+  /** The newest versions, the oldest of them first. Empty if the subject does not exist. */
+  versions(subject: string): Promise<readonly StoredSchema[]>;
   /** Rejects if the registry refuses the schema. */
   register(subject: string, source: SchemaSource): Promise<void>;
   /** Whether there is a schema with this subject and this id, as far as they are given. */
@@ -35,6 +37,8 @@ export interface SchemaRegistry {
 
 /** How long `fetch` waits after the timeout for the last request, whose error has the reason. */
 const lastRequestMs = 10_000;
+/** Each version needs a request. */
+const versionsMax = 100;
 
 export class RemoteRegistry implements SchemaRegistry {
   /** Undefined if this server has no registry. Its streams and tables are known all the same. */
@@ -81,6 +85,15 @@ export class RemoteRegistry implements SchemaRegistry {
   async latest(subject: string): Promise<StoredSchema | undefined> {
     const { api, store } = this.#connected();
     return store.version(subject, "latest", { forMs: api.timeoutMs }).catch(ignoreMissing);
+  }
+
+  async versions(subject: string): Promise<readonly StoredSchema[]> {
+    const { api, store } = this.#connected();
+    const numbers = await this.#request("GET", `${pathOf(subject)}/versions`).catch(ignoreMissing);
+    const versions: StoredSchema[] = [];
+    for (const number of ((numbers ?? []) as readonly number[]).slice(-versionsMax))
+      versions.push(await store.version(subject, number, { forMs: api.timeoutMs }));
+    return versions;
   }
 
   async register(subject: string, { schema, schemaType, references }: SchemaSource): Promise<void> {

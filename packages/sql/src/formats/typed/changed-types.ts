@@ -4,21 +4,27 @@ import type { SqlType, StructField } from "../../values/sql-type.ts";
 import { matchFieldsToColumns, namesBranches } from "./aligned-types.ts";
 import { joinFieldPath } from "./unread-fields.ts";
 
+/** How the data of each field is read, by the path of its column. */
+export type FieldMeanings = Map<string, string>;
+
+export const typeChangeWarning = (path: string, from: string, to: string): string =>
+  `The field of ${path} has changed from ${from} to ${to}.`;
+
 /** The returned function gets each schema once, and returns the reports for its records. */
 export function createTypeChangeDetector(
   columns: readonly StructField[],
   isWrapped: boolean,
+  firstMeanings: FieldMeanings = new Map(),
 ): (written: AnnotatedType | undefined) => readonly string[] {
   const single = isWrapped ? undefined : columns[0];
   const whole: SqlType = single?.type ?? { kind: "STRUCT", fields: columns };
-  const firstMeanings = new Map<string, string>();
   return (written) => {
     const meanings = meaningsByPath(written, whole, single ? joinFieldPath("", single.name) : "");
     return [...Map.groupBy(meanings, ([path]) => path)].flatMap(([path, branches]) => {
       const meaning = [...new Set(branches.map(([, each]) => each))].sort().join(" or ");
       const first = firstMeanings.get(path) ?? meaning;
       firstMeanings.set(path, first);
-      return first === meaning ? [] : [`The field of ${path} has changed from ${first} to ${meaning}.`];
+      return first === meaning ? [] : [typeChangeWarning(path, first, meaning)];
     });
   };
 }

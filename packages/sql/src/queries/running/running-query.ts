@@ -4,6 +4,7 @@ import { backoffMs, type Logger, messageOf, type Timer, type World } from "@sams
 import { type Application, type RunOptions, run, type TaskStatus } from "@samsa/streams";
 import { sourcesReadByStep } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import type { FirstTypesListener } from "../../graph/graph-context.ts";
 import { buildQueryTopology, type QueryTopology } from "../../graph/query-graph.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
@@ -11,6 +12,7 @@ import { topicsAccessedByQuery } from "../../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
+import { findChangesInSubjects, findChangesSinceRecords } from "./earlier-types.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
 
@@ -54,6 +56,8 @@ export class RunningQuery {
   readonly #environment: QueryEnvironment;
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
+  /** The offsets of the group when the query started. */
+  #committed: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[] = [];
   #restarts = 0;
   #startedMs = 0;
   #restart: Timer | undefined;
@@ -65,7 +69,9 @@ export class RunningQuery {
     this.target = target;
     this.#environment = environment;
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
-    this.graph = buildQueryTopology(query, target, this.problems.note);
+    this.graph = buildQueryTopology(query, target, this.problems.note, (source, meanings, position) => {
+      this.#reportChangedTypes(source, meanings, position).catch((error: unknown) => this.#warnOfUncheckedTypes(error));
+    });
     this.#work = before.then(() => this.#start());
   }
 
@@ -136,10 +142,49 @@ export class RunningQuery {
 
   /** The application reports missing topics. */
   async #fetchPartitionCounts(): Promise<void> {
-    const { hashedTopics } = this.graph;
-    if (hashedTopics.size === 0) return;
-    for (const topic of await this.#environment.admin.admin().topics.describe([...hashedTopics.keys()]))
-      if (topic.error === undefined) hashedTopics.set(topic.name, topic.partitions.length);
+    const { hashedTopics, partitionSamples } = this.graph;
+    const names = [...partitionSamples].flatMap(([name, { isJoined }]) =>
+      isJoined || hashedTopics.has(name) ? [name] : [],
+    );
+    if (names.length === 0) return;
+    for (const topic of await this.#environment.admin.admin().topics.describe(names)) {
+      if (topic.error !== undefined) continue;
+      if (hashedTopics.has(topic.name)) hashedTopics.set(topic.name, topic.partitions.length);
+      const sample = partitionSamples.get(topic.name);
+      if (sample?.isJoined) sample.partitionCount = topic.partitions.length;
+    }
+  }
+
+  async #fetchCommittedOffsets(group: string): Promise<void> {
+    try {
+      this.#committed = await this.#environment.admin.admin().groups.offsets(group, { timeoutMs: startTimeoutMs });
+    } catch (error) {
+      this.#warnOfUncheckedTypes(error);
+    }
+  }
+
+  /** Runs beside the query, which does not wait for it. */
+  async #reportChangedTypes(...[source, meanings, position]: Parameters<FirstTypesListener>): Promise<void> {
+    const starts = source.kind === "STREAM" ? this.#query.starts?.get(source.topic) : undefined;
+    const rangeOf = ({ partition, offset: end }: typeof position) => {
+      const start = starts?.[partition] ?? 0;
+      return start < end ? [[partition, { start, end }] as const] : [];
+    };
+    const committed = this.#committed.filter(({ topic }) => topic === source.topic).flatMap(rangeOf);
+    // Another server may have read the partition since this one started.
+    const ranges = new Map([...committed, ...rangeOf(position)]);
+    if (ranges.size === 0) return;
+    const changes =
+      (await findChangesSinceRecords(this.#environment.admin, source, ranges, meanings)) ??
+      (committed.length === 0 ? [] : await findChangesInSubjects(source));
+    for (const reason of changes) this.problems.note({ doing: `comparing the types of ${source.topic}`, reason });
+  }
+
+  #warnOfUncheckedTypes(error: unknown): void {
+    if (this.#isClosed) return;
+    this.#environment.logger.warn(
+      `${this.#query.id} could not check whether types have changed since its last run: ${messageOf(error)}`,
+    );
   }
 
   /** Rejects if the author lacks a permission. */
@@ -165,6 +210,7 @@ export class RunningQuery {
       await this.#fetchPartitionCounts();
       const options = this.#options();
       await this.#speedUp(options.applicationId);
+      await this.#fetchCommittedOffsets(options.applicationId);
       const application = await run(this.graph.builder, options);
       this.#application = application;
       this.#startedMs = world.clock.monotonicMs();

@@ -9,22 +9,42 @@ import {
 } from "../../formats/database-format.ts";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { matchFieldsToColumns } from "../../formats/typed/aligned-types.ts";
+import type { SampleRecord } from "../../queries/newest-records.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import { formatSqlType, type SqlType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
-import type { SampleRecord } from "./newest-records.ts";
 import { TopicTypeDetector } from "./topic-types.ts";
 
 type RecordsOf = (topic: string) => Promise<readonly SampleRecord[]>;
+
+interface SourceTraits {
+  /** The statement has just created the source. */
+  readonly isNew?: boolean;
+  /** A query writes its topic. */
+  readonly isResult?: boolean;
+}
 
 /** `recordsOf` is only called if there may be a warning. */
 export async function findColumnWarnings(
   source: DataSource,
   registry: SchemaRegistry,
   recordsOf: RecordsOf,
+  { isNew = false, isResult = false }: SourceTraits = {},
 ): Promise<string[]> {
-  const ofValues = await valueWarnings(source, registry, recordsOf);
-  return registry.isConfigured ? [...ofValues, ...(await keyWarnings(source, registry, recordsOf))] : ofValues;
+  return [
+    ...(await valueWarnings(source, registry, recordsOf, isResult)),
+    ...(registry.isConfigured ? await keyWarnings(source, registry, recordsOf) : []),
+    ...(isNew && !isResult ? await protobufNosrWarnings(source, recordsOf) : []),
+  ];
+}
+
+async function protobufNosrWarnings(source: DataSource, recordsOf: RecordsOf): Promise<string[]> {
+  const { topic, keyFormat, valueFormat } = source;
+  const formats = columnsWithRole(source, "key").length > 0 ? [keyFormat, valueFormat] : [valueFormat];
+  if (formats.every(({ name }) => name !== "PROTOBUF_NOSR") || (await recordsOf(topic)).length === 0) return [];
+  return [
+    `PROTOBUF_NOSR cannot check the types of the records in ${topic}. If another program writes them, the columns must be its fields 1, 2, 3 … in that order. These can be misread without an error: sint32, sint64, uint64 from 2^63, lists of float or fixed numbers, and a repeated field whose column is not an ARRAY. Use PROTOBUF with a schema for them.`,
+  ];
 }
 
 async function keyWarnings(source: DataSource, registry: SchemaRegistry, recordsOf: RecordsOf): Promise<string[]> {
@@ -44,7 +64,12 @@ async function keyWarnings(source: DataSource, registry: SchemaRegistry, records
   return [`The keys of ${topic} have a schema, which the format KAFKA misreads. Use KEY_FORMAT = '${found.format}'.`];
 }
 
-async function valueWarnings(source: DataSource, registry: SchemaRegistry, recordsOf: RecordsOf): Promise<string[]> {
+async function valueWarnings(
+  source: DataSource,
+  registry: SchemaRegistry,
+  recordsOf: RecordsOf,
+  isResult: boolean,
+): Promise<string[]> {
   const { topic, valueFormat, envelope } = source;
   const hasOperation = envelope === "DEBEZIUM" && source.kind === "STREAM";
   const columns = columnsWithRole(source, "value").filter((column) => !(hasOperation && isOperationColumn(column)));
@@ -58,7 +83,11 @@ async function valueWarnings(source: DataSource, registry: SchemaRegistry, recor
   const type = envelope === "DEBEZIUM" ? found?.row : found?.type;
   if (type?.kind !== "struct") return [];
   const fields = matchFieldsToColumns(type.fields, columns);
-  const cut = columns.filter((column, index) => isCut(fields[index]?.type, column.type));
+  // Protobuf's times have room for nanoseconds, but SQL writes milliseconds. Its default message has no name of its own.
+  const isOwnProtobuf =
+    found?.format === "PROTOBUF" && envelope === undefined && (isResult || found.type.connect?.name === undefined);
+  const hasMilliseconds = isOwnProtobuf && !hasFinerTime(found?.plain);
+  const cut = hasMilliseconds ? [] : columns.filter((column, index) => isCut(fields[index]?.type, column.type));
   const missing = hasFields ? columns.filter((_, index) => fields[index] === undefined) : [];
   const hidden = envelope === "DEBEZIUM" ? [] : await keysWithOtherValues(source, types, found?.plain);
   const names = (list: typeof columns): string => list.map(({ name }) => name).join(", ");
@@ -84,6 +113,13 @@ async function keysWithOtherValues(source: DataSource, types: TopicTypeDetector,
     .filter(([name, own]) => !isSameKeyValue(value[name] as SqlValue, own as SqlValue))
     .map(([name]) => name.toUpperCase())
     .filter((name) => names.has(name));
+}
+
+/** Whether a Protobuf message has a time with digits below a millisecond. */
+function hasFinerTime(plain: unknown): boolean {
+  if (Array.isArray(plain)) return plain.some(hasFinerTime);
+  if (!isPlainObject(plain)) return false;
+  return (typeof plain.nanos === "number" && plain.nanos % 1e6 !== 0) || Object.values(plain).some(hasFinerTime);
 }
 
 function isCut(type: Type | undefined, column: SqlType): boolean {

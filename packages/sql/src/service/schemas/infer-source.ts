@@ -19,13 +19,13 @@ import type { Statement } from "../../parser/statement.ts";
 import type { CreateSource } from "../../parser/statements/create-source.ts";
 import type { TextRange, WithClauseProperty } from "../../parser/tree.ts";
 import { tryDecodePrintableText } from "../../queries/detected-format.ts";
+import type { SampleRecord } from "../../queries/newest-records.ts";
 import { type ChangeEnvelopeKind, columnsWithRole } from "../../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../sources/source-properties.ts";
 import { StatementError } from "../../statement-error.ts";
 import { resolveType } from "../../values/resolve-type.ts";
 import { type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 import { withKeptTypes } from "./kept-types.ts";
-import type { SampleRecord } from "./newest-records.ts";
 import { type DetectedKeyOrValueType, TopicTypeDetector } from "./topic-types.ts";
 
 export interface SchemaInferenceContext {

@@ -347,3 +347,31 @@ test("CREATE infers no key format while the registry is unavailable, and PRINT s
   for await (const line of other.print("longs", { from: "earliest", limit: 1 })) lines.push(line);
   assert.match(lines.join(), /"N":1/);
 });
+
+async function warningsOf(statements: string): Promise<string> {
+  const results = await db.run([statements] as never);
+  return results.flatMap(({ warnings }) => warnings.map(({ message }) => message)).join();
+}
+
+test("CREATE warns of cut times in Protobuf only if SQL has not generated the schema", async () => {
+  const own = `CREATE STREAM moments (t TIMESTAMP) WITH (KAFKA_TOPIC='moments', PARTITIONS=1, VALUE_FORMAT='PROTOBUF');
+    INSERT INTO moments VALUES ('2026-01-01T00:00:00.123'); DESCRIBE moments;
+    CREATE STREAM named_moments WITH (VALUE_SCHEMA_FULL_NAME='Moment') AS SELECT * FROM moments;
+    CREATE STREAM reread (t TIMESTAMP) WITH (KAFKA_TOPIC='NAMED_MOMENTS', VALUE_FORMAT='PROTOBUF');`;
+  assert.equal(await warningsOf(own), "");
+  const finer = `CREATE STREAM finer (t VARCHAR) WITH (KAFKA_TOPIC='moments', VALUE_FORMAT='PROTOBUF');
+    INSERT INTO finer VALUES ('2026-01-01T00:00:00.123456Z'); DESCRIBE moments;`;
+  assert.match(await warningsOf(finer), /Times are cut/);
+  const named = `CREATE STREAM shared_moments (t TIMESTAMP)
+    WITH (KAFKA_TOPIC='shared_moments', PARTITIONS=1, VALUE_FORMAT='PROTOBUF', VALUE_SCHEMA_FULL_NAME='Moment');`;
+  assert.match(await warningsOf(named), /Times are cut/);
+});
+
+test("CREATE with PROTOBUF_NOSR warns once if the topic has records already", async () => {
+  const create = (name: string): string =>
+    `CREATE STREAM ${name} (n INT) WITH (KAFKA_TOPIC='bare', PARTITIONS=1, VALUE_FORMAT='PROTOBUF_NOSR');`;
+  assert.equal(await warningsOf(`${create("bare")} INSERT INTO bare VALUES (1);`), "");
+  assert.match(await warningsOf(create("bare_again")), /sint32/);
+  assert.equal(await warningsOf(`DESCRIBE bare_again; ${create("IF NOT EXISTS bare_again")}`), "");
+  assert.equal(await warningsOf(create("bare").replace("CREATE", "CREATE OR REPLACE")), "");
+});

@@ -25,7 +25,7 @@ import { RegistrySubject } from "../../formats/registry/subject.ts";
 import type { FormatName, FormatSettings } from "../../formats/row-format.ts";
 import { lastHeaderValue, recordOriginFromHeaders } from "../../graph/row-reader.ts";
 import { tryDecodePrintableText } from "../../queries/detected-format.ts";
-import type { SampleRecord } from "./newest-records.ts";
+import type { SampleRecord } from "../../queries/newest-records.ts";
 
 /** The keys or the values of a topic. */
 export interface DetectedKeyOrValueType {

@@ -1,0 +1,60 @@
+/** Finds the types that a query has read before its start, so that a change between two runs is reported. */
+import type { Kafka } from "@samsa/client";
+import { rowTypeOfEnvelope } from "@samsa/values";
+import { hasWrappedColumns } from "../../formats/create-format.ts";
+import { createTypeChangeReporter } from "../../formats/documents.ts";
+import { type FieldMeanings, typeChangeWarning } from "../../formats/typed/changed-types.ts";
+import { createRowReader, loadRecordSchemas } from "../../graph/row-reader.ts";
+import { columnsWithRole, type DataSource } from "../../sources/source.ts";
+import { fetchNewestRecords } from "../newest-records.ts";
+import type { OffsetRanges } from "../topic-records.ts";
+
+/**
+ * Compares the last records within `ranges` with the meanings that the query has now, and adds those that it lacks.
+ * Returns undefined if no such record remains.
+ */
+export async function findChangesSinceRecords(
+  kafka: Kafka,
+  source: DataSource,
+  ranges: OffsetRanges,
+  meanings: FieldMeanings,
+): Promise<string[] | undefined> {
+  const records = await fetchNewestRecords(kafka, source.topic, ranges);
+  if (records.length === 0) return undefined;
+  const reader = createRowReader(source);
+  for (const record of records) {
+    await loadRecordSchemas(source, record);
+    try {
+      reader.read(source.window === undefined ? record.key : null, record.value, record.headers);
+    } catch {
+      // The query has reported this record when it read it.
+    }
+  }
+  return [...reader.notes.firstMeanings].flatMap(([path, earlier]) => {
+    const meaning = meanings.get(path) ?? earlier;
+    meanings.set(path, meaning);
+    return meaning === earlier ? [] : [typeChangeWarning(path, earlier, meaning)];
+  });
+}
+
+/** Without the records, the query may have read any version of the subjects. */
+export async function findChangesInSubjects(source: DataSource): Promise<string[]> {
+  const changes = new Set<string>();
+  for (const part of ["key", "value"] as const) {
+    const [format, columns] = [source[`${part}Format`], columnsWithRole(source, part)];
+    const subject = format.schemas;
+    if (subject?.registry.isConfigured !== true || columns.length === 0) continue;
+    const firstMeanings: FieldMeanings = new Map();
+    const report = (change: string): void => void changes.add(change);
+    for (const stored of await subject.registry.versions(subject.name))
+      try {
+        const whole = subject.typeOf(stored);
+        const type = source.envelope === "DEBEZIUM" && part === "value" ? rowTypeOfEnvelope(whole) : whole;
+        const isWrapped = source.envelope ? type?.kind === "struct" : hasWrappedColumns(format, columns, part);
+        createTypeChangeReporter(columns, isWrapped, { firstMeanings, report })(type);
+      } catch {
+        // This version lacks the message of VALUE_SCHEMA_FULL_NAME.
+      }
+  }
+  return [...changes];
+}

@@ -1,0 +1,107 @@
+/** What changes while a query does not run is reported after its next start. */
+import assert from "node:assert/strict";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
+import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
+import { createAuthenticator, createRegistryServer } from "@samsa/servers/registry";
+import { startNode } from "samsa";
+import { type SqlFunction, scalar } from "../functions/sql-function.ts";
+import { openSql } from "../program/open-sql.ts";
+import { avroRecordSchema } from "./schema-records.ts";
+
+const node = await startNode({
+  properties: { "group.streams.heartbeat.interval.ms": "100", "group.streams.min.heartbeat.interval.ms": "100" },
+});
+const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
+const registry = await openTestRegistry(new FakeSchemasTopic());
+const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
+const url = await server.listen({ host: "127.0.0.1", port: 0 });
+const kafka = new Kafka({ brokers: node.bootstrapServers });
+after(async () => {
+  await kafka.close();
+  await server.close();
+  await registry[Symbol.asyncDispose]();
+  await node.stop();
+  await rm(stateDirectory, { recursive: true, force: true });
+});
+
+async function open(serviceId: string, functions: SqlFunction[] = []) {
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (text: string) => void warnings.push(text) };
+  const options = { brokers: node.bootstrapServers, stateDirectory, logger, registry: { url } };
+  const db = await openSql({ ...options, serviceId, functions });
+  return {
+    warnings,
+    run: (text: string) => db.run([text] as never),
+    async waitForRows(stream: string, count: number) {
+      const earliest = db.with({ properties: { "auto.offset.reset": "earliest" } });
+      for await (const _row of earliest.query([`SELECT * FROM ${stream} EMIT CHANGES LIMIT ${count};`] as never));
+    },
+    [Symbol.asyncDispose]: () => db[Symbol.asyncDispose](),
+  };
+}
+
+async function send(topic: string, format: string, type: string, partition: number): Promise<unknown> {
+  if (format === "JSON") {
+    const headers = { "samsa.types": JSON.stringify({ topic, value: `struct<v ${type}>` }) };
+    return kafka.producer().send(topic, { value: '{"v":"abcd"}', headers, partition });
+  }
+  const response = await fetch(`${url}/subjects/${topic}-value/versions`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ schema: JSON.stringify(avroRecordSchema({ v: type })) }),
+  });
+  const { id } = (await response.json()) as { id: number };
+  return kafka.producer().send(topic, { value: Buffer.of(0, 0, 0, 0, id, 2, 97), partition });
+}
+
+const createCopy = (topic: string, format: string, more = ""): string =>
+  `CREATE STREAM ${topic} (v VARCHAR) WITH (KAFKA_TOPIC='${topic}', VALUE_FORMAT='${format}'${more});
+  CREATE STREAM ${topic}_copy WITH (VALUE_FORMAT='JSON') AS SELECT * FROM ${topic};`;
+
+for (const [topic, condition, format, more] of [
+  ["avro", "in a schema", "AVRO", ""],
+  ["expired", "after the earlier records were deleted", "AVRO", ""],
+  ["typed", "in samsa.types", "JSON", ""],
+  ["enveloped", "in samsa.types with an ENVELOPE", "JSON", ", ENVELOPE='UNWRAPPED'"],
+] as const)
+  test(`a change from string to bytes ${condition} is reported after a restart, unless the query is newer`, async (context) => {
+    await kafka.admin().topics.create([{ name: topic, partitions: 2 }]);
+    await send(topic, format, "string", 0);
+    {
+      await using first = await open(topic);
+      await first.run(createCopy(topic, format, more));
+      await send(topic, format, "string", 0);
+      await first.waitForRows(`${topic}_copy`, 1);
+      await first.run(`CREATE STREAM ${topic}_newer WITH (VALUE_FORMAT='JSON') AS SELECT * FROM ${topic};`);
+      assert.equal(first.warnings.join(), "");
+    }
+    if (topic === "expired") await kafka.admin().records.delete([{ topic, partition: 0, offset: 2 }]);
+    await send(topic, format, "bytes", 1);
+    await using second = await open(topic);
+    await second.waitForRows(`${topic}_newer`, 1);
+    const reported = () => assert.match(second.warnings.join(), /_COPY.*`V` has changed from a string to bytes/);
+    await context.waitFor(reported, { timeout: 10_000 });
+    assert.doesNotMatch(second.warnings.join(), /_NEWER/);
+  });
+
+test("a query reports a user-defined overload that was added after its creation", async () => {
+  const functions = [scalar("SQRT", ["INT"], "DOUBLE", () => -1)];
+  {
+    await using first = await open("added");
+    await first.run(`CREATE STREAM areas (n INT) WITH (KAFKA_TOPIC='areas', PARTITIONS=1, VALUE_FORMAT='JSON');
+      CREATE STREAM sides AS SELECT SQRT(n) AS side FROM areas;`);
+  }
+  {
+    await using second = await open("added", functions);
+    const [described] = await second.run("DESCRIBE sides;");
+    assert.match(described?.warnings[0]?.message ?? "", /now calls the user-defined SQRT/);
+    await second.run("CREATE OR REPLACE STREAM sides AS SELECT SQRT(n) AS side FROM areas;");
+  }
+  await using third = await open("added", functions);
+  assert.equal(third.warnings.join(), "");
+});
