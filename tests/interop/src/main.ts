@@ -143,6 +143,7 @@ const suites: readonly Suite[] = [
   { name: "postgresql-column-types", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "restored-directory", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"] },
   { name: "restored-targets", needs: ["postgres-server", "redis"], brokers: ["samsa"] },
+  { name: "emptied-targets", needs: ["redis", "search", "mongodb"], brokers: ["samsa"] },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
   {
     name: "long-unknown-responses",

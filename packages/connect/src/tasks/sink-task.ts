@@ -19,22 +19,19 @@ import type {
 import { RecordRefused } from "../connector/index.ts";
 import type { ReadAheadContext } from "../connector/read-ahead.ts";
 import { computeRecordFingerprint, type FingerprintingSink } from "../connector/record-fingerprint.ts";
+import type { MarkingSink } from "../connector/target-mark.ts";
 import { withPlainValues } from "../transforms/custom-transform.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { compileRegex } from "../transforms/patterns.ts";
 import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
 import { readRecordsAhead } from "./read-ahead.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
+import { AddedPartitionChecker } from "./row-keys/added-partitions.ts";
 import { isRowSink, SinkKeyFormatChecker, type SinkStateStorage } from "./row-keys/sink-keys.ts";
 import type { RoutedRecord } from "./send-records.ts";
 import { createStartOffsetCommitter, createWrittenPartitions } from "./sink-start-offsets.ts";
-import {
-  createConnectorContext,
-  raceWithAbort,
-  sleepOrThrow,
-  type TaskContext,
-  taskStopTimeoutMs,
-} from "./task-context.ts";
+import { SinkSubscription } from "./sink-subscription.ts";
+import { TargetLossDetector } from "./target-losses.ts";
+import { createConnectorContext, raceWithAbort, type TaskContext, taskStopTimeoutMs } from "./task-context.ts";
 import { MissingTopicCreator } from "./topics.ts";
 import {
   droppedBeforeImageWarning,
@@ -51,10 +48,13 @@ interface Converted {
   readonly record: SinkRecord;
 }
 
+interface BatchChecks {
+  readonly losses: TargetLossDetector | undefined;
+  readonly addedPartitions: AddedPartitionChecker | undefined;
+}
+
 /** The lag that others see is that of the committed offsets. */
 const commitMs = 1000;
-/** How often new topics are looked for if `topics.regex` is set. */
-const topicsMs = 30_000;
 /** After a longer gap between batches the consumer's session may have ended, although the worker's has not. */
 const batchGapMsMax = 30_000;
 const deadLetterBytesMax = 2 ** 30;
@@ -71,7 +71,7 @@ export async function runSinkTask(
   const group = sinkGroupId(connectorName, framework);
   const commitStartOffsets = await createStartOffsetCommitter(context, group, storage.own);
   let newlyAssigned: readonly TopicPartition[] = [];
-  const sink = await openUnlessStopped(connector, context, {
+  const sink: MarkingSink = await openUnlessStopped(connector, context, {
     commitOffsets: (offsets) => commitOffsets(context, consumer, offsets),
     readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
     confirmOwnership: () => context.confirmed().then(() => signal.throwIfAborted()),
@@ -79,8 +79,12 @@ export async function runSinkTask(
     committedOffsets: () => fetchGroupOffsets(kafka, group, newlyAssigned),
     writtenPartitions: createWrittenPartitions(storage.own),
   });
-  const task: SinkTask = new SinkTask(context, sink, storage.keys);
-  const subscription = new Subscription(context);
+  const losses = sink.targetMarks && new TargetLossDetector(context, sink.targetMarks, storage.own);
+  const addedPartitions = isRowSink(configuration)
+    ? new AddedPartitionChecker(context, group, storage.keys)
+    : undefined;
+  const task: SinkTask = new SinkTask(context, sink, storage.keys, { losses, addedPartitions });
+  const subscription = new SinkSubscription(context);
   // After a crash the task gets its partitions back at once, not when the session of its former self has expired.
   const instanceId = `${sinkInstanceIdPrefix(connectorName)}${context.task}`;
   /** The group's offsets of the partitions that continue at an offset of the sink's own. */
@@ -103,6 +107,8 @@ export async function runSinkTask(
       for (const each of stored) await consumer.seek(each);
       const sought = new Set(stored.map(({ topic, partition }) => `${topic}-${partition}`));
       const others = identified.filter(({ topic, partition }) => !sought.has(`${topic}-${partition}`));
+      losses?.onAssigned(identified, await fetchGroupOffsets(kafka, group, partitions));
+      addedPartitions?.onAssigned(identified);
       await commitStartOffsets(consumer, others);
     },
     onDeleted({ topic, partition, offset, nextOffset }) {
@@ -120,6 +126,7 @@ export async function runSinkTask(
     },
     onRevoked(partitions) {
       task.onRevoked(partitions);
+      losses?.onRevoked(partitions);
       return (sink.onRevoked ?? sink.left)?.call(sink, partitions);
     },
   });
@@ -140,10 +147,12 @@ export async function runSinkTask(
   try {
     signal.throwIfAborted();
     context.progress.started();
+    void losses?.checkAtIntervals();
     const following = subscription.follow(consumer);
     await Promise.race([task.run(consumer), following, closed.promise]);
   } finally {
     signal.removeEventListener("abort", stop);
+    losses?.close();
     const { memberId = "" } = consumer.group ?? {};
     await consumer
       .close()
@@ -220,50 +229,10 @@ async function openSink(connector: SinkConnector, own: SinkContext<SettingDefini
   return { write: (records) => connector.write(records, own) };
 }
 
-/** The topics of a sink. With an expression, new ones are added while it runs. */
-class Subscription {
-  readonly #context: TaskContext;
-  #names: readonly string[] = [];
-
-  constructor(context: TaskContext) {
-    this.#context = context;
-  }
-
-  async first(): Promise<readonly string[]> {
-    const { topics, "topics.regex": regex } = this.#context.configuration.framework;
-    if (regex === "") return topics;
-    const { signal, kafka } = this.#context;
-    for (;;) {
-      this.#names = await this.#matching(regex);
-      if (this.#names.length > 0) return this.#names;
-      await sleepOrThrow(kafka.cluster.world.clock, topicsMs, signal);
-    }
-  }
-
-  /** Never resolves. */
-  async follow(consumer: Consumer<Buffer | null, Buffer | null>): Promise<never> {
-    const { configuration, kafka, signal } = this.#context;
-    const regex = configuration.framework["topics.regex"];
-    while (regex !== "" && !signal.aborted) {
-      await sleepOrThrow(kafka.cluster.world.clock, topicsMs, signal).catch(() => {});
-      const names = signal.aborted ? [] : await this.#matching(regex).catch(() => []);
-      if (names.length === 0 || names.join() === this.#names.join()) continue;
-      this.#names = names;
-      consumer.subscribe(names);
-    }
-    return new Promise(() => {});
-  }
-
-  async #matching(regex: string): Promise<readonly string[]> {
-    const pattern = compileRegex(regex);
-    const topics = await this.#context.kafka.admin().topics.list();
-    return topics.filter(({ name, isInternal }) => !isInternal && pattern.matches(name)).map(({ name }) => name);
-  }
-}
-
 class SinkTask {
   readonly #context: TaskContext;
   readonly #sink: FingerprintingSink;
+  readonly #checks: BatchChecks;
   readonly #bad: BadRecordReporter;
   readonly #topics: MissingTopicCreator;
   readonly #types = new DeclaredTypesReader();
@@ -274,7 +243,8 @@ class SinkTask {
   #current: Consumed | undefined;
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
-  constructor(context: TaskContext, sink: OpenSink, storage: SinkStateStorage) {
+  constructor(context: TaskContext, sink: OpenSink, storage: SinkStateStorage, checks: BatchChecks) {
+    this.#checks = checks;
     this.#context = context;
     this.#sink = sink;
     this.#bad = new BadRecordReporter(context);
@@ -290,6 +260,7 @@ class SinkTask {
   async run(consumer: Consumer<Buffer | null, Buffer | null>): Promise<void> {
     const { counts, configuration, progress, kafka } = this.#context;
     const { clock } = kafka.cluster.world;
+    const { losses, addedPartitions } = this.#checks;
     let previousBatchMs = clock.monotonicMs();
     const recordsMax = configuration.framework["consumer.override.max.poll.records"];
     try {
@@ -303,6 +274,13 @@ class SinkTask {
           const record = await this.#converted(consumed);
           if (record !== undefined) converted.push({ consumed, record });
         }
+        const [first, last] = [converted[0]?.record, batch.at(-1)];
+        if (last) await losses?.beforeBatch(last);
+        if (last)
+          await addedPartitions?.beforeBatch(
+            last,
+            converted.some(({ consumed }) => consumed.key !== null),
+          );
         // After a pause of the whole process, another worker may have written these records.
         await this.#context.confirmed();
         if (this.#context.signal.aborted) return;
@@ -311,6 +289,7 @@ class SinkTask {
         try {
           await this.#write(converted);
           isComplete = true;
+          if (first) await losses?.afterBatch(first, this.#current !== undefined);
         } finally {
           await this.#reportLateWrite(batch, isComplete, clock.monotonicMs() - sinceMs > batchGapMsMax);
         }

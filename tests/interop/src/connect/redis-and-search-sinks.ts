@@ -1,5 +1,5 @@
 /** A Redis and an OpenSearch of the test, to which topics are copied. */
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseExactJson } from "@samsa/values";
@@ -36,6 +36,7 @@ export class RedisAndSearchSinks {
     const ports = await freePorts(3);
     const directory = mkdtempSync(join(tmpdir(), "samsa-copies-"));
     mkdirSync(join(directory, "config"));
+    writeFileSync(join(directory, "config", "opensearch.yml"), `path.repo: ${join(directory, "snapshots")}`);
     const [redisPort = "", ...searchPorts] = ports.map(String);
     const redis = startDaemon("redis-server", ["--port", redisPort, "--save", "", "--bind", "127.0.0.1"]);
     const libraries = join(paths.search, "libs");

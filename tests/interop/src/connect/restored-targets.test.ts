@@ -16,9 +16,7 @@ test("running sinks repeat or report the writes that their target has lost", { t
   const worker = await fixture.startSamsa();
   await using kafka = new Kafka({ brokers: fixture.bootstrap });
   await using producer = kafka.producer();
-  await kafka
-    .admin()
-    .topics.create(["quiet", "busy", "renewed", "cached", "idle"].map((name) => ({ name, partitions: 1 })));
+  await kafka.admin().topics.create(["quiet", "busy", "renewed", "cached"].map((name) => ({ name, partitions: 1 })));
   const append = (topic: string, id: string) => producer.send(topic, { key: id, value: JSON.stringify({ id }) });
   const tableEquals = (table: string, ids: string) =>
     eventuallyEquals(async () => {
@@ -113,12 +111,12 @@ test("running sinks repeat or report the writes that their target has lost", { t
       await eventuallyEquals(() => redis.exists(`cached:${id}`), 1);
     }
     redis.disconnect();
-    assert.doesNotMatch(await statusOf(worker, "cache"), /lost changes/);
+    assert.doesNotMatch(await statusOf(worker, "cache"), /lack changes/);
     await daemon.end("SIGKILL");
     await append("cached", "c");
     await statusMatches(worker, "cache", /^RESTARTING/);
     daemon = start();
-    await statusMatches(worker, "cache", /^RUNNING Redis has restarted/);
+    await statusMatches(worker, "cache", /^RUNNING Redis was emptied, or has restarted/);
 
     const admin = new Redis(url, { retryStrategy: () => null }).on("error", () => {});
     own.after(() => admin.disconnect());
@@ -129,15 +127,6 @@ test("running sinks repeat or report the writes that their target has lost", { t
       await admin.call("CLIENT", "UNPAUSE");
       await statusMatches(worker, "cache", /^RUNNING/);
       assert.equal(await admin.exists("cached:d"), 1);
-    });
-
-    await own.test("redis reports an empty server after a new connection, also without INFO or a write", async () => {
-      await worker.call("PUT", "/connectors/idle/config", { "connector.class": "redis", url, topics: "idle" });
-      await statusMatches(worker, "idle", /^RUNNING$/);
-      await admin.call("ACL", "SETUSER", "default", "-info");
-      await admin.flushall();
-      await admin.call("CLIENT", "KILL", "TYPE", "normal");
-      for (const name of ["cache", "idle"]) await statusMatches(worker, name, /^RUNNING Redis no longer has/);
     });
   });
 });

@@ -379,7 +379,9 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await send("db.piped", [{ after: { id: 1 } }]);
     await add("piped", "opensearch", "db.piped");
     await eventuallyEquals(async () => (await search<Fields>("GET", "piped/_doc/db.piped-0-0"))._version, 1);
-    await worker.daemon.printed(/The index piped cannot be read by id/);
+    assert.equal(await statusOf(worker, "piped"), "RUNNING");
+    await add("piped-2", "opensearch", "db.piped");
+    await statusMatches(worker, "piped-2", /^RUNNING The index piped cannot be read by id/);
   },
 
   async "the status says that a truncation misses the documents which the filter of an alias hides"() {

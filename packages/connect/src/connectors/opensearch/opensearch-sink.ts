@@ -13,6 +13,7 @@ import { placeholderPredicate, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 import type { FingerprintingSink } from "../../connector/record-fingerprint.ts";
+import type { MarkingSink, TargetMarks } from "../../connector/target-mark.ts";
 import { validateHttpUrl } from "../http/http-endpoint.ts";
 import { rowToDocument } from "../row-changes/document.ts";
 import {
@@ -45,6 +46,7 @@ import {
   sanitizeIndexName,
   splitDocumentName,
 } from "./document-names.ts";
+import { createIndexMarks } from "./index-marks.ts";
 import { OpenSearchApi } from "./search-api.ts";
 import { type DocumentTarget, documentVersionOf, isVersionOfOtherRecord, OpenSearchIndex } from "./search-index.ts";
 
@@ -89,13 +91,14 @@ const overwritesMax = 5;
 export const opensearchSink = sink({
   config: definitions,
   doc: "Keeps rows as documents in OpenSearch or Elasticsearch.",
-  open(context): FingerprintingSink {
+  open(context): FingerprintingSink & MarkingSink {
     const writer = new SearchWriter(context as Context);
-    return { needsFingerprints: true, write: (records) => writer.write(records) };
+    return { needsFingerprints: true, targetMarks: writer.marks, write: (records) => writer.write(records) };
   },
 });
 
 class SearchWriter {
+  readonly marks: TargetMarks;
   readonly #context: Context;
   readonly #api: OpenSearchApi;
   readonly #store: RowDocumentStore;
@@ -106,6 +109,7 @@ class SearchWriter {
     const { config } = context;
     this.#context = context;
     this.#api = new OpenSearchApi(config.url, config["ssl.truststore.certificates"], context);
+    this.marks = createIndexMarks(this.#api, context.clock, (name) => this.#indexNamed(name));
     this.#warn = createWarnOnce(context.logger);
     this.#store = {
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
@@ -151,6 +155,7 @@ class SearchWriter {
     const versioned: VersionedWrite[] = [];
     for (const [index, own] of Map.groupBy(writes, ({ change }) => this.#indexOf(change))) {
       await index.addFields(own);
+      this.marks.written.add(index.name);
       this.#reportSharing(index, own);
       const ofIndex: VersionedWrite[] = [];
       for (const write of own) {
@@ -291,6 +296,8 @@ class SearchWriter {
         ingested.set(index, (ingested.get(index) ?? new Map()).set(splitDocumentName(write.name).id, result.ingested));
       }
       if (result?.type === "refused") throw new RecordRefused(write.change.record, result.reason);
+      if (write.change.key === undefined && (result?.type === "outdated" || result?.hasReplaced))
+        this.#indexOf(write.change).reportIfUnreadable(this.#store.report);
       if (result?.type === "outdated") outdated.set(write, result.version);
       else if (result?.hasReplaced && expectsNoDocument(write)) {
         this.#report(
@@ -398,7 +405,10 @@ class SearchWriter {
   }
 
   #indexOf(change: RowChange): OpenSearchIndex {
-    const name = sanitizeIndexName(expandTableNameFormat(this.#context.config["index.format"], change));
+    return this.#indexNamed(sanitizeIndexName(expandTableNameFormat(this.#context.config["index.format"], change)));
+  }
+
+  #indexNamed(name: string): OpenSearchIndex {
     const index = this.#indexes.get(name) ?? new OpenSearchIndex(name, this.#api, this.#context);
     this.#indexes.set(name, index);
     return index;

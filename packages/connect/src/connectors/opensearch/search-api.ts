@@ -104,6 +104,23 @@ export class OpenSearchApi {
     return status === missing ? {} : (parseRoundedJson(text) as Record<string, { mappings?: IndexMapping }>);
   }
 
+  /** Returns the ids of the index or of an alias's indexes, by their names. They are undefined if settings cannot be read. */
+  async indexIds(name: string): Promise<Map<string, string | undefined>> {
+    type Settings = { readonly uuid?: string; readonly history?: { readonly uuid?: string } };
+    try {
+      const { text } = await this.#request("GET", `${encodeURIComponent(name)}/_settings/index.*uuid`);
+      const indexes = Object.entries(JSON.parse(text) as Record<string, { settings?: { index?: Settings } } | null>);
+      const ids = indexes.flatMap(([index, found]) => {
+        const { uuid, history } = found?.settings?.index ?? {};
+        return uuid === undefined ? [] : [[index, uuid + (history?.uuid ?? "")] as const];
+      });
+      if (ids.length > 0) return new Map(ids);
+    } catch (error) {
+      if (!(error instanceof RequestRefused)) throw error;
+    }
+    return new Map(Object.keys(await this.#mappings(name)).map((index) => [index, undefined]));
+  }
+
   /** False if the user may not read aliases. The server responds with 404 if the name is that of an index. */
   async isFilteredAlias(name: string): Promise<boolean> {
     try {

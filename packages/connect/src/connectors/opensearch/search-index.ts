@@ -21,7 +21,6 @@ import {
   readDocuments,
   unreadableDocument,
 } from "../row-names/row-writes.ts";
-import { createWarnOnce } from "../warn-once.ts";
 import type { DocumentLocation } from "./bulk-items.ts";
 import { documentIdOfKey, documentIdWithoutKey } from "./document-names.ts";
 import { inferIndexFieldMapping, toSearchableValue } from "./field-types.ts";
@@ -58,7 +57,7 @@ const otherContentWarning = (index: string): string =>
   `The index ${index} had documents without a key with other content than the records at their offsets. Unless transforms or other programs have changed them, the broker has lost records, and the index has only one document for each of these offsets.`;
 
 const unreadableIndexWarning = (index: string): string =>
-  `The index ${index} cannot be read by id, because of permissions, an ingest pipeline, an alias of several indexes, or a server without _mget. If the broker continues from an older copy of its data directory, give the sink a new index, or new records without a key replace the documents of lost ones.`;
+  `The index ${index} cannot be read by id, because of permissions, an ingest pipeline, an alias of several indexes, or a server without _mget. It already had documents at the offsets of records without a key. That is harmless if records were repeated. If the broker continues from an older copy of its data directory, give the sink a new index, because new records replace the documents of lost ones.`;
 
 const aliasOfSeveralWarning = (index: string): string =>
   `${index} is an alias of several indexes. Changes reach only its write index, so the others keep the documents of rows that are updated or deleted. Let the sink write to a single index without rollover.`;
@@ -104,17 +103,17 @@ export class OpenSearchIndex {
   #hasMovedDocuments = false;
   /** Whether a record had a key or was a truncation. */
   #findsDocuments = false;
-  readonly #warnOnce: (text: string) => void;
   /** The mappings of the fields that were written; undefined for those that are left to the server. */
   readonly #fields = new Map<string, unknown>();
   /** The index was found without fields, as after its deletion. */
   #hasNoFields = false;
+  #wasFoundWithoutTopics = false;
+  #isUnreadable = false;
 
   constructor(name: string, api: OpenSearchApi, context: Context) {
     this.name = name;
     this.#api = api;
     this.#context = context;
-    this.#warnOnce = createWarnOnce(context.logger);
   }
 
   /** Creates the index if it is missing. */
@@ -126,6 +125,7 @@ export class OpenSearchIndex {
     this.#isAliasOfSeveral = isOfSeveral;
     this.#hasNoFields = Object.keys(properties).length === 0;
     const generations = generationsIn(meta);
+    this.#wasFoundWithoutTopics ||= this.knownTopics.length > 0 && Object.keys(generations).length === 0;
     const known = generations[topic] ?? cached;
     const isSame = known?.topicId === topicId;
     // The documents of another program have versions, too, which are not offsets.
@@ -145,6 +145,19 @@ export class OpenSearchIndex {
   /** The topics that have written to the index, as of the last `generationOf`. */
   get knownTopics(): readonly string[] {
     return Object.keys(this.#generations);
+  }
+
+  /** Whether `_meta` has no topics, as after a deletion of the index, or had none since the last call. */
+  async hasLostTopics(): Promise<boolean> {
+    const { _meta: meta = {} } = (await this.#api.mapping(this.name)) ?? {};
+    const hasLost = this.#wasFoundWithoutTopics || Object.keys(generationsIn(meta)).length === 0;
+    this.#wasFoundWithoutTopics = false;
+    return hasLost;
+  }
+
+  /** Call it when the id of a record without a key already had a document. */
+  reportIfUnreadable(report: (problem: string) => void): void {
+    if (this.#isUnreadable) report(unreadableIndexWarning(this.name));
   }
 
   /** Reports if updates and deletions can miss their documents. Call `generationOf` first. */
@@ -199,7 +212,7 @@ export class OpenSearchIndex {
     });
     const wanted = new Set(candidates.flatMap(({ ids, routedIds }) => [...ids, ...routedIds]));
     const versions = await this.#api.versionsIfReadable(this.name, [...wanted]);
-    if (versions === undefined) this.#warnOnce(unreadableIndexWarning(this.name));
+    this.#isUnreadable = versions === undefined;
     const unverified = new Map<string, Write>();
     const targets = candidates.map(
       ({ write, unreadId, ids, routedIds, versionMin, number }): [Write, DocumentTarget] => {

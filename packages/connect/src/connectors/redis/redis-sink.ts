@@ -4,6 +4,7 @@ import { placeholderPredicate, printJson, printUnquotedJson } from "@samsa/value
 import type { Redis } from "ioredis";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
+import type { MarkingSink } from "../../connector/target-mark.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import {
   hasMergedTables,
@@ -23,6 +24,7 @@ import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { createWarnOnce } from "../warn-once.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
+import { batchCountsRedisKey, createRedisMarks } from "./redis-marks.ts";
 import { type RedisCommand, unlessForbidden, unwrapRedisReplies } from "./redis-replies.ts";
 import { filterRedisKeysWithRows, readRedisRow } from "./stored-rows.ts";
 
@@ -63,28 +65,32 @@ type Context = SinkContext<typeof definitions>;
 const scannedKeys = 200;
 const responseMsMax = 10_000;
 
-/** The server's `run_id` by the signal of a task, which stays the same when the task starts again after an error. */
-const serverRunIds = new WeakMap<AbortSignal, string>();
-/** The signals of the tasks that have found or written the hash of key owners. */
-const tasksWithOwners = new WeakSet<AbortSignal>();
-
 export const redisSink = sink({
   config: definitions,
   doc: "Keeps rows in Redis, a key for each.",
-  async open(context) {
+  async open(context): Promise<MarkingSink> {
     const redis = await connect(context);
     const writer = new RedisWriter(redis, context);
-    redis.on("ready", () => void writer.reportRestart());
-    await writer.reportRestart();
+    const marks = createRedisMarks(redis, context.logger);
     return {
-      write: (records) => reportIfUnresponsive(redis, context, writer.write(records)),
+      targetMarks: {
+        ...marks,
+        advance(target, name, batches) {
+          const advancing = marks.advance(target, name, batches);
+          return batches === 0 ? advancing : reportIfUnresponsive(redis, context, advancing);
+        },
+      },
+      write(records) {
+        marks.written.add("database");
+        return reportIfUnresponsive(redis, context, writer.write(records));
+      },
       close: () => redis.disconnect(),
     };
   },
 });
 
 /** The sink keeps waiting, because the commands of an abandoned connection could be executed after later ones. */
-function reportIfUnresponsive(redis: Redis, context: Context, writing: Promise<void>): Promise<void> {
+function reportIfUnresponsive<Result>(redis: Redis, context: Context, writing: Promise<Result>): Promise<Result> {
   let { bytesRead } = redis.stream;
   const check = (): void => {
     if (redis.commandQueue.length > 0 && redis.stream.bytesRead === bytesRead)
@@ -129,11 +135,7 @@ class RedisWriter {
   readonly #replacesHashes: boolean;
   readonly #isPlaceholder: (value: unknown) => boolean;
   readonly #warn: (text: string) => void;
-  readonly #owners = new KeyPrefixOwners(async (commands) => {
-    const replies = await this.#run(commands);
-    if (commands[0]?.[0] === "hsetnx") tasksWithOwners.add(this.#context.signal);
-    return replies;
-  });
+  readonly #owners = new KeyPrefixOwners((commands) => this.#run(commands));
 
   constructor(redis: Redis, context: Context) {
     this.#redis = redis;
@@ -157,26 +159,6 @@ class RedisWriter {
       } else rows.push(...named(change, format));
     }
     await this.#writeRows(rows);
-  }
-
-  /** If the user may not use INFO, only the loss of all keys is noticed. */
-  async reportRestart(): Promise<void> {
-    const { signal } = this.#context;
-    const hadOwners = tasksWithOwners.has(signal);
-    const [info, ownerHashes] = await Promise.all([
-      this.#redis.info().catch(() => ""),
-      this.#redis.exists(keyOwnersRedisKey).catch(() => undefined),
-    ]);
-    const runId = /^run_id:(\w+)/m.exec(info)?.[1];
-    const hasRestarted = runId !== undefined && (serverRunIds.get(signal) ?? runId) !== runId;
-    const consequence =
-      "so it may have lost changes. To write them again, stop the connector, reset its offsets, and resume it.";
-    if (hasRestarted && !info.includes("aof_enabled:1"))
-      this.#report(`Redis has restarted or failed over without an append-only file, ${consequence}`);
-    else if (hadOwners && ownerHashes === 0)
-      this.#report(`Redis no longer has the sink's key ${keyOwnersRedisKey}, ${consequence}`);
-    if (ownerHashes === 1) tasksWithOwners.add(signal);
-    if (runId !== undefined) serverRunIds.set(signal, runId);
   }
 
   async #writeRows(changes: readonly ChangeWithRowName[]): Promise<void> {
@@ -222,7 +204,7 @@ class RedisWriter {
     let kept: string | undefined;
     for await (const found of this.#redis.scanStream({ match: redisScanPatternOf(keys), count: scannedKeys })) {
       this.#context.signal.throwIfAborted();
-      const names = (found as string[]).filter((key) => key !== keyOwnersRedisKey);
+      const names = (found as string[]).filter((key) => key !== keyOwnersRedisKey && key !== batchCountsRedisKey);
       const own = new Set(await filterRedisKeysWithRows(this.#redis, names, keys));
       kept ??= names.find((name) => !own.has(name));
       await this.#run(Array.from(own, (key) => ["del", key]));

@@ -10,6 +10,7 @@ import {
   type SinkRecord,
   sink,
 } from "../../../connector/index.ts";
+import type { MarkingSink, TargetMarks } from "../../../connector/target-mark.ts";
 import { listTopicPartitions } from "../../../connector/topic-records.ts";
 import { reportUnorderedEqualKeys } from "../../row-changes/equal-keys.ts";
 import {
@@ -32,6 +33,7 @@ import {
   mongoUnauthorizedCode,
   validateMongoUrl,
 } from "../connection.ts";
+import { createCollectionMarks } from "./collection-marks.ts";
 import { runWriteCommand, writeDocuments } from "./collection-writes.ts";
 import { IdTypeTracker } from "./id-types.ts";
 import { RowToDocumentConverter } from "./row-documents.ts";
@@ -64,7 +66,7 @@ const definitions = {
 
 type Context = SinkContext<typeof definitions>;
 
-/** It lists the topics that have written to each collection, and the types of its `_id`. */
+/** It lists the topics that have written to each collection, the types of its `_id`, and the counts of its batches. */
 const topicsCollection = "samsa_connect_topics";
 
 const connect = ({ config, signal }: ConnectorContext<typeof definitions>): Promise<MongoConnection> =>
@@ -87,14 +89,19 @@ export const mongodbSink: SinkConnector<typeof definitions> = sink({
       return [{ setting: "url", message: `The user may not write to ${name}. ${grant}` }];
     }
   },
-  async open(context) {
+  async open(context): Promise<MarkingSink> {
     const connection = await connect(context);
     const writer = new MongoWriter(connection, context);
-    return { write: (records) => writer.write(records), close: async () => await connection[Symbol.asyncDispose]() };
+    return {
+      targetMarks: writer.marks,
+      write: (records) => writer.write(records),
+      close: async () => await connection[Symbol.asyncDispose](),
+    };
   },
 });
 
 class MongoWriter {
+  readonly marks: TargetMarks;
   readonly #connection: MongoConnection;
   readonly #database: Db;
   readonly #context: Context;
@@ -107,6 +114,7 @@ class MongoWriter {
     const { config } = context;
     this.#connection = connection;
     this.#database = connection.client.db(databaseOfMongoUrl(config.url));
+    this.marks = createCollectionMarks(this.#database, topicsCollection);
     this.#context = context;
     this.#warn = createWarnOnce(context.logger);
     this.#documents = new RowToDocumentConverter(connection.driver, {
@@ -130,6 +138,7 @@ class MongoWriter {
         start = at + 1;
       }
       await this.#writeRows(collection, changes.slice(start));
+      this.marks.written.add(collection);
     }
   }
 
