@@ -260,7 +260,8 @@ export class RotatingFileReaders {
     await this.#listRelated(displaced, files);
     const taken = new Set([...this.#readings].flatMap(([filename, { isMissing }]) => (isMissing ? [] : [filename])));
     for (const { filename } of displaced) taken.delete(filename);
-    const moves = await findRotatedFiles(displaced, files, taken, (filename) => this.#pattern.includes(filename));
+    const isIncluded = (filename: string): boolean => this.#pattern.includes(filename);
+    const moves = await findRotatedFiles(displaced, files, taken, { isIncluded, sinceMs: this.#sinceMs });
     for (const move of moves) await this.#reportInexactMove(move);
     const oldNames = moves.map(({ reading }) => reading.filename);
     const found = new Set(moves.map(({ reading }) => reading));
@@ -434,11 +435,14 @@ export class RotatingFileReaders {
 
   /** logrotate truncates or deletes the original next, and its reading then continues in the copy. */
   async #isFreshCopy(file: ListedFile, files: Files): Promise<boolean> {
-    const name = stripRotationSuffix(file.filename);
+    const isGuessed = stripRotationSuffix(file.filename) === file.filename;
+    const name = (isGuessed ? guessOriginalName : stripRotationSuffix)(file.filename);
     const renamed = name !== file.filename && this.#readings.get(renameCopyNameOf(name))?.origin === name;
     const original = (renamed ? files.get(renameCopyNameOf(name)) : undefined) ?? files.get(name);
     if (original === undefined || original === file || !this.#readings.get(original.filename)?.hasContent) return false;
-    if (Math.abs(this.#context.clock.nowMs() - file.modifiedMs) >= fileIdleMsMin) return false;
+    // The log of another program may never be idle.
+    const copiedMs = isGuessed ? (file.createdMs ?? 0) : file.modifiedMs;
+    if (Math.abs(this.#context.clock.nowMs() - copiedMs) >= fileIdleMsMin) return false;
     const headOf = async (listed: ListedFile): Promise<Buffer> => {
       const opened = await TailedFile.open(this.#context.files, listed);
       return opened.head(Math.min(file.size, comparedBytes)).finally(() => opened.close());

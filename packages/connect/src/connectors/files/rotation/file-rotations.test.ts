@@ -865,3 +865,34 @@ test("the file source reports a deleted log that returns and is rotated between 
   for (const _ of [1, 2]) await folder.pause();
   assert.match(folder.problem, /came and went/);
 });
+
+test("the file source reads each line once after copytruncate to names such as app.1.log", async () => {
+  for (const setting of ["app.log", "*.log"]) {
+    for (const state of ["running", "stopped", "polling before the truncation"]) {
+      await using folder = new Folder(setting);
+      folder.write("app.log", "0\n");
+      await folder.poll();
+      for (const line of [1, 3, 5]) {
+        if (state === "stopped") await folder.stop();
+        folder.write("app.log", `${line}\n`);
+        for (const age of [2, 1]) folder.rename(`app.${age}.log`, `app.${age + 1}.log`);
+        folder.write("app.1.log", folder.read("app.log"));
+        if (state.startsWith("polling")) await folder.poll();
+        folder.write("app.log", `${line + 1}\n`, "w");
+        await folder.poll();
+      }
+      assert.deepEqual([folder.values.join(""), folder.problem], ["0123456", ""], `${setting}, ${state}`);
+    }
+  }
+});
+
+test("the file source reports a truncated log, and does not continue in an older app-1.log with the same banner", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app-1.log", "banner\nother\n");
+  folder.write("app.log", "banner\n");
+  await folder.poll();
+  folder.write("app.log", "", "w");
+  await folder.pause();
+  assert.deepEqual(folder.values, ["banner"]);
+  assert.match(folder.problem, /was truncated/);
+});

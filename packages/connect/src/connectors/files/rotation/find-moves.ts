@@ -7,7 +7,13 @@
 import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
 import type { FilePosition } from "../followed-file.ts";
-import { isRotatedFileName, renameCopyNameOf, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
+import {
+  guessOriginalName,
+  isRotatedFileName,
+  renameCopyNameOf,
+  rotatedNameMatcher,
+  stripRotationSuffix,
+} from "./rotated-names.ts";
 
 export interface RotatedFileMatch {
   readonly reading: FileReader;
@@ -17,15 +23,19 @@ export interface RotatedFileMatch {
   readonly isOutdated: boolean;
 }
 
-/** `taken`: the names of the files whose readings stay. `isIncluded`: whether the setting names a file. */
+/**
+ * `taken`: the names of the files whose readings stay. `isIncluded`: whether the setting names a file.
+ * `sinceMs`: when the connector first looked for files.
+ */
 export async function findRotatedFiles(
   displaced: readonly FileReader[],
   files: ReadonlyMap<string, ListedFile>,
   taken: ReadonlySet<string>,
-  isIncluded: (filename: string) => boolean,
+  { isIncluded, sinceMs }: { readonly isIncluded: (filename: string) => boolean; readonly sinceMs: number },
 ): Promise<readonly RotatedFileMatch[]> {
   const byId = Map.groupBy(files.values(), ({ id }) => id);
   const byUnrotatedName = Map.groupBy(files.values(), ({ filename }) => stripRotationSuffix(filename));
+  const byGuessedName = Map.groupBy(files.values(), ({ filename }) => guessOriginalName(filename));
   const withId = ({ id }: FileReader): ListedFile[] => (id === undefined ? [] : (byId.get(id) ?? []));
   const renamed = (reading: FileReader): ListedFile[] =>
     withId(reading).filter(
@@ -58,13 +68,25 @@ export async function findRotatedFiles(
       .filter((file) => file.filename !== filename && file.modifiedMs >= unreadSinceMs)
       .sort((a, b) => a.modifiedMs - b.modifiedMs);
   };
+  // A name such as app.1.log can be another program's, so it must be the only copy from before a truncation.
+  const numbered = async (reading: FileReader): Promise<ListedFile[]> => {
+    const original = files.get(reading.filename);
+    if (original === undefined || original.id !== reading.id || reading.unreadSinceMs !== undefined) return [];
+    const copies: ListedFile[] = [];
+    for (const file of reading.hasContent ? (byGuessedName.get(reading.filename) ?? []) : []) {
+      const isInTime = file.modifiedMs > sinceMs && file.modifiedMs <= original.modifiedMs;
+      if (isInTime && (await reading.positionIn(file)) !== undefined) copies.push(file);
+    }
+    return copies.length === 1 ? copies : [];
+  };
   // The task has stopped after it had stored the offset of the copy.
   const copiedBefore = (reading: FileReader): ListedFile[] => copied(reading);
 
   const moves = new Map<FileReader, RotatedFileMatch>();
   const names = new Set(taken);
-  for (const candidatesOf of [renamed, saved, setAside, copied, copiedBefore]) {
+  for (const candidatesOf of [renamed, saved, setAside, copied, copiedBefore, numbered]) {
     for (const reading of displaced.toSorted((a, b) => b.position - a.position)) {
+      if (moves.has(reading)) continue;
       for (const file of await candidatesOf(reading)) {
         const isOutdated = names.has(file.filename);
         if (moves.has(reading) || (isOutdated && candidatesOf !== renamed && candidatesOf !== copiedBefore)) continue;
