@@ -6,6 +6,8 @@ export interface InternalSourceContext {
   readonly sourcesOf?: (topic: string) => readonly string[];
   /** Resolves when no transaction is in progress and `onStored` has been called, or after a timeout. */
   readonly waitForCommits?: () => Promise<void>;
+  /** If it is called before `read` returns, the task is not RUNNING until the returned function is called. */
+  readonly deferStart?: () => () => void;
   /** Whether records can get the header `samsa.types`. */
   readonly hasTypesHeader?: boolean;
   readonly compressesRecords?: boolean;

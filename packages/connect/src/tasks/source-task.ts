@@ -100,7 +100,6 @@ export async function runSourceTask(context: TaskContext, options: SourceTaskOpt
     await stillCurrent();
     await storage.caughtUp();
     signal.throwIfAborted();
-    context.progress.started();
     await new SourceTask(context, options, producer).run();
   } finally {
     await producer.close().catch(() => {});
@@ -118,6 +117,7 @@ class SourceTask {
   readonly #types: TypesHeaderCache | undefined;
   readonly #keys: SourceKeyFormatChecker;
   #hasEnded = false;
+  #isStartDeferred = false;
   #lastCommit: Promise<void> | undefined;
   #wake = (): void => {};
   #committed: (offset: SourceOffset, partition: SourcePartition) => void = () => {};
@@ -199,6 +199,7 @@ class SourceTask {
         reportLoss,
         sourcesOf,
         waitForCommits,
+        deferStart: () => this.#deferStart(signal),
         hasTypesHeader,
         compressesRecords: this.#context.configuration.framework["producer.override.compression.type"] !== "none",
       } satisfies InternalSourceContext),
@@ -216,6 +217,7 @@ class SourceTask {
         if (lag.problem !== undefined && !signal.aborted) progress.problem(lag.problem ?? undefined);
       },
     });
+    if (!this.#isStartDeferred) progress.started();
     for await (const batch of batches) {
       if (signal.aborted) return;
       this.#queue.add(batch);
@@ -225,6 +227,14 @@ class SourceTask {
     }
     this.#hasEnded = true;
     this.#wake();
+  }
+
+  #deferStart(signal: AbortSignal): () => void {
+    this.#isStartDeferred = true;
+    return () => {
+      if (this.#isStartDeferred && !signal.aborted) this.#context.progress.started();
+      this.#isStartDeferred = false;
+    };
   }
 
   /** Resolves when something was read or committed. */
@@ -291,7 +301,7 @@ class SourceTask {
         toSend = this.#replaced(toSend, refused);
       }
     }
-    this.#context.progress.worked();
+    if (!this.#isStartDeferred) this.#context.progress.worked();
     counts.records += toSend.filter(({ given }) => given !== undefined).length;
     const newest = batches.at(-1)?.records.at(-1)?.timestampMs;
     if (newest !== undefined) counts.newestMs = newest;

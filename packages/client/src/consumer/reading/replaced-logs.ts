@@ -36,6 +36,7 @@ interface LastBatch {
 
 export class ReplacedLogDetector {
   readonly #cluster: Cluster;
+  readonly #warn: (message: string) => void;
   readonly #lastBatches = new WeakMap<ConsumedPartitionState, LastBatch>();
   /** The `identity` of the session in which each partition was compared. */
   readonly #compared = new WeakMap<ConsumedPartitionState, object>();
@@ -43,7 +44,9 @@ export class ReplacedLogDetector {
   /** Whether the cluster has ever opened a fetch session. A later response without one comes from a full cache. */
   #hasSessions = false;
 
-  constructor(cluster: Cluster) {
+  /** `warn` is called when reading continues although the log may be replaced. */
+  constructor(cluster: Cluster, warn = (message: string): void => cluster.world.logger.warn(message)) {
+    this.#warn = warn;
     this.#cluster = cluster;
   }
 
@@ -116,7 +119,7 @@ export class ReplacedLogDetector {
    */
   #stopComparing({ state, offset }: FetchSessionPartition): void {
     this.#notComparable.add(state);
-    this.#cluster.world.logger.warn(
+    this.#warn(
       `The batch before offset ${offset} of ${state.name} has changed. Its broker offers no fetch session and may build batches anew, so reading continues. If its data directory was restored, reset the partition's offset.`,
     );
   }
@@ -141,7 +144,7 @@ export class ReplacedLogDetector {
       if (KafkaError.is(error) && !unreadableCodes.has(error.code)) return undefined;
       // An unreadable batch must not hold up the records after it.
       if (!KafkaError.is(error) || error.code !== "OFFSET_OUT_OF_RANGE")
-        this.#cluster.world.logger.warn(
+        this.#warn(
           `The offset ${from.offset} of ${state.name} cannot be read again, so a restore of its log would not be noticed: ${messageOf(error)}`,
         );
       return true;

@@ -10,6 +10,7 @@ import {
   type SourceContext,
   source,
 } from "../../connector/index.ts";
+import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
 import { AsyncIteratorMerger } from "../async-iterator-merger.ts";
 import { splitIntoTasks } from "../task-split.ts";
 import { GroupMirror } from "./groups/group-mirror.ts";
@@ -23,12 +24,18 @@ import {
   mirrorSettingRules,
   mirrorStartsAtEnd,
   replicationFlowSettings,
+  type TopicMirrorSettings,
   topicMirrorSettings,
 } from "./settings.ts";
 import { connectToSourceCluster, validateSourceCluster } from "./source-cluster.ts";
 import { TopicMirror } from "./topic-mirror.ts";
 
 const copiesBytes = true;
+
+/** A mirror that starts at the end would miss records if it were RUNNING before it has stored that end. */
+function deferStart(context: InternalSourceContext & { readonly config: TopicMirrorSettings }): () => void {
+  return (mirrorStartsAtEnd(context.config) ? context.deferStart?.() : undefined) ?? (() => {});
+}
 
 const topicConfig = { ...replicationFlowSettings, ...topicMirrorSettings } as const;
 export const mirrorSourceConnector: SourceConnector = source({
@@ -38,12 +45,17 @@ export const mirrorSourceConnector: SourceConnector = source({
   doc: "Copies the topics of another Kafka cluster, as MirrorMaker 2 does.",
   check: (context) => (context.config.enabled ? validateSourceCluster(context) : []),
   tasks: (_, tasksMax) => splitIntoTasks(tasksMax),
-  async *read(context) {
-    if (!context.config.enabled) return;
-    await using other = await connectToSourceCluster(context);
-    yield* new TopicMirror(context, other).run();
-  },
+  read: (context) => copyTopics(context, deferStart(context)),
 });
+
+async function* copyTopics(
+  context: SourceContext<typeof topicConfig>,
+  started: () => void,
+): AsyncGenerator<SourceBatch, void, undefined> {
+  if (!context.config.enabled) return started();
+  await using other = await connectToSourceCluster(context);
+  yield* new TopicMirror(context, other).run(started);
+}
 
 const groupConfig = { ...replicationFlowSettings, ...groupMirrorSettings } as const;
 export const mirrorCheckpointConnector: SourceConnector = source({
@@ -122,35 +134,42 @@ export const mirrorConnector: SourceConnector = source({
   doc: "Copies the topics and groups of another Kafka cluster under the same names.",
   check: (context) => validateSourceCluster(context as unknown as SourceContext<BothConfig>),
   tasks: (_, tasksMax) => splitIntoTasks(tasksMax),
-  async *read(given) {
+  read(given) {
     const context = given as unknown as SourceContext<BothConfig>;
-    const alias = context.config["source.cluster.alias"] ?? context.name;
-    // If one of the two fails, the other one ends, too.
-    const ending = new AbortController();
-    const signal = AbortSignal.any([context.signal, ending.signal]);
-    const ended = new Promise<never>((_, reject) => {
-      signal.addEventListener("abort", () => reject(signal.reason), { once: true });
-    });
-    ended.catch(() => {});
-    const sleep = (delayMs: number): Promise<void> => Promise.race([context.sleep(delayMs), ended]);
-    const both = { ...context, signal, sleep, config: { ...context.config, "source.cluster.alias": alias } };
-    await using other = await connectToSourceCluster(both);
-    const move = {
-      isGroupSelected: createNameFilter(context.config.groups, context.config["groups.exclude"]),
-      copiesHeartbeats: context.config["heartbeats.replication.enabled"],
-      emitsOffsetSyncs: context.config["emit.offset-syncs.enabled"],
-      startsAtEnd: mirrorStartsAtEnd(context.config),
-      groupProblems: (): readonly string[] => groups.problems,
-    };
-    const groups = new GroupMirror(both, other, move);
-    const merged = new AsyncIteratorMerger<SourceBatch>();
-    merged.add(new TopicMirror(both, other, move).run());
-    merged.add(groups.run());
-    try {
-      while (!signal.aborted) yield await merged.next();
-    } finally {
-      ending.abort();
-      await merged.ended();
-    }
+    return copyCluster(context, deferStart(context));
   },
 });
+
+async function* copyCluster(
+  context: SourceContext<BothConfig>,
+  started: () => void,
+): AsyncGenerator<SourceBatch, void, undefined> {
+  const alias = context.config["source.cluster.alias"] ?? context.name;
+  // If one of the two fails, the other one ends, too.
+  const ending = new AbortController();
+  const signal = AbortSignal.any([context.signal, ending.signal]);
+  const ended = new Promise<never>((_, reject) => {
+    signal.addEventListener("abort", () => reject(signal.reason), { once: true });
+  });
+  ended.catch(() => {});
+  const sleep = (delayMs: number): Promise<void> => Promise.race([context.sleep(delayMs), ended]);
+  const both = { ...context, signal, sleep, config: { ...context.config, "source.cluster.alias": alias } };
+  await using other = await connectToSourceCluster(both);
+  const move = {
+    isGroupSelected: createNameFilter(context.config.groups, context.config["groups.exclude"]),
+    copiesHeartbeats: context.config["heartbeats.replication.enabled"],
+    emitsOffsetSyncs: context.config["emit.offset-syncs.enabled"],
+    startsAtEnd: mirrorStartsAtEnd(context.config),
+    groupProblems: (): readonly string[] => groups.problems,
+  };
+  const groups = new GroupMirror(both, other, move);
+  const merged = new AsyncIteratorMerger<SourceBatch>();
+  merged.add(new TopicMirror(both, other, move).run(started));
+  merged.add(groups.run());
+  try {
+    while (!signal.aborted) yield await merged.next();
+  } finally {
+    ending.abort();
+    await merged.ended();
+  }
+}

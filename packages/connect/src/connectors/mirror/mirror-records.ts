@@ -18,6 +18,8 @@ export interface OffsetSync extends OffsetSyncPartition {
   readonly downstream: number;
   /** From this offset of the source on, each record has the same distance to its copy. */
   readonly since: number;
+  /** Set if no transaction marker is expected between the previous sync's record and that of `since`. */
+  readonly hasNoMarker?: boolean;
 }
 
 /** How far a group is, in both clusters. `topic` is the name in the target cluster. */
@@ -40,7 +42,14 @@ export function encodeOffsetSync(sync: OffsetSync): BinaryRecord {
   const { topic, partition, upstream, downstream, since, topicId = "", targetTopicId = "" } = sync;
   return {
     key: Buffer.concat([text(topic), int32(partition)]),
-    value: Buffer.concat([int64(upstream), int64(downstream), int64(since), text(topicId), text(targetTopicId)]),
+    value: Buffer.concat([
+      int64(upstream),
+      int64(downstream),
+      int64(since),
+      text(topicId),
+      text(targetTopicId),
+      ...(sync.hasNoMarker ? [int16(1)] : []),
+    ]),
   };
 }
 
@@ -51,9 +60,11 @@ export function decodeOffsetSync({ key, value }: BinaryRecord): OffsetSync {
   const location = { topic: keys.text(), partition: keys.int32() };
   const upstream = values.int64();
   const downstream = values.int64();
-  const since = values.isAtEnd ? upstream : values.int64();
+  const isOfMirrorMaker = values.isAtEnd;
+  const since = isOfMirrorMaker ? upstream : values.int64();
   const id = (): string | undefined => (values.isAtEnd ? undefined : values.text() || undefined);
-  return { ...location, upstream, downstream, since, topicId: id(), targetTopicId: id() };
+  const sync = { ...location, upstream, downstream, since, topicId: id(), targetTopicId: id() };
+  return { ...sync, hasNoMarker: isOfMirrorMaker || (!values.isAtEnd && values.int16() === 1) };
 }
 
 export function encodeCheckpoint(checkpoint: MirrorCheckpoint): BinaryRecord {
@@ -155,7 +166,7 @@ class Reader {
   }
 
   checkVersion(): void {
-    const found = this.#int16();
+    const found = this.int16();
     if (found !== 0) throw new Error(`the record has version ${found}, but only version 0 is supported`);
   }
 
@@ -170,7 +181,7 @@ class Reader {
   }
 
   text(): string {
-    const length = this.#int16();
+    const length = this.int16();
     const start = this.#at;
     this.#at += length;
     if (length < 0 || this.#at > this.#bytes.length) throw new RangeError("a string's length exceeds the record");
@@ -181,7 +192,7 @@ class Reader {
     return this.#bytes.toString("utf8", this.#at);
   }
 
-  #int16(): number {
+  int16(): number {
     this.#at += 2;
     return this.#bytes.readInt16BE(this.#at - 2);
   }

@@ -205,6 +205,12 @@ describe("the mirror connector", { concurrency: 4 }, () => {
     await write("sized-gzip", value);
     await waitUntil(clusters.target.kafka, () => /sized-gzip has retention.bytes/.test(traceOf("sized")));
     assert.doesNotMatch(traceOf("sized"), /plain|unlimited/);
+    const { worker, reaches, kafka } = clusters.target;
+    await copied("sized-gzip", 1);
+    await worker.setTarget("sized", "PAUSED");
+    await reaches("sized", "PAUSED", 0);
+    await worker.setTarget("sized", "STARTED");
+    await waitUntil(kafka, () => /sized-gzip has retention.bytes/.test(traceOf("sized")));
   });
 
   test("the mirror copies the offsets of a streams group", async (context) => {

@@ -67,13 +67,28 @@ export class MirroredPartitions {
   /** The last positions of removed partitions. The committed offsets may still be older. */
   readonly #removed = new Map<string, Position | undefined>();
   readonly #outOfRange = new Set<MirroredPartition>();
+  /** Whether this task has had partitions before, also in an earlier run. */
+  #hasStarted: boolean;
 
   constructor(options: MirroredPartitionsOptions) {
     this.#options = options;
-    const { config } = options.context;
+    const { config, offsets = [], task } = options.context;
+    this.#hasStarted = offsets.some(
+      ({ partition: { cluster, topic, partition } }) =>
+        cluster !== undefined &&
+        typeof topic === "string" &&
+        typeof partition === "number" &&
+        isAssignedToTask(formatTopicPartition({ topic, partition }), task),
+    );
     const isolation = config["source.consumer.isolation.level"] ?? config["consumer.isolation.level"];
     this.#isolation = isolation.toLowerCase() as "read_committed";
-    this.#replacedLogs = new ReplacedLogDetector(options.source.cluster);
+    this.#replacedLogs = new ReplacedLogDetector(options.source.cluster, (message) => {
+      options.context.logger.warn(message);
+      // One text covers all partitions, so that they do not displace other reports.
+      options.lost(
+        "It is unknown whether the source still has the records that were copied last, because a batch has changed or cannot be read. If its data directory was restored, the copy may lack records; reset the connector's offsets to copy all again. The worker's log names the partitions.",
+      );
+    });
     this.#reader = options.source.partitionReader(
       { isolation: this.#isolation },
       {
@@ -111,6 +126,7 @@ export class MirroredPartitions {
       return startsAtEnd(each.topic, each.partition) ? "latest" : "earliest";
     });
     const problems: string[] = [];
+    const late = this.#hasStarted ? (byStart.get("latest") ?? []) : [];
     for (const [at, partitions] of byStart) {
       const canStartLater = at === "earliest" && context.config["refresh.topics.enabled"];
       const { records } = source.admin(canStartLater ? { brokerTimeoutMs } : {});
@@ -126,6 +142,8 @@ export class MirroredPartitions {
           else throw found.error;
         }
     }
+    this.#reportLateStarts(late);
+    this.#hasStarted = true;
     const names = new Set(own.map(formatTopicPartition));
     for (const [name, copied] of this.#copied) {
       if (names.has(name) || !copied.state.isEmpty) continue;
@@ -183,6 +201,16 @@ export class MirroredPartitions {
 
   close(): void {
     this.#reader.close();
+  }
+
+  /** These partitions may have been created while the connector was stopped, or just before. */
+  #reportLateStarts(partitions: readonly Named[]): void {
+    const names = partitions.map(formatTopicPartition).filter((name) => this.#copied.get(name)?.position.next);
+    if (names.length === 0) return;
+    this.#options.context.logger.warn(`These partitions are copied from their ends: ${names.join(", ")}`);
+    this.#options.lost(
+      `The earlier records of ${names.slice(0, 10).join(", ")}${names.length > 10 ? " and others" : ""} are not copied, because auto.offset.reset is latest, although they may be newer than the connector.`,
+    );
   }
 
   #sourcePartitionOf({ topic, partition }: Named): SourcePartition {

@@ -100,10 +100,16 @@ export class MirrorTargetTopics {
 
   /** Takes one sample of the source's topic after each `copySettings`, if the size of its copy is limited. */
   async checkCompression(from: PartitionOffset): Promise<void> {
-    const { source, policy } = this.#options;
-    const name = policy.remoteTopic(from.topic);
+    const name = this.#options.policy.remoteTopic(from.topic);
     if (this.#sizeLimited.get(name) !== "unchecked") return;
     this.#sizeLimited.set(name, "checked");
+    await this.sampleCompression(from);
+  }
+
+  async sampleCompression(from: PartitionOffset): Promise<void> {
+    const { source, policy } = this.#options;
+    const name = policy.remoteTopic(from.topic);
+    if (!this.#sizeLimited.has(name) || this.#sizeLimited.get(name) === "compressed") return;
     if (await hasCompressedBatches(source, from).catch(() => false)) this.#sizeLimited.set(name, "compressed");
   }
 

@@ -4,7 +4,7 @@
  * Invariant: a partition is read only when the target has it.
  */
 import type { Kafka } from "@samsa/client";
-import type { RawRecord } from "@samsa/client/internals";
+import { formatTopicPartition, type RawRecord } from "@samsa/client/internals";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
 import { topicHasRecords } from "../../connector/topic-records.ts";
@@ -99,7 +99,8 @@ export class TopicMirror {
       this.#direction = new MirrorCycleGuard({ ...context, source, target, selected, failed });
   }
 
-  async *run(): AsyncGenerator<SourceBatch, void, undefined> {
+  /** `started` is called when the start offsets are committed. */
+  async *run(started: () => void): AsyncGenerator<SourceBatch, void, undefined> {
     const { signal } = this.#context;
     const stop = (): void => this.#wake();
     signal.addEventListener("abort", stop);
@@ -108,6 +109,7 @@ export class TopicMirror {
       await this.#reportReturningRecords();
       await this.#openRuns();
       await this.#refresh();
+      this.#followCommits(started);
       this.#follow();
       while (!signal.aborted) {
         if (this.#failure !== undefined) throw this.#failure.error;
@@ -219,6 +221,26 @@ export class TopicMirror {
     this.#runs = new OffsetSyncWriter({ producer: kafka.producer(), logger, topic, lengthMax });
   }
 
+  #followCommits(started: () => void): void {
+    const added = [...this.#partitions.all].filter(({ stored }) => stored === undefined);
+    const unstored = new Set(added.map(({ state }) => formatTopicPartition(state)));
+    if (unstored.size === 0) started();
+    this.#context.onCommitted((_, { cluster, topic, partition }) => {
+      if (cluster === undefined || typeof topic !== "string" || typeof partition !== "number") return;
+      this.#runs?.endTransaction({ topic, partition });
+      if (unstored.delete(formatTopicPartition({ topic, partition })) && unstored.size === 0) started();
+    });
+  }
+
+  /** An idle topic has no new records to sample. The last offset may be a transaction marker's. */
+  async #checkEarlierCompression(): Promise<void> {
+    for (const { state, stored } of Array.from(this.#partitions.all, (each) => ({ ...each }))) {
+      if (stored === undefined || this.#context.signal.aborted) continue;
+      const { topic, partition } = state;
+      await this.#targets.sampleCompression({ topic, partition, offset: Math.max(0, stored.next - 2) });
+    }
+  }
+
   #follow(): void {
     const { config, task } = this.#context;
     const start = (name: "refresh.topics" | "sync.topic.configs", what: string, work: () => Promise<void>): void => {
@@ -228,6 +250,7 @@ export class TopicMirror {
     start("refresh.topics", "Looking for new topics", () => this.#refresh());
     start("sync.topic.configs", "Copying the settings of topics", () => this.#targets.copySettings(this.#topics));
     this.#followLag().catch(this.#fail);
+    if (!this.#context.compressesRecords) this.#checkEarlierCompression().catch(this.#fail);
     if ((task.part ?? "0") !== "0") return;
     if (config["sync.topic.acls.enabled"]) this.#followAcls().catch(this.#fail);
     if (this.#policy.keepsNames) start("refresh.topics", "Comparing the ids of schemas", () => this.#checkSchemaIds());

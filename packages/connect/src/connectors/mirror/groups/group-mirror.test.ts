@@ -11,10 +11,13 @@ before(async () => {
 });
 after(() => clusters[Symbol.asyncDispose]());
 
+/** A copy has the timestamp of its original. */
+const timestamp = Date.now();
+
 async function write(topic: string, values: readonly (string | null)[]): Promise<void> {
   await clusters.source.admin().topics.create([{ name: topic, partitions: 1 }]);
   await using producer = clusters.source.producer();
-  await Promise.all(values.map((value) => producer.send(topic, { value })));
+  await Promise.all(values.map((value) => producer.send(topic, { value, timestamp })));
 }
 
 /** Each group has the name of its topic. */
@@ -114,7 +117,7 @@ test("after a move back, the status names a group until its offset can be transl
   await write("back", ["0", "1"]);
   await commit("back", 2);
   await kafka.admin().topics.create([{ name: "back", partitions: 1 }]);
-  for (const value of ["0", "1"]) await kafka.producer().send("back", { value });
+  for (const value of ["0", "1"]) await kafka.producer().send("back", { value, timestamp });
   const partition = { topic: "back", partition: 0 };
   await kafka.admin().groups.alterOffsets("back", [{ ...partition, offset: 1 }]);
   for (const each of [kafka, clusters.source])

@@ -9,7 +9,6 @@ import { messageWithCauses } from "../../../connect-error.ts";
 import { fetchGroupOffsets } from "../../../connector/group-offsets.ts";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
-import { fetchPartitionOffset } from "../../partition-offset.ts";
 import { isAssignedToTask } from "../../task-split.ts";
 import { createInternalTopic, MirrorInternalTopic, nonZeroTopicId } from "../internal-topics.ts";
 import {
@@ -42,11 +41,15 @@ interface Translated extends MirrorCheckpoint {
   readonly hasDeletedCopies: boolean;
 }
 
-/** An offset before all offset syncs. The target's records before `firstUnread` have none either. */
-type Untranslated = Pick<Translated, "group" | "topic" | "partition" | "firstUnread">;
+/** An offset whose copy is somewhere among the target's offsets without syncs before `firstUnread`. */
+type Untranslated = Pick<
+  Translated,
+  "group" | "topic" | "partition" | "upstream" | "synced" | "logStart" | "firstUnread"
+>;
 
 /** After this time an offline partition is left for the next round. */
 const brokerTimeoutMs = 2000;
+const problemsMax = 5;
 
 export class GroupMirror {
   /** A warning for each group whose offset in the target may be out of date. */
@@ -58,13 +61,18 @@ export class GroupMirror {
   readonly #isTopicSelected: (topic: string) => boolean;
   readonly #emitsOffsetSyncs: boolean;
   readonly #startsAtEnd: boolean;
+  readonly #reportsProblems: boolean;
   readonly #syncs = new OffsetSyncStore();
   /** The last ones, by group and then by partition. */
   readonly #checkpoints = new Map<string, Map<string, MirrorCheckpoint>>();
   /** The groups whose skipped records are logged, by topic. */
   readonly #skipping = new Map<string, Set<string>>();
+  /** The searches for foreign records in this round. New groups pass the same records. */
+  readonly #searches = new Map<string, number | "unknown" | undefined>();
   /** The status gets only one such report, so that abandoned groups do not displace the others. */
   #isDeletionReported = false;
+  /** The untranslated offsets of the last round. */
+  #untranslated: ReadonlySet<string> = new Set();
   #groups: readonly string[] = [];
   #nextRefreshMs = 0;
   #nextCommitMs = 0;
@@ -75,6 +83,7 @@ export class GroupMirror {
     this.#source = source;
     this.#emitsOffsetSyncs = move?.emitsOffsetSyncs === true;
     this.#startsAtEnd = move?.startsAtEnd === true;
+    this.#reportsProblems = move === undefined;
     this.#policy = createReplicationPolicy(config, move);
     this.#isGroupSelected = createSelectionFilter(this.#policy, config.groups, config["groups.exclude"]);
     this.#isTopicSelected = createSelectionFilter(this.#policy, config.topics, config["topics.exclude"]);
@@ -130,6 +139,7 @@ export class GroupMirror {
   async *#copyOffsets(): AsyncGenerator<SourceBatch, void, undefined> {
     const { clock, config, logger } = this.#context;
     await this.#refreshGroups();
+    this.#searches.clear();
     const isDue = clock.monotonicMs() >= this.#nextCommitMs;
     if (isDue) this.#nextCommitMs = clock.monotonicMs() + config["sync.group.offsets.interval.seconds"] * 1000;
     const offsets = await this.#withinLogs(await this.#translated());
@@ -183,35 +193,67 @@ export class GroupMirror {
       if (range === undefined || (end ?? 0) > range.end) return [];
       const logStart = range.start;
       const unread = firstUnread ?? range.end;
-      if (downstream === undefined && logStart < unread) untranslated.push({ ...offset, firstUnread: unread });
+      const bounds = { ...offset, logStart, firstUnread: firstUnread === end ? range.end : unread };
+      if (this.#isUntranslated(bounds, downstream)) untranslated.push(bounds);
       if (end === undefined && logStart < range.end && !this.#hasUnreadCopies(offset)) return [];
       const isAtDeletedMarker = downstream === logStart - 1 && (downstream === end || unread >= logStart);
       // A group that is before all syncs reads the whole copy. Without an offset in the log it might start at the end.
       const position = downstream === undefined || isAtDeletedMarker ? logStart : downstream;
-      const hasDeletedCopies = unread < Math.min(logStart, end ?? 0);
+      // A group that is before all syncs has not read the copy before the first one either.
+      const oldestUnread = downstream === undefined && unread > 0 && !this.#startsAtEnd ? unread - 1 : unread;
+      const hasDeletedCopies = oldestUnread < Math.min(logStart, end ?? 0);
       return [{ ...offset, logStart, hasDeletedCopies, downstream: position, firstUnread: Math.max(unread, logStart) }];
     });
     await this.#reportUntranslated(untranslated);
     return translated;
   }
 
-  /** After a move back, nothing shows which of the target's earlier records a group has read in the source. */
+  #isUntranslated(offset: Untranslated, downstream: number | undefined): boolean {
+    const { synced, upstream, logStart, firstUnread } = offset;
+    if (this.#syncs.isExact(synced, upstream) || firstUnread <= logStart) return false;
+    // A checkpoint remains when the syncs from which it was translated are gone.
+    const last = this.#lastOf(offset);
+    if (last?.upstream === upstream && last.downstream > Math.max(downstream ?? 0, logStart)) return false;
+    // One offset is that of a transaction marker.
+    if (downstream !== undefined) return firstUnread > downstream + 1;
+    return upstream > 0 || logStart > 0 || this.#startsAtEnd;
+  }
+
+  /** Nothing shows which of the target's records without syncs a group has read in the source. */
   async #reportUntranslated(untranslated: readonly Untranslated[]): Promise<void> {
-    const { kafka, config, logger } = this.#context;
-    if (!this.#startsAtEnd || !config["sync.group.offsets.enabled"]) return;
+    const { kafka, config, logger, report } = this.#context;
+    if (!config["sync.group.offsets.enabled"]) return;
+    // Syncs follow their records, so they get one round to arrive.
+    const keyOf = (each: Untranslated): string =>
+      JSON.stringify([each.group, each.topic, each.partition, this.#syncs.translate(each.synced, each.upstream)]);
+    const lasting = untranslated.filter((each) => this.#untranslated.has(keyOf(each)));
+    this.#untranslated = new Set(untranslated.map(keyOf));
+    const ranges = await rangesOf(
+      { kafka: this.#source, logger },
+      lasting.map(({ synced }) => synced),
+    );
+    const inRange = lasting.filter(
+      ({ synced, upstream }) => this.#startsAtEnd || upstream >= (ranges.get(formatTopicPartition(synced))?.start ?? 0),
+    );
     const problems: string[] = [];
-    for (const [group, partitions] of Map.groupBy(untranslated, (each) => each.group)) {
+    for (const [group, partitions] of Map.groupBy(inRange, (each) => each.group)) {
       const committed = await fetchGroupOffsets(kafka, group, partitions).catch(() => []);
       const present = new Map(committed.map((each) => [formatTopicPartition(each), each.offset]));
-      const behind = partitions.filter((each) => (present.get(formatTopicPartition(each)) ?? -1) < each.firstUnread);
+      const behind = partitions.filter((each) => {
+        const offset = present.get(formatTopicPartition(each)) ?? -1;
+        const checkpoint = this.#lastOf(each)?.downstream ?? -1;
+        const hasMoved = checkpoint > each.logStart && offset > checkpoint;
+        return offset < each.firstUnread && !hasMoved;
+      });
       if (behind.length === 0 || (await this.#hasMembers(group).catch(() => false))) continue;
       const names = `${behind.slice(0, 10).map(formatTopicPartition).join(", ")}${behind.length > 10 ? " and others" : ""}`;
       problems.push(
-        `The group ${group} may read records of ${names} again, or skip some if it has no offset, because its offsets in the source precede the copied records and cannot be translated. Before it moves, let it read a newer record of each, or reset these offsets in this cluster.`,
+        `The group ${group} may read records of ${names} again or miss some, because no offset sync covers its offsets in the source. Before it moves, let it read a newly copied record of each, or reset these offsets in this cluster.`,
       );
     }
     for (const problem of problems) if (!this.problems.includes(problem)) logger.warn(problem);
     this.problems = problems;
+    if (this.#reportsProblems) report({ problem: problems.slice(0, problemsMax).join("\n") || null });
   }
 
   async #hasMembers(group: string): Promise<boolean> {
@@ -253,7 +295,7 @@ export class GroupMirror {
     });
   }
 
-  #lastOf(checkpoint: MirrorCheckpoint): MirrorCheckpoint | undefined {
+  #lastOf(checkpoint: Pick<MirrorCheckpoint, "group" | "topic" | "partition">): MirrorCheckpoint | undefined {
     return this.#checkpoints.get(checkpoint.group)?.get(formatTopicPartition(checkpoint));
   }
 
@@ -308,22 +350,30 @@ export class GroupMirror {
 
   /** The status gets one report for each topic, because it keeps only a few, and others must remain. */
   async #reportSkipped(moved: Translated, present: number): Promise<void> {
-    const { group, topic, synced, upstream, logStart } = moved;
+    const { kafka, signal, logger, reportLoss } = this.#context;
+    const { group, topic, partition, synced, upstream, logStart } = moved;
     const skipping = this.#skipping.get(topic) ?? new Set();
     if (skipping.has(group)) return;
     const from = Math.max(present, logStart);
-    for (const gap of this.#syncs.gapsBetween(synced, from, upstream)) {
-      // After a move back, the target's earlier records are those that the group has read in the source.
-      if (gap.start === undefined && gap.upstream > (await fetchPartitionOffset(this.#source, synced, "earliest")))
-        continue;
-      const offset = await findForeignRecord(this.#context, moved, gap, from);
-      if (offset === undefined) continue;
-      const message = `The group ${group} is moved past records that another producer has written to this cluster, such as that at offset ${offset} of ${formatTopicPartition(moved)}. To read them, add the group to groups.exclude, and then reset its offsets in ${topic}.`;
-      this.#context.logger.warn(message);
-      if (skipping.size === 0) this.#context.reportLoss?.(`${message} The worker's log names all such groups.`);
-      this.#skipping.set(topic, skipping.add(group));
+    const logs = { source: { ...synced, kafka: this.#source, signal }, copy: { topic, partition, kafka, signal } };
+    const gaps = this.#syncs.gapsBetween(synced, from, upstream);
+    const key = JSON.stringify([topic, partition, from, gaps.at(-1)?.end]);
+    if (!this.#searches.has(key)) this.#searches.set(key, await findForeignRecord(logs, gaps, from));
+    const offset = this.#searches.get(key);
+    if (offset === undefined) return;
+    if (offset === "unknown") {
+      logger.warn(
+        `The group ${group} is moved past unchecked records of ${formatTopicPartition(moved)} from offset ${from} on.`,
+      );
+      reportLoss?.(
+        "It is unknown whether groups skip records of other producers, because they are moved past records without offset syncs that are too many or cannot be read. Nothing is skipped if only mirrors have written to the copies. The worker's log names the groups.",
+      );
       return;
     }
+    const message = `The group ${group} is moved past records that another producer may have written to this cluster, such as that at offset ${offset} of ${formatTopicPartition(moved)}, which the source does not have. To read them, add the group to groups.exclude, and then reset its offsets in ${topic}.`;
+    logger.warn(message);
+    if (skipping.size === 0) reportLoss?.(`${message} The worker's log names all such groups.`);
+    this.#skipping.set(topic, skipping.add(group));
   }
 
   #reportDeleted(moved: Translated): void {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { decodeOffsetSync, encodeOffsetSync } from "../mirror-records.ts";
 import { OffsetSyncStore } from "./offset-syncs.ts";
 
 test("translated group offsets skip no record, and repeat no record within a contiguous range", () => {
@@ -90,4 +91,18 @@ test("a group passes the gaps before and between offset syncs that have room for
     syncs.add({ ...synced, since: run * 10, upstream: run * 10 + 9, downstream: first + 9 });
   const ends = (from: number, upstream: number) => syncs.gapsBetween(synced, from, upstream).map(({ end }) => end);
   assert.deepEqual([ends(0, 19), ends(0, 20), ends(24, 99), ends(25, 99)], [[1], [1, 25], [25], []]);
+});
+
+test("a single offset between two syncs of one transaction is a gap, also after the syncs are thinned out", () => {
+  const synced = { topic: "t", partition: 0, targetTopicId: "a" };
+  for (const syncs of [new OffsetSyncStore(), new OffsetSyncStore(10)]) {
+    for (let run = 0; run < 200; run++) {
+      const sync = { ...synced, since: run, upstream: run, downstream: run * 2, hasNoMarker: run === 3 };
+      syncs.add(decodeOffsetSync(encodeOffsetSync(sync)));
+    }
+    assert.deepEqual(
+      syncs.gapsBetween(synced, 0, 200).map(({ start }) => start),
+      [5],
+    );
+  }
 });

@@ -11,18 +11,20 @@ interface Run {
   upstream: number;
   downstream: number;
   readonly since: number;
-  /** Set if the offsets before the run have room for more than a transaction marker. */
-  readonly gap?: SyncGap;
+  /** Set if the offsets before the run have room for more than the expected transaction marker. */
+  gap?: SyncGap;
 }
 
 /** Offsets of the target that no sync explains: aborted records, copies whose syncs are lost, or others' records. */
 export interface SyncGap {
-  /** The offset after the previous run; undefined before the first one. */
-  readonly start: number | undefined;
+  /** The offset after the previous run, or 0. */
+  readonly start: number;
   /** The first offset of the next run. */
   readonly end: number;
   /** The source's offset of the record at `end`. */
   readonly upstream: number;
+  /** Whether it may have any number of copies, because their syncs are compacted, thinned out or MirrorMaker 2's. */
+  readonly isSparse: boolean;
 }
 
 interface PartitionRuns {
@@ -64,9 +66,14 @@ export class OffsetSyncStore {
       last.downstream = downstream;
       return;
     }
-    const gap = { start: last && last.downstream + 1, end: downstream - (upstream - since), upstream: since };
-    // MirrorMaker 2's syncs, which have no ids, leave out most records.
-    const hasGap = targetTopicId !== undefined && gap.end > (gap.start ?? -1) + 1;
+    const isSparse = last === undefined || targetTopicId === undefined;
+    const gap = {
+      start: (last?.downstream ?? -1) + 1,
+      end: downstream - (upstream - since),
+      upstream: since,
+      isSparse,
+    };
+    const hasGap = gap.end - gap.start > (last === undefined || sync.hasNoMarker ? 0 : 1);
     known.runs.push(hasGap ? { upstream, downstream, since, gap } : { upstream, downstream, since });
     if (++this.#runCount > this.#runsMax + this.#partitions.size * (newestRuns + 1)) this.#thinOut();
   }
@@ -89,6 +96,12 @@ export class OffsetSyncStore {
   firstUnread(partition: OffsetSyncPartition, offset: number): number | undefined {
     const runs = this.#runsOf(partition);
     return this.translate(partition, Math.max(offset, runs[findRunFrom(runs, offset)]?.since ?? offset));
+  }
+
+  /** Returns whether the record at the offset or the one before it is synced. */
+  isExact(partition: OffsetSyncPartition, offset: number): boolean {
+    const runs = this.#runsOf(partition);
+    return (runs[findRunFrom(runs, offset - 1)]?.since ?? Number.POSITIVE_INFINITY) <= offset;
   }
 
   /** Returns the offset in the target after the last synced record; undefined if there is none. */
@@ -129,8 +142,16 @@ export class OffsetSyncStore {
       this.#runCount = 0;
       for (const known of this.#partitions.values()) {
         let keptUpstream = Number.NEGATIVE_INFINITY;
-        known.runs = known.runs.filter(({ upstream }, index, { length }) => {
-          if (upstream - keptUpstream < this.#spacing && index < length - newestRuns) return false;
+        let dropped: SyncGap | undefined;
+        known.runs = known.runs.filter((run, index, { length }) => {
+          const { upstream, downstream, since } = run;
+          if (upstream - keptUpstream < this.#spacing && index < length - newestRuns) {
+            dropped ??= run.gap;
+            return false;
+          }
+          if (dropped !== undefined)
+            run.gap = { start: dropped.start, end: downstream - (upstream - since), upstream: since, isSparse: true };
+          dropped = undefined;
           keptUpstream = upstream;
           return true;
         });
