@@ -689,6 +689,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#commits.stop();
     this.#ready.end();
     if (this.#isStarted) await this.#membership.leave(deadline);
+    this.#assigned.close();
+    this.#callbacks.release();
     this.#positions.close();
     this.#fetcher.close();
     this.#context.closed(this as unknown as Consumer<never, never>);

@@ -1,7 +1,7 @@
 /** Partitions that come and go while the group has problems. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger } from "@samsa/env";
+import { silentLogger, type World } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { resolveConsumerSettings } from "../consumer-options.ts";
@@ -10,23 +10,32 @@ import { AssignedPartitions } from "./assigned-partitions.ts";
 import type { OffsetCommitter } from "./commits.ts";
 import type { RebalanceCallbacks } from "./rebalance-callbacks.ts";
 
-test("a partition that is assigned again while its last commit is pending is still consumed", async () => {
-  const simulation = createSimulation({ seed: 1 });
-  const committed = Promise.withResolvers<void>();
-  const cluster = { world: simulation.world("reader"), trackTopic() {}, activity: { rebalance() {} } };
-  const assigned = new AssignedPartitions({
+const partitions = [{ topic: "orders", partition: 0 }];
+
+function createAssigned(
+  world: World,
+  commitDone: () => Promise<void>,
+  call = async (_name: string): Promise<void> => {},
+): AssignedPartitions {
+  const cluster = { world, trackTopic() {}, activity: { rebalance() {} } };
+  return new AssignedPartitions({
     cluster: cluster as unknown as Cluster,
     logger: silentLogger,
     settings: resolveConsumerSettings({ group: "readers" }, 1),
     timeoutMs: 1000,
-    callbacks: { call: async () => {} } as unknown as RebalanceCallbacks,
-    commits: { group: {}, commitDone: () => committed.promise } as unknown as OffsetCommitter,
+    callbacks: { call } as unknown as RebalanceCallbacks,
+    commits: { group: {}, commitDone } as unknown as OffsetCommitter,
     byName: new Map<string, ConsumedPartitionState>(),
     given: [],
     added() {},
     changed() {},
   });
-  const partitions = [{ topic: "orders", partition: 0 }];
+}
+
+test("a partition that is assigned again while its last commit is pending is still consumed", async () => {
+  const simulation = createSimulation({ seed: 1 });
+  const committed = Promise.withResolvers<void>();
+  const assigned = createAssigned(simulation.world("reader"), () => committed.promise);
   const coming = async (): Promise<void> => {
     assigned.add(partitions);
     const revoking = assigned.revoke(partitions);
@@ -40,4 +49,23 @@ test("a partition that is assigned again while its last commit is pending is sti
     assigned.inTurn.map(({ name, isGone }) => ({ name, isGone })),
     [{ name: "orders-0", isGone: false }],
   );
+});
+
+test("a revocation that still waits for a record ends when the consumer is closed, without a callback or a commit", async () => {
+  const simulation = createSimulation({ seed: 1 });
+  const world = simulation.world("reader");
+  const calls: string[] = [];
+  const assigned = createAssigned(
+    world,
+    async () => void calls.push("commit"),
+    async (name) => void calls.push(name),
+  );
+  assigned.add(partitions);
+  assigned.inTurn[0]?.progress.begin(0);
+  const startMs = world.clock.monotonicMs();
+  const revoking = assigned.revoke(partitions);
+  assigned.close();
+  await simulation.settle(revoking, { eventsMax: 1000 });
+  assert.equal(world.clock.monotonicMs(), startMs);
+  assert.deepEqual(calls, ["onAssigned"]);
 });

@@ -40,6 +40,7 @@ export class AssignedPartitions {
    * again in the meantime.
    */
   readonly #formerTopicIds = new Map<string, string>();
+  #isClosed = false;
 
   constructor(options: AssignedPartitionsOptions) {
     this.#options = options;
@@ -86,6 +87,7 @@ export class AssignedPartitions {
     }
     const deadline = new Deadline(clock, settings.rebalanceTimeoutMs);
     await deadline.wait(Promise.all(states.map(({ progress }) => progress.idle())));
+    if (this.#isClosed) return this.#remove(states);
     await deadline.wait(callbacks.call("onRevoked", partitions));
     if (commits.group !== undefined) {
       await commits
@@ -95,6 +97,12 @@ export class AssignedPartitions {
         );
     }
     this.#remove(states);
+  }
+
+  /** Ends a revocation that has outlasted the timeout of `close`. Its timers would keep the process alive. */
+  close(): void {
+    this.#isClosed = true;
+    for (const { progress } of this.inTurn) progress.abandon();
   }
 
   /** Other members already have these partitions. */
