@@ -15,3 +15,13 @@ test("a float halfway between two shortest texts is printed with the even digit,
   const printed = [150_039.12, -2659.0312, 150_039.38, 2.441_406_2e-4, 12.3, 0.25, 3e-20];
   assert.deepEqual(printed.map(Math.fround).map(shortestFloat32), printed);
 });
+
+test("a power of two has PostgreSQL's shortest text, although a nearer one of that length is another float", () => {
+  const powers = [2 ** 87, -(2 ** 90), 2 ** -96];
+  const texts = ["1.5474251e+26", "-1.2379401e+27", "1.2621775e-29"];
+  assert.deepEqual(powers.map(shortestFloat32).map(String), texts);
+  assert.deepEqual(
+    texts.map((text) => parseFloatExactly(text, "float32")),
+    powers,
+  );
+});

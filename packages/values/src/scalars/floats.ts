@@ -40,8 +40,18 @@ export function formatFloat(value: number, kind: "float32" | "float64"): string 
   return String(kind === "float32" ? shortestFloat32(value) : value);
 }
 
+/**
+ * Floats are twice as far apart above a power of two as below it. For these three, the nearest text of eight digits is
+ * another float, but the next higher text is not.
+ */
+const roundedUpPowers: ReadonlyMap<number, number> = new Map(
+  [1.262_177_5e-29, 1.547_425_1e26, 1.237_940_1e27].map((short) => [Math.fround(short), short]),
+);
+
 /** The double with the fewest digits that rounds to this float32. A tie gets the even digit, as in PostgreSQL and Java. */
 export function shortestFloat32(value: number): number {
+  const power = roundedUpPowers.get(Math.abs(value));
+  if (power !== undefined) return Math.sign(value) * power;
   const short = shortestFloat32HalfUp(value);
   // A tie has at most ten digits, so it has fewer than 16 binary places.
   if (short === value || !Number.isInteger(value * 2 ** 16)) return short;
@@ -50,7 +60,7 @@ export function shortestFloat32(value: number): number {
   return isTie ? Number(even) : short;
 }
 
-/** Like `shortestFloat32`, but 150039.125 becomes 150039.13. */
+/** Like `shortestFloat32`, but always with the nearest digits, and 150039.125 becomes 150039.13. */
 export function shortestFloat32HalfUp(value: number): number {
   if (value === 0 || !Number.isFinite(value)) return value;
   for (let digits = 1; digits <= 9; digits++) {

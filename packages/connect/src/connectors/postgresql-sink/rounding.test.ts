@@ -6,9 +6,9 @@ import { isRoundedByColumn } from "./rounding.ts";
 import type { TargetColumn } from "./target-columns.ts";
 import { isStoredExactly } from "./widening.ts";
 
-const kept = [150_039.12, 150_039.38, 0.1, 0, 16_777_216, Number.NaN, Number.POSITIVE_INFINITY];
-// PostgreSQL prints 150039.12, 3.3554448e+07 and -8.999999e+09.
-const changed = [150_039.13, 33_554_450, -9e9];
+const kept = [150_039.12, 150_039.38, 0.1, 0, 16_777_216, 1.547_425_1e26, Number.NaN, Number.POSITIVE_INFINITY];
+// PostgreSQL prints 150039.12, 3.3554448e+07, -8.999999e+09 and 1.5474251e+26.
+const changed = [150_039.13, 33_554_450, -9e9, 1.547_425_05e26];
 
 test("a real column is widened for a number that PostgreSQL would print with other digits", () => {
   assert.deepEqual(
