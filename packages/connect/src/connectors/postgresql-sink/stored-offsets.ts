@@ -23,6 +23,9 @@ const storedColumns = `topic, partition, next_offset::float8 AS offset,
 
 const nameOf = ({ originalTopic, partition }: SinkRecord): string => `${partition} ${originalTopic}`;
 
+const lastOfEachPartition = (records: readonly SinkRecord[]): Iterable<SinkRecord> =>
+  new Map(records.map((record) => [nameOf(record), record])).values();
+
 const exists = async (sql: ISql): Promise<boolean> =>
   (await sql.unsafe("SELECT WHERE to_regclass($1) IS NOT NULL", [table])).length > 0;
 
@@ -89,7 +92,7 @@ export class SinkOffsetsTable {
   }
 
   onCommitted(records: readonly SinkRecord[]): void {
-    for (const { originalTopic: topic, topicId, partition, offset } of records)
+    for (const { originalTopic: topic, topicId, partition, offset } of lastOfEachPartition(records))
       this.#acknowledge({ topic, topicId, partition, offset: offset + 1 });
   }
 
@@ -103,7 +106,10 @@ export class SinkOffsetsTable {
     for (const each of partitions) this.#acknowledged.delete(formatTopicPartition(each));
   }
 
-  /** The client reconnects without an error, also to a server that has lost commits. A restarted task repeats them. */
+  /**
+   * The client reconnects without an error, also to a server that has lost commits. A restarted task repeats them. All
+   * partitions are checked, because a quiet one may get no further batch.
+   */
   async requireAcknowledged(sql: ISql): Promise<void> {
     const rows = await sql.unsafe<PartitionOffset[]>(
       `SELECT topic, partition, next_offset::float8 AS offset, topic_id AS "topicId" FROM ${table}
@@ -166,8 +172,7 @@ export class SinkOffsetsTable {
 
   /** A task whose worker was frozen may store earlier offsets than its successor. */
   async store(sql: ISql, records: readonly SinkRecord[]): Promise<void> {
-    const ends = new Map(records.map((record) => [nameOf(record), record]));
-    for (const record of ends.values()) {
+    for (const record of lastOfEachPartition(records)) {
       const { originalTopic, partition, offset } = record;
       await sql.unsafe(
         `WITH moved AS (UPDATE ${table} SET next_offset = $4
