@@ -581,15 +581,21 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
   },
 
   async "base64 and times without a unit are reported or refused, although the source's column has the same type"() {
-    await copy("hex", [typed("bytea", "00ff")]);
+    await copy("hex", [typed("bytea", "00ff00")]);
+    await copy("digest", [typed("bytea", "0123456789abcdef")]);
+    await copy("zeros", [typed("bytea", "A".repeat(16))]);
+    await copy("either", [typed("bytea[]", ["00ff"])]);
     await copy("base64", [typed("bytea", "AP8=")]);
     await copy("clock", [typed("time(3) without time zone", 120_000)]);
     await copy("millis", [typed("timestamp(3) without time zone", 1_577_836_800_000)]);
-    await statusMatches(worker, "base64", /^RUNNING The column v .* another form/);
+    for (const name of ["base64", "zeros", "either"])
+      await statusMatches(worker, name, /^RUNNING The column v .* may be base64/);
     await statusMatches(worker, "clock", /^FAILED .*v: 120000 is a time without a unit/);
     await statusMatches(worker, "millis", /^FAILED .* is a time without a unit/);
-    await tableEquals("hex", ['("\\\\x00ff")']);
-    assert.equal(await statusOf(worker, "hex"), "RUNNING");
+    await append("hex", [typed("bytea", "11ff")]);
+    await tableEquals("hex", ['("\\\\x00ff00")', '("\\\\x11ff")']);
+    await tableEquals("digest", ['("\\\\x0123456789abcdef")']);
+    for (const name of ["hex", "digest"]) assert.equal(await statusOf(worker, name), "RUNNING");
   },
 
   async "the status says if the primary key merges rows of a source without a key"() {

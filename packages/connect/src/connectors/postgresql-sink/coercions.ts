@@ -28,6 +28,36 @@ export const base64TextsWarning = (table: string, name: string): string =>
 export const isBase64OfText = ({ value, type, sourceType = "bytea" }: TypedColumnValue): boolean =>
   typeof value === "string" && type?.kind === "bytes" && !type.encoding && !/^(?:bytea|bit)\b/.test(sourceType);
 
+export const untypedBytesWarning = (table: string, name: string): string =>
+  `The column ${name} of ${table} gets bytes that may be base64, which is not decoded without their type. Unless the source has binary.handling.mode=hex, set types.header=true there, and copy the table again.`;
+
+/** Random base64 of this length has only hexadecimal digits in one of four billion cases. */
+const hexDigitsMin = 16;
+
+/**
+ * `source.columns` lacks the encoding of bytes. Hexadecimal is in lower case, and base64 has groups of four characters.
+ * Adds the column's name to `hexColumns` if the values show that their source writes hexadecimal.
+ */
+export function mayBeUntypedBase64(
+  given: readonly (TypedColumnValue | undefined)[],
+  name: string,
+  hexColumns: Set<string>,
+): boolean {
+  const texts = given
+    .flatMap((each) =>
+      each?.sourceType?.startsWith("bytea") && !isBytes(each.type) ? [each.value].flat(Infinity) : [],
+    )
+    .filter((value): value is string => typeof value === "string" && value !== "" && !value.startsWith("\\x"));
+  if (texts.length === 0) return false;
+  if (texts.some((text) => /[^\da-f]/.test(text))) return true;
+  const digits = [...new Set(texts)].reduce((sum, { length }) => sum + length, 0);
+  if (digits >= hexDigitsMin || texts.some(({ length }) => length % 4 === 2)) hexColumns.add(name);
+  return !hexColumns.has(name);
+}
+
+const isBytes = (type: TypedColumnValue["type"]): boolean =>
+  type?.kind === "list" ? isBytes(type.items) : type?.kind === "bytes";
+
 const day = String.raw`\d{4,}-\d\d-\d\d`;
 const time = String.raw`\d\d:\d\d(?::[0-5]\d(?:\.\d+)?)?`;
 const zone = String.raw`(?:Z| UTC|[+-]\d\d(?::?\d\d){0,2})?`;

@@ -9,8 +9,10 @@ import {
   isBase64OfText,
   isUnitlessInterval,
   isValueReplaced,
+  mayBeUntypedBase64,
   replacedValuesWarning,
   unitlessIntervalsWarning,
+  untypedBytesWarning,
 } from "./coercions.ts";
 import {
   canColumnRoundValues,
@@ -66,6 +68,8 @@ interface WrittenTable {
   readonly moneyScale: number;
   /** The columns with amounts that the locale shows in other units. */
   readonly scaledColumns: readonly string[];
+  /** The columns whose untyped bytes are known to be hexadecimal. */
+  readonly hexColumns: Set<string>;
 }
 
 export class RowWriteStatements {
@@ -78,6 +82,7 @@ export class RowWriteStatements {
   readonly #rules: TableRules;
   readonly #columns: TargetColumns;
   readonly #moneyScale: number;
+  readonly #hexColumns: Set<string>;
   readonly #scaledColumns: readonly string[];
   /** Undefined unless the sink can see whether row-level security has prevented a change. */
   readonly #securityWarning: string | undefined;
@@ -85,7 +90,7 @@ export class RowWriteStatements {
 
   constructor(
     sql: TransactionSql,
-    { name, columns, rules, moneyScale, scaledColumns }: WrittenTable,
+    { name, columns, rules, moneyScale, scaledColumns, hexColumns }: WrittenTable,
     report: (problem: string) => void,
   ) {
     this.#report = report;
@@ -97,6 +102,7 @@ export class RowWriteStatements {
     this.#securityWarning = rules.hasRowSecurity ? rowSecurityWarning(name) : undefined;
     this.#columns = columns;
     this.#moneyScale = moneyScale;
+    this.#hexColumns = hexColumns;
     this.#scaledColumns = scaledColumns;
   }
 
@@ -296,6 +302,8 @@ export class RowWriteStatements {
       return this.#report(unitlessIntervalsWarning(this.#table, name));
     if (column.name !== "bytea" && given.some((value) => value && isBase64OfText(value)))
       return this.#report(base64TextsWarning(this.#table, name));
+    if (column.name.endsWith("bytea") && mayBeUntypedBase64(given, name, this.#hexColumns))
+      return this.#report(untypedBytesWarning(this.#table, name));
     if (column.isComposite) {
       if (given.some((value, at) => written[at] !== null && !value?.sourceType))
         return this.#report(uncheckedFieldsWarning(this.#table, name, column));
