@@ -5,6 +5,7 @@ import { readConnectorConfiguration } from "../configuration/connector-configura
 import { resolveSecrets } from "../configuration/secrets.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import { fetchGroupOffsets } from "../connector/group-offsets.ts";
+import { knownTablesKind, tablesBeforeResetKind } from "../connector/table-lists.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
@@ -40,7 +41,7 @@ export class ConnectorOffsets {
   async of({ name, config }: ConfiguredConnector, type: "source" | "sink"): Promise<readonly OffsetEntry[]> {
     if (type === "source") {
       await this.#storage.ofSources.caughtUp();
-      return this.#storage.offsets.of(name);
+      return this.#storage.offsets.of(name).filter(({ partition }) => partition.samsa !== tablesBeforeResetKind);
     }
     const committed = await fetchGroupOffsets(this.#kafka, sinkGroupId(name, await this.#resolve(config)));
     return committed.map(({ topic, partition, offset }) => ({
@@ -69,9 +70,9 @@ export class ConnectorOffsets {
       );
     await this.#ended(name, type);
     if (type === "source") {
-      await this.#storage.ofSources.caughtUp();
+      const stored = await this.of(connector, type);
       const { offsets } = this.#storage;
-      const requested = entries ?? offsets.of(name).map(({ partition }) => ({ partition, offset: null }));
+      const requested = entries ?? sourceResetEntries(stored);
       await this.#storage.storeOffsets(
         requested.flatMap(({ partition, offset }) => offsets.recordsForAllKeys(name, partition, offset ?? undefined)),
       );
@@ -145,6 +146,13 @@ export class ConnectorOffsets {
     if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
     return texts;
   }
+}
+
+function sourceResetEntries(stored: readonly OffsetEntry[]): OffsetEntry[] {
+  const kept = stored
+    .filter(({ partition }) => partition.samsa === knownTablesKind)
+    .map(({ partition, offset }) => ({ partition: { ...partition, samsa: tablesBeforeResetKind }, offset }));
+  return [...kept, ...stored.map(({ partition }) => ({ partition, offset: null }))];
 }
 
 /** `Number` would read null and an empty text as 0. */

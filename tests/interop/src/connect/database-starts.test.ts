@@ -49,16 +49,43 @@ for (const added of ["TABLE items", "TABLES IN SCHEMA public", undefined]) {
   );
 }
 
-cases.set("after a reset of the offsets, the status names the topic of a dropped table", async (create) => {
+cases.set("without a list of earlier tables, the status names the topic of a dropped table", async (create) => {
   const shop = await create(`${items}; CREATE TABLE others (id int PRIMARY KEY)`);
   await shop.configure();
   await shop.operations("items", "r1");
   await shop.stop();
   await shop.sql.unsafe("DROP TABLE items");
+  await shop.request("PATCH", "/offsets", {
+    offsets: [{ partition: { server: shop.name, samsa: "tables" }, offset: null }],
+  });
   await shop.request("DELETE", "/offsets");
   await shop.request("PUT", "/resume");
   await shop.untilStatus(/public.items has earlier records, but no table/);
 });
+
+cases.set(
+  "after two resets, the status names a routed table of a dropped schema, but no empty or excluded one",
+  async (create) => {
+    const shop = await create(`CREATE SCHEMA "a.b"; CREATE TABLE "a.b"."ö.l" (id int PRIMARY KEY);
+    CREATE TABLE "a.b".empty (id int PRIMARY KEY); CREATE TABLE others (id int PRIMARY KEY); ${items};
+    INSERT INTO "a.b"."ö.l" VALUES (2)`);
+    await shop.configure({
+      transforms: "route",
+      "transforms.route.type": "org.apache.kafka.connect.transforms.RegexRouter",
+      "transforms.route.regex": ".*",
+      "transforms.route.replacement": `${shop.name}.public.all`,
+    });
+    for (const last of ["r1", "r2"]) await shop.operations("all", last);
+    await shop.stop();
+    await shop.sql.unsafe('DROP SCHEMA "a.b" CASCADE');
+    for (const _ of [1, 2]) await shop.request("DELETE", "/offsets");
+    assert.deepEqual(await shop.request("GET", "/offsets"), { offsets: [] });
+    await shop.request("PATCH", "/config", { "table.exclude.list": "public.items" });
+    await shop.request("PUT", "/resume");
+    await shop.untilStatus(/The table a.b.ö.l has earlier records/);
+    assert.doesNotMatch(await shop.status(), /empty|items|no table/);
+  },
+);
 
 for (const isChanged of [true, false]) {
   cases.set(

@@ -2,7 +2,6 @@
 import type { Kafka } from "@samsa/client";
 import type { TopicRouting } from "../../connector/index.ts";
 import { listTopicPartitions, topicHasRecords } from "../../connector/topic-records.ts";
-import { sanitizeTopicName } from "./envelope-schema.ts";
 
 /** False if the user may not read the topic's settings. */
 export async function isTopicCompacted(kafka: Kafka, name: string): Promise<boolean> {
@@ -39,36 +38,6 @@ export const earlierRecordsWarning = (table: string, takesSnapshots: boolean): s
 /** `entries`: in the form of `message.key.columns`. */
 export const differentDebeziumKeysWarning = (entries: readonly string[]): string =>
   `Debezium has given some tables other keys, so copies may have their rows twice. To keep its keys, add ${entries.join(";")} to message.key.columns.`;
-
-interface ExistingTables {
-  readonly prefix: string;
-  /** In MySQL, the databases. Topics outside them can belong to other programs. */
-  readonly schemas: readonly string[];
-  /** As `SCHEMA.TABLE`. */
-  readonly tables: readonly string[];
-  isRead(schema: string, table: string): boolean;
-}
-
-/** After a reset of the offsets, only its topic shows a dropped table. */
-export async function topicWithoutTableWarnings(
-  { kafka, routesOf }: TopicRoutingContext,
-  { prefix, schemas, tables, isRead }: ExistingTables,
-): Promise<string[]> {
-  const topicOf = (name: string): string => sanitizeTopicName(`${prefix}.${name}`);
-  const current = new Set(tables.map(topicOf).flatMap((topic) => [topic, ...(routesOf?.(topic) ?? [])]));
-  const schemasByStart = new Map(schemas.map((schema) => [topicOf(`${schema}.`), schema]));
-  const warnings: string[] = [];
-  for (const { name: topic } of await kafka.admin().topics.list()) {
-    const tableAt = topic.lastIndexOf(".") + 1;
-    const schema = schemasByStart.get(topic.slice(0, tableAt));
-    if (schema === undefined || current.has(topic) || !isRead(schema, topic.slice(tableAt))) continue;
-    if (await topicHasRecords(kafka, topic))
-      warnings.push(
-        `The topic ${topic} has earlier records, but no table. If that was dropped, delete its rows in the copies.`,
-      );
-  }
-  return warnings;
-}
 
 /** Whether a table's topic has records, or one to which its changes were routed. */
 export async function tableTopicsHaveRecords(

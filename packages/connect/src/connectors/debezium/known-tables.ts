@@ -7,6 +7,7 @@
  */
 import { compress, compression, decompress } from "@samsa/protocol/records";
 import type { SettingDefinitions, SourceBatch, SourceContext, SourcePartition } from "../../connector/index.ts";
+import { knownTablesKind } from "../../connector/table-lists.ts";
 
 type Offsets = Pick<SourceContext<SettingDefinitions>, "offsetOf">;
 
@@ -26,7 +27,7 @@ export class SnapshottedTables<Mark> {
   #tables: ReadonlyMap<string, Mark> | undefined;
 
   /** `server`: the topic prefix. `list` distinguishes several lists. */
-  constructor(context: Offsets, server: string, list = "tables") {
+  constructor(context: Offsets, server: string, list: string = knownTablesKind) {
     this.#partition = { server, samsa: list };
     const { tables, gzip } = context.offsetOf(this.#partition) ?? {};
     const stored = typeof gzip === "string" ? uncompressed(gzip) : tables;

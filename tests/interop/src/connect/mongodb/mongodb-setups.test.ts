@@ -666,7 +666,7 @@ test("after a reset of the offsets without a snapshot, the MongoDB source says t
   await statusMatches(
     worker,
     "again",
-    /^RUNNING The topic of again.notes has earlier records.*again.old .* no collection/s,
+    /^RUNNING The topic of again.notes has earlier records.*collection again.old .* no longer found/s,
   );
   await remove("again");
 });

@@ -15,6 +15,7 @@ import {
   type SourceRecord,
 } from "../../../connector/index.ts";
 import { topicHasRecords } from "../../../connector/topic-records.ts";
+import { droppedTableWarnings } from "../../debezium/dropped-tables.ts";
 import { isTopicCompacted, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { sharedTopicWarnings } from "../../debezium/table-names.ts";
@@ -172,18 +173,14 @@ export class CollectionReader {
     return this.#server.lastWriteTime();
   }
 
-  /** After a reset of the offsets, only their topics show them. */
   async #reportDroppedCollections(): Promise<void> {
-    const { kafka } = this.#context;
-    const current = new Set([...this.#listed.values()].map((each) => this.#records.topicOf(each)));
-    for (const { name: topic } of await kafka.admin().topics.list()) {
-      const namespace = namespaceOf(topic.slice(this.#prefix.length + 1));
-      if (current.has(topic) || this.#records.topicOf(namespace) !== topic || !this.#isCaptured(namespace)) continue;
-      if (await topicHasRecords(kafka, topic))
-        this.#status.addDifference(
-          `The topic ${topic} has earlier records, but no collection. If that was dropped, delete its documents in the copies.`,
-        );
-    }
+    const warnings = await droppedTableWarnings(this.#context, {
+      noun: "collection",
+      prefix: this.#prefix,
+      tables: [...this.#listed.keys()],
+      isRead: (db, coll) => !db.includes(".") && this.#isCaptured({ db, coll }),
+    });
+    for (const text of warnings) this.#status.addDifference(text);
   }
 
   /** Without a snapshot, nothing replaces the changes before a reset of the offsets, or while a collection was excluded. */

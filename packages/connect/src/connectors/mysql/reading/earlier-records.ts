@@ -1,24 +1,26 @@
 /** Reports earlier records of tables that the next ones do not replace. */
+
+import { droppedTableWarnings } from "../../debezium/dropped-tables.ts";
 import {
   differentDebeziumKeysWarning,
   earlierRecordsWarning,
   tableTopicsHaveRecords,
-  topicWithoutTableWarnings,
 } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import type { TableName } from "../binlog/statements.ts";
-import { fullTableName, readCatalogColumns, readUniquePrefixIndexes } from "../catalog.ts";
+import { fullTableName, readCatalogColumns, readCatalogTables, readUniquePrefixIndexes } from "../catalog.ts";
 import { isSnapshotEnabled } from "../settings.ts";
 import type { MysqlSourceRun } from "./source-run.ts";
 
 /** For a start without offsets. */
 export async function reportEarlierRecords(reading: MysqlSourceRun, tables: readonly TableName[]): Promise<void> {
-  const dropped = await topicWithoutTableWarnings(reading.context, {
+  const dropped = await droppedTableWarnings(reading.context, {
+    noun: "table",
     prefix: reading.shapeSettings.prefix,
     schemas: (await reading.database.query("SELECT SCHEMA_NAME FROM information_schema.SCHEMATA")).map((row) =>
       String(row.SCHEMA_NAME),
     ),
-    tables: tables.map(fullTableName),
+    tables: (await readCatalogTables(reading.database)).map(fullTableName),
     isRead: (database, table) => reading.isRead({ database, table }),
   });
   for (const text of dropped) reading.status.addDifference(text);

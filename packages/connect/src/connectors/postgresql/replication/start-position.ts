@@ -1,6 +1,7 @@
 /** Finds the position at which the replication stream starts, and checks that the slot still has its changes. */
 import { ConfigurationRefused, type SourceContext } from "../../../connector/index.ts";
-import { differentDebeziumKeysWarning, topicWithoutTableWarnings } from "../../debezium/earlier-rows.ts";
+import { droppedTableWarnings } from "../../debezium/dropped-tables.ts";
+import { differentDebeziumKeysWarning } from "../../debezium/earlier-rows.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
 import { formatTableName, listDifferentDebeziumKeys, listTables } from "../catalog/table-catalog.ts";
 import { findTablesAlteredSinceSlot } from "../catalog/type-catalog.ts";
@@ -115,12 +116,14 @@ export async function prepareInitialPosition(
   }
   const published = await publication.state();
   const isRead = capturedTableFilter(settings);
-  const tables = (await listTables(database)).filter(isRead);
+  const all = await listTables(database);
+  const tables = all.filter(isRead);
   const schemas = await database.query<{ nspname: string }>("SELECT nspname FROM pg_namespace");
-  const dropped = await topicWithoutTableWarnings(context, {
+  const dropped = await droppedTableWarnings(context, {
+    noun: "table",
     prefix: topicPrefixOf(settings, name),
     schemas: schemas.map(({ nspname }) => nspname),
-    tables: tables.flatMap((table) => [table, ...table.partitions]).map(formatTableName),
+    tables: all.flatMap((table) => [table, ...table.partitions]).map(formatTableName),
     isRead: (schema, table) => isRead({ schema, table }),
   });
   if (published === undefined) await publication.create(name, tables);
