@@ -451,7 +451,7 @@ const cases: Cases = {
     }
   },
 
-  async "after a reset of the offsets, the binlog source's status names the topic of a dropped table"(services) {
+  async "after a reset of the offsets, the binlog source's status names a dropped table"(services) {
     const shop = await Shop.create(services, "orphan", `${keyed("t", 1)} CREATE TABLE u (id int PRIMARY KEY)`);
     await shop.add();
     await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
@@ -459,7 +459,7 @@ const cases: Cases = {
     await shop.sql.query("DROP TABLE t");
     await shop.request("DELETE", "offsets");
     await shop.request("PUT", "resume");
-    await shop.untilStatus(/orphan.t has earlier records, but no table/);
+    await shop.untilStatus(/orphan.t has earlier records, but is no longer found/);
   },
 
   async "the binlog source's status names a table that returns to the include list"(services) {
@@ -554,27 +554,38 @@ const cases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3", "c(id)4", "c(id)5"]);
   },
 
-  async "texts in East Asian and single-byte character sets are equal in a snapshot and in changes"(services) {
-    const sets = ["sjis", "cp932", "ujis", "eucjpms", "euckr", "big5", "gb2312", "gbk", "latin1", "cp1251", "ascii"];
-    // The server replaces the characters that a set lacks.
-    const all = Array.from({ length: 0xfffe }, (_, code) => String.fromCharCode(code).toWellFormed()).join("");
-    const texts = sets.map((set) => `CONVERT(@all USING ${set})`);
+  async "the codes of all character sets are equal in a snapshot and in changes"(services) {
+    // The server replaces the characters that a set lacks, and invalid codes.
+    const all = Array.from({ length: 0x10000 }, (_, code) => String.fromCharCode(code).toWellFormed()).join("");
     const shop = await Shop.create(
       services,
       "texts",
-      `SET sql_mode = '', @all = _utf8mb4 x'${Buffer.from(all).toString("hex")}';
-      CREATE TABLE t (id int PRIMARY KEY, choice enum('a', '〜') CHARSET ujis, choices set('é', '€') CHARSET latin1, ${sets.map((set) => `in_${set} mediumtext CHARSET ${set}`)});
-      INSERT INTO t VALUES (1, '〜', 'é,€', ${texts})`,
+      `SET sql_mode = '', group_concat_max_len = 1000000, @all = _utf8mb4 x'${Buffer.from(`\ufeff${all}\u{10000}😀\u{10ffff}`).toString("hex")}'`,
     );
-    await shop.add({
-      "topic.creation.default.max.message.bytes": "4000000",
-      "producer.override.max.request.size": "4000000",
+    const [sets] = await shop.sql.query<RowDataPacket[]>("SHOW CHARACTER SET WHERE Charset <> 'binary'");
+    const columns = sets.map(({ Charset }) => `in_${Charset} mediumtext CHARSET ${Charset}`);
+    await shop.sql.query(
+      `CREATE TABLE t (id serial, choice enum('a', '〜') CHARSET ujis, choices set('é', '€') CHARSET latin1, ${columns})`,
+    );
+    // Some codes have no character, or the same one as another code. Longer ones are in ujis and gb18030.
+    const codesOf = (set: string, first: number, count: number): string =>
+      `(SELECT GROUP_CONCAT(CHAR(${first} + n USING ${set}) ORDER BY n) FROM ${numbersTableSql(count)})`;
+    const rows = sets.flatMap(({ Charset: set, Maxlen: bytes }) => {
+      const firsts = /^u[tc]/.test(set) ? [] : [0, ...(bytes > 2 ? [bytes > 3 ? 0x8431_0000 : 0x8f_0000] : [])];
+      const codes = firsts.map((first) => codesOf(set, first, bytes > 1 ? 0xffff : 0xff));
+      return [`CONVERT(@all USING ${set})`, ...codes].map((text): [string, string] => [`in_${set}`, text]);
     });
+    rows.push(["choice", "'〜'"], ["choices", "'é,€'"]);
+    const insert = async (): Promise<void> => {
+      for (const [column, text] of rows) await shop.sql.query(`INSERT INTO t (${column}) VALUES (${text})`);
+    };
+    await insert();
+    await shop.add();
     const envelopes = await shop.envelopes("t");
-    await shop.sql.query(`INSERT INTO t VALUES (2, '〜', 'é,€', ${texts})`);
-    await eventuallyEquals(() => envelopes.length, 2);
-    const differences = ["choice", "choices", ...sets.map((set) => `in_${set}`)].flatMap((column) => {
-      const [read = "", logged = ""] = envelopes.map(({ after }) => String(after?.[column]));
+    await insert();
+    await eventuallyEquals(() => envelopes.length, 2 * rows.length);
+    const differences = rows.flatMap(([column], row) => {
+      const [read = "", logged = ""] = [row, row + rows.length].map((at) => String(envelopes[at]?.after?.[column]));
       const at = read.split("").findIndex((each, index) => each !== logged[index]);
       return read === logged ? [] : [`${column}: ${read.charCodeAt(at)} and ${logged.charCodeAt(at)}`];
     });
@@ -688,7 +699,7 @@ const mariadbCases: Cases = {
       const writing = (async () => {
         while (isWriting)
           await shop.sql.query(
-            `XA START 'x'; INSERT INTO t VALUES (${++count}); XA END 'x'; XA PREPARE 'x'; XA COMMIT 'x'; DO SLEEP(0.002)`,
+            `XA START '${++count}'; INSERT INTO t VALUES (${count}); XA END '${count}'; XA PREPARE '${count}'; XA COMMIT '${count}'; DO SLEEP(0.002)`,
           );
       })();
       await shop.add(settings);
@@ -698,7 +709,15 @@ const mariadbCases: Cases = {
       await writing;
       await eventuallyEquals(() => new Set(envelopes.map(({ after }) => after?.id)).size, count);
       if (name === "locked") assert.equal(envelopes.length, count);
+      await shop.untilStatus(/^RUNNING$/);
     }
+  },
+
+  async "the status reports an XA transaction that stays prepared while a snapshot begins without a lock"(services) {
+    const shop = await Shop.create(services, "slow", keyed("t", 1));
+    await shop.sql.query("XA START 'x'; INSERT INTO t VALUES (2); XA END 'x'; XA PREPARE 'x'");
+    await shop.add({ "snapshot.locking.mode": "none" });
+    await shop.untilStatus(/^RUNNING A snapshot had no lock/).finally(() => shop.sql.query("XA COMMIT 'x'"));
   },
 
   async "the status says if the user may not see the binlog's filters"(services) {

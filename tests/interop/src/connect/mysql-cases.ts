@@ -47,6 +47,15 @@ export const mysqlCases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
   },
 
+  async "without locks, the MySQL source's status says that a snapshot can miss a commit, unless it has GTIDs"(
+    services,
+  ) {
+    const shop = await Shop.create(services, "lockless", keyed("t", 1));
+    await shop.add({ "snapshot.locking.mode": "none" });
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.untilStatus(hasGtids ? /^RUNNING$/ : /^RUNNING A snapshot had no lock/);
+  },
+
   async "the MySQL source keeps writing changes while an open transaction blocks the lock of a requested snapshot"(
     services,
   ) {

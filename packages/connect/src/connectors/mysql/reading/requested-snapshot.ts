@@ -12,7 +12,7 @@ import { currentColumnRoles, fullTableName, readCatalogColumns, readCatalogTable
 import { MysqlDatabase } from "../database.ts";
 import { buildMysqlTableMapping } from "../records/table-mapping.ts";
 import type { BinlogChangeReader } from "./change-reader.ts";
-import { reportPossibleDuplicateRows, snapshotChangeOrigin } from "./snapshot.ts";
+import { reportInexactSnapshot, snapshotChangeOrigin } from "./snapshot.ts";
 import { beginUpToDateSnapshot, type SnapshotBinlogPosition, SnapshotLockTimeout } from "./snapshot-start.ts";
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
@@ -55,7 +55,7 @@ export async function* writeRequestedSnapshot(
   const shape = buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
   const origin = snapshotChangeOrigin(reading, start);
   reading.noteKey(shape);
-  reportPossibleDuplicateRows(reading, table, shape, start);
+  reportInexactSnapshot(reading, table, shape, start);
   const plan = shape.keySchema && (await planTruncateRecord(context, request, shape.topic));
   if (plan?.warning !== undefined) status.addDifference(plan.warning);
   if (plan?.truncates ?? true) records.addTruncate(shape, origin);

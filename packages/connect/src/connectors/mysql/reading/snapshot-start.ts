@@ -15,6 +15,8 @@ import type { MysqlSourceContext, MysqlSourceRun } from "./source-run.ts";
 export interface SnapshotBinlogPosition extends BinlogPosition {
   /** False if the snapshot may have changes that follow the position. */
   readonly isExact: boolean;
+  /** Set if the snapshot may lack a commit that precedes the position. */
+  readonly warning?: string | undefined;
 }
 
 /** Lists the tables whose rows will be read. */
@@ -29,6 +31,9 @@ const pollMs = 100;
 const attemptsMax = 50;
 const deniedCodes: ReadonlySet<unknown> = new Set([1044, 1045, 1142, 1227]);
 const [lockTimeout, deadlock] = [1205, 1213];
+
+const slowCommitWarning = (commit: string): string =>
+  `A snapshot had no lock, so it can lack the changes of ${commit} that took more than ${commitWaitMs} ms at its start. To rule that out, grant RELOAD, allow locks in snapshot.locking.mode, and read its tables again with samsa connect snapshot.`;
 
 /** Other sessions have kept the snapshot from its lock. */
 export class SnapshotLockTimeout extends Error {
@@ -52,15 +57,15 @@ export async function beginSnapshot(
   const locked = mayLock(context) ? await beginWithLock(database, tables) : undefined;
   if (typeof locked === "object") return locked;
   const at = await database.binlogEnd();
-  if (at.gtids === "" || isFilePosition) {
+  const lacksGtids = at.gtids === "" || isFilePosition;
+  if (lacksGtids) {
     if (locked === "busy")
       throw new SnapshotLockTimeout(`The snapshot could not acquire its lock within ${lockWaitSeconds} s.`);
     if (locked === "denied") throw new ConfigurationRefused(await database.missingLockMessage());
-    context.logger.warn(`Without GTIDs and locks, a snapshot misses a commit that takes more than ${commitWaitMs} ms.`);
     await context.sleep(commitWaitMs);
   }
   await beginTransaction(database);
-  return { ...at, isExact: false };
+  return { ...at, isExact: false, warning: lacksGtids ? slowCommitWarning("a commit") : undefined };
 }
 
 /** A snapshot that has all changes that are read. The binlog has a transaction a moment before snapshots have it. */
@@ -117,9 +122,15 @@ async function beginBetweenXaCommits(
       return at;
     }
   }
-  context.logger.warn(`Without a lock, a snapshot misses an XA COMMIT that takes more than ${commitWaitMs} ms.`);
+  const listPrepared = async () => (await database.query("XA RECOVER FORMAT = 'SQL'")).map(({ data }) => String(data));
+  const unfinished = new Set(await listPrepared());
   await context.sleep(commitWaitMs);
-  return { ...first, isExact: isSameBinlogPosition(first, await beginOnMariadb(database)) };
+  const mayBeCommitting = (await listPrepared()).some((id) => unfinished.has(id));
+  return {
+    ...first,
+    isExact: isSameBinlogPosition(first, await beginOnMariadb(database)),
+    warning: mayBeCommitting ? slowCommitWarning("an XA COMMIT") : undefined,
+  };
 }
 
 /** Its end releases the lock. START TRANSACTION would release the locks of its own session too early. */

@@ -43,7 +43,7 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
   // Without a key, a sink cannot detect that it already has a row.
   if (shape.keySchema === undefined && (begun.includes(name) || (await tableTopicsHaveRecords(context, shape.topic))))
     records.addTruncate(shape, origin);
-  reportPossibleDuplicateRows(reading, table, shape, start);
+  reportInexactSnapshot(reading, table, shape, start);
   reading.position = { ...reading.position, begun: [...new Set([...begun, name])] };
   let rows = 0;
   for await (const row of database.rows(table, columns)) {
@@ -61,14 +61,16 @@ export function snapshotChangeOrigin({ context }: MysqlSourceRun, { file, pos }:
   return { snapshot: "true", timestampMs, serverId: 0, threadId: null, gtid: null, file, pos, row: 0 };
 }
 
-/** Changes that a snapshot already has are harmless only with a key. */
-export function reportPossibleDuplicateRows(
-  { status }: MysqlSourceRun,
+export function reportInexactSnapshot(
+  { status, context }: MysqlSourceRun,
   table: CatalogTable,
   shape: MysqlTableMapping,
   start: SnapshotBinlogPosition,
 ): void {
   const name = fullTableName(table);
+  if (start.warning !== undefined && context.config["snapshot.mode"] !== "initial_only")
+    status.addDifference(start.warning);
+  // Changes that a snapshot already has are harmless only with a key.
   if (shape.keySchema !== undefined) return;
   if (!table.isTransactional)
     status.addDifference(
