@@ -1,5 +1,12 @@
 /** Text, bytes and single numbers, in the bytes that Kafka's own serializers write. */
-import { createDecoder, normalizeInteger, shortestFloat32, throwIfUnconvertible, toBufferView } from "@samsa/values";
+import {
+  createDecoder,
+  normalizeInteger,
+  shortestFloat32,
+  throwIfUnconvertible,
+  toBufferView,
+  toFloat32,
+} from "@samsa/values";
 import type { SchemaType } from "../connector/index.ts";
 import { type Converter, type ConverterContext, type ConverterPlugin, defineConverterPlugin } from "./converter.ts";
 import { throwConversionError, toPrintedInteger } from "./value-mappers.ts";
@@ -71,7 +78,7 @@ const numbers: Readonly<Record<string, NumberFormat & { readonly type: SchemaTyp
   Float: {
     type: "float",
     size: 4,
-    write: (to, value) => to.writeFloatBE(Number(value)),
+    write: (to, value) => to.writeFloatBE(toFloat32(Number(value))),
     read: (from) => shortestFloat32(from.readFloatBE()),
   },
   Double: {

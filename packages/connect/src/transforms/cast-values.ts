@@ -9,6 +9,7 @@ import {
   type Type,
   throwIfUnconvertible,
   toBufferView,
+  toFloat32,
   toRawJsonNumber,
   typeOfConnectLogicalName,
 } from "@samsa/values";
@@ -50,7 +51,7 @@ export function castValue(type: SchemaType, data: Data): unknown {
   if (type === "boolean")
     return typeof operand === "string" ? operand.toLowerCase() === "true" : integerOf(operand, 64) !== 0n;
   const number = floatOf(operand);
-  return type === "float" ? shortestFloat32(Math.fround(number)) : number;
+  return type === "float" ? shortestFloat32(toFloat32(number)) : number;
 }
 
 /** Whether the schema's time type decides how a Date is cast. Otherwise it is a timestamp, as without a schema. */
@@ -80,7 +81,7 @@ function operandOf({ schema, value }: Data): Operand | undefined {
     return isRawJsonNumber(number) ? { decimal: number.rawJSON } : (number as Operand | undefined);
   }
   if (typeof value !== "number") return value as Operand;
-  if (schema?.type === "float") return Math.fround(value);
+  if (schema?.type === "float") return toFloat32(value);
   return schema?.type !== "double" && Number.isSafeInteger(value) ? BigInt(value) : value;
 }
 
@@ -132,7 +133,7 @@ function stringOf(data: Data): string {
   if (ArrayBuffer.isView(value)) return toBufferView(value).toString("base64");
   if (typeof value !== "number") return valueToText(schema, value);
   if (typeof operandOf(data) === "bigint") return formatLogicalTime(schema, value) ?? String(value);
-  return javaFloatText(schema?.type === "float" ? shortestFloat32(Math.fround(value)) : value);
+  return javaFloatText(schema?.type === "float" ? shortestFloat32(toFloat32(value)) : value);
 }
 
 /** Java prints a decimal point, and an exponent from 10^7 on and below 10^-3. */

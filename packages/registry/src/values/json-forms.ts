@@ -1,5 +1,11 @@
 /** The forms of bytes and numbers in JSON that users write. Other values are returned unchanged. */
-import { decodeTextToBytes, isRawJsonNumber, type PlainObject, parseFloatExactly } from "@samsa/values";
+import {
+  decodeTextToBytes,
+  isRawJsonNumber,
+  type PlainObject,
+  parseFloatExactly,
+  withoutDoubleRounding,
+} from "@samsa/values";
 
 export function jsonToBytes(json: unknown): unknown {
   if (typeof json !== "string") return json;
@@ -9,7 +15,8 @@ export function jsonToBytes(json: unknown): unknown {
 }
 
 /** Fractions are rounded. Doubles below 10^21 are printed as integers, which the parser returns as bigints. */
-export function jsonToFloat(json: unknown): unknown {
+export function jsonToFloat(json: unknown, type: "float" | "double" = "double"): unknown {
+  if (type === "float" && typeof json === "number") return withoutDoubleRounding(json);
   if (isRawJsonNumber(json)) return Number.isFinite(Number(json.rawJSON)) ? Number(json.rawJSON) : json;
   const isSpecial = json === "NaN" || json === "Infinity" || json === "-Infinity";
   const isDouble = typeof json === "bigint" && parseFloatExactly(String(json), "float64") !== undefined;

@@ -2,7 +2,7 @@
 import { parseExactJson } from "../json/parse-json.ts";
 import { printJson } from "../json/print-json.ts";
 import { formatDecimal } from "../scalars/decimals.ts";
-import { formatFloat } from "../scalars/floats.ts";
+import { formatFloat, toFloat32 } from "../scalars/floats.ts";
 import { floorDivide, type Integer, isIntegerKind, multiplyAdd } from "../scalars/integers.ts";
 import { secondsPerDay, unitsPerSecond } from "../scalars/iso-times.ts";
 import { type DateType, isNestedType, type TimeType, type Type, type UnionType, type Value } from "../type.ts";
@@ -170,7 +170,7 @@ function scalarConverter(from: ScalarType, to: ScalarType): ValueConverter | und
   // A float can print with the digits of an integer that it has rounded.
   if (isIntegerKind(from.kind) && (to.kind === "float32" || to.kind === "float64"))
     return (value) => {
-      const float = to.kind === "float32" ? Math.fround(Number(value)) : Number(value);
+      const float = to.kind === "float32" ? toFloat32(Number(value)) : Number(value);
       const isExact = typeof value === "bigint" ? BigInt(float) === value : float === value;
       return isExact ? float : new UnconvertibleValue(value, `does not fit ${to.kind} exactly`);
     };

@@ -25,3 +25,9 @@ test("a power of two has PostgreSQL's shortest text, although a nearer one of th
     powers,
   );
 });
+
+test("7.038531e-26, whose double is halfway between two floats, is read and printed as in C and Java", () => {
+  const [lower = 0, upper = 0] = new Float32Array(Uint32Array.of(0x15ae43fd, 0x15ae43fe).buffer);
+  assert.equal(parseFloatExactly("-7.038531e-26", "float32"), -lower);
+  assert.deepEqual([lower, upper].map(shortestFloat32), [7.038_531e-26, 7.038_531_3e-26]);
+});

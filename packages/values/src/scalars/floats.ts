@@ -12,11 +12,20 @@ const significantDigits = (text: string): string => {
   return digits.slice(0, end);
 };
 
+/**
+ * Returns a double that rounds to the same float32 as the text of `number` does. Of the shortest texts of floats, only
+ * 7.038531e-26 is rounded twice: its double is halfway between two floats.
+ */
+export const withoutDoubleRounding = (number: number): number =>
+  Math.abs(number) === 7.038_531e-26 ? Math.sign(number) * 7.038_530_7e-26 : number;
+
+export const toFloat32 = (number: number): number => Math.fround(withoutDoubleRounding(number));
+
 /** Returns undefined if the text is not a number, or has digits that the float would lose. */
 export function parseFloatExactly(text: string, kind: "float32" | "float64"): number | undefined {
   if (specials.has(text)) return Number(text);
   if (!floatPattern.test(text)) return undefined;
-  const value = kind === "float32" ? Math.fround(Number(text)) : Number(text);
+  const value = kind === "float32" ? toFloat32(Number(text)) : Number(text);
   const digits = significantDigits(text);
   if (digits === "") return value;
   if (!Number.isFinite(value) || digits.length > precisionMax) return undefined;
@@ -45,7 +54,7 @@ export function formatFloat(value: number, kind: "float32" | "float64"): string 
  * another float, but the next higher text is not.
  */
 const roundedUpPowers: ReadonlyMap<number, number> = new Map(
-  [1.262_177_5e-29, 1.547_425_1e26, 1.237_940_1e27].map((short) => [Math.fround(short), short]),
+  [1.262_177_5e-29, 1.547_425_1e26, 1.237_940_1e27].map((short) => [toFloat32(short), short]),
 );
 
 /** The double with the fewest digits that rounds to this float32. A tie gets the even digit, as in PostgreSQL and Java. */
@@ -56,7 +65,7 @@ export function shortestFloat32(value: number): number {
   // A tie has at most ten digits, so it has fewer than 16 binary places.
   if (short === value || !Number.isInteger(value * 2 ** 16)) return short;
   const even = value.toExponential().replace("25e", "2e");
-  const isTie = even.length === short.toExponential().length && Math.fround(Number(even)) === value;
+  const isTie = even.length === short.toExponential().length && toFloat32(Number(even)) === value;
   return isTie ? Number(even) : short;
 }
 
@@ -65,7 +74,7 @@ export function shortestFloat32HalfUp(value: number): number {
   if (value === 0 || !Number.isFinite(value)) return value;
   for (let digits = 1; digits <= 9; digits++) {
     const short = Number(value.toPrecision(digits));
-    if (Math.fround(short) === value) return short;
+    if (toFloat32(short) === value) return short;
   }
   return value;
 }

@@ -7,6 +7,7 @@ import {
   printJson,
   type Type,
   throwIfUnconvertible,
+  withoutDoubleRounding,
 } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import {
@@ -90,7 +91,10 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
     case "float32":
     case "float64": {
       const exactly = encoding(type, type);
-      return (value) => (typeof value === "bigint" || isRawJsonNumber(value) ? exactly(value) : value);
+      return (value) => {
+        if (typeof value === "number" && type.kind === "float32") return withoutDoubleRounding(value);
+        return typeof value === "bigint" || isRawJsonNumber(value) ? exactly(value) : value;
+      };
     }
     default: {
       // Readers of JSON would take a text for base64.

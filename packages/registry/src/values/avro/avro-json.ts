@@ -41,7 +41,7 @@ export function jsonToAvroValue(
       return isIntegerText(json) && !Number.isSafeInteger(Number(json)) ? BigInt(json) : json;
     case "float":
     case "double":
-      return jsonToFloat(json);
+      return jsonToFloat(json, type.kind);
     case "array":
       return Array.isArray(json)
         ? json.map((item, index) => jsonToAvroValue(type.items, item, `${path}${index}.`, onAmbiguous))

@@ -34,7 +34,7 @@ function ofSingle({ type, resolvedType }: protobuf.Field, json: unknown): unknow
   if (resolvedType instanceof protobuf.Type) return jsonToProtobufValue(resolvedType, json);
   if (resolvedType !== null || type === "string") return json;
   if (type === "bytes") return jsonToBytes(json);
-  if (type === "float" || type === "double") return jsonToFloat(json);
+  if (type === "float" || type === "double") return jsonToFloat(json, type);
   if (type === "bool") return json === "true" || (json !== "false" && json);
   if (!isIntegerText(json)) return json;
   return type.endsWith("64") ? BigInt(json) : Number(json);

@@ -1,5 +1,5 @@
 /** How the values of a column are written. They come as texts, numbers or bytes, from a query or from the binlog. */
-import { epochDayOf, normalizeInteger, shortestFloat32, shortestFloat32HalfUp } from "@samsa/values";
+import { epochDayOf, normalizeInteger, shortestFloat32, shortestFloat32HalfUp, toFloat32 } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
 import { bitsCodec, byteaCodec } from "../../postgresql/values/binary.ts";
 import {
@@ -73,7 +73,7 @@ export function createColumnCodec(
         schema: { type: "float" },
         sqlType: "real",
         // The keys of existing records have these digits.
-        read: (value) => shortestFloat32HalfUp(Math.fround(Number(value))),
+        read: (value) => shortestFloat32HalfUp(toFloat32(Number(value))),
       };
     case "double":
       return { schema: { type: "double" }, sqlType: "double precision", read: Number };
