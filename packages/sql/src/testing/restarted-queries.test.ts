@@ -10,6 +10,7 @@ import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { createAuthenticator, createRegistryServer } from "@samsa/servers/registry";
 import { startNode } from "samsa";
 import { type SqlFunction, scalar } from "../functions/sql-function.ts";
+import { partitionOfKey } from "../graph/partition-samples.ts";
 import { openSql } from "../program/open-sql.ts";
 import { avroRecordSchema } from "./schema-records.ts";
 
@@ -104,4 +105,30 @@ test("a query reports a user-defined overload that was added after its creation"
   }
   await using third = await open("added", functions);
   assert.equal(third.warnings.join(), "");
+});
+
+test("a join reports another partitioner after a restart, unless its table was produced again", async (context) => {
+  const usual = partitionOfKey(Buffer.from("a"), 2);
+  const produce = (topic: string, partition: number, timestamp: number) =>
+    kafka.producer().send(topic, { key: "a", value: '{"n":1}', partition, timestamp });
+  const properties = "PARTITIONS=2, VALUE_FORMAT='JSON'";
+  const nowMs = Date.now();
+  {
+    await using first = await open("joined");
+    await first.run(`CREATE STREAM clicks (id VARCHAR KEY, n INT) WITH (KAFKA_TOPIC='clicks', ${properties});`);
+    for (const table of ["repaired", "misplaced"]) {
+      await first.run(`CREATE TABLE ${table} (id VARCHAR PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='${table}', ${properties});
+        CREATE STREAM with_${table} AS SELECT * FROM clicks a LEFT JOIN ${table} b ON a.id = b.id;`);
+      await produce(table, 1 - usual, nowMs);
+    }
+    await produce("clicks", 1 - usual, nowMs + 1);
+    await produce("repaired", usual, nowMs + 2);
+    for (const stream of ["with_repaired", "with_misplaced"]) await first.waitForRows(stream, 1);
+  }
+  await produce("clicks", usual, nowMs + 3);
+  await using second = await open("joined");
+  await second.waitForRows("with_repaired", 2);
+  const reported = () => assert.match(second.warnings.join(), /_MISPLACED.*partitioned differently/);
+  await context.waitFor(reported, { timeout: 10_000 });
+  assert.doesNotMatch(second.warnings.join(), /_REPAIRED/);
 });

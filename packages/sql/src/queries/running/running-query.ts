@@ -12,6 +12,7 @@ import { topicsAccessedByQuery } from "../../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
+import { sampleNewestKeys } from "./earlier-keys.ts";
 import { findChangesInSubjects, findChangesSinceRecords } from "./earlier-types.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
@@ -61,7 +62,7 @@ export class RunningQuery {
   #restarts = 0;
   #startedMs = 0;
   #restart: Timer | undefined;
-  #isClosed = false;
+  readonly #closing = new AbortController();
   #work: Promise<void>;
 
   constructor(query: PersistentQuery, target: DataSource, environment: QueryEnvironment, before: Promise<void>) {
@@ -118,10 +119,14 @@ export class RunningQuery {
 
   /** Resolves when the application has stopped, even if that failed. */
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#closing.abort();
     this.#restart?.cancel();
     await this.#work;
     if (this.#application !== undefined) await this.#end(this.#application);
+  }
+
+  get #isClosed(): boolean {
+    return this.#closing.signal.aborted;
   }
 
   async #end(application: Application): Promise<void> {
@@ -152,6 +157,22 @@ export class RunningQuery {
       if (hashedTopics.has(topic.name)) hashedTopics.set(topic.name, topic.partitions.length);
       const sample = partitionSamples.get(topic.name);
       if (sample?.isJoined) sample.partitionCount = topic.partitions.length;
+    }
+  }
+
+  /** Runs beside the query, which does not wait for it. */
+  async #sampleJoinedTables(): Promise<void> {
+    const { admin, logger } = this.#environment;
+    for (const { kind, topic, window } of sourcesReadByStep(this.#query.plan.step)) {
+      const sample = this.graph.partitionSamples.get(topic);
+      if (kind !== "TABLE" || window !== undefined || !sample?.isJoined || sample.partitionCount === 1) continue;
+      try {
+        for (const reason of await sampleNewestKeys(admin, topic, sample, this.#closing.signal))
+          this.problems.note({ doing: `joining ${topic}`, reason });
+      } catch (error) {
+        if (this.#isClosed) return;
+        logger.warn(`${this.#query.id} could not check how ${topic} is partitioned: ${messageOf(error)}`);
+      }
     }
   }
 
@@ -216,6 +237,7 @@ export class RunningQuery {
       this.#startedMs = world.clock.monotonicMs();
       this.#failure = undefined;
       if (this.#query.isPaused) application.pause();
+      if (!this.#isClosed) void this.#sampleJoinedTables();
       application.ended.then(
         () => {},
         (error: unknown) => {
