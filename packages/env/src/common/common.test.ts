@@ -27,12 +27,13 @@ test("a full BoundedMap evicts its oldest key", () => {
 });
 
 test("checkedRe2Pattern refuses Java's nested classes and intersections", () => {
-  for (const pattern of ["[a-z&&[^s]]+", "x[a-d[m-p]]", "[[a-c][x-z]]", "[\\w&&\\D]", "[a][^a-z&&def]"])
+  const withSigns = ["[[A-Z][a-z][0-9]+/=]", "[a-z[0-9]+-]", "[\\w&&[^_]*]"];
+  for (const pattern of [...withSigns, "[a-z&&[^s]]+", "x[a-d[m-p]]", "[[a-c][x-z]]", "[\\w&&\\D]", "[a][^a-z&&def]"])
     assert.throws(() => checkedRe2Pattern(pattern), /nested classes and && are not supported: \[/, pattern);
 });
 
 test("checkedRe2Pattern accepts literal brackets and ampersands, and POSIX classes", () => {
   const brackets = ["[^[]+", "[[](.*)[]]", "\\[([^[\\]]*)]", "[(){}[\\]]", "[a\\[b]]", "\\Q[a[b]]\\E", "[[(]a[\\])]"];
-  for (const pattern of [...brackets, "[[:alpha:]_]", "[a]&&[b]", "[&&||]", "[||&&]"])
+  for (const pattern of [...brackets, "[^[,]*]", "\\[([^[0-9]+)]", "[[:alpha:]_]", "[a]&&[b]", "[&&||]", "[||&&]"])
     assert.equal(checkedRe2Pattern(pattern), pattern);
 });
