@@ -1,5 +1,6 @@
 /** `postgresql-sink` stores each value, or its status reports why not. */
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import type { Sql } from "postgres";
@@ -48,6 +49,8 @@ const event = (op: "c" | "u" | "d", row: { readonly id: number; readonly v?: unk
 
 const truncation: KeyAndValue = [null, { op: "t", source: {}, before: null, after: null }];
 
+const waiting = "SELECT FROM pg_locks WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid))";
+
 const cases: Readonly<Record<string, () => Promise<void>>> = {
   async "a field with a long name is stored, and fields whose cut names are equal are refused"() {
     const name = "é".repeat(40);
@@ -64,10 +67,42 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await sql.begin(async (other) => {
       await other.unsafe("CREATE SCHEMA raced");
       await copy("eu.raced.rows", [[{ id: 1 }, { id: 1 }]]);
-      const waiting = "SELECT FROM pg_locks WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid))";
       await eventuallyEquals(async () => (await other.unsafe(waiting)).length > 0, true);
     });
     await tableEquals("raced.rows", ["(1)"]);
+  },
+
+  async "all fields are stored if another session creates their table with fewer columns just before the sink"() {
+    await sql.unsafe(`CREATE FUNCTION pause() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN
+        PERFORM pg_advisory_xact_lock(1) WHERE current_query() LIKE '%overtaken%'; END $$;
+      CREATE EVENT TRIGGER pause ON ddl_command_start EXECUTE FUNCTION pause()`);
+    await sql.begin(async (other) => {
+      await other.unsafe("CREATE TABLE overtaken (id int PRIMARY KEY)");
+      await copy("overtaken", [[{ id: 1 }, { id: 1, v: 2 }]]);
+      await eventuallyEquals(async () => (await other.unsafe(waiting)).length > 0, true);
+    });
+    await tableEquals("overtaken", ["(1,2)"]);
+    await sql.unsafe("DROP EVENT TRIGGER pause");
+  },
+
+  async "an existing table without columns gets those of the records"() {
+    await sql.unsafe("CREATE TABLE columnless ()");
+    await copy("columnless", [[null, { v: 1 }]]);
+    await tableEquals("columnless", ["(1)"]);
+  },
+
+  async "a field whose name no column can have, and a value beyond a limit of PostgreSQL, are bad records"() {
+    await sql.unsafe("CREATE TABLE limited (id text PRIMARY KEY, v int[])");
+    const named = ["\ud800", "", "a\0", "xmin"].map((name) => ({ id: "b", [name]: 1 }));
+    const long = [3000, 9000].map((length) => ({ id: randomBytes(length).toString("base64") }));
+    const rows = [...named, ...long, { id: "b", v: [[[[[[[1]]]]]]] }, { id: "a", xmin: null }];
+    await copy(
+      "limited",
+      rows.map((row) => [null, row]),
+    );
+    await statusMatches(worker, "limited", /^FAILED .* cannot have a column with the name "\\ud800"/);
+    await worker.call("PATCH", "/connectors/limited/config", { "errors.tolerance": "all" });
+    await tableEquals("limited", ["(a,)"]);
   },
 
   async "the status names topics that share a table, unless tables.merge is set"() {
@@ -175,7 +210,6 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await sql.begin(async (other) => {
       await other.unsafe("ALTER TABLE shared ALTER v TYPE numeric(5,4); INSERT INTO shared VALUES (1.2345)");
       await copy("shared", [typed("numeric(4,2)", "99.25")]);
-      const waiting = "SELECT FROM pg_locks WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid))";
       await eventuallyEquals(async () => (await other.unsafe(waiting)).length > 0, true);
     });
     await tableEquals("shared", ["(1.2345)", "(99.2500)"]);

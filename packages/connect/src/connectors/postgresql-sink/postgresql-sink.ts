@@ -54,6 +54,9 @@ const definitions = {
 const dataErrors = /^2[123]/;
 /** The parsers of these types report a wrong value as an error of the statement, or as an internal one. */
 const valueParserFiles = /^(?:hstore_io|ltree_io|tsquery|tsvector(?:_parser)?|jsonpath_(?:scan|gram))\./;
+const limitExceeded = "54000";
+/** The limits of an index entry, a row and a value. Others have the same code, such as that of transaction ids. */
+const valueLimitFiles = /^(?:nbtutils|indextuple|ginentrypage|gist|spgdoinsert|hio|arrayfuncs|to_tsany|tsvector)\./;
 const uniqueViolation = "23505";
 const foreignKeyViolation = "23503";
 const foreignKeyHint =
@@ -176,7 +179,8 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
     };
     if (code === lockNotAvailable) throw new Error(`${lockHint} PostgreSQL reports`, { cause: error });
     const isOfParser = /^(?:42601|XX000)$/.test(String(code)) && valueParserFiles.test(file ?? "");
-    if (typeof code !== "string" || !(isOfParser || dataErrors.test(code))) throw error;
+    const isTooLarge = code === limitExceeded && valueLimitFiles.test(file ?? "");
+    if (typeof code !== "string" || !(isOfParser || isTooLarge || dataErrors.test(code))) throw error;
     const reason = code === foreignKeyViolation ? `${message}. ${foreignKeyHint}` : (message ?? code);
     throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason, { cause: error });
   }

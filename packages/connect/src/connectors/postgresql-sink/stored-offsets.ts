@@ -15,6 +15,7 @@ import {
   type SinkTopicAccess,
   type StoredSinkOffset,
 } from "./lost-records.ts";
+import { tableExists } from "./target-columns.ts";
 
 const table = "samsa_connect_offsets";
 const storedColumns = `topic, partition, next_offset::float8 AS offset,
@@ -26,16 +27,13 @@ const nameOf = ({ originalTopic, partition }: SinkRecord): string => `${partitio
 const lastOfEachPartition = (records: readonly SinkRecord[]): Iterable<SinkRecord> =>
   new Map(records.map((record) => [nameOf(record), record])).values();
 
-const exists = async (sql: ISql): Promise<boolean> =>
-  (await sql.unsafe("SELECT WHERE to_regclass($1) IS NOT NULL", [table])).length > 0;
-
 /** `partitions`: undefined for all. */
 export async function deleteSinkOffsets(
   sql: ISql,
   connector: string,
   partitions: readonly Omit<PartitionOffset, "offset">[] | undefined,
 ): Promise<void> {
-  if (!(await exists(sql))) return;
+  if (!(await tableExists(sql, table))) return;
   await sql.unsafe(
     `DELETE FROM ${table} WHERE connector = $1 AND ($2::text::jsonb = 'null' OR $2::text::jsonb ? (greatest(partition, -1 - partition) || ' ' || topic))`,
     [connector, JSON.stringify(partitions?.map(({ topic, partition }) => `${partition} ${topic}`) ?? null)],
@@ -57,7 +55,7 @@ export class SinkOffsetsTable {
 
   async create(sql: ISql): Promise<void> {
     // CREATE TABLE IF NOT EXISTS needs a privilege also if the table exists.
-    if (!(await exists(sql)))
+    if (!(await tableExists(sql, table)))
       await sql.unsafe(
         `CREATE TABLE IF NOT EXISTS ${table}
          (connector text, topic text, partition int, topic_id text NOT NULL, next_offset bigint NOT NULL,

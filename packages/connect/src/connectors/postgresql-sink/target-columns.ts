@@ -1,5 +1,5 @@
 /** The columns of a table that is written. Missing ones are created, and narrow ones are widened. */
-import type { TransactionSql } from "postgres";
+import type { ISql, TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import {
   formatTableName,
@@ -76,6 +76,9 @@ export async function readTargetColumns(sql: TransactionSql, table: TableName): 
   return new Map(rows.map(({ column, length, ...others }) => [column, { ...others, length: length ?? undefined }]));
 }
 
+export const tableExists = async (sql: ISql, quotedName: string): Promise<boolean> =>
+  (await sql.unsafe("SELECT WHERE to_regclass($1) IS NOT NULL", [quotedName])).length > 0;
+
 /** Returns the columns that contain `money`, also inside an array, a range or a composite type. */
 export async function readMoneyColumnNames(sql: TransactionSql, table: TableName): Promise<string[]> {
   const columns = "pg_attribute WHERE attrelid = to_regclass($1) AND attnum > 0";
@@ -86,6 +89,9 @@ export async function readMoneyColumnNames(sql: TransactionSql, table: TableName
   );
   return rows.map(({ column }) => column);
 }
+
+/** An empty name, that of a system column, or one with U+0000 or half of a surrogate pair. */
+const impossibleName = /^(?:[cx]m(?:in|ax)|ctid|tableoid)?$|\0|\p{Surrogate}/u;
 
 /**
  * Returns whether the table was created or altered. Throws RecordRefused if that is needed but not allowed.
@@ -113,6 +119,11 @@ export async function createOrAlterTable(
       const type = inferPostgresColumnType(value);
       if (type === undefined || options.isPlaceholder(value.value)) continue;
       if (column === undefined) {
+        if (impossibleName.test(name))
+          throw new RecordRefused(
+            record,
+            `PostgreSQL cannot have a column with the name ${JSON.stringify(name)}. Rename the field with the transform ReplaceField`,
+          );
         const first = added.get(name);
         added.set(name, first === undefined || first === type ? type : (widerColumnType(first, type) ?? first));
       } else if (column.typeText !== type) {
@@ -141,7 +152,7 @@ export async function createOrAlterTable(
     return true;
   }
   const definitions = await definitionsOf(sql, added);
-  if (columns.size === 0) {
+  if (columns.size === 0 && !(await tableExists(sql, quoteTableName(table)))) {
     const key = [...(changes.find((change) => change.key !== undefined)?.key?.keys() ?? [])];
     if (mayHaveKey && key.length > 0 && key.every((name) => added.has(name)))
       definitions.push(`PRIMARY KEY (${key.map(quoteIdentifier).join(", ")})`);

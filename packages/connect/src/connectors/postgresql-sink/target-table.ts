@@ -55,8 +55,7 @@ export class TargetTable {
     // Other tasks and users may have altered the table.
     await this.#read(sql);
     const { changes, mayHaveKey } = await this.#withKeys(given);
-    const table = { table: this.name, columns: this.#columns, options: this.#options };
-    if (await createOrAlterTable(sql, table, changes, mayHaveKey)) await this.#read(sql);
+    await this.#evolve(sql, changes, mayHaveKey);
     if (this.#columns.size === 0) {
       if (changes.some(({ row }) => row !== undefined))
         this.#options.report(
@@ -83,6 +82,14 @@ export class TargetTable {
       if (run.key.length === 0) await this.#applyKeyless(statements, run.changes);
       else await this.#applyKeyed(statements, run.key, run.changes);
     }
+  }
+
+  async #evolve(sql: TransactionSql, changes: readonly RowChange[], mayHaveKey: boolean): Promise<void> {
+    const table = { table: this.name, columns: this.#columns, options: this.#options };
+    if (!(await createOrAlterTable(sql, table, changes, mayHaveKey))) return;
+    await this.#read(sql);
+    // Another task may have created the table first, with the columns of its own records.
+    if (table.columns.size === 0 && this.#columns.size > 0) await this.#evolve(sql, changes, mayHaveKey);
   }
 
   /**
