@@ -253,6 +253,12 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING Values of listed.t.v have U\+FFFD/);
   },
 
+  async "the status names a column whose value equals the placeholder for unchanged values"(services) {
+    const shop = await Shop.create(services, "literal", "CREATE TABLE t AS SELECT '__debezium_unavailable_value' AS v");
+    await shop.add();
+    await shop.untilStatus(/^RUNNING Values of literal.t.v equal the placeholder/);
+  },
+
   async "the status names tables that share a topic, also if one is created later"(services) {
     const shop = await Shop.create(services, "shared", `${keyed("订单", 1)} ${keyed("用户", 1)} ${keyed("a_b", 1)}`);
     await shop.add();

@@ -113,3 +113,7 @@ export function createEnvelopeSchema(topic: string, columns: readonly SchemaFiel
 export function formatSourceColumnsField(columns: readonly (readonly [name: string, type: string])[]): string {
   return Object.values(Object.fromEntries(columns)).join("|");
 }
+
+/** Follows "Values of COLUMN". An envelope cannot distinguish such a value from one that was not sent. */
+export const storedPlaceholderDifference =
+  "equal the placeholder for unchanged large values, so copies have the earlier value or null instead";

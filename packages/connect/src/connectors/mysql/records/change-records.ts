@@ -1,7 +1,8 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
+import { placeholderPredicate } from "@samsa/values";
 import type { SourceRecord } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/value-bytes.ts";
-import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
+import { type snapshotFieldValues, storedPlaceholderDifference } from "../../debezium/envelope-schema.ts";
 import type { MysqlServerFlavor } from "../settings.ts";
 import type { MysqlTableMapping } from "./table-mapping.ts";
 
@@ -151,6 +152,8 @@ export class MysqlRecordBuilder {
 /** The largest TIMESTAMP, before and since MariaDB 11.5. */
 const openEnds: ReadonlySet<unknown> = new Set(["2038-01-19 03:14:07.999999", "2106-02-07 06:28:15.999999"]);
 
+const isPlaceholder = placeholderPredicate();
+
 /** Returns null for the history rows of a system-versioned table. There, a deletion is an update that ends the period. */
 function written(
   { database, table, columns, periodEnd }: MysqlTableMapping,
@@ -163,7 +166,7 @@ function written(
     if (codec === undefined) continue;
     const value = row[name];
     const read = value === null || value === undefined ? null : codec.read(value);
-    const difference = codec.differenceOf?.(read, value);
+    const difference = isPlaceholder(read) ? storedPlaceholderDifference : codec.differenceOf?.(read, value);
     if (difference !== undefined) settings.addDifference(`Values of ${database}.${table}.${name} ${difference}.`);
     setField(result, name, read);
   }

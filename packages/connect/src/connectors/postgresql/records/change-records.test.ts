@@ -11,14 +11,14 @@ import { buildPostgresTableMapping, type PostgresTableMapping, type TableMapping
 
 const origin = { snapshot: "false", committedUs: 0n, transactionId: 1, lsn: 1n, lastCommitLsn: undefined } as const;
 
-function reportsOf(placeholder: string, items: Schema, hasTypesHeader = true): string[] {
+function reportsOf(placeholder: string, items: Schema, hasTypesHeader = true, sent?: string): string[] {
   const reports: string[] = [];
   const addDifference = (text: string): void => void reports.push(text);
   const settings = { version: "1", prefix: "shop", database: "shop", hasTombstones: true, placeholder, addDifference };
-  const columns = [{ name: "prices", codec: { schema: { type: "array", items } } }];
+  const columns = [{ name: "prices", codec: { schema: { type: "array", items }, read: (text: string) => [text] } }];
   new PostgresRecordBuilder({ ...settings, hasTypesHeader }, () => 0).ofChange(
     { schema: "public", table: "orders", columns } as unknown as PostgresTableMapping,
-    { type: "update", relationId: 1, before: undefined, after: [undefined] },
+    { type: "update", relationId: 1, before: undefined, after: [sent] },
     origin,
   );
   return reports;
@@ -36,6 +36,11 @@ test("a custom placeholder is reported if no header names it", () => {
   assert.match(reportsOf("same", text, false).join(), /SQL and tables take its placeholder/);
   assert.match(reportsOf("", text).join(), /SQL and tables take its placeholder/);
   assert.deepEqual(reportsOf(defaultUnavailablePlaceholder, text, false), []);
+});
+
+test("a value that PostgreSQL has sent is reported if it equals the placeholder", () => {
+  assert.match(reportsOf("same", { type: "string" }, true, "same").join(), /orders\.prices equal the placeholder/);
+  assert.deepEqual(reportsOf("same", { type: "string" }, true, "other"), []);
 });
 
 test("an unchanged list is reported if it was not queried and its items cannot hold the placeholder", () => {

@@ -1,8 +1,8 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
-import { defaultUnavailablePlaceholder, normalizeInteger, setOwnField } from "@samsa/values";
+import { defaultUnavailablePlaceholder, normalizeInteger, placeholderPredicate, setOwnField } from "@samsa/values";
 import type { Schema, SourceRecord } from "../../../connector/index.ts";
 import { logicalTypeNames } from "../../../connector/logical-names.ts";
-import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
+import { type snapshotFieldValues, storedPlaceholderDifference } from "../../debezium/envelope-schema.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
 import { keyNotInReplicaIdentityProblem } from "../table-problems.ts";
@@ -38,12 +38,14 @@ type Operation = "r" | "c" | "u" | "d" | "t";
 export class PostgresRecordBuilder {
   readonly #settings: PostgresRecordSettings;
   readonly #nowMs: () => number;
+  readonly #isPlaceholder: (value: unknown) => boolean;
   /** Why a new row has null instead of a value. Its record is a bad record. */
   readonly #errors = new WeakMap<Row, string>();
 
   constructor(settings: PostgresRecordSettings, nowMs: () => number) {
     this.#settings = settings;
     this.#nowMs = nowMs;
+    this.#isPlaceholder = placeholderPredicate(settings.placeholder);
   }
 
   ofSnapshot(shape: PostgresTableMapping, tuple: PgoutputTuple, origin: ChangeOrigin): SourceRecord {
@@ -196,7 +198,7 @@ export class PostgresRecordBuilder {
     if (text === undefined) return codec && this.#placeholderOf(codec.schema, shape, name);
     if (text === null) return null;
     const value = codec?.read(text);
-    const loss = codec?.lossOf?.(text);
+    const loss = this.#isPlaceholder(value) ? `${storedPlaceholderDifference}.` : codec?.lossOf?.(text);
     if (loss !== undefined) this.#settings.addDifference(`Values of ${formatTableName(shape)}.${name} ${loss}`);
     return value;
   }
