@@ -84,6 +84,12 @@ test("several appends in one commit and an append to a branch need no DELETE per
   assert.equal(await needsDelete(onBranch, 3, 3), true);
 });
 
+test("an append that turns its branch into a tag needs DELETE permission", async () => {
+  const before = withSnapshot(empty, 1);
+  const after = { ...withSnapshot(before, 2), refs: { main: { type: "tag", "snapshot-id": 2 } } } as const;
+  assert.equal(mayChangeRemoveRows(before, await withoutMergeSnapshot({ read }, before, after)), true);
+});
+
 test("an append to a table without snapshots needs no DELETE permission", async () => {
   const after = withSnapshot(empty, 1, { summary: { operation: "append" } });
   assert.equal(mayChangeRemoveRows(empty, await withoutMergeSnapshot({ read }, empty, after)), false);

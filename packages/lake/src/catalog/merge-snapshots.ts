@@ -22,7 +22,9 @@ export async function withoutMergeSnapshot(
   // A table without snapshots has the current id -1, and its first snapshot has no parent.
   const isSame = (one: unknown, other: unknown) => printJson(one ?? -1) === printJson(other ?? -1);
   const lastId = added.at(-1)?.["snapshot-id"];
-  const branch = ["main", ...Object.keys(after.refs)].find((name) => isSame(after.refs[name]?.["snapshot-id"], lastId));
+  const branch = ["main", ...Object.keys(after.refs)].find(
+    (name) => after.refs[name]?.type !== "tag" && isSame(after.refs[name]?.["snapshot-id"], lastId),
+  );
   if (lastId === undefined || branch === undefined) return after;
   const [earlier, currentId] = [before.refs[branch], before["current-snapshot-id"]];
   if (earlier?.type === "tag" || !isSame(after["current-snapshot-id"], branch === "main" ? lastId : currentId))
