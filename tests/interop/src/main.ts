@@ -144,6 +144,7 @@ const suites: readonly Suite[] = [
   { name: "restored-directory", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"] },
   { name: "restored-targets", needs: ["postgres-server", "redis"], brokers: ["samsa"] },
   { name: "emptied-targets", needs: ["redis", "search", "mongodb"], brokers: ["samsa"] },
+  { name: "redis-cluster", needs: ["redis"], brokers: ["samsa"] },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
   {
     name: "long-unknown-responses",

@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** Which topics write the keys of each table. All tasks and connectors store that in one hash. */
-import { type RedisCommand, unlessForbidden } from "./redis-replies.ts";
+import { hasRedisErrorCode, type RedisCommand } from "./redis-replies.ts";
 
 export const keyOwnersRedisKey = "samsa:topics";
 /** Ends the field of a table's second topic. */
@@ -39,9 +39,12 @@ export class KeyPrefixOwners {
     return all.find(([each, owner]) => owner !== topic && overlaps(redisKeyPrefixOf(each)))?.[1];
   }
 
-  /** Returns no replies if the user may only use the keys of its tables. */
-  async #runIfPermitted(commands: readonly RedisCommand[]): Promise<unknown[]> {
-    return (await unlessForbidden(this.#run(commands))) ?? [];
+  /** Returns no replies if the user may only use the keys of its tables, or if another node of a cluster has the hash. */
+  #runIfPermitted(commands: readonly RedisCommand[]): Promise<unknown[]> {
+    return this.#run(commands).catch((error) => {
+      if (hasRedisErrorCode(error, ["NOPERM", "MOVED", "ASK"])) return [];
+      throw error;
+    });
   }
 }
 

@@ -6,14 +6,14 @@ import type { TargetMark, TargetMarks } from "../../connector/target-mark.ts";
 export const batchCountsRedisKey = "samsa:batches";
 
 /** The rows can be written in spite of these errors. A full server still accepts deletions. */
-const refusals = /^(?:NOPERM|OOM|WRONGTYPE|ERR unknown command)/;
+const refusals = /^(?:NOPERM|MOVED|ASK|OOM|WRONGTYPE|ERR unknown command)/;
 
 export function createRedisMarks(redis: Redis, logger: Logger): TargetMarks {
   let isForbidden = false;
   return {
     written: new Set(),
     describeLoss: () =>
-      "Redis was emptied, or has restarted or failed over, and may lack changes that the sink has written. To write them again, stop the connector, delete the keys of its tables, reset its offsets, and resume it.",
+      "Redis was emptied, or has restarted or failed over, and may lack changes that the sink has written. If the topics still have all rows, stop the connector, delete the keys of its tables, reset its offsets, and resume it.",
     async advance(_target, writer, batches) {
       if (isForbidden) return batches === 0 ? readServerMark(redis) : {};
       try {

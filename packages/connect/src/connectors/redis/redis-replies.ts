@@ -23,6 +23,14 @@ export function unlessForbidden<Result>(work: Promise<Result>): Promise<Result |
   return work.catch((error) => (messageWithCauses(error).includes("NOPERM") ? undefined : Promise.reject(error)));
 }
 
+/** Also looks at the cause, and at the errors that have aborted a transaction. */
+export function hasRedisErrorCode(error: unknown, codes: readonly string[]): boolean {
+  if (!Error.isError(error)) return false;
+  const { message, cause, previousErrors = [] } = error as Error & { readonly previousErrors?: readonly Error[] };
+  if (codes.some((code) => message.startsWith(`${code} `))) return true;
+  return [cause, ...previousErrors].some((each) => hasRedisErrorCode(each, codes));
+}
+
 /** Returns the value of each reply. Throws unless every command has succeeded. */
 export function unwrapRedisReplies(commands: readonly RedisCommand[], replies: RedisReplies | null): unknown[] {
   if (replies?.length !== commands.length)

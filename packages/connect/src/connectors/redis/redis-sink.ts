@@ -25,7 +25,7 @@ import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { createWarnOnce } from "../warn-once.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
 import { batchCountsRedisKey, createRedisMarks } from "./redis-marks.ts";
-import { type RedisCommand, unlessForbidden, unwrapRedisReplies } from "./redis-replies.ts";
+import { hasRedisErrorCode, type RedisCommand, unlessForbidden, unwrapRedisReplies } from "./redis-replies.ts";
 import { filterRedisKeysWithRows, readRedisRow } from "./stored-rows.ts";
 
 const definitions = {
@@ -136,6 +136,8 @@ class RedisWriter {
   readonly #isPlaceholder: (value: unknown) => boolean;
   readonly #warn: (text: string) => void;
   readonly #owners = new KeyPrefixOwners((commands) => this.#run(commands));
+  /** A cluster refuses transactions with the keys of several hash slots, even if one node has all of them. */
+  #hasSeveralSlots = false;
 
   constructor(redis: Redis, context: Context) {
     this.#redis = redis;
@@ -162,29 +164,49 @@ class RedisWriter {
   }
 
   async #writeRows(changes: readonly ChangeWithRowName[]): Promise<void> {
-    while (!(await this.#tryWrite(changes))) this.#context.signal.throwIfAborted();
+    try {
+      while (!(await this.#tryWrite(changes))) this.#context.signal.throwIfAborted();
+    } catch (error) {
+      if (this.#hasSeveralSlots || !hasRedisErrorCode(error, ["CROSSSLOT"])) throw error;
+      this.#hasSeveralSlots = true;
+      await this.#writeRows(changes);
+    }
   }
 
   /** Returns false if another task has written a key that two rows can have. */
   async #tryWrite(changes: readonly ChangeWithRowName[]): Promise<boolean> {
     const contested = changes.flatMap(({ name, escapedName }) => (escapedName === undefined ? [] : [name]));
-    const isWatched = contested.length > 0 && (await unlessForbidden(this.#redis.watch(contested))) !== undefined;
-    if (contested.length > 0 && !isWatched)
-      this.#report(
-        "The Redis user may not use WATCH, so two tasks can replace each other's rows whose keys have the same text. Give it +@transaction.",
-      );
+    const isWatched = contested.length > 0 && (await this.#watch(contested));
     const writes = await planRowWrites(changes, {
       isPlaceholder: this.#isPlaceholder,
       report: (problem) => this.#report(problem),
       keepsFields: this.#isHash && !this.#replacesHashes,
       read: (names) => Promise.all(names.map((name) => readRedisRow(this.#redis, name, this.#isHash))),
     });
-    const commands = writes.flatMap((write) => commandsOf(write, this.#isHash, this.#replacesHashes));
+    const commands = writes.map((write) => commandsOf(write, this.#isHash, this.#replacesHashes));
     // A replaced hash is deleted first, which neither a reader nor a retry may see.
     if (!isWatched && !this.#replacesHashes) {
-      await this.#run(commands);
+      await this.#run(commands.flat());
       return true;
     }
+    const transactions = this.#hasSeveralSlots ? commands : [commands.flat()];
+    return (await Promise.all(transactions.map((each) => this.#runTransaction(each)))).every(Boolean);
+  }
+
+  /** Returns false if the keys cannot be watched, and reports that. */
+  async #watch(keys: string[]): Promise<boolean> {
+    if (!this.#hasSeveralSlots && (await unlessForbidden(this.#redis.watch(keys))) !== undefined) return true;
+    const risk = "so two tasks can replace each other's rows whose keys have the same text";
+    this.#report(
+      this.#hasSeveralSlots
+        ? `Redis Cluster cannot watch keys of several hash slots, ${risk}. That is harmless with a single task.`
+        : `The Redis user may not use WATCH, ${risk}. Give it +@transaction.`,
+    );
+    return false;
+  }
+
+  /** Returns false if a watched key has changed. */
+  async #runTransaction(commands: readonly RedisCommand[]): Promise<boolean> {
     const replies = await this.#redis.multi(commands.map((command) => [...command])).exec();
     if (replies !== null) unwrapRedisReplies(commands, replies);
     return replies !== null;
