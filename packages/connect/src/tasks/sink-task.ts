@@ -107,7 +107,7 @@ export async function runSinkTask(
       for (const each of stored) await consumer.seek(each);
       const sought = new Set(stored.map(({ topic, partition }) => `${topic}-${partition}`));
       const others = identified.filter(({ topic, partition }) => !sought.has(`${topic}-${partition}`));
-      losses?.onAssigned(identified, await fetchGroupOffsets(kafka, group, partitions));
+      await losses?.onAssigned(identified, await fetchGroupOffsets(kafka, group, partitions));
       addedPartitions?.onAssigned(identified);
       await commitStartOffsets(consumer, others);
     },

@@ -16,10 +16,14 @@ import { begunPartitionKind } from "./sink-start-offsets.ts";
 import type { TaskContext } from "./task-context.ts";
 
 const checkIntervalMs = 5000;
-/** The notes follow the batches by this time for each partition, and by `checkIntervalMs` at most. */
+/** The notes follow the batches by this time for each mark, and by `checkIntervalMs` at most. */
 const storeDelayMs = 500;
 /** For each partition. Those that were written longest ago are forgotten. */
 const targetsMax = 100;
+/** Each day adds a target, and each note repeats all of them. */
+const datedTargetsMax = 10;
+/** An offline partition must not stop the others. */
+const brokerTimeoutMs = 5000;
 
 interface NotedMark extends TargetMark {
   /** A hash of the settings that have chosen the target. With others, it may be abandoned and deleted on purpose. */
@@ -67,17 +71,25 @@ export class TargetLossDetector {
     this.#routesByTime = JSON.stringify(settings).includes("TimestampRouter");
   }
 
-  onAssigned(partitions: readonly SinkPartition[], committed: readonly PartitionOffset[]): void {
+  async onAssigned(partitions: readonly SinkPartition[], committed: readonly PartitionOffset[]): Promise<void> {
     const offsets = new Map(committed.map((each) => [formatTopicPartition(each), each.offset]));
     for (const each of partitions) {
       const name = formatTopicPartition(each);
       const note = this.#notes.offsetOf(keyOf(each));
       if (note?.topicId !== each.topicId) continue;
       const [firstOffset, stored] = [Number(note.firstOffset), String(note.marks)];
-      // A group that was deleted or reset gets all records again.
-      if ((offsets.get(name) ?? 0) <= firstOffset) this.#notes.store(keyOf(each), {});
+      const offset = offsets.get(name) ?? 0;
+      // A group that was deleted or reset gets all records again. An earlier release may have written some before the note.
+      if (offset <= firstOffset && (await this.#isAtLogStart(each, offset))) this.#notes.store(keyOf(each), {});
       else this.#partitions.set(name, { ...each, firstOffset, stored, marks: new Map(JSON.parse(stored)) });
     }
+  }
+
+  async #isAtLogStart({ topic, partition }: TopicPartition, offset: number): Promise<boolean> {
+    if (offset === 0) return true;
+    const { records } = this.#context.kafka.admin({ brokerTimeoutMs });
+    const [start] = await records.offsets([{ topic, partition }], "earliest");
+    return offset <= (start?.offset ?? 0);
   }
 
   onRevoked(partitions: readonly TopicPartition[]): void {
@@ -151,14 +163,17 @@ export class TargetLossDetector {
     if (batches === 0 && marks.get(target) !== earlier) return;
     if (batches === 1) marks.delete(target);
     marks.set(target, { ...earlier, ...current, routing: this.#routing });
-    if (marks.size > targetsMax) marks.delete(marks.keys().next().value ?? "");
+    while (marks.size > (this.#routesByTime ? datedTargetsMax : targetsMax))
+      marks.delete(marks.keys().next().value ?? "");
     if (isLost || written.stored === undefined) this.#store(written);
     else this.#storeSoon();
   }
 
   #storeSoon(): void {
-    const delayMs = Math.min(checkIntervalMs, storeDelayMs * this.#partitions.size);
-    this.#storeTimer ??= this.#context.kafka.cluster.world.clock.setTimer(delayMs, () => {
+    if (this.#storeTimer !== undefined) return;
+    const count = [...this.#partitions.values()].reduce((sum, { marks }) => sum + marks.size, 0);
+    const delayMs = Math.min(checkIntervalMs, storeDelayMs * count);
+    this.#storeTimer = this.#context.kafka.cluster.world.clock.setTimer(delayMs, () => {
       this.#storeTimer = undefined;
       for (const written of this.#partitions.values()) this.#store(written);
     });
