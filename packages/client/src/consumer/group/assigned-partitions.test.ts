@@ -69,3 +69,18 @@ test("a revocation that still waits for a record ends when the consumer is close
   assert.equal(world.clock.monotonicMs(), startMs);
   assert.deepEqual(calls, ["onAssigned"]);
 });
+
+test("a revocation commits nothing if the consumer is closed during onRevoked", async () => {
+  const simulation = createSimulation({ seed: 1 });
+  let commits = 0;
+  const assigned: AssignedPartitions = createAssigned(
+    simulation.world("reader"),
+    async () => void commits++,
+    async (name) => {
+      if (name === "onRevoked") assigned.close();
+    },
+  );
+  assigned.add(partitions);
+  await simulation.settle(assigned.revoke(partitions), { eventsMax: 1000 });
+  assert.equal(commits, 0);
+});

@@ -89,7 +89,8 @@ export class AssignedPartitions {
     await deadline.wait(Promise.all(states.map(({ progress }) => progress.idle())));
     if (this.#isClosed) return this.#remove(states);
     await deadline.wait(callbacks.call("onRevoked", partitions));
-    if (commits.group !== undefined) {
+    // `close` also ends the wait for `onRevoked`, which may not have stored its records yet.
+    if (commits.group !== undefined && !this.#isClosed) {
       await commits
         .commitDone(() => states, new Deadline(clock, timeoutMs))
         .catch((error: unknown) =>
