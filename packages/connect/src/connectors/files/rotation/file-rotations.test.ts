@@ -897,13 +897,15 @@ test("the file source reports a truncated log, and does not continue in an older
   assert.match(folder.problem, /was truncated/);
 });
 
-test("the file source does not read another program's app-2.log after copytruncate to app.1.log", async () => {
-  await using folder = new Folder("app.log");
-  folder.write("app.log", "first\n");
-  await folder.poll();
-  folder.write("app.1.log", folder.read("app.log"));
-  folder.write("app.log", "next\n", "w");
-  folder.write("app-2.log", "other\n");
-  await folder.pause();
-  assert.deepEqual(folder.values, ["first", "next"]);
+test("the file source does not read another program's app-2.log after copytruncate to app.1.log or a dated name", async () => {
+  for (const copy of ["app.1.log", "app-20260131.log"]) {
+    await using folder = new Folder("app.log");
+    folder.write("app.log", "first\n");
+    await folder.poll();
+    folder.write(copy, folder.read("app.log"));
+    folder.write("app.log", "next\n", "w");
+    folder.write("app-2.log", "other\n");
+    await folder.pause();
+    assert.deepEqual(folder.values, ["first", "next"]);
+  }
 });
