@@ -26,6 +26,7 @@ export function withSchemaAuthorization(
     load: (key) => registry.load(key),
     get: (key) => registry.get(key),
     latest: (subject) => registry.latest(subject),
+    versions: (subject) => registry.versions(subject),
     register: (subject, source) => registry.register(subject, source),
     has: (subject, id) => registry.has(subject, id),
     subjectsOf: (id) => registry.subjectsOf(id),

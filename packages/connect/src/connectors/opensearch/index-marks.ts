@@ -35,7 +35,7 @@ async function readMark(api: OpenSearchApi, index: OpenSearchIndex): Promise<Tar
   const isUnidentified = ids.has(index.name) && ids.get(index.name) === undefined;
   if (isUnidentified && (await index.hasLostTopics())) return { generation: 0, id: undefined };
   const generationOf = (name: string): number => 1 + Number(/-(\d{6})$/.exec(name)?.[1] ?? 0);
-  const generation = Math.max(0, ...ids.keys().map(generationOf));
+  const generation = Math.max(0, ...Array.from(ids.keys(), generationOf));
   const newest = [...ids].filter(([name]) => generationOf(name) === generation);
   return { generation, id: newest.length === 1 ? newest[0]?.[1] : undefined };
 }

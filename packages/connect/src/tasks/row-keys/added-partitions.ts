@@ -43,7 +43,7 @@ export class AddedPartitionChecker {
   }
 
   /** Takes the last record of a batch that is about to be written. */
-  async beforeBatch({ topic, partition, offset }: PartitionOffset, hasKeys: boolean): Promise<void> {
+  async beforeBatch({ topic, partition, offset }: Omit<PartitionOffset, "topicId">, hasKeys: boolean): Promise<void> {
     const name = formatTopicPartition({ topic, partition });
     this.#positions.set(name, offset + 1);
     const count = this.#unchecked.get(name) ?? 0;
