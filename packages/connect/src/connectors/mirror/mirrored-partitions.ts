@@ -31,6 +31,8 @@ interface Position {
   readonly topicId: string | undefined;
   /** That of the batch before `next`, if it is known. */
   readonly crc?: number | undefined;
+  /** The id of the topic in the target, if it is known. */
+  readonly copyId?: string | undefined;
 }
 
 export interface MirroredPartition {
@@ -67,7 +69,7 @@ export class MirroredPartitions {
   /** The last positions of removed partitions. The committed offsets may still be older. */
   readonly #removed = new Map<string, Position | undefined>();
   readonly #outOfRange = new Set<MirroredPartition>();
-  /** Whether this task has had partitions before, also in an earlier run. */
+  /** Whether this task has looked for partitions before, also in an earlier run. */
   #hasStarted: boolean;
 
   constructor(options: MirroredPartitionsOptions) {
@@ -80,6 +82,7 @@ export class MirroredPartitions {
         typeof partition === "number" &&
         isAssignedToTask(formatTopicPartition({ topic, partition }), task),
     );
+    this.#hasStarted ||= options.context.offsetOf(this.startMark) !== undefined;
     const isolation = config["source.consumer.isolation.level"] ?? config["consumer.isolation.level"];
     this.#isolation = isolation.toLowerCase() as "read_committed";
     this.#replacedLogs = new ReplacedLogDetector(options.source.cluster, (message) => {
@@ -99,6 +102,12 @@ export class MirroredPartitions {
         failed: options.failed,
       },
     );
+  }
+
+  /** A task without partitions stores an offset here, so that its next run knows that it is not the first. */
+  get startMark(): SourcePartition {
+    const { config, task } = this.#options.context;
+    return { cluster: config["source.cluster.alias"], started: task.part ?? "0" };
   }
 
   get all(): Iterable<MirroredPartition> {
@@ -156,7 +165,7 @@ export class MirroredPartitions {
   }
 
   /** Returns undefined unless there are records, or the position has changed without any, as at a transaction marker. */
-  take(copied: MirroredPartition): PolledRecords | undefined {
+  take(copied: MirroredPartition, copyId = copied.stored?.copyId): PolledRecords | undefined {
     const { state, stored } = copied;
     const records: RawRecord[] = [];
     while (state.hasReady && records.length < batchMax) {
@@ -166,14 +175,20 @@ export class MirroredPartitions {
     const afterLast = (records.at(-1)?.offset ?? copied.position.next - 1) + 1;
     const next = state.isEmpty ? (state.fetchOffset ?? afterLast) : afterLast;
     const { topicId } = copied.position;
-    if (records.length === 0 && stored?.next === next && stored.topicId === topicId) return undefined;
+    const isSameCopy = stored?.copyId === copyId;
+    if (records.length === 0 && stored?.next === next && stored.topicId === topicId && isSameCopy) return undefined;
+    if (!isSameCopy && stored?.copyId !== undefined && stored.next > 0)
+      this.#options.lost(
+        `The copy of ${state.topic} was deleted or has another name now, so it gets only new records. Reset the offsets of its partitions to copy all again.`,
+      );
     const crc = this.#replacedLogs.crcBefore(state, next);
-    copied.position = { next, topicId, crc };
+    copied.position = { next, topicId, crc, copyId };
     copied.stored = copied.position;
     const offset = next - 1;
     // The CRC names its offset, because users and MirrorMaker 2 change only `offset`.
     const batch = crc === undefined ? {} : { batch_crc: `${crc}@${offset}` };
-    return { records, offset: { offset, ...(topicId === undefined ? {} : { topic_id: topicId }), ...batch } };
+    const ids = { ...(topicId && { topic_id: topicId }), ...(copyId && { copy_id: copyId }) };
+    return { records, offset: { offset, ...ids, ...batch } };
   }
 
   /** Moves the partitions whose positions are not in their logs to the start, and fetches more records. */
@@ -224,6 +239,7 @@ export class MirroredPartitions {
     const {
       offset,
       topic_id: id,
+      copy_id: copy,
       batch_crc: batch,
     } = this.#options.context.offsetOf(this.#sourcePartitionOf(named)) ?? {};
     const topicId = typeof id === "string" ? id : undefined;
@@ -231,7 +247,8 @@ export class MirroredPartitions {
     const isValid = typeof offset === "number" && offset >= (topicId === undefined ? 0 : -1);
     if (!isValid) return undefined;
     const [crc, ofOffset] = String(batch).split("@");
-    return { next: offset + 1, topicId, crc: Number(ofOffset) === offset ? Number(crc) : undefined };
+    const copyId = typeof copy === "string" ? copy : undefined;
+    return { next: offset + 1, topicId, copyId, crc: Number(ofOffset) === offset ? Number(crc) : undefined };
   }
 
   #resume(named: Named, topicId: string | undefined): void {

@@ -57,7 +57,7 @@ export class TopicMirror {
     acls: [],
     schemas: [],
   };
-  /** Batches without records, which store the ACLs that are copied and the opposite copies that are reported. */
+  /** Batches without records, which store copied ACLs, reported opposite copies and the start mark. */
   #emptyBatches: readonly SourceBatch[] = [];
   #topics: readonly SourceTopic[] = [];
   /** The topics when the task started. All records of later ones are new. */
@@ -140,7 +140,7 @@ export class TopicMirror {
     for (const copied of this.#partitions.all) {
       if (this.#context.signal.aborted) break;
       const { topicId } = copied.position;
-      const taken = this.#partitions.take(copied);
+      const taken = this.#partitions.take(copied, this.#targets.idOf(this.#policy.remoteTopic(copied.state.topic)));
       if (taken === undefined) continue;
       isIdle = false;
       // The lag must not be 0 while these records are neither unread nor uncommitted.
@@ -222,7 +222,13 @@ export class TopicMirror {
   }
 
   #followCommits(started: () => void): void {
-    const added = [...this.#partitions.all].filter(({ stored }) => stored === undefined);
+    const all = [...this.#partitions.all];
+    if (all.length === 0 && mirrorStartsAtEnd(this.#context.config))
+      this.#emptyBatches = [
+        ...this.#emptyBatches,
+        { records: [], partition: this.#partitions.startMark, offset: { offset: 0 } },
+      ];
+    const added = all.filter(({ stored }) => stored === undefined);
     const unstored = new Set(added.map(({ state }) => formatTopicPartition(state)));
     if (unstored.size === 0) started();
     this.#context.onCommitted((_, { cluster, topic, partition }) => {

@@ -1,0 +1,47 @@
+/** The mirror's status names copies that lack records from before its position. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { startNode } from "samsa";
+import { waitUntil } from "../../testing/open-worker.ts";
+import { type MirrorTestClusters, openMirrorTestClusters } from "../../testing/two-clusters.ts";
+
+let clusters: MirrorTestClusters;
+before(async () => {
+  clusters = await openMirrorTestClusters(startNode);
+});
+after(() => clusters[Symbol.asyncDispose]());
+
+const traceOf = (name: string): string => clusters.target.worker.storage.statuses.tasks(name).get(0)?.trace ?? "";
+
+async function whileStopped(name: string, work: () => Promise<unknown>): Promise<void> {
+  const { worker, reaches } = clusters.target;
+  await worker.setTarget(name, "STOPPED");
+  await reaches(name, "STOPPED");
+  await work();
+  await worker.setTarget(name, "STARTED");
+}
+
+test("the mirror reports a copy that is deleted while it is stopped or running, and no other", async () => {
+  const { kafka, read } = clusters.target;
+  const topics = ["kept", "first", "second"];
+  for (const topic of topics) await clusters.source.producer().send(topic, { value: "old" });
+  await clusters.mirror("copies", { topics: topics.join() });
+  for (const topic of topics) await read(topic, 1);
+  await whileStopped("copies", () => kafka.admin().topics.delete(["first"]));
+  await waitUntil(kafka, () => /The copy of first was deleted/.test(traceOf("copies")));
+  await kafka.admin().topics.delete(["second"]);
+  await waitUntil(kafka, () => /The copy of second was deleted/.test(traceOf("copies")));
+  assert.doesNotMatch(traceOf("copies"), /kept/);
+});
+
+test("a mirror with auto.offset.reset=latest and no topic yet reports one that is created while it is stopped", async () => {
+  const { kafka, reaches } = clusters.target;
+  await clusters.mirror("early", {
+    topics: "later",
+    "consumer.auto.offset.reset": "latest",
+    "heartbeats.replication.enabled": "false",
+  });
+  await reaches("early", "RUNNING", 0);
+  await whileStopped("early", () => clusters.source.producer().send("later", { value: "missed" }));
+  await waitUntil(kafka, () => /earlier records of later-0 are not copied/.test(traceOf("early")));
+});
