@@ -29,6 +29,7 @@ import {
 } from "./lost-lines.ts";
 import {
   guessOriginalName,
+  hasSameNamingScheme,
   isRotatedFileName,
   renameCopyNameOf,
   rotatedNameMatcher,
@@ -300,8 +301,6 @@ export class RotatingFileReaders {
     files: Files,
   ): Promise<FileReader[]> {
     const added: FileReader[] = [];
-    const schemeOf = (name: string): string =>
-      name.replace(/\d[\d._T-]*/g, (digits) => (/^20\d\d[._-]?\d\d/.test(digits) ? "DATE" : ""));
     for (const file of files.values()) {
       const { filename, modifiedMs } = file;
       // A name such as app-1.log can be another program's, unless this file is rotated to such names.
@@ -309,7 +308,7 @@ export class RotatingFileReaders {
         stripRotationSuffix(rotated.filename) !== origin &&
         isRotatedFileName(rotated.filename, origin) &&
         isRotatedFileName(filename, origin) &&
-        schemeOf(filename) === schemeOf(rotated.filename);
+        hasSameNamingScheme(filename, rotated.filename);
       const isRotation = stripRotationSuffix(filename) === origin || (isAlike && !this.#pattern.includes(filename));
       if (filename === origin || !isRotation || modifiedMs < rotated.modifiedMs) continue;
       if (this.#readings.get(filename)?.isMissing === false || (await this.#isFreshCopy(file, files))) continue;

@@ -909,3 +909,25 @@ test("the file source does not read another program's app-2.log after copytrunca
     assert.deepEqual(folder.values, ["first", "next"]);
   }
 });
+
+test("the file source reads all files that are rotated during a stop, with any format of number or date", async () => {
+  for (const suffixes of [
+    ["-9", "-10"],
+    [".2", ".1"],
+    ["-2026-01-31", "-2026-01-31.1"],
+    ["-01-31-2026-9", "-02-01-2026-1"],
+    ["-19012026", "-20012026"],
+    ["-205959", "-210000"],
+  ]) {
+    await using folder = new Folder("app.log");
+    folder.write("app.log", "first\n");
+    await folder.poll();
+    await folder.stop();
+    for (const suffix of suffixes) {
+      folder.rename("app.log", `app${suffix}.log`);
+      folder.write("app.log", `${suffix}\n`);
+    }
+    await folder.pause();
+    assert.deepEqual([folder.values, folder.problem], [["first", ...suffixes], ""]);
+  }
+});

@@ -26,6 +26,16 @@ export function isRotatedFileName(filename: string, original: string): boolean {
   return filename !== original && rotatedNameMatcher([original])(filename) && shape(filename) === shape(original);
 }
 
+/** `app-2.log` differs from `app.1.log` and `app-20260131.log`. Any long number can be a date, such as 31012026. */
+export function hasSameNamingScheme(a: string, b: string): boolean {
+  const numbers = /\d[\d._T-]*/g;
+  const hasCounterForDate = (name: string, dated: string): boolean =>
+    [...name.matchAll(numbers)].some(
+      ([digits], index) => /^\d{1,5}\D*$/.test(digits) && /^20\d\d[._-]?\d\d/.test(dated.match(numbers)?.[index] ?? ""),
+    );
+  return a.replace(numbers, "") === b.replace(numbers, "") && !hasCounterForDate(a, b) && !hasCounterForDate(b, a);
+}
+
 export const stripCompressionSuffix = (filename: string): string => filename.replace(/\.(?:gz|bz2|xz|zst|zip)$/, "");
 
 export function isCompressedFileName(filename: string, original: string): boolean {
