@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import { startNode } from "samsa";
 import { waitUntil } from "../../testing/open-worker.ts";
 import { type MirrorTestClusters, openMirrorTestClusters } from "../../testing/two-clusters.ts";
+import { MirrorTargetTopics } from "./target-topics.ts";
 
 let clusters: MirrorTestClusters;
 before(async () => {
@@ -44,4 +45,18 @@ test("a mirror with auto.offset.reset=latest and no topic yet reports one that i
   await reaches("early", "RUNNING", 0);
   await whileStopped("early", () => clusters.source.producer().send("later", { value: "missed" }));
   await waitUntil(kafka, () => /earlier records of later-0 are not copied/.test(traceOf("early")));
+});
+
+test("a mirror with auto.offset.reset=latest becomes RUNNING if a topic is deleted during its start", async (context) => {
+  const { kafka, reaches } = clusters.target;
+  const { topics } = clusters.source.admin();
+  await topics.create([{ name: "brief", partitions: 2 }]);
+  const refreshes = context.mock.method(MirrorTargetTopics.prototype, "require").mock;
+  context.mock.method(MirrorTargetTopics.prototype, "allowRecordsOf", async function (this: MirrorTargetTopics) {
+    await topics.delete(["brief"]);
+    const withoutTopics = () => refreshes.calls.filter((call) => call.this === this && call.arguments[0].length === 0);
+    await waitUntil(kafka, () => withoutTopics().length > 1);
+  });
+  await clusters.mirror("brief", { topics: "brief", "consumer.auto.offset.reset": "latest" });
+  await reaches("brief", "RUNNING", 0);
 });

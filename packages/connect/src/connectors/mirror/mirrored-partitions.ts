@@ -155,7 +155,8 @@ export class MirroredPartitions {
     this.#hasStarted = true;
     const names = new Set(own.map(formatTopicPartition));
     for (const [name, copied] of this.#copied) {
-      if (names.has(name) || !copied.state.isEmpty) continue;
+      // A starting task waits for the first offset of each partition.
+      if (names.has(name) || !copied.state.isEmpty || copied.stored === undefined) continue;
       this.#reader.remove(copied.state);
       this.#copied.delete(name);
       this.#outOfRange.delete(copied);
