@@ -306,7 +306,11 @@ export class GroupMirror {
   }
 
   #isNew(checkpoint: Translated): boolean {
-    return this.#isReset(checkpoint) || checkpoint.downstream > (this.#lastOf(checkpoint)?.downstream ?? -1);
+    const { synced, upstream, downstream } = checkpoint;
+    const last = this.#lastOf(checkpoint);
+    if (last === undefined || this.#isReset(checkpoint) || downstream > last.downstream) return true;
+    // The group has passed only transaction markers or aborted records. Without the syncs, only a checkpoint shows that.
+    return downstream === last.downstream && upstream > last.upstream && this.#syncs.isExact(synced, upstream);
   }
 
   async #refreshGroups(): Promise<void> {

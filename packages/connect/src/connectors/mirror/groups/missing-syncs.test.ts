@@ -6,7 +6,8 @@ import { ReplacedLogDetector } from "@samsa/client/internals";
 import { startNode } from "samsa";
 import { waitUntil } from "../../../testing/open-worker.ts";
 import { type MirrorTestClusters, openMirrorTestClusters } from "../../../testing/two-clusters.ts";
-import { encodeOffsetSync } from "../mirror-records.ts";
+import { MirrorInternalTopic } from "../internal-topics.ts";
+import { decodeCheckpoint, encodeOffsetSync } from "../mirror-records.ts";
 
 let clusters: MirrorTestClusters;
 before(async () => {
@@ -108,4 +109,25 @@ test("a changed batch of a source without fetch sessions is reported in the stat
   ]);
   await worker.setTarget("changed", "STARTED");
   await statusMatches("changed", /a batch has changed/);
+});
+
+test("a group that passes only a transaction marker gets a checkpoint, which outlasts its syncs", async (context) => {
+  const { source, target } = clusters;
+  await write(source, "idle", "");
+  await using producer = source.producer({ transactionalId: "idle" });
+  for (const value of "ab") await producer.transaction((transaction) => transaction.send("idle", { value }));
+  await commit("idle", 1);
+  context.after(() => target.worker.setTarget("idle", "STOPPED"));
+  await clusters.mirror("idle", { topics: "idle", groups: "idle" });
+  await waitUntil(target.kafka, async () => (await target.kafka.admin().groups.offsets("idle"))[0]?.offset === 1);
+  await commit("idle", 2);
+  let upstream = 0;
+  const checkpoints = new MirrorInternalTopic(target.kafka, "idle.checkpoints.internal", ({ key, value }) => {
+    if (key !== null && value !== null) upstream = decodeCheckpoint({ key, value }).upstream;
+  });
+  context.after(() => checkpoints.close());
+  await waitUntil(target.kafka, async () => {
+    await checkpoints.catchUp(context.signal);
+    return upstream === 2;
+  });
 });
