@@ -105,6 +105,27 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await tableEquals("limited", ["(a,)"]);
   },
 
+  async "a record with too many fields or too deep a value is a bad record"() {
+    await sql.unsafe("CREATE TABLE nested (v jsonb)");
+    const wide = Object.fromEntries(Array.from({ length: 1601 }, (_, index) => [`c${index}`, true]));
+    await copy("nested", [[null, wide]]);
+    await statusMatches(worker, "nested", /^FAILED .* at most 1600 columns/);
+    const deep = `${'{"a":'.repeat(50_000)}1${"}".repeat(50_000)}`;
+    await using producer = kafka.producer();
+    for (const json of [deep, JSON.stringify(deep), "1"]) await producer.send("nested", { value: `{"v":${json}}` });
+    await worker.call("PATCH", "/connectors/nested/config", { "errors.tolerance": "all" });
+    await tableEquals("nested", ["(1)"]);
+  },
+
+  async "a trigger that recurses without end does not make a record bad"() {
+    await sql.unsafe(`CREATE TABLE endless (v int);
+      CREATE FUNCTION again() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO endless VALUES (1); END $$;
+      CREATE TRIGGER again AFTER INSERT ON endless EXECUTE FUNCTION again()`);
+    await copy("endless", [[null, { v: 1 }]]);
+    await statusMatches(worker, "endless", /^RESTARTING stack depth limit exceeded/);
+    await worker.call("DELETE", "/connectors/endless");
+  },
+
   async "the status names topics that share a table, unless tables.merge is set"() {
     await copy("eu.public.orders", [[{ id: 1 }, { id: 1 }]]);
     await tableEquals("orders", ["(1)"]);

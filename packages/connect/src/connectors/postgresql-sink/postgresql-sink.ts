@@ -57,6 +57,8 @@ const valueParserFiles = /^(?:hstore_io|ltree_io|tsquery|tsvector(?:_parser)?|js
 const limitExceeded = "54000";
 /** The limits of an index entry, a row and a value. Others have the same code, such as that of transaction ids. */
 const valueLimitFiles = /^(?:nbtutils|indextuple|ginentrypage|gist|spgdoinsert|hio|arrayfuncs|to_tsany|tsvector)\./;
+const stackDepthExceeded = "54001";
+const tooManyColumns = "54011";
 const uniqueViolation = "23505";
 const foreignKeyViolation = "23503";
 const foreignKeyHint =
@@ -94,6 +96,22 @@ async function configureTransaction(transaction: TransactionSql): Promise<number
 function isConcurrentCreation(error: unknown): boolean {
   const { code, schema_name: schema } = error as { readonly code?: unknown; readonly schema_name?: unknown };
   return code === uniqueViolation && schema === "pg_catalog";
+}
+
+interface WriteError {
+  readonly message: string;
+  readonly code?: unknown;
+  readonly file?: string;
+  readonly where?: string;
+}
+
+function isCausedByRecord({ message, code, file = "", where = "" }: WriteError): boolean {
+  if (typeof code !== "string") return message === "Maximum call stack size exceeded";
+  if (code === limitExceeded) return valueLimitFiles.test(file);
+  // A recursive trigger fails for every record. Its context has a line for each call.
+  if (code === stackDepthExceeded) return !where.includes("\n");
+  if (/^(?:42601|XX000)$/.test(code)) return valueParserFiles.test(file);
+  return code === tooManyColumns || dataErrors.test(code);
 }
 
 interface Target {
@@ -172,16 +190,10 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
     writers.forget();
     if (isConcurrentCreation(error) && !isRetry) return write(sql, records, target, true);
     if (error instanceof RecordRefused || isConcurrentCreation(error)) throw error;
-    const { code, message, file } = error as {
-      readonly code?: unknown;
-      readonly message?: string;
-      readonly file?: string;
-    };
+    const { code, message } = error as WriteError;
     if (code === lockNotAvailable) throw new Error(`${lockHint} PostgreSQL reports`, { cause: error });
-    const isOfParser = /^(?:42601|XX000)$/.test(String(code)) && valueParserFiles.test(file ?? "");
-    const isTooLarge = code === limitExceeded && valueLimitFiles.test(file ?? "");
-    if (typeof code !== "string" || !(isOfParser || isTooLarge || dataErrors.test(code))) throw error;
-    const reason = code === foreignKeyViolation ? `${message}. ${foreignKeyHint}` : (message ?? code);
+    if (!isCausedByRecord(error as WriteError)) throw error;
+    const reason = code === foreignKeyViolation ? `${message}. ${foreignKeyHint}` : message;
     throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason, { cause: error });
   }
 }
