@@ -130,7 +130,7 @@ export async function runSinkTask(
       return (sink.onRevoked ?? sink.left)?.call(sink, partitions);
     },
   });
-  consumer.detectReplacedLogs(new ReplacedLogDetector(kafka.cluster), ({ topic, partition, offset }, nextOffset) => {
+  consumer.detectReplacedLogs(createReplacedLogDetector(context), ({ topic, partition, offset }, nextOffset) => {
     const from = framework["consumer.override.auto.offset.reset"];
     const next = nextOffset === undefined ? `as auto.offset.reset=${from} says` : `at offset ${nextOffset}`;
     context.progress.problem(
@@ -165,6 +165,16 @@ export async function runSinkTask(
         .catch(() => {});
     await sink.close?.();
   }
+}
+
+function createReplacedLogDetector({ kafka, logger, progress }: TaskContext): ReplacedLogDetector {
+  return new ReplacedLogDetector(kafka.cluster, (message) => {
+    logger.warn(message);
+    // One text covers all partitions, so that they do not displace other reports.
+    progress.problem(
+      "It is unknown whether a topic still has the records that the sink has read last, because a batch has changed or cannot be read. If a broker's data directory was restored, the target may lack records. The worker's log names the partitions.",
+    );
+  });
 }
 
 /** By the metadata that the consumer reads by. All zeros if the broker is too old to have topic ids. */

@@ -1,6 +1,7 @@
 /** The tasks of own connectors: large records, and batches that have the wrong form. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { ReplacedLogDetector } from "@samsa/client/internals";
 import { parseExactJson } from "@samsa/values";
 import { type RunningNode, startNode } from "samsa";
 import { type SourceBatch, type SourceRecord, sink, source } from "../connector/index.ts";
@@ -251,4 +252,32 @@ test("a sink's status names what the header converter leaves out", async () => {
   await worker.configure("places", { "connector.class": "places", topics: "placed", "header.converter": "json" });
   await waitUntil(kafka, () => /such as city/.test(worker.storage.statuses.tasks("places").get(0)?.trace ?? ""));
   for (const name of worker.names) await worker.delete(name);
+});
+
+test("a sink continues and reports it if a broker without fetch sessions has changed the last batch", async (context) => {
+  const { prototype } = ReplacedLogDetector;
+  const { findErrors, expect } = prototype;
+  function withoutSession(this: ReplacedLogDetector, ...[response, session]: Parameters<typeof findErrors>) {
+    for (const { topic, topicId } of response.responses) {
+      const requested = session.find(topic, topicId, 0);
+      if (requested?.offset === 1) expect.call(this, requested.state, 1, 0);
+    }
+    const renewed = { identity: {}, find: session.find.bind(session) } as unknown as typeof session;
+    return findErrors.call(this, { ...response, sessionId: 0 }, renewed);
+  }
+  const connectors = { changed: sink({ config: {}, write() {} }) };
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors });
+  const { worker, kafka } = opened;
+  await kafka.admin().topics.create([{ name: "changed", partitions: 1 }]);
+  await using producer = kafka.producer();
+  await producer.send("changed", { value: "1" });
+  context.mock.method(prototype, "findErrors", withoutSession);
+  await worker.configure("changed", { "connector.class": "changed", topics: "changed" });
+  assert.equal(await outcomeOf(opened, "changed", 1), undefined);
+  await producer.send("changed", { value: "2" });
+  await waitUntil(kafka, () => worker.counts("changed")[0]?.records === 2);
+  await waitUntil(kafka, () =>
+    /a batch has changed/.test(worker.storage.statuses.tasks("changed").get(0)?.trace ?? ""),
+  );
+  await worker.delete("changed");
 });
