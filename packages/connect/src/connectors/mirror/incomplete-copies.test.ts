@@ -60,3 +60,18 @@ test("a mirror with auto.offset.reset=latest becomes RUNNING if a topic is delet
   await clusters.mirror("brief", { topics: "brief", "consumer.auto.offset.reset": "latest" });
   await reaches("brief", "RUNNING", 0);
 });
+
+test("the mirror does not report a deleted copy if it copies a recreated topic from its start", async () => {
+  const { kafka, read } = clusters.target;
+  await clusters.source.producer().send("both", { value: "old" });
+  await clusters.mirror("both", { topics: "both" });
+  await read("both", 1);
+  await whileStopped("both", async () => {
+    for (const cluster of [kafka, clusters.source]) await cluster.admin().topics.delete(["both"]);
+    await clusters.source.admin().topics.create([{ name: "both", partitions: 1 }]);
+    await clusters.source.producer().send("both", { value: "new" });
+  });
+  await waitUntil(kafka, () => /created again/.test(traceOf("both")));
+  await read("both", 1);
+  assert.doesNotMatch(traceOf("both"), /only new records/);
+});

@@ -178,7 +178,7 @@ export class MirroredPartitions {
     const { topicId } = copied.position;
     const isSameCopy = stored?.copyId === copyId;
     if (records.length === 0 && stored?.next === next && stored.topicId === topicId && isSameCopy) return undefined;
-    if (!isSameCopy && stored?.copyId !== undefined && stored.next > 0)
+    if (!isSameCopy && stored?.copyId !== undefined && stored.topicId === topicId && stored.next > 0)
       this.#options.lost(
         `The copy of ${state.topic} was deleted or has another name now, so it gets only new records. Reset the offsets of its partitions to copy all again.`,
       );
