@@ -20,6 +20,7 @@ import {
   linkedFileWarning,
   lostLinesWarning,
   missedRotationsWarning,
+  otherSchemeWarning,
   unfinishedFileWarning,
   unreadFileCopyWarning,
   unreadRestWarning,
@@ -303,15 +304,16 @@ export class RotatingFileReaders {
     const added: FileReader[] = [];
     for (const file of files.values()) {
       const { filename, modifiedMs } = file;
-      // A name such as app-1.log can be another program's, unless this file is rotated to such names.
-      const isAlike =
-        stripRotationSuffix(rotated.filename) !== origin &&
-        isRotatedFileName(rotated.filename, origin) &&
-        isRotatedFileName(filename, origin) &&
-        hasSameNamingScheme(filename, rotated.filename);
-      const isRotation = stripRotationSuffix(filename) === origin || (isAlike && !this.#pattern.includes(filename));
-      if (filename === origin || !isRotation || modifiedMs < rotated.modifiedMs) continue;
+      if (filename === origin || modifiedMs < rotated.modifiedMs) continue;
+      const hasSuffix = stripRotationSuffix(filename) === origin;
+      if (!hasSuffix && (!isRotatedFileName(filename, origin) || this.#pattern.includes(filename))) continue;
       if (this.#readings.get(filename)?.isMissing === false || (await this.#isFreshCopy(file, files))) continue;
+      // A name such as app-1.log can be another program's, unless this file is rotated to such names.
+      if (!hasSuffix && !hasSameNamingScheme(filename, rotated.filename)) {
+        if (file.size > 0 && modifiedMs <= (files.get(origin)?.modifiedMs ?? modifiedMs))
+          this.#status.addDifference(otherSchemeWarning(filename, origin));
+        continue;
+      }
       this.#release(filename);
       added.push(this.#add(filename, { origin, id: file.id }));
     }

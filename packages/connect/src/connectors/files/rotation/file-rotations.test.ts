@@ -931,3 +931,18 @@ test("the file source reads all files that are rotated during a stop, with any f
     assert.deepEqual([folder.values, folder.problem], [["first", ...suffixes], ""]);
   }
 });
+
+test("the file source reports a file that is rotated with another naming scheme during a stop", async () => {
+  for (const first of ["app.1.log", "app.log.1"]) {
+    await using folder = new Folder("app.log");
+    folder.write("app.log", "first\n");
+    await folder.poll();
+    await folder.stop();
+    for (const name of [first, "app-20260131.log"]) {
+      folder.rename("app.log", name);
+      folder.write("app.log", `after ${name}\n`);
+    }
+    await folder.pause();
+    assert.match(folder.problem, /app-20260131.log is not read/);
+  }
+});

@@ -96,3 +96,6 @@ export const isRotationOf = (filename: string, origin: string): boolean =>
   (stripRotationSuffix(filename) === origin ||
     isRotatedFileName(filename, origin) ||
     isCompressedFileName(filename, origin));
+
+export const otherSchemeWarning = (filename: string, origin: string): string =>
+  `${filename} is not read, because the previous rotation of ${origin} has a name of another form. If it is a rotation too, add it to the connector's files.`;
