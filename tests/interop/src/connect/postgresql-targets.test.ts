@@ -117,6 +117,13 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await tableEquals("nested", ["(1)"]);
   },
 
+  async "a large value that an update has not sent is reported in a table without a primary key"() {
+    await sql.unsafe("CREATE TABLE revisions (n int, body text)");
+    await copy("revisions", [[null, { n: 2, body: "__debezium_unavailable_value" }]]);
+    await tableEquals("revisions", ["(2,)"]);
+    await statusMatches(worker, "revisions", /lack large values/);
+  },
+
   async "a trigger that recurses without end does not make a record bad"() {
     await sql.unsafe(`CREATE TABLE endless (v int);
       CREATE FUNCTION again() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO endless VALUES (1); END $$;

@@ -296,7 +296,9 @@ export class TargetTable {
         names = next;
       }
       if (before !== undefined) await statements.deleteOne(this.#namesIn(before), before);
-      if (row !== undefined) rows.push(row);
+      if (row === undefined) continue;
+      if (this.#hasPlaceholder(row)) this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
+      rows.push(row);
     }
     await statements.insert(names, rows);
   }
