@@ -1,5 +1,6 @@
 /** The JavaScript form of Avro's unions and defaults, on which the codec and the types of schemas agree. */
 
+import { toFloat32 } from "@samsa/values";
 import type { JsonNumber, JsonObject, JsonValue } from "../json-text.ts";
 import { InvalidSchema } from "../schema.ts";
 import { SchemaComplexityLimiter } from "../work-budget.ts";
@@ -55,7 +56,7 @@ function plainValue(type: AvroType, json: JsonValue, effort: SchemaComplexityLim
     case "float":
     case "double": {
       const number = Number(typeof json === "string" ? json : (json as JsonNumber).rawJSON);
-      return type.kind === "float" ? Math.fround(number) : number;
+      return type.kind === "float" ? toFloat32(number) : number;
     }
     case "bytes":
     case "fixed":
