@@ -50,6 +50,8 @@ export class FileReader {
   filename: string;
   /** The file's name when it was found. */
   readonly origin: string;
+  /** The file was found after its rotation, and read from its start. */
+  readonly isFoundRotated: boolean;
   id: string | undefined;
   /** No file of the folder belongs to this reading. */
   isMissing: boolean;
@@ -88,6 +90,7 @@ export class FileReader {
     const { position = 0, tail, checksum, id, origin, hasGrown, isGone, isBehind, unreadSinceMs } = stored ?? {};
     this.filename = filename;
     this.origin = typeof origin === "string" ? origin : filename;
+    this.isFoundRotated = stored?.isFoundRotated === true;
     this.id = typeof id === "string" ? id : undefined;
     this.isMissing = this.id === undefined && Number(position) === 0;
     this.isOffsetDue = stored === undefined;
@@ -249,6 +252,7 @@ export class FileReader {
       ...(this.id === undefined ? {} : { id: this.id }),
       ...(this.isRotated ? { origin: this.origin } : {}),
       ...(this.#layoutLength === undefined ? {} : { layoutLength: this.#layoutLength }),
+      ...(this.isFoundRotated ? { isFoundRotated: true } : {}),
       ...(this.hasGrown ? { hasGrown: true } : {}),
       ...(this.isGone ? { isGone: true } : {}),
       ...(this.isBehind ? { isBehind: true } : {}),

@@ -291,8 +291,8 @@ export class RotatingFileReaders {
   async #reportInexactMove({ reading, file, isOutdated }: RotatedFileMatch): Promise<void> {
     if (file.id !== reading.id && (await reading.hasRestOutside(file)))
       this.#status.addDifference(unreadRestWarning(reading, "was replaced"));
-    const isReadAsNew = isOutdated && file.id !== reading.id && this.#readings.get(file.filename)?.isRotated === false;
-    if (isReadAsNew && reading.unreadSinceMs === undefined)
+    if (!isOutdated || file.id === reading.id || reading.unreadSinceMs !== undefined) return;
+    if (this.#all.some(({ id, isRotated, isFoundRotated }) => id === file.id && (isFoundRotated || !isRotated)))
       this.#status.addDifference(duplicateCopyWarning(reading, file.filename));
   }
 
@@ -315,7 +315,7 @@ export class RotatingFileReaders {
         continue;
       }
       this.#release(filename);
-      added.push(this.#add(filename, { origin, id: file.id }));
+      added.push(this.#add(filename, { origin, id: file.id, isFoundRotated: true }));
     }
     return added;
   }

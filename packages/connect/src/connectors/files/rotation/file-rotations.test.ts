@@ -946,3 +946,23 @@ test("the file source reports a file that is rotated with another naming scheme 
     assert.match(folder.problem, /app-20260131.log is not read/);
   }
 });
+
+test("the file source reports doubled lines if it finds an unread log and its copy before the truncation", async () => {
+  for (const stops of [false, true]) {
+    await using folder = new Folder("app.log");
+    folder.write("app.log", "first\n");
+    await folder.poll();
+    folder.write("app.log.1", folder.read("app.log"));
+    folder.write("app.log", "", "w");
+    await folder.poll();
+    folder.write("app.log", "second\n");
+    folder.rename("app.log.1", "app.log.2");
+    folder.write("app.log.1", folder.read("app.log"));
+    await folder.poll();
+    if (stops) await folder.stop();
+    folder.write("app.log", "", "w");
+    await folder.pause();
+    assert.deepEqual(folder.values, ["first", "second", "second"]);
+    assert.match(folder.problem, /first 7 bytes are read twice/);
+  }
+});

@@ -67,7 +67,7 @@ export const unreadRestWarning = ({ filename, position }: FileReader, event: str
   `${filename} ${event} before its lines after byte ${position} were read. ${advice}`;
 
 export const duplicateCopyWarning = ({ filename, position }: FileReader, copy: string): string =>
-  `${filename} was copied to ${copy} long before it was truncated, so its first ${position} bytes are read twice. Rotate by renaming, or use a pattern that leaves the copies out.`;
+  `${filename} was copied to ${copy}, which was found before the truncation, so its first ${position} bytes are read twice. Rotate by renaming. If the pattern matches the copies, leave them out.`;
 
 export const duplicateLinesWarning = ({ filename, position }: FileReader, renamed: string): string =>
   `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
