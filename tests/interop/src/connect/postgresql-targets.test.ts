@@ -124,6 +124,20 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await statusMatches(worker, "revisions", /lack large values/);
   },
 
+  async "a large value that an update has not sent is reported only if the stored row lacks it"() {
+    const tables = [
+      ["body_absent", "", "(1,2)"],
+      ["body_null", ", body text", "(1,2,)"],
+      ["body_stored", ", body text DEFAULT 'long'", "(1,2,long)"],
+    ] as const;
+    for (const [name, column, row] of tables) {
+      await sql.unsafe(`CREATE TABLE ${name} (id int PRIMARY KEY, n int${column}); INSERT INTO ${name} VALUES (1, 1)`);
+      await copy(name, [[{ id: 1 }, { id: 1, n: 2, body: "__debezium_unavailable_value" }]]);
+      await tableEquals(name, [row]);
+      await statusMatches(worker, name, name === "body_stored" ? /^RUNNING$/ : /lack large values/);
+    }
+  },
+
   async "a trigger that recurses without end does not make a record bad"() {
     await sql.unsafe(`CREATE TABLE endless (v int);
       CREATE FUNCTION again() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO endless VALUES (1); END $$;

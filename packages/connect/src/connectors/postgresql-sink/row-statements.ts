@@ -182,6 +182,14 @@ export class RowWriteStatements {
     return rows[0] !== undefined && (await this.#hasMatch(key, rows, equal(key, rows[0])));
   }
 
+  /** Whether the stored row of one of the rows has NULL in the column. */
+  async hasStoredNull(key: readonly string[], name: string, rows: readonly Row[]): Promise<boolean> {
+    const isNull = list([name], (quoted) => `t.${quoted} IS NULL`);
+    for (const [isEqual, group] of Map.groupBy(rows, (row) => equal(key, row)))
+      if (await this.#hasMatch(key, group, `${isEqual} AND ${isNull}`)) return true;
+    return false;
+  }
+
   /** Whether a stored row `t` and one of the rows `k` meet the condition. */
   async #hasMatch(names: readonly string[], rows: readonly Row[], condition: string): Promise<boolean> {
     return (await this.#run(names, rows, (given) => `SELECT FROM ${this.#stored} t, ${given} WHERE ${condition}`)) > 0;

@@ -134,6 +134,7 @@ test("the PostgreSQL sink does not copy an unchanged TOAST value from a deleted 
       ["DELETE", { id: 1 }],
       ["UPDATE", row],
       ["INSERT", row],
+      ["SELECT", { id: 1 }],
     ]);
 });
 

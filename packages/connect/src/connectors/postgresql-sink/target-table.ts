@@ -37,6 +37,8 @@ export class TargetTable {
   #columns: TargetColumns = new Map();
   #primaryKey: readonly string[] = [];
   readonly #hexColumns = new Set<string>();
+  /** Rows that a later record deletes, which can be in another batch. */
+  readonly #superseded = new Set<string>();
   #hasWiderKeys = false;
   /** Whether the last record with a value was an envelope. */
   #followsEnvelope = false;
@@ -77,7 +79,10 @@ export class TargetTable {
       report,
     );
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
-    if (truncatedAt >= 0) await statements.deleteAll();
+    if (truncatedAt >= 0) {
+      await statements.deleteAll();
+      this.#superseded.clear();
+    }
     for (const run of this.#runsOf(changes.slice(truncatedAt + 1))) {
       if (run.key.length === 0) await this.#applyKeyless(statements, run.changes);
       else await this.#applyKeyed(statements, run.key, run.changes);
@@ -164,8 +169,7 @@ export class TargetTable {
     const deleted = new Map<string, Row | undefined>();
     /** New rows whose placeholders must not stand for the values of the deleted row with their key. */
     const replaced = new Set<string>();
-    /** Rows that a later record deletes. */
-    const superseded = new Set<string>();
+    const superseded = this.#superseded;
     /** The keys of rows from a source without a key, which no stored row should have. */
     const added: Row[] = [];
     const put = (change: RowChange, candidates: readonly (Row | undefined)[], row: Row | undefined): void => {
@@ -227,18 +231,34 @@ export class TargetTable {
     );
     const rows = [...newest.values()].flatMap(({ row }) => (row === undefined ? [] : [row]));
     const canUpsert = key === this.#primaryKey && !this.#columns.get(key[0] ?? "")?.isKeyDeferrable;
-    const temporary = new Set([...superseded].map((identity) => newest.get(identity)?.row));
+    const temporary = new Set([...newest].flatMap(([identity, { row }]) => (superseded.has(identity) ? [row] : [])));
     for (const [text, group] of Map.groupBy(rows, (row) => JSON.stringify([this.#namesIn(row), temporary.has(row)]))) {
       const [names, isTemporary] = JSON.parse(text) as [string[], boolean];
       const isPartial = group.some((row) => this.#hasPlaceholder(row));
       const omitsRequired = [...this.#columns].some(([name, { isRequired }]) => isRequired && !names.includes(name));
       if (canUpsert && !isPartial && !omitsRequired) await statements.upsert(key, names, group);
-      else if ((await statements.updateOrInsert(key, names, group)) > 0 && isPartial && !isTemporary) {
-        this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
+      else {
+        const inserted = await statements.updateOrInsert(key, names, group);
+        if (isPartial && !isTemporary && (inserted > 0 || (await this.#lacksUnchangedValues(statements, key, group))))
+          this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
       }
       await statements.verifyIdentities(key, names, group);
     }
     await statements.verifyStoredKeys(key, rows);
+  }
+
+  /** A placeholder never stands for NULL. A stored row lacks the value if its earlier records had no such field. */
+  async #lacksUnchangedValues(
+    statements: RowWriteStatements,
+    key: readonly string[],
+    rows: readonly Row[],
+  ): Promise<boolean> {
+    for (const name of new Set(rows.flatMap((row) => [...row.keys()]))) {
+      const partial = rows.filter((row) => this.#isPlaceholder(row.get(name)?.value));
+      if (partial.length === 0) continue;
+      if (!this.#columns.has(name) || (await statements.hasStoredNull(key, name, partial))) return true;
+    }
+    return false;
   }
 
   /** A tombstone does not show whether a text column has its key as a decimal or as an object, so it deletes both. */
@@ -277,8 +297,11 @@ export class TargetTable {
   #withKnownValues(row: Row, before: Row | undefined): Row {
     if (before === undefined) return row;
     const merged = new Map(before);
-    for (const [name, value] of row)
+    for (const [name, value] of row) {
       if (!this.#isPlaceholder(value.value) || !before.has(name)) merged.set(name, value);
+      else if (before.get(name)?.value === null)
+        this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
+    }
     return merged;
   }
 

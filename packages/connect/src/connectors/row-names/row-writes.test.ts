@@ -64,6 +64,7 @@ test("an unchanged large value is reported if the stored row lacks it, and fails
       });
     await plan({ id: 1, text: "long" });
     await assert.rejects(plan({ id: 1 }), /lack large values/);
+    await assert.rejects(plan({ id: 1, text: null }), /lack large values/);
     if (keepsFields) await plan(unreadableDocument);
     else await assert.rejects(plan(unreadableDocument), /needs their unchanged large values/);
   }

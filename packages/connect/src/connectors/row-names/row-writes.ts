@@ -118,7 +118,7 @@ export async function planRowWrites(
       current.delete(name);
       return { change, name, escapedName, document: undefined };
     }
-    if (!isUnreadable && row.unchanged.some((column) => getOwnField(earlier ?? {}, column) === undefined))
+    if (!isUnreadable && row.unchanged.some((column) => (getOwnField(earlier ?? {}, column) ?? null) === null))
       store.report(missingToastValuesWarning(change.topic));
     for (const column of row.ambiguous) store.report(ambiguousDecimalsWarning(column, change.topic));
     const unchanged = store.keepsFields ? [] : row.unchanged;

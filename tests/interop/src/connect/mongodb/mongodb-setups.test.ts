@@ -434,6 +434,11 @@ test("the MongoDB sink reports an unchanged large value that the stored document
       ["a", unchanged],
     ],
     stored: [["a", unchanged]],
+    storedNull: [["a", unchanged]],
+    writtenNull: [
+      ["a", { body: null }],
+      ["a", unchanged],
+    ],
     complete: [
       ["a", unchanged],
       ["b", { body: "large" }],
@@ -442,6 +447,7 @@ test("the MongoDB sink reports an unchanged large value that the stored document
   };
   await mongo.client.db("toast").createCollection("retried", { validator: { _id: { $ne: "refused" } } });
   await collection("toast", "stored").insertOne({ _id: "a", text: "large" });
+  await collection("toast", "storedNull").insertOne({ _id: "a", body: null });
   await collection("toast", "complete").insertOne({ _id: "a", body: "large" });
   await using producer = kafka.producer();
   for (const [name, rows] of Object.entries(cases)) {

@@ -19,7 +19,7 @@ export interface MongoWriteTarget {
   readonly driver: MongoDriver;
   readonly database: Db;
   readonly collection: string;
-  /** Called before a write whose unchanged fields are not stored. They become null, so a repetition cannot tell. */
+  /** Called before a write whose unchanged fields have no stored values. They become null. */
   onMissingValues(): void;
 }
 
@@ -110,15 +110,18 @@ async function lacksUnchangedFields(
   { database, collection }: MongoWriteTarget,
   writes: readonly DocumentWrite[],
 ): Promise<boolean> {
-  const written = new Map<string, DocumentWrite["document"]>();
+  const written = new Map<string, DocumentWrite>();
   const readsStored: DocumentWrite[] = [];
   for (const write of writes) {
     const earlier = written.get(write.idText);
-    if (earlier !== undefined && !write.unchanged.every((name) => earlier.has(name))) return true;
+    const isKept = (name: string): boolean =>
+      earlier?.unchanged.includes(name) === true || (earlier?.document?.get(name) ?? null) !== null;
+    if (earlier !== undefined && !write.unchanged.every(isKept)) return true;
     if (earlier === undefined && write.unchanged.length > 0) readsStored.push(write);
-    written.set(write.idText, write.document);
+    written.set(write.idText, write);
   }
-  const storedNames = { $map: { input: { $objectToArray: "$$ROOT" }, in: "$$this.k" } };
+  const withValues = { $filter: { input: { $objectToArray: "$$ROOT" }, cond: { $ne: ["$$this.v", null] } } };
+  const storedNames = { $map: { input: withValues, in: "$$this.k" } };
   for (const some of Map.groupBy(readsStored, ({ unchanged }) => JSON.stringify(unchanged)).values()) {
     const $expr = { $setIsSubset: [{ $literal: some[0]?.unchanged }, storedNames] };
     const { n } = await database.command({
