@@ -127,7 +127,11 @@ export class FileReader {
 
   /** Whether the file is open, or was in its folder when it was last looked for. */
   get hasFile(): boolean {
-    return this.isOpen || !(this.isMissing || this.isGone);
+    return this.isOpen || this.isInFolder;
+  }
+
+  get isInFolder(): boolean {
+    return !(this.isMissing || this.isGone);
   }
 
   get isRotated(): boolean {

@@ -26,6 +26,7 @@ import {
   unreadRestWarning,
   unreadRotationWarning,
   unseenFilesWarning,
+  unwatchedMsMin,
   unwatchedRotationWarning,
 } from "./lost-lines.ts";
 import {
@@ -134,7 +135,7 @@ export class RotatingFileReaders {
   /** Whether a reading would notice a rotation under this name. */
   #isFollowed(filename: string): boolean {
     const reading = this.#readings.get(filename);
-    if (reading?.isUnused) return this.#all.some(({ origin, hasFile }) => hasFile && origin === filename);
+    if (reading?.isUnused) return this.#all.some((each) => each.origin === filename && each.isInFolder);
     return reading?.hasFile === true;
   }
 
@@ -143,10 +144,12 @@ export class RotatingFileReaders {
       const nowMs = this.#context.clock.nowMs();
       const files = await this.#list();
       const added = new Set([...files.keys()].filter((name) => this.#isOwn(name) && !this.#isFollowed(name)));
+      const returned = [...files.keys()].filter((name) => this.#isOwn(name) && this.#readings.get(name)?.isUnused);
       const displaced = await this.#displaced(files);
       if (displaced.length > 0) yield* this.#follow(displaced, files);
-      this.#followedMs = nowMs;
+      for (const name of returned) if (!this.#isFollowed(name)) added.add(name);
       if (added.size > 0) await this.#findUnreadRotations(added);
+      this.#followedMs = nowMs;
       await this.#addNew(files);
       await this.#findUnreadCopies(files);
       await this.#findHalfWrittenFiles(files);
@@ -202,14 +205,20 @@ export class RotatingFileReaders {
 
   /** `added`: the names that no reading has followed. They may have had other files before these. */
   async #findUnreadRotations(added: ReadonlySet<string>): Promise<void> {
+    const rotated = this.#all.filter(
+      ({ isRotated, origin, filename }) => isRotated && added.has(origin) && guessOriginalName(filename) !== origin,
+    );
+    const schemes = [...new Map(rotated.map(({ origin, filename }) => [origin, filename]))];
     for (const name of await this.#pattern.namesInFolder().catch(() => [])) {
       const plain = stripCompressionSuffix(name);
-      const origin = guessOriginalName(plain);
+      const known = schemes.find(([from, to]) => hasSameNamingScheme(plain, to) && isRotatedFileName(plain, from));
+      const origin = known?.[0] ?? guessOriginalName(plain);
       if (origin === plain || !added.has(origin)) continue;
-      if (this.#pattern.includes(name) || this.#readings.get(name)?.hasFile) continue;
-      // A compressed file may have been read before it was compressed.
-      if (plain !== name && this.#readings.has(origin)) continue;
+      if (this.#pattern.includes(name) || this.#readings.get(name)?.isInFolder) continue;
       const { size = 0, modifiedMs = 0 } = (await this.#pattern.list([name])).get(name) ?? {};
+      // A compressed file may have been read before it was compressed.
+      const isUnwatched = this.#followedMs > 0 && modifiedMs > this.#followedMs + unwatchedMsMin;
+      if (plain !== name && this.#readings.has(origin) && !isUnwatched) continue;
       if (size > 0 && modifiedMs > this.#sinceMs) this.#status.addDifference(unreadRotationWarning(origin, name));
     }
   }

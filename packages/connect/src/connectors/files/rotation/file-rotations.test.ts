@@ -966,3 +966,48 @@ test("the file source reports doubled lines if it finds an unread log and its co
     assert.match(folder.problem, /first 7 bytes are read twice/);
   }
 });
+
+test("the file source reports a rotation that it cannot follow from an offset without a file id", async () => {
+  for (const isCreated of [true, false]) {
+    await using folder = new Folder("syslog");
+    folder.offsets.set("syslog", { position: 4, tail: "2c8b08da5ce60398" });
+    folder.write("syslog.1", "one\ntwo\n");
+    if (isCreated) folder.write("syslog", "three\n");
+    await folder.poll();
+    assert.match(folder.problem, /syslog was .* lines after byte 4/);
+  }
+});
+
+test("the file source reports a log that is created and rotated between polls after its predecessor is compressed", async () => {
+  for (const missed of ["app.log.1", "app.log.1.gz", undefined]) {
+    for (const seesCompression of [true, false]) {
+      await using folder = new Folder("app.log");
+      folder.write("app.log", "one\n");
+      await folder.poll();
+      folder.rename("app.log", "app.log.1");
+      await folder.poll();
+      folder.write("app.log.2.gz", gzipSync("one\n"));
+      fs.rmSync(folder.pathOf("app.log.1"));
+      if (seesCompression) await folder.poll();
+      folder.fallBehind();
+      if (missed !== undefined) folder.write(missed, "two\n");
+      folder.write("app.log", "three\n");
+      await folder.poll();
+      assert.deepEqual(folder.values, ["one", "three"]);
+      assert.match(folder.problem, missed === undefined ? /^$/ : /app\.log\.1.* its lines are missing/);
+    }
+  }
+});
+
+test("the file source reports a missed rotation whose date precedes an extension other than .log", async () => {
+  await using folder = new Folder("app.txt");
+  folder.write("app.txt", "one\n");
+  await folder.poll();
+  folder.rename("app.txt", "app-20260101.txt");
+  await folder.poll();
+  fs.rmSync(folder.pathOf("app-20260101.txt"));
+  for (const name of ["app-20260102.txt", "app-2.txt", "app.txt"]) folder.write(name, "more\n");
+  await folder.poll();
+  assert.match(folder.problem, /app-20260102\.txt is a rotated/);
+  assert.doesNotMatch(folder.problem, /app-2\.txt/);
+});

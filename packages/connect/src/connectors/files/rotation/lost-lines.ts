@@ -2,7 +2,7 @@
 
 import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
-import { isCompressedFileName, isRotatedFileName, stripRotationSuffix } from "./rotated-names.ts";
+import { guessOriginalName, isCompressedFileName, isRotatedFileName, stripRotationSuffix } from "./rotated-names.ts";
 
 /** A log that disappears after this time without a new line has probably expired, unless a new file has its name. */
 const expiredLogMsMin = 3_600_000;
@@ -25,7 +25,10 @@ export function lostLinesWarning(
     return `${filename} was rotated and compressed before its end was seen. Lines after byte ${position} of the old file are not read; look for them in files such as ${compressed}. The files that were rotated after it are only read if the pattern matches them. logrotate's delaycompress avoids this for one rotation.`;
   const event = files.has(filename) ? "was replaced or truncated" : "was deleted or moved";
   if (reading.isBehind) return unreadRestWarning(reading, event);
-  if (isSuperseded || reading.id === undefined) return undefined;
+  if (isSuperseded) return undefined;
+  // Offsets without an id do not record deletions, so a file that has left no trace may be gone for long.
+  const hasTrace = (): boolean => files.has(filename) || names.some((name) => guessOriginalName(name) === filename);
+  if (reading.id === undefined && (reading.wasSeen || !hasTrace())) return undefined;
   if (!reading.wasSeen)
     return `${filename} ${event} while the connector was stopped. If it had lines after byte ${position}, they are not read. ${advice}`;
   const isTruncated = files.get(filename)?.id === reading.id;
@@ -51,7 +54,7 @@ export function missedRotationsWarning(filename: string, unread: readonly string
 }
 
 /** A log is hardly rotated twice within this time. */
-const unwatchedMsMin = 10_000;
+export const unwatchedMsMin = 10_000;
 
 /** Rotated files that are moved to another folder or deleted leave no trace of how many there were. */
 export function unwatchedRotationWarning(
