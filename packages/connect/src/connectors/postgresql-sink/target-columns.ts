@@ -38,6 +38,8 @@ export interface TargetColumn extends ColumnType {
   readonly isAlwaysIdentity: boolean;
   /** NOT NULL without a default. */
   readonly isRequired: boolean;
+  /** The user has the privilege SELECT. */
+  readonly isReadable: boolean;
   readonly isKey: boolean;
   /** ON CONFLICT cannot use a deferrable key. */
   readonly isKeyDeferrable: boolean;
@@ -58,6 +60,7 @@ export async function readTargetColumns(sql: TransactionSql, table: TableName): 
             format_type(b.type, b.modifier) || CASE WHEN b.arrays > 0 THEN '[]' ELSE '' END AS "baseTypeText",
             a.attidentity = 'a' AS "isAlwaysIdentity", NOT COALESCE(i.indimmediate, true) AS "isKeyDeferrable",
             a.attnotnull AND NOT a.atthasdef AND a.attidentity = '' AS "isRequired",
+            has_column_privilege(a.attrelid, a.attnum, 'SELECT') AS "isReadable",
             c.collnamespace::regnamespace || '.' || quote_ident(c.collname) AS collation,
             c.collisdeterministic IS FALSE AS "hasNondeterministicCollation",
             COALESCE(a.attnum = ANY((i.indkey::int2[])[0:i.indnkeyatts - 1]), false) AS "isKey"

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import type { TransactionSql } from "postgres";
 import type { SinkRecord } from "../../connector/index.ts";
 import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
+import { supersededHeaderName } from "../row-changes/row-settings.ts";
 import { TargetTable } from "./target-table.ts";
 
 /** Returns the result of a query on a plain table with these columns. */
@@ -75,18 +76,8 @@ test("the PostgreSQL sink warns about an amount in a money column whose locale d
   assert.equal(await reported([], null, { v: 1000 }, "money", 2), "");
 });
 
-/** Returns the first word and the rows of each statement. */
-async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> {
-  const columns = ["id", "a", "b"].map((column) => ({
-    ...{ column, name: "int4", typeText: "integer", baseTypeText: "integer", length: null },
-    ...{ isGenerated: false, isKey: column === "id", isRequired: column === "b" },
-  }));
-  const statements: unknown[] = [];
-  const unsafe = async (text: string, [rows = ""]: string[]) => {
-    if (text.includes("jsonb_to_recordset")) statements.push([text.split(" ")[0], ...JSON.parse(rows)]);
-    return resultOf(text, columns);
-  };
-  const table = new TargetTable(
+function createTable(report: (problem: string) => void): TargetTable {
+  return new TargetTable(
     { schema: "public", table: "items" },
     {
       isPlaceholder: (value) => value === "same",
@@ -94,9 +85,23 @@ async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> 
       filterWritten: async () => [],
       isCompacted: async () => false,
       isEvolving: true,
-      report() {},
+      report,
     },
   );
+}
+
+/** Returns the first word and the rows of each statement. */
+async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> {
+  const columns = ["id", "a", "b"].map((column) => ({
+    ...{ column, name: "int4", typeText: "integer", baseTypeText: "integer", length: null },
+    ...{ isGenerated: false, isKey: column === "id", isRequired: column === "b", isReadable: column !== "b" },
+  }));
+  const statements: unknown[] = [];
+  const unsafe = async (text: string, [rows = ""]: string[]) => {
+    if (text.includes("jsonb_to_recordset")) statements.push([text.split(" ")[0], ...JSON.parse(rows)]);
+    return resultOf(text, columns);
+  };
+  const table = createTable(() => {});
   const records = values.map((value) => ({ topic: "items", key: { value: { id: 1 } }, value: { value }, headers: [] }));
   const changes = records.map((record) => sinkRecordToRowChange(record as unknown as SinkRecord, true)!);
   await table.apply({ unsafe } as unknown as TransactionSql, changes);
@@ -119,6 +124,31 @@ test("the PostgreSQL sink tries UPDATE first for a record that omits a NOT NULL 
     ["UPDATE", row],
     ["INSERT", row],
   ]);
+});
+
+test("the PostgreSQL sink does not query an unchanged TOAST value in a column that its user may not read", async () => {
+  const row = { id: 1, a: 1 };
+  assert.deepEqual(await statementsFor({ ...row, b: "same" }), [
+    ["UPDATE", row],
+    ["INSERT", row],
+  ]);
+});
+
+test("the PostgreSQL sink reports a missing TOAST value if a new row has the key of a superseded one whose deletion was dropped", async () => {
+  const columns = [
+    { column: "id", name: "int4", typeText: "integer", baseTypeText: "integer", isGenerated: false, isKey: true },
+  ];
+  const sql = { unsafe: async (text: string) => resultOf(text, columns) } as unknown as TransactionSql;
+  const table = createTable((problem) => assert.fail(problem));
+  const apply = (value: object, headers: readonly object[] = []) => {
+    const record = { topic: "items", key: { value: { id: 1 } }, value: { value }, headers } as unknown as SinkRecord;
+    return table.apply(sql, [sinkRecordToRowChange(record, true)!]);
+  };
+  const partial = { id: 1, body: "same" };
+  await apply(partial, [{ key: supersededHeaderName, value: "true" }]);
+  await apply(partial);
+  await apply({ id: 1 });
+  await assert.rejects(apply(partial), /lack large values/);
 });
 
 test("the PostgreSQL sink does not copy an unchanged TOAST value from a deleted row into a new row with the same key", async () => {

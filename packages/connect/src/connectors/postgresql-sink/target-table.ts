@@ -187,6 +187,8 @@ export class TargetTable {
       newest.delete(identity);
       if (row === undefined) superseded.delete(identity);
       else if (change.record.headers.some(({ key }) => key === supersededHeaderName)) superseded.add(identity);
+      // A transform may have dropped the deletion.
+      else if (superseded.has(identity) && !this.#hasPlaceholder(row)) superseded.delete(identity);
       if (change.row === undefined) deleted.set(identity, change.key);
       // If only the source's key has changed, the stored row is still the same one.
       else if (deleted.has(identity) && before === undefined && row !== undefined && this.#hasPlaceholder(row))
@@ -256,7 +258,9 @@ export class TargetTable {
     for (const name of new Set(rows.flatMap((row) => [...row.keys()]))) {
       const partial = rows.filter((row) => this.#isPlaceholder(row.get(name)?.value));
       if (partial.length === 0) continue;
-      if (!this.#columns.has(name) || (await statements.hasStoredNull(key, name, partial))) return true;
+      const column = this.#columns.get(name);
+      if (column === undefined || (column.isReadable && (await statements.hasStoredNull(key, name, partial))))
+        return true;
     }
     return false;
   }
