@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TransactionSql } from "postgres";
 import type { SinkRecord } from "../../connector/index.ts";
+import { supersededHeaderName } from "../../connector/superseded-header.ts";
 import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
-import { supersededHeaderName } from "../row-changes/row-settings.ts";
 import { TargetTable } from "./target-table.ts";
 
 /** Returns the result of a query on a plain table with these columns. */

@@ -3,6 +3,7 @@ import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { physicalTableFieldName } from "../../connector/source-table.ts";
+import { supersededHeaderName } from "../../connector/superseded-header.ts";
 import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import {
   defaultKeyColumnName,
@@ -12,7 +13,7 @@ import {
   withDurations,
   withKeyColumns,
 } from "../row-changes/row-change.ts";
-import { missingToastValuesWarning, supersededHeaderName } from "../row-changes/row-settings.ts";
+import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
 import {
   hasConflictingKeyField,
   mergedRowsWarning,

@@ -16,6 +16,3 @@ export const rowSinkSettings = {
 
 export const missingToastValuesWarning = (table: string): string =>
   `Some rows of ${table} lack large values that the source did not send, because an update left them unchanged. Rows that the source has deleted or given another key meanwhile, for example during a snapshot or before a restarted sink repeats records, are corrected by their next record. If rows with such null values remain, reset the source's offsets to read all rows again. REPLICA IDENTITY FULL always sends them.`;
-
-/** Marks a record that lacks large values because its row was gone when the source queried them. A later record deletes it. */
-export const supersededHeaderName = "__samsa.superseded";
