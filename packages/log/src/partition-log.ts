@@ -74,6 +74,7 @@ export class PartitionLog {
       queue: this.#queue,
       changes: this.#changes,
       removal: this.#removal,
+      flusher: this.#flusher,
     });
     this.#compaction = new PartitionCompaction(state, this.#changes, this.#removal);
   }

@@ -366,3 +366,26 @@ test("a log directory and a bucket written by Apache Kafka are readable, also af
   };
   await simulation.settle(whole(), { eventsMax: 5_000_000 });
 });
+
+for (const failure of ["kill", "crash"] as const) {
+  test(`the records of an idle topic are read from remote storage after a ${failure} that follows local retention`, async () => {
+    const simulation = createSimulation({ seed: 1 });
+    const kafka = new Kafka({ brokers: `${testNodeHost}:${simulatedClientPort}`, world: simulation.world("client") });
+    const start = async () => (await createNode(simulation.world(testNodeHost), config)).start();
+    const whole = async () => {
+      await formatSimulatedNode(simulation.world(testNodeHost), config, { clusterId: "testclustertestcluster" });
+      await start();
+      await kafka.admin().topics.create([{ name: "orders", configs: { ...configs, "local.retention.ms": "1000" } }]);
+      // Each record has its own leader epoch.
+      for (let count = 1; count <= 3; count++) {
+        await kafka.producer().send("orders", { value: values[count - 1] ?? "" });
+        await until(simulation, async () => (await offset(kafka, "earliest-local")) === count);
+        simulation[failure](testNodeHost);
+        simulation.restart(testNodeHost);
+        await start();
+        assert.deepEqual(await readAll(kafka, "orders", count), values.slice(0, count));
+      }
+    };
+    await simulation.settle(whole(), { eventsMax: 5_000_000 });
+  });
+}

@@ -53,10 +53,20 @@ export function indexRecoveredBatch(load: PartitionLoadContext, segment: LogSegm
     lastOffset: batchLastOffset(b, at),
     maxTimestamp: batchMaxTimestamp(b, at),
   });
-  const epoch = batchLeaderEpoch(b, at);
-  if (epoch > load.epochs.latestEpoch) load.epochs.assign(epoch, recordBatch.baseOffset(b, at));
+  recoverEpoch(load, b, at);
   if (!hasProducerId(b, at)) return;
   const change = readProducerStateUpdate(b, at, recordBatch.baseOffset(b, at));
   const aborted = change === undefined ? undefined : load.producers.commit(change);
   if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted);
+}
+
+/** The checkpoint is written in the background, so it may still have the epochs of batches that were truncated. */
+function recoverEpoch({ epochs, options }: PartitionLoadContext, b: Buffer, at: number): void {
+  const epoch = batchLeaderEpoch(b, at);
+  if (epoch < 0 || epoch === epochs.latestEpoch) return;
+  const baseOffset = recordBatch.baseOffset(b, at);
+  const lastOffset = batchLastOffset(b, at);
+  if (lastOffset >= options.logStartOffset && epochs.epochOfOffset(lastOffset) !== epoch)
+    epochs.truncateFromEnd(baseOffset);
+  if (epoch > epochs.latestEpoch) epochs.assign(epoch, baseOffset);
 }

@@ -1,12 +1,17 @@
 /**
  * Raises a partition's log start offset, on request or by the topic's retention settings. It never decreases.
  *
- * Invariant: the files of a log with copies in remote storage do not show where it starts, so its start offset is in the
- * checkpoint before the epochs and segments below it are removed. Only a full disk removes segments earlier.
+ * Invariants:
+ * - The files of a log with copies in remote storage do not show where it starts, so its start offset is in the
+ *   checkpoint before the epochs and segments below it are removed. Only a full disk removes segments earlier.
+ * - A copied segment is flushed before its files are removed. Until then, recovery needs its batches for the producer
+ *   state and for the leader epochs, without which the copy does not count as part of the log.
  */
+import type { FileSystemError } from "@samsa/env";
 import type { AppendQueue } from "../appending/append-queue.ts";
 import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
 import type { PartitionLogState } from "../partition-state.ts";
+import type { LogFlusher } from "../segments/flusher.ts";
 import type { SegmentChangeQueue } from "../segments/segment-changes.ts";
 import { findExpiredSegments } from "./retention.ts";
 import type { SegmentRemover } from "./segment-removal.ts";
@@ -15,6 +20,7 @@ interface LogStartTools {
   readonly queue: AppendQueue;
   readonly changes: SegmentChangeQueue;
   readonly removal: SegmentRemover;
+  readonly flusher: LogFlusher;
 }
 
 export class LogStartOffsetUpdater {
@@ -22,14 +28,16 @@ export class LogStartOffsetUpdater {
   readonly #queue: AppendQueue;
   readonly #changes: SegmentChangeQueue;
   readonly #removal: SegmentRemover;
+  readonly #flusher: LogFlusher;
   /** Where the log would start if it were loaded as a tiered one; undefined if that is unknown. */
   #checkpointed: number | undefined;
 
-  constructor(state: PartitionLogState, { queue, changes, removal }: LogStartTools) {
+  constructor(state: PartitionLogState, { queue, changes, removal, flusher }: LogStartTools) {
     this.#state = state;
     this.#queue = queue;
     this.#changes = changes;
     this.#removal = removal;
+    this.#flusher = flusher;
     this.#checkpointed = state.isTiered || state.logStartOffset === 0 ? state.logStartOffset : undefined;
   }
 
@@ -137,15 +145,16 @@ export class LogStartOffsetUpdater {
   async #removeExpired(nowMs: number): Promise<void> {
     const state = this.#state;
     const { segments } = state;
-    const { isAll } = findExpiredSegments(state, nowMs);
+    const { deletable, isAll } = findExpiredSegments(state, nowMs);
     if (this.#state.isClosed) return;
     if (isAll) {
       this.#rollUnlessFull();
       // If the new segment's name were lost but the removals were not, the log would restart at an old offset.
       await state.context.world.files.syncDirectory(state.directory);
     }
+    if (state.isCopied && deletable > 0) await this.#flushSegmentsBefore(deletable);
     // Settings and holds may have changed during the sync.
-    const removed = Math.min(findExpiredSegments(state, nowMs).deletable, segments.all.length - 1);
+    const removed = Math.min(findExpiredSegments(state, nowMs).deletable, this.#removableMax);
     if (removed === 0) return;
     const startOffset = segments.at(removed)?.baseOffset ?? state.logEndOffset;
     // Copied records are still in remote storage.
@@ -160,6 +169,20 @@ export class LogStartOffsetUpdater {
     // If a power failure restored the old segments without their unsynced ends, recovery would remove the new segment,
     // too.
     if (isAll) await state.context.world.files.syncDirectory(state.directory);
+  }
+
+  get #removableMax(): number {
+    const { segments, isCopied, recoveryPoint, logStartOffset } = this.#state;
+    if (!isCopied) return segments.all.length - 1;
+    return Math.max(0, segments.floorIndex(Math.max(recoveryPoint, logStartOffset)));
+  }
+
+  /** Appends wait meanwhile, but a busy log was flushed after its roll. On a full disk, the recovery point may stay. */
+  async #flushSegmentsBefore(index: number): Promise<void> {
+    const { segments, recoveryPoint, logEndOffset } = this.#state;
+    if (recoveryPoint > (segments.at(index)?.baseOffset ?? logEndOffset)) return;
+    const error = await new Promise<FileSystemError | undefined>((resolve) => this.#flusher.flush(resolve));
+    if (error !== undefined && !isDiskFull(error)) throw error;
   }
 
   /** On a full disk the active segment is kept, and removing the others frees space. Throws `FileSystemError`. */

@@ -2,6 +2,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
+import { parseEpochEntries } from "../files/checkpoint-file.ts";
 import { remoteStorageRetentionHolder } from "../partition-log.ts";
 import { ProducerEntry } from "../producers/producer-entry.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
@@ -60,4 +61,40 @@ test("local retention keeps records that were rewritten after a truncation until
   await append();
   await t.settle(t.log.enforceRetention(t.world.clock.nowMs()));
   assert.strictEqual(t.log.localStartOffset, 0);
+});
+
+const storedEpochs = async (t: TestLog): Promise<unknown> =>
+  parseEpochEntries((await t.settle(t.world.files.readWhole("/data/t-0/leader-epoch-checkpoint"))).toString());
+
+test("local retention on a full disk deletes only the copied segments whose leader epochs are in the checkpoint", async () => {
+  const t = await TestLog.open({ config: tiered });
+  t.log.updateConfig({ ...tiered, localRetentionBytes: 1 });
+  const append = (leaderEpoch: number) => t.append(buildTestBatch({ values: ["v".repeat(3000)] }), { leaderEpoch });
+  await append(0);
+  await t.flush();
+  const full = t.simulation.files("disk").fail({ code: "ENOSPC", under: "/data/t-0/leader-epoch-checkpoint" });
+  await append(1);
+  await append(1);
+  t.log.updateHighWatermark(3);
+  t.log.holdRetention(remoteStorageRetentionHolder, 2);
+  await t.settle(t.log.enforceRetention(t.world.clock.nowMs()));
+  assert.deepStrictEqual(offsetsOf(t), [0, 1, 3]);
+  full.remove();
+  await t.settle(t.log.enforceRetention(t.world.clock.nowMs()));
+  assert.deepStrictEqual(offsetsOf(t), [0, 2, 3]);
+  assert.deepStrictEqual(await storedEpochs(t), t.log.leaderEpochs);
+});
+
+test("a truncation removes leader epochs from the checkpoint, also if recovery has added others before", async () => {
+  const t = await TestLog.open();
+  const append = (leaderEpoch: number) => t.append(buildTestBatch({ values: ["v"] }), { leaderEpoch });
+  await append(0);
+  await append(1);
+  await t.flush();
+  await append(2);
+  await t.kill();
+  await t.settle(t.log.truncateTo(1));
+  await append(0);
+  await t.kill();
+  assert.deepStrictEqual(t.log.leaderEpochs, [{ epoch: 0, startOffset: 0 }]);
 });
