@@ -428,6 +428,10 @@ function fileOf({ name, file = name }: Suite): string {
   throw new Error(`suite ${name} has no file ${file}.test.ts`);
 }
 
+/** The start of each failed suite's report, which the summary repeats: a long log is often read from its end. */
+const failures: string[] = [];
+const failureLinesMax = 12;
+
 async function passes(suite: Suite, broker: BrokerKind): Promise<boolean> {
   const title = `\n── interop: ${suite.name} on ${broker}`;
   if (atOnce === 1) console.log(title);
@@ -441,6 +445,8 @@ async function passes(suite: Suite, broker: BrokerKind): Promise<boolean> {
   for (const stream of [child.stdout, child.stderr]) stream?.on("data", (part: Buffer) => output.push(part));
   const [code] = await once(child, "close");
   if (atOnce > 1) console.log(`${title}\n${Buffer.concat(output)}`);
+  const [, report] = Buffer.concat(output).toString().split("failing tests:");
+  if (report !== undefined) failures.push(title, ...report.trim().split("\n", failureLinesMax));
   return code === 0;
 }
 
@@ -466,5 +472,5 @@ const inTurn = async () => {
   for (let next = runs.shift(); next !== undefined; next = runs.shift()) await runSuite(...next);
 };
 await Promise.all(Array.from({ length: atOnce }, inTurn));
-console.log(`\nnpm run interop:\n${lines.join("\n")}`);
+console.log(`\nnpm run interop:\n${[...lines, ...failures].join("\n")}`);
 process.exit(failed ? 1 : 0);

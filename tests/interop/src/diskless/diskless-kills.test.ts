@@ -192,7 +192,7 @@ test(`a diskless node loses no acknowledged record in ${kills} kills and ${twins
   const [looseNow, stockNow] = await Promise.all([readAll(kafka, "loose"), readAll(kafka, "stock")]);
   for (const [offset, value] of loose) assert.equal(looseNow.get(offset), value, `offset ${offset} of loose`);
   for (const [offset, value] of [...stock].slice(-keys)) assert.equal(stockNow.get(offset), value);
-  assert(stockNow.size < stock.size, "the log was compacted");
+  await until("the log is compacted", async () => !(await readAll(kafka, "stock")).has(0));
   let found: unknown;
   await until("no object is orphaned", async () => {
     // A checkpoint may delete objects while they are listed.
