@@ -1,4 +1,4 @@
-/** Whether a topic has records that the offsets do not show, as after a reset. */
+/** Whether a topic is compacted, and whether it has records that the offsets do not show, as after a reset. */
 import type { Kafka } from "@samsa/client";
 
 /** Empty if the topic does not exist. */
@@ -22,4 +22,12 @@ export async function topicHasRecords(kafka: Kafka, topic: string): Promise<bool
     if (end.error !== undefined) throw end.error;
     return end.offset > 0;
   });
+}
+
+/** False if the user may not read the topic's settings. */
+export async function isTopicCompacted(kafka: Kafka, name: string): Promise<boolean> {
+  const [found] = await kafka.admin().configs.describe([{ type: "topic", name }], { keys: ["cleanup.policy"] });
+  if (found === undefined || found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return false;
+  if (found.error !== undefined) throw found.error;
+  return found.configs.some((config) => config.name === "cleanup.policy" && config.value?.includes("compact"));
 }

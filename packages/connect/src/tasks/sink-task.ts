@@ -40,6 +40,7 @@ import {
   transformsDroppedTruncate,
 } from "./truncate-records.ts";
 import { DeclaredTypesReader } from "./types-header.ts";
+import { UnchangedValueChecker } from "./unchanged-values.ts";
 
 type Consumed = ConsumedRecord<Buffer | null, Buffer | null>;
 
@@ -247,6 +248,7 @@ class SinkTask {
   readonly #topics: MissingTopicCreator;
   readonly #types = new DeclaredTypesReader();
   readonly #keys: SinkKeyFormatChecker | undefined;
+  readonly #unchanged: UnchangedValueChecker;
   /** The losses in a converter that are reported, each with its topic. */
   readonly #lossy = new Set<string>();
   /** The first record of the current batch, until its partition is revoked. */
@@ -259,6 +261,7 @@ class SinkTask {
     this.#sink = sink;
     this.#bad = new BadRecordReporter(context);
     const { configuration, progress } = context;
+    this.#unchanged = new UnchangedValueChecker(configuration, progress.problem);
     this.#keys = isRowSink(configuration)
       ? new SinkKeyFormatChecker(configuration, storage, progress.problem)
       : undefined;
@@ -390,6 +393,7 @@ class SinkTask {
       const given = { topic, partition, offset, ...typed, headers, timestampMs: timestamp };
       const transformed = transform(given, (problem) => this.#context.progress.problem(problem));
       const changed = transformed && hasCustomTransform ? withPlainValues(given, transformed) : transformed;
+      this.#unchanged.checkTransforms(given, changed);
       if (transformsDroppedTruncate(given, changed)) this.#context.progress.problem(droppedTruncateWarning(topic));
       if (changed !== undefined && transformsDroppedBeforeImage(given, changed))
         this.#context.progress.problem(droppedBeforeImageWarning(topic));

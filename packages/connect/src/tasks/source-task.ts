@@ -34,6 +34,7 @@ import {
   transformsDroppedTruncate,
 } from "./truncate-records.ts";
 import { TypesHeaderCache } from "./types-header.ts";
+import { UnchangedValueChecker } from "./unchanged-values.ts";
 
 export interface SourceStorage {
   readonly offsets: SourceOffsetStore;
@@ -116,6 +117,7 @@ class SourceTask {
   readonly #lag: SourceLagTracker;
   readonly #types: TypesHeaderCache | undefined;
   readonly #keys: SourceKeyFormatChecker;
+  readonly #unchanged: UnchangedValueChecker;
   #hasEnded = false;
   #isStartDeferred = false;
   #lastCommit: Promise<void> | undefined;
@@ -135,6 +137,7 @@ class SourceTask {
     }));
     this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true });
     this.#bad = new BadRecordReporter(context);
+    this.#unchanged = new UnchangedValueChecker(context.configuration, options.reportLoss);
     this.#lag = new SourceLagTracker(context.counts);
     this.#keys = new SourceKeyFormatChecker(context.kafka, context.configuration, {
       offsets: options.storage.offsets,
@@ -336,6 +339,7 @@ class SourceTask {
     for (const [topic, records] of Map.groupBy(toSend, (each) => each.topic)) {
       try {
         if (await this.#topics.require(topic)) this.#context.usesTopic(topic);
+        await this.#unchanged.checkCompaction(this.#context.kafka, topic);
         for (const [record, error] of await this.#tooLargeAmong(topic, records)) refused.set(record, error);
       } catch (error) {
         if (!isRecordRejectedError(error)) throw error;
@@ -392,6 +396,7 @@ class SourceTask {
       if (record.refused !== undefined) throw new Error(record.refused);
       stage = "TRANSFORMATION";
       const transformed = transform(given, this.#options.reportLoss);
+      this.#unchanged.checkTransforms(given, transformed);
       if (transformsDroppedTruncate(given, transformed)) this.#options.reportLoss(droppedTruncateWarning(topic));
       if (transformed === undefined) return undefined;
       if (transformsDroppedBeforeImage(given, transformed)) this.#options.reportLoss(droppedBeforeImageWarning(topic));

@@ -3,7 +3,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { isPlainObject } from "@samsa/values";
 import type { Data, Header } from "../connector/index.ts";
-import { supersededHeaderName } from "../connector/superseded-header.ts";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
 import {
   fieldDataAtPath,
@@ -106,7 +105,6 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
     const headers = config["add.headers"].map((text) => addedOf(text, config["add.headers.prefix"]));
     const route = config["route.by.field"];
     const isRewriting = mode === "rewrite";
-    const keepsDeletedRows = mode !== "tombstone" && !keepsTombstones;
     const schemas = new TransformedSchemaCache();
     const topicOf = (row: Data): string | undefined =>
       route === "" ? undefined : String(fieldDataAtPath(row, [route])?.value ?? "") || undefined;
@@ -174,7 +172,6 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
       if (given.value.value === null) return ofTombstone(given, report);
       lastDeletions.delete(given);
       if (!isChangeEvent(given.value)) return given;
-      if (keepsDeletedRows && given.headers.some(({ key }) => key === supersededHeaderName)) report?.(incompleteRow);
       for (const { path } of sourceFields)
         if (fieldDataAtPath(given.value, path) === undefined) report?.(missingField(path));
       const more = headers.flatMap(({ path, name }): Header[] => {
@@ -197,8 +194,6 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
 
 const missingField = (path: readonly string[]): string =>
   `The transform unwrap finds no field ${path.join(".")} in an event, so it adds no value for it. Check the names in add.fields and add.headers.`;
-const incompleteRow =
-  "A row was deleted or given another key before the source queried its large values. The transform unwrap passes no tombstone on, so copies keep the row and may lack these values. Give the table REPLICA IDENTITY FULL.";
 const unroutedDeletion =
   "A deletion has no value for route.by.field, so the transform unwrap leaves it in its original topic, and copies may keep that row. The source must send the whole old row, as with REPLICA IDENTITY FULL, and its topic must not be compacted.";
 const guessedRoute =

@@ -107,18 +107,6 @@ test("the unwrap transform passes on the truncate record of a restarted snapshot
   assert.deepEqual(chainOf({ type: "unwrap" })(statement)?.headers, unwrapped.headers);
 });
 
-test("the unwrap transform reports a row without its large values only if it passes no deletion on", () => {
-  const event = recordOf({ op: "u", source: {}, after: { body: "__debezium_unavailable_value" } });
-  const superseded = { ...event, headers: [{ key: "__samsa.superseded", value: "true" }] };
-  const reportsOf = (mode: string, record: ConnectRecord): string => {
-    const problems: string[] = [];
-    chainOf({ type: "unwrap", "delete.tombstone.handling.mode": mode })(record, (text) => void problems.push(text));
-    return problems.join();
-  };
-  for (const mode of ["drop", "rewrite"]) assert.match(reportsOf(mode, superseded), /may lack these values/);
-  assert.deepEqual([reportsOf("tombstone", superseded), reportsOf("drop", event)], ["", ""]);
-});
-
 test("the unwrap transform replaces null with the column's default only if replace.null.with.default is set", () => {
   const after = { type: "struct", fields: [{ ...text, default: "new", field: "state" }], field: "after" } as const;
   const value = { op: "c", source: {}, after: { state: null } };

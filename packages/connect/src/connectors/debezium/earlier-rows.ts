@@ -1,15 +1,7 @@
 /** What decides whether new records of a table replace its earlier rows. */
 import type { Kafka } from "@samsa/client";
 import type { TopicRouting } from "../../connector/index.ts";
-import { listTopicPartitions, topicHasRecords } from "../../connector/topic-records.ts";
-
-/** False if the user may not read the topic's settings. */
-export async function isTopicCompacted(kafka: Kafka, name: string): Promise<boolean> {
-  const [found] = await kafka.admin().configs.describe([{ type: "topic", name }], { keys: ["cleanup.policy"] });
-  if (found === undefined || found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return false;
-  if (found.error !== undefined) throw found.error;
-  return found.configs.some((config) => config.name === "cleanup.policy" && config.value?.includes("compact"));
-}
+import { isTopicCompacted, listTopicPartitions, topicHasRecords } from "../../connector/topic-records.ts";
 
 export type TopicRoutingContext = TopicRouting & { readonly kafka: Kafka };
 

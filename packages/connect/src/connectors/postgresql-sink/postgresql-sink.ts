@@ -4,7 +4,7 @@ import { placeholderPredicate } from "@samsa/values";
 import type { Sql, TransactionSql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
 import type { FingerprintingSink } from "../../connector/record-fingerprint.ts";
-import { isTopicCompacted } from "../debezium/earlier-rows.ts";
+import { isTopicCompacted } from "../../connector/topic-records.ts";
 import { quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
 import { type RowChange, sinkRecordToRowChange } from "../row-changes/row-change.ts";

@@ -14,9 +14,9 @@ import {
   type SourceContext,
   type SourceRecord,
 } from "../../../connector/index.ts";
-import { topicHasRecords } from "../../../connector/topic-records.ts";
+import { isTopicCompacted, topicHasRecords } from "../../../connector/topic-records.ts";
 import { droppedTableWarnings } from "../../debezium/dropped-tables.ts";
-import { isTopicCompacted, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
+import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { sharedTopicWarnings } from "../../debezium/table-names.ts";
 import { SourceProblemReporter } from "../../source-status.ts";

@@ -1,0 +1,84 @@
+/** Transforms and topics that keep copies from replacing the placeholder of an unchanged large value. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Kafka } from "@samsa/client";
+import { createTransformChain } from "../configuration/transform-chain.ts";
+import { supersededHeaderName } from "../connector/superseded-header.ts";
+import type { ConnectRecord } from "../transforms/index.ts";
+import { UnchangedValueChecker } from "./unchanged-values.ts";
+
+const updateWith = (body: string): ConnectRecord => ({
+  ...{ topic: "posts", partition: 0, offset: 5, timestampMs: Date.UTC(2024, 1), headers: [] },
+  key: { value: { id: 1 } },
+  value: { value: { op: "u", source: {}, before: null, after: { id: 1, state: "draft", body } } },
+});
+const [partial, complete] = [updateWith("same"), updateWith("text")];
+const superseded = { ...partial, headers: [{ key: supersededHeaderName, value: "true" }] };
+const tombstone = { ...partial, value: { value: null } };
+
+/** `chain`: such as `unwrap, Cast spec=id:string`. */
+function check(chain: string, records: readonly ConnectRecord[], hasCustomTransform = false) {
+  const steps = chain.split(", ");
+  const settings = steps.flatMap((step, at) => `type=${step}`.split(" ").map((each) => `transforms.${at}.${each}`));
+  const texts = Object.fromEntries([...settings, "predicates.p.type=RecordIsTombstone"].map((each) => each.split("=")));
+  const requested = { transforms: Object.keys(steps), predicates: ["p"] };
+  const { apply: transform, errors } = createTransformChain(requested, { written: texts, texts }, () => 0);
+  assert.deepEqual(errors, []);
+  const problems: string[] = [];
+  const own = { "unavailable.value.placeholder": "same" };
+  const checker = new UnchangedValueChecker({ own, transform, hasCustomTransform }, (text) => void problems.push(text));
+  for (const record of records) checker.checkTransforms(record, transform(record));
+  return { checker, transform, problems };
+}
+
+const unwrapWith = (mode: string): string => `unwrap delete.tombstone.handling.mode=${mode}`;
+
+test("a task reports a superseded record if its transforms drop, rewrite or reroute deletions", () => {
+  const unwraps = ["drop", "rewrite", "rewrite-with-tombstone"].map(unwrapWith);
+  for (const chain of [...unwraps, "unwrap, Filter predicate=p", "TimestampRouter"]) {
+    assert.match(check(chain, [superseded]).problems.join(), /may not pass the deletions on/, chain);
+    assert.deepEqual(check(chain, [partial]).problems, [], chain);
+  }
+});
+
+test("a task reports nothing if its transforms keep placeholders and deletions", () => {
+  const ofRows = ["ValueToKey fields=id", "MaskField fields=body", "ReplaceField exclude=body", "Cast spec=id:string"];
+  const others = ["Filter predicate=p", "Filter", "Flatten", "ExtractField$Key field=id", "ExtractField field=after"];
+  for (const chain of [...ofRows.map((step) => `unwrap, ${step}`), ...others, unwrapWith("rewrite-with-tombstone")])
+    assert.deepEqual(check(chain, [tombstone, partial, superseded]).problems, [], chain);
+});
+
+test("unwrap passes a lone tombstone on after the task has checked a superseded record", () => {
+  assert.notEqual(check("unwrap", [superseded]).transform(tombstone), undefined);
+});
+
+test("a task reports a placeholder that its transforms nest, or may give to another row", () => {
+  for (const [chain, expected] of [
+    ["unwrap, HoistField field=row", /not a column/],
+    ["unwrap, ExtractField field=body", /not a column/],
+    ["unwrap, ValueToKey fields=state", /outside the key/],
+    ["unwrap route.by.field=state", /outside the key/],
+  ] as const) {
+    assert.match(check(chain, [partial]).problems.join(), expected, chain);
+    assert.deepEqual(check(chain, [complete]).problems, [], chain);
+  }
+});
+
+test("a task reports once that a custom transform gets placeholders", () => {
+  assert.equal(check("unwrap", [partial, { ...partial, topic: "pages" }], true).problems.length, 1);
+  assert.deepEqual(check("unwrap", [complete], true).problems, []);
+});
+
+test("a source reports a compacted topic only if it gets a placeholder", async () => {
+  for (const [record, value, count] of [
+    [partial, "compact", 1],
+    [partial, "delete", 0],
+    [complete, "compact", 0],
+  ] as const) {
+    const configs = { describe: async () => [{ configs: [{ name: "cleanup.policy", value }] }] };
+    const kafka = { admin: () => ({ configs }), cluster: { world: { clock: { monotonicMs: () => 0 } } } };
+    const { checker, problems } = check("unwrap", [record]);
+    await checker.checkCompaction(kafka as unknown as Kafka, "posts");
+    assert.equal(problems.length, count);
+  }
+});

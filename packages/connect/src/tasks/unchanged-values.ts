@@ -1,0 +1,152 @@
+/**
+ * A copy replaces the placeholder of an unchanged large value with the value of its stored row, and reports if that has
+ * none. It cannot notice if one of these conditions fails, so the task reports them:
+ *
+ * 1. The placeholder arrives as a column of the row, and nothing is computed from it.
+ * 2. All earlier changes of the row have arrived, with the same topic and key.
+ * 3. So does the deletion after a superseded record.
+ *
+ * Built-in transforms are tried with made-up records. A custom transform can break each condition.
+ */
+// biome-ignore lint/style/noRestrictedImports: a pure function
+import { isDeepStrictEqual } from "node:util";
+import type { Kafka } from "@samsa/client";
+import { isPlainObject, placeholderPredicate } from "@samsa/values";
+import { hasSupersededHeader } from "../connector/superseded-header.ts";
+import { isTopicCompacted } from "../connector/topic-records.ts";
+import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
+import type { ConnectRecord, Transform } from "../transforms/index.ts";
+import type { TaskContext } from "./task-context.ts";
+
+type Configuration = Pick<TaskContext["configuration"], "own" | "transform" | "hasCustomTransform">;
+
+const compactionCheckIntervalMs = 60_000;
+const nestedDepthMax = 8;
+
+export class UnchangedValueChecker {
+  readonly #configuration: Configuration;
+  readonly #report: (problem: string) => void;
+  /** Undefined if the connector neither writes nor replaces placeholders. */
+  readonly #isPlaceholder: ((value: unknown) => boolean) | undefined;
+  readonly #reportedRisks = new Set<string>();
+  readonly #topicsWithTombstones = new Set<string>();
+  readonly #topicsWithCheckedKeys = new Set<string>();
+  readonly #nextCompactionCheckMs = new Map<string, number>();
+  readonly #topicsWithNewPlaceholders = new Set<string>();
+
+  constructor(configuration: Configuration, report: (problem: string) => void) {
+    this.#configuration = configuration;
+    this.#report = report;
+    const placeholder = configuration.own["unavailable.value.placeholder"];
+    this.#isPlaceholder = typeof placeholder === "string" ? placeholderPredicate(placeholder) : undefined;
+  }
+
+  /** `changed`: the result of the transforms. */
+  checkTransforms(given: ConnectRecord, changed: ConnectRecord | undefined): void {
+    if (given.value.value === null) this.#topicsWithTombstones.add(given.topic);
+    const risk = changed === undefined ? undefined : this.#riskOf(given, changed);
+    if (risk !== undefined) this.#reportOnce(given.topic, risk);
+  }
+
+  /** For a source, after it has created the topic. */
+  async checkCompaction(kafka: Kafka, topic: string): Promise<void> {
+    if (!this.#topicsWithNewPlaceholders.delete(topic)) return;
+    const nowMs = kafka.cluster.world.clock.monotonicMs();
+    if (nowMs < (this.#nextCompactionCheckMs.get(topic) ?? nowMs)) return;
+    try {
+      if (await isTopicCompacted(kafka, topic)) this.#reportOnce(topic, risks.compacted);
+      this.#nextCompactionCheckMs.set(topic, nowMs + compactionCheckIntervalMs);
+    } catch {
+      // A broker may not know a new topic yet.
+      this.#topicsWithNewPlaceholders.add(topic);
+    }
+  }
+
+  /** A status keeps few problems, so only the first topic is named. */
+  #reportOnce(topic: string, risk: string): void {
+    if (!this.#reportedRisks.has(risk)) this.#report(warningOf(topic, risk));
+    this.#reportedRisks.add(risk);
+  }
+
+  #riskOf(given: ConnectRecord, changed: ConnectRecord): string | undefined {
+    const [isSuperseded, isPartial] = [hasSupersededHeader(given), this.#hasPlaceholder(rowOf(given))];
+    if (!isSuperseded && !isPartial) return undefined;
+    const { transform, hasCustomTransform } = this.#configuration;
+    const staysPartial = this.#hasPlaceholder(rowOf(changed));
+    if (staysPartial) this.#topicsWithNewPlaceholders.add(changed.topic);
+    if (hasCustomTransform) return risks.custom;
+    if (isSuperseded) return this.#passesDeletion(given, changed) ? undefined : risks.kept;
+    if (!staysPartial) return this.#hasPlaceholder({ row: rowOf(changed) }, nestedDepthMax) ? risks.nested : undefined;
+    if (this.#topicsWithCheckedKeys.has(given.topic) || !isPlainObject(given.key.value)) return undefined;
+    this.#topicsWithCheckedKeys.add(given.topic);
+    const [event, after] = [eventOf(given), keyColumnsOf(given)];
+    const update = tryTransform(transform, withValue(given, event === undefined ? after : { ...event, after }));
+    return update !== undefined && isSameRow(update, changed) ? undefined : risks.moved;
+  }
+
+  #passesDeletion(given: ConnectRecord, changed: ConnectRecord): boolean {
+    const { transform } = this.#configuration;
+    const event = eventOf(given);
+    // It has another time, and can be part of a key change.
+    const later = { ...given, timestampMs: 0, headers: [{ key: "__debezium.newkey", ...given.key }] };
+    const deletions = event ? [withValue(later, { ...event, op: "d", before: keyColumnsOf(given), after: null })] : [];
+    if (!event || this.#topicsWithTombstones.has(given.topic)) deletions.push({ ...later, value: { value: null } });
+    const results = deletions.map((each) => tryTransform(transform, each));
+    // The transform unwrap remembers whether the last record was a deletion.
+    tryTransform(transform, given);
+    return results.some((each) => each !== undefined && rowOf(each) === null && isSameRow(each, changed));
+  }
+
+  #hasPlaceholder(row: unknown, depth = 1): boolean {
+    const isPlaceholder = this.#isPlaceholder;
+    if (isPlaceholder === undefined || depth === 0 || !isPlainObject(row)) return false;
+    return Object.values(row).some((value) => isPlaceholder(value) || this.#hasPlaceholder(value, depth - 1));
+  }
+}
+
+const risks = {
+  custom: "a custom transform gets them. Copies are wrong if it reads these values, or drops some changes of a row",
+  kept: "their rows were gone when the source queried them. The transforms may not pass the deletions on, so copies can keep these rows without the values",
+  nested: "after the transforms their placeholder is not a column. Copies store it instead of the value",
+  moved:
+    "a transform takes the key or the topic from a column outside the key. If that column changes, copies can get outdated values",
+  compacted:
+    "compaction removes the earlier records with these values. A copy that is behind can keep outdated values, and a new one lacks them",
+} as const;
+
+const warningOf = (topic: string, risk: string): string =>
+  `Some records, such as in ${topic}, omit large values that an update has left unchanged, and ${risk}. With REPLICA IDENTITY FULL, PostgreSQL always sends them.`;
+
+const eventOf = ({ value }: ConnectRecord): Record<string, unknown> | undefined =>
+  isChangeEvent(value) ? (value.value as Record<string, unknown>) : undefined;
+
+/** Null for a deletion. */
+function rowOf(record: ConnectRecord): unknown {
+  const event = eventOf(record);
+  return event === undefined ? record.value.value : event.after;
+}
+
+/** The row with null outside its key. */
+function keyColumnsOf(record: ConnectRecord): Record<string, unknown> {
+  const [row, key] = [rowOf(record), record.key.value];
+  const columns = isPlainObject(row) ? Object.entries(row) : [];
+  return Object.fromEntries(
+    columns.map(([name, value]) => [name, isPlainObject(key) && Object.hasOwn(key, name) ? value : null]),
+  );
+}
+
+const withValue = (record: ConnectRecord, value: unknown): ConnectRecord => ({
+  ...record,
+  value: { ...record.value, value },
+});
+
+const isSameRow = (one: ConnectRecord, other: ConnectRecord): boolean =>
+  one.topic === other.topic && isDeepStrictEqual(one.key.value, other.key.value);
+
+function tryTransform(transform: Transform, record: ConnectRecord): ConnectRecord | undefined {
+  try {
+    return transform(record);
+  } catch {
+    return undefined;
+  }
+}
