@@ -134,7 +134,7 @@ test("the PostgreSQL sink does not query an unchanged TOAST value in a column th
   ]);
 });
 
-test("the PostgreSQL sink reports a missing TOAST value if a new row has the key of a superseded one whose deletion was dropped", async () => {
+test("the PostgreSQL sink reports a missing TOAST value unless its record is superseded", async () => {
   const columns = [
     { column: "id", name: "int4", typeText: "integer", baseTypeText: "integer", isGenerated: false, isKey: true },
   ];
@@ -146,8 +146,6 @@ test("the PostgreSQL sink reports a missing TOAST value if a new row has the key
   };
   const partial = { id: 1, body: "same" };
   await apply(partial, [{ key: supersededHeaderName, value: "true" }]);
-  await apply(partial);
-  await apply({ id: 1 });
   await assert.rejects(apply(partial), /lack large values/);
 });
 

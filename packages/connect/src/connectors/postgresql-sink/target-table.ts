@@ -3,7 +3,7 @@ import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { physicalTableFieldName } from "../../connector/source-table.ts";
-import { supersededHeaderName } from "../../connector/superseded-header.ts";
+import { hasSupersededHeader } from "../../connector/superseded-header.ts";
 import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import {
   defaultKeyColumnName,
@@ -38,8 +38,6 @@ export class TargetTable {
   #columns: TargetColumns = new Map();
   #primaryKey: readonly string[] = [];
   readonly #hexColumns = new Set<string>();
-  /** Rows that a later record deletes, which can be in another batch. */
-  readonly #superseded = new Set<string>();
   #hasWiderKeys = false;
   /** Whether the last record with a value was an envelope. */
   #followsEnvelope = false;
@@ -80,10 +78,7 @@ export class TargetTable {
       report,
     );
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
-    if (truncatedAt >= 0) {
-      await statements.deleteAll();
-      this.#superseded.clear();
-    }
+    if (truncatedAt >= 0) await statements.deleteAll();
     for (const run of this.#runsOf(changes.slice(truncatedAt + 1))) {
       if (run.key.length === 0) await this.#applyKeyless(statements, run.changes);
       else await this.#applyKeyed(statements, run.key, run.changes);
@@ -170,7 +165,8 @@ export class TargetTable {
     const deleted = new Map<string, Row | undefined>();
     /** New rows whose placeholders must not stand for the values of the deleted row with their key. */
     const replaced = new Set<string>();
-    const superseded = this.#superseded;
+    /** Rows that a later record deletes. */
+    const superseded = new Set<string>();
     /** The keys of rows from a source without a key, which no stored row should have. */
     const added: Row[] = [];
     const put = (change: RowChange, candidates: readonly (Row | undefined)[], row: Row | undefined): void => {
@@ -186,20 +182,15 @@ export class TargetTable {
         else if (!newest.has(identity)) added.push(values);
       }
       newest.delete(identity);
-      if (row === undefined) superseded.delete(identity);
-      else if (change.record.headers.some(({ key }) => key === supersededHeaderName)) superseded.add(identity);
-      // A transform may have dropped the deletion.
-      else if (superseded.has(identity) && !this.#hasPlaceholder(row)) superseded.delete(identity);
+      if (hasSupersededHeader(change.record)) superseded.add(identity);
+      else superseded.delete(identity);
       if (change.row === undefined) deleted.set(identity, change.key);
       // If only the source's key has changed, the stored row is still the same one.
       else if (deleted.has(identity) && before === undefined && row !== undefined && this.#hasPlaceholder(row))
         if (printKey(deleted.get(identity)) === printKey(change.key)) replaced.add(identity);
       // The key of a plain record may have columns that its value lacks.
-      newest.set(identity, {
-        key: values,
-        row:
-          row && this.#withKnownValues(key.every((name) => row.has(name)) ? row : new Map([...values, ...row]), before),
-      });
+      const whole = row && (key.every((name) => row.has(name)) ? row : new Map([...values, ...row]));
+      newest.set(identity, { key: values, row: whole && this.#withKnownValues(whole, before, change) });
     };
     for (const change of changes) {
       // The source has no key, so the update may have changed that of this table.
@@ -299,12 +290,12 @@ export class TargetTable {
   }
 
   /** A column or a large value that this change left out may be in the one before. */
-  #withKnownValues(row: Row, before: Row | undefined): Row {
+  #withKnownValues(row: Row, before: Row | undefined, { record }: RowChange): Row {
     if (before === undefined) return row;
     const merged = new Map(before);
     for (const [name, value] of row) {
       if (!this.#isPlaceholder(value.value) || !before.has(name)) merged.set(name, value);
-      else if (before.get(name)?.value === null)
+      else if (before.get(name)?.value === null && !hasSupersededHeader(record))
         this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
     }
     return merged;

@@ -69,3 +69,18 @@ test("an unchanged large value is reported if the stored row lacks it, and fails
     else await assert.rejects(plan(unreadableDocument), /needs their unchanged large values/);
   }
 });
+
+test("an unchanged large value without a stored row is reported unless its record is superseded", async () => {
+  const plan = (...headers: readonly object[]) => {
+    const record = { key: { value: { id: 1 } }, value: { value: { id: 1, body: "same" } }, headers };
+    const change = sinkRecordToRowChange(record as unknown as SinkRecord, true)!;
+    return planRowWrites(changesWithRowNames(change, change.key!, String), {
+      keepsFields: false,
+      isPlaceholder: (value) => value === "same",
+      report: (problem) => assert.fail(problem),
+      read: async () => [],
+    });
+  };
+  await plan({ key: "__samsa.superseded", value: "true" });
+  await assert.rejects(plan(), /lack large values/);
+});

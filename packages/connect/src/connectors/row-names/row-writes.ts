@@ -7,6 +7,7 @@
  * Invariant: a row is stored under one name, and keeps it until it is deleted.
  */
 import { getOwnField, printJson } from "@samsa/values";
+import { hasSupersededHeader } from "../../connector/superseded-header.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
 import { type Row, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
@@ -118,7 +119,8 @@ export async function planRowWrites(
       current.delete(name);
       return { change, name, escapedName, document: undefined };
     }
-    if (!isUnreadable && row.unchanged.some((column) => (getOwnField(earlier ?? {}, column) ?? null) === null))
+    const lacksValues = row.unchanged.some((column) => (getOwnField(earlier ?? {}, column) ?? null) === null);
+    if (lacksValues && !isUnreadable && !hasSupersededHeader(change.record))
       store.report(missingToastValuesWarning(change.topic));
     for (const column of row.ambiguous) store.report(ambiguousDecimalsWarning(column, change.topic));
     const unchanged = store.keepsFields ? [] : row.unchanged;

@@ -2,6 +2,7 @@
 import { messageOf } from "@samsa/env";
 import type { Db, Document } from "mongodb";
 import { RecordRefused } from "../../../connector/index.ts";
+import { hasSupersededHeader } from "../../../connector/superseded-header.ts";
 import { type MongoDriver, mongoErrorCodeOf } from "../connection.ts";
 import type { DocumentWrite } from "./row-documents.ts";
 
@@ -113,6 +114,7 @@ async function lacksUnchangedFields(
   const written = new Map<string, DocumentWrite>();
   const readsStored: DocumentWrite[] = [];
   for (const write of writes) {
+    if (hasSupersededHeader(write.change.record)) continue;
     const earlier = written.get(write.idText);
     const isKept = (name: string): boolean =>
       earlier?.unchanged.includes(name) === true || (earlier?.document?.get(name) ?? null) !== null;

@@ -15,6 +15,8 @@ import type { TableRowChange, TablesInSnapshot } from "./tables-in-snapshot.ts";
 
 /** The size of such values is unknown until they are read, so a batch has few of them. */
 const largeValuesMax = 16;
+/** A skipped truncation leaves its rows in the set. Forgetting a row only causes a needless warning. */
+const goneRowsMax = 100_000;
 
 const operations = { insert: "c", update: "u", delete: "d", truncate: "t" } as const;
 
@@ -45,6 +47,8 @@ interface Pending {
 export class PendingChangeBuffer {
   readonly #options: PendingChangesOptions;
   readonly #sharedKeys = new DeferredKeyConflicts();
+  /** The identities of rows whose last record is superseded. */
+  readonly #goneRows = new Set<string>();
   #pending: Pending[] = [];
   #largeValues = 0;
 
@@ -111,11 +115,12 @@ export class PendingChangeBuffer {
     }
     return pending.flatMap(({ shape, change, origin, missing, isKeyHolder, isFound }) => {
       if (isKeyHolder && !isFound) return [];
-      const isSuperseded =
+      const isGone =
         isFound === false &&
         !skipped.has("u") &&
         !skipped.has("d") &&
         missing.some((index) => !shape.columns[index]?.isReselected);
+      const isSuperseded = change.type !== "truncate" && this.#noteSuperseded(shape, change, isGone);
       const made =
         change.type === "truncate"
           ? [records.ofTruncate(shape, origin)]
@@ -124,6 +129,22 @@ export class PendingChangeBuffer {
       const truncateRecord = (): SourceRecord => records.ofTruncate(shape, { ...origin, snapshot: "true" });
       return loading.admit({ shape, change, transactionId: origin.transactionId }, marked, truncateRecord);
     });
+  }
+
+  /** Returns whether the change is superseded. So are further updates of its row, whose placeholders stand for no value. */
+  #noteSuperseded({ tableId, identity }: PostgresTableMapping, change: PgoutputChange, isGone: boolean): boolean {
+    if (!isGone && this.#goneRows.size === 0) return false;
+    const identityOf = (tuple: PgoutputTuple | undefined): string =>
+      JSON.stringify([tableId, identity.map((at) => tuple?.[at])]);
+    const after = change.type === "delete" ? undefined : change.after;
+    const earlier = identityOf(change.type === "insert" ? after : (change.before ?? after));
+    const wasGone = this.#goneRows.delete(earlier);
+    const later = identityOf(after);
+    const staysGone = wasGone && change.type === "update" && earlier === later && change.after.includes(undefined);
+    if (this.#goneRows.size >= goneRowsMax) this.#goneRows.clear();
+    if (isGone || staysGone) this.#goneRows.add(later);
+    else this.#goneRows.delete(later);
+    return isGone || staysGone;
   }
 
   async #complete(shape: PostgresTableMapping, group: readonly Pending[]): Promise<void> {
