@@ -67,6 +67,8 @@ export class FileReader {
   hasGrown: boolean;
   /** The file's time when it was last seen, while no record of it is read. A CSV header does not identify a file. */
   unreadSinceMs: number | undefined;
+  /** The file's time when it was last listed. */
+  modifiedMs: number | undefined;
   readonly #options: FileReaderOptions;
   readonly #context: Context;
   readonly #format: FileFormat;
@@ -102,6 +104,7 @@ export class FileReader {
     this.isGone = isGone === true;
     this.isBehind = isBehind === true;
     this.unreadSinceMs = typeof unreadSinceMs === "number" ? unreadSinceMs : undefined;
+    this.modifiedMs = typeof stored?.modifiedMs === "number" ? stored.modifiedMs : undefined;
     this.#at = {
       position: Number(position),
       tail: typeof tail === "string" ? tail : undefined,
@@ -196,6 +199,12 @@ export class FileReader {
     return (await opened.verified(end, true).finally(() => opened.close())) === undefined;
   }
 
+  /** Whether exactly these bytes were read, or the open file begins with them. */
+  async hasBytesUpTo(end: FilePosition): Promise<boolean> {
+    if (end.position === this.position && end.checksum === this.#at.checksum) return true;
+    return (await this.#file?.verified(end, true)) !== undefined;
+  }
+
   /** `at`: the result of `positionIn`. */
   moveTo(file: ListedFile, at: FilePosition): void {
     this.isOffsetDue ||= file.id !== this.id || this.isGone;
@@ -206,6 +215,7 @@ export class FileReader {
     if (file.filename !== this.filename) this.#movedMs = this.#context.clock.monotonicMs();
     this.filename = file.filename;
     this.id = file.id;
+    this.modifiedMs = file.modifiedMs;
     this.isMissing = false;
     this.#at = at;
     this.#compared = file;
@@ -254,6 +264,7 @@ export class FileReader {
     const offset = {
       ...this.#at,
       ...(this.id === undefined ? {} : { id: this.id }),
+      ...(this.modifiedMs === undefined ? {} : { modifiedMs: this.modifiedMs }),
       ...(this.isRotated ? { origin: this.origin } : {}),
       ...(this.#layoutLength === undefined ? {} : { layoutLength: this.#layoutLength }),
       ...(this.isFoundRotated ? { isFoundRotated: true } : {}),

@@ -69,11 +69,11 @@ export class TailedFile {
 
   /** Returns the first bytes. */
   head(size: number): Promise<Buffer> {
-    return this.#read(0, size);
+    return this.read(0, size);
   }
 
   async endsWithZeros(size: number): Promise<boolean> {
-    return (await this.#read(size - 2, 2)).toString("latin1") === "\0\0";
+    return (await this.read(size - 2, 2)).toString("latin1") === "\0\0";
   }
 
   /** Returns at most `chunks` chunks of text. Throws FileChanged if the bytes before the position have changed. */
@@ -82,7 +82,7 @@ export class TailedFile {
     // One read has the tail and the text, so both are of the same content.
     const before = Math.min(from.position, tailBytes);
     const size = before + fileChunkBytes * chunks;
-    const bytes = await this.#read(from.position - before, size);
+    const bytes = await this.read(from.position - before, size);
     if (before > 0 && tailOf(bytes, before) !== from.tail) throw new FileChanged(this.#file.path);
     const decoded = decodeText(bytes.subarray(before), encoding);
     const previous = decodeText(bytes.subarray(0, before).subarray(-encoding.bytesOf("\n")), encoding).text;
@@ -109,7 +109,7 @@ export class TailedFile {
     const { position } = at;
     if (position === 0) return fileStartPosition;
     const before = Math.min(position, tailBytes);
-    const bytes = await this.#read(position - before, before);
+    const bytes = await this.read(position - before, before);
     const tail = tailOf(bytes, before);
     if (bytes.length < before || tail !== (at.tail ?? tail)) return undefined;
     const checksum = comparesAll || at.checksum === undefined ? await this.#checksum(position) : at.checksum;
@@ -123,11 +123,11 @@ export class TailedFile {
   async #checksum(end: number): Promise<number> {
     let checksum = 0;
     for (let position = 0; position < end; position += fileChunkBytes)
-      checksum = crc32c(await this.#read(position, Math.min(fileChunkBytes, end - position)), checksum);
+      checksum = crc32c(await this.read(position, Math.min(fileChunkBytes, end - position)), checksum);
     return checksum;
   }
 
-  #read(position: number, size: number): Promise<Buffer> {
+  read(position: number, size: number): Promise<Buffer> {
     const target = Buffer.allocUnsafe(size);
     return new Promise((resolve, reject) =>
       this.#file.read(target, position, (error, count) =>

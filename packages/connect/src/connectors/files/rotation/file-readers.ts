@@ -9,41 +9,28 @@ import { isAssignedToTask } from "../../task-split.ts";
 import { createWarnOnce } from "../../warn-once.ts";
 import { resolveFileFormat } from "../file-formats.ts";
 import { FileGlob, isGlobPattern, type ListedFile } from "../file-glob.ts";
-import { FileReader, type FileReaderOptions, fileIdleMsMin } from "../file-reader.ts";
-import { FileChanged, fileStartPosition, TailedFile } from "../followed-file.ts";
-import { findRotatedFiles, type RotatedFileMatch } from "./find-moves.ts";
+import { FileReader, type FileReaderOptions } from "../file-reader.ts";
+import { FileChanged, fileStartPosition } from "../followed-file.ts";
+import { isCompressedAsRead } from "./file-contents.ts";
+import { findRenamedFile, findRotatedFiles, isFreshCopy, type RotatedFileMatch } from "./find-moves.ts";
 import {
   duplicateCopyWarning,
   duplicateLinesWarning,
   halfWrittenFileWarning,
-  isRotationOf,
   linkedFileWarning,
   lostLinesWarning,
-  missedRotationsWarning,
-  otherSchemeWarning,
   unfinishedFileWarning,
-  unreadFileCopyWarning,
   unreadRestWarning,
-  unreadRotationWarning,
   unseenFilesWarning,
-  unwatchedMsMin,
   unwatchedRotationWarning,
 } from "./lost-lines.ts";
-import {
-  guessOriginalName,
-  hasSameNamingScheme,
-  isRotatedFileName,
-  renameCopyNameOf,
-  rotatedNameMatcher,
-  stripCompressionSuffix,
-  stripRotationSuffix,
-} from "./rotated-names.ts";
+import { inReadingOrder } from "./reading-order.ts";
+import { hasSameNamingScheme, isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
+import { UnreadRotationCheck } from "./unread-rotations.ts";
 import { UnseenFileWatcher } from "./unseen-files.ts";
 
 /** So many files stay open between polls, so that their rest can be read after they are deleted. */
 const openFilesMax = 100;
-/** A file that begins with so many bytes of another one is its copy. */
-const comparedBytes = 4096;
 
 type Context = Pick<
   SourceContext<never>,
@@ -64,6 +51,7 @@ export class RotatingFileReaders {
   /** The readings whose files were replaced by shorter ones, which may not be complete yet. */
   readonly #replaced = new Map<string, FileReader>();
   readonly #unseen: UnseenFileWatcher;
+  readonly #unread: UnreadRotationCheck;
   readonly #status: SourceProblemReporter;
   #noMatch: string | undefined;
   /** When the files were last listed and followed. */
@@ -100,6 +88,14 @@ export class RotatingFileReaders {
       this.#status.addDifference(unfinishedFileWarning(filename));
       reading.isOffsetDue = true;
     }
+    this.#unread = new UnreadRotationCheck(this.#sinceMs, {
+      ...context,
+      pattern: this.#pattern,
+      readings: this.#readings,
+      isOwn: (filename) => this.#isOwn(filename),
+      addDifference: (text) => this.#status.addDifference(text),
+      readingOf: (filename) => this.#readings.get(filename) ?? this.#add(filename, undefined),
+    });
   }
 
   get behindBytes(): number {
@@ -113,9 +109,10 @@ export class RotatingFileReaders {
       const isFormerBehind = [...this.#nameless].some(
         (each) => each.isBehind && each.filename === batch.partition?.filename,
       );
+      const checked = this.#unread.offsetOf(String(batch.offset?.origin ?? batch.partition?.filename));
       yield {
         ...batch,
-        offset: { ...batch.offset, sinceMs: this.#sinceMs, ...(isFormerBehind && { isFormerBehind }) },
+        offset: { ...batch.offset, ...checked, sinceMs: this.#sinceMs, ...(isFormerBehind && { isFormerBehind }) },
       };
     }
     yield* this.#status.store();
@@ -143,17 +140,25 @@ export class RotatingFileReaders {
     try {
       const nowMs = this.#context.clock.nowMs();
       const files = await this.#list();
-      const added = new Set([...files.keys()].filter((name) => this.#isOwn(name) && !this.#isFollowed(name)));
-      const returned = [...files.keys()].filter((name) => this.#isOwn(name) && this.#readings.get(name)?.isUnused);
+      const before = this.#all;
       const displaced = await this.#displaced(files);
-      if (displaced.length > 0) yield* this.#follow(displaced, files);
-      for (const name of returned) if (!this.#isFollowed(name)) added.add(name);
-      if (added.size > 0) await this.#findUnreadRotations(added);
+      const present = displaced.filter(({ isInFolder }) => isInFolder);
+      const moved = displaced.length > 0 ? await this.#follow(displaced, files) : [];
       this.#followedMs = nowMs;
+      await this.#unread.check({
+        nowMs,
+        files,
+        before,
+        displaced,
+        lost: present.filter(({ isMissing }) => isMissing),
+        isFreshCopy: (file) => isFreshCopy(file, files, this.#readings, this.#context).catch(() => false),
+        tryToRead: (file, origin) => this.#addWithoutOriginal(file, origin, files),
+      });
+      for (const reading of moved) yield reading.batchOf([]);
       await this.#addNew(files);
-      await this.#findUnreadCopies(files);
       await this.#findHalfWrittenFiles(files);
       yield* this.#read(files);
+      if (!this.#context.signal.aborted) this.#unread.confirm();
     } catch (error) {
       if (!(error instanceof FileChanged)) throw error;
     }
@@ -203,26 +208,6 @@ export class RotatingFileReaders {
     }
   }
 
-  /** `added`: the names that no reading has followed. They may have had other files before these. */
-  async #findUnreadRotations(added: ReadonlySet<string>): Promise<void> {
-    const rotated = this.#all.filter(
-      ({ isRotated, origin, filename }) => isRotated && added.has(origin) && guessOriginalName(filename) !== origin,
-    );
-    const schemes = [...new Map(rotated.map(({ origin, filename }) => [origin, filename]))];
-    for (const name of await this.#pattern.namesInFolder().catch(() => [])) {
-      const plain = stripCompressionSuffix(name);
-      const known = schemes.find(([from, to]) => hasSameNamingScheme(plain, to) && isRotatedFileName(plain, from));
-      const origin = known?.[0] ?? guessOriginalName(plain);
-      if (origin === plain || !added.has(origin)) continue;
-      if (this.#pattern.includes(name) || this.#readings.get(name)?.isInFolder) continue;
-      const { size = 0, modifiedMs = 0 } = (await this.#pattern.list([name])).get(name) ?? {};
-      // A compressed file may have been read before it was compressed.
-      const isUnwatched = this.#followedMs > 0 && modifiedMs > this.#followedMs + unwatchedMsMin;
-      if (plain !== name && this.#readings.has(origin) && !isUnwatched) continue;
-      if (size > 0 && modifiedMs > this.#sinceMs) this.#status.addDifference(unreadRotationWarning(origin, name));
-    }
-  }
-
   /** Returns the readings whose files have changed their names or their contents. */
   async #displaced(files: Files): Promise<FileReader[]> {
     const byId = new Map(Array.from(files.values(), (file) => [file.id, file]));
@@ -267,7 +252,8 @@ export class RotatingFileReaders {
     for (const [filename, file] of related) files.set(filename, file);
   }
 
-  async *#follow(displaced: readonly FileReader[], files: Files): Batches {
+  /** Returns the readings that have new names, in the order in which their offsets must be stored. */
+  async #follow(displaced: readonly FileReader[], files: Files): Promise<FileReader[]> {
     await this.#listRelated(displaced, files);
     const taken = new Set([...this.#readings].flatMap(([filename, { isMissing }]) => (isMissing ? [] : [filename])));
     for (const { filename } of displaced) taken.delete(filename);
@@ -291,10 +277,9 @@ export class RotatingFileReaders {
     }
     for (const move of moves)
       if (move.file.filename !== move.reading.origin) moved.push(...(await this.#addRotatedAfter(move, files)));
-    for (const reading of lost) this.#reportMissedRotations(reading, files);
     // The old names must not keep offsets of files that they no longer have.
     for (const filename of oldNames) if (!this.#readings.has(filename)) this.#add(filename, undefined);
-    for (const reading of moved) yield reading.batchOf([]);
+    return moved;
   }
 
   async #reportInexactMove({ reading, file, isOutdated }: RotatedFileMatch): Promise<void> {
@@ -307,7 +292,7 @@ export class RotatingFileReaders {
 
   /** After several rotations between two polls, there are files that were never seen under the original name. */
   async #addRotatedAfter(
-    { reading: { origin }, file: rotated }: RotatedFileMatch,
+    { reading: { origin }, file: rotated }: Pick<RotatedFileMatch, "reading" | "file">,
     files: Files,
   ): Promise<FileReader[]> {
     const added: FileReader[] = [];
@@ -316,32 +301,27 @@ export class RotatingFileReaders {
       if (filename === origin || modifiedMs < rotated.modifiedMs) continue;
       const hasSuffix = stripRotationSuffix(filename) === origin;
       if (!hasSuffix && (!isRotatedFileName(filename, origin) || this.#pattern.includes(filename))) continue;
-      if (this.#readings.get(filename)?.isMissing === false || (await this.#isFreshCopy(file, files))) continue;
-      // A name such as app-1.log can be another program's, unless this file is rotated to such names.
-      if (!hasSuffix && !hasSameNamingScheme(filename, rotated.filename)) {
-        if (file.size > 0 && modifiedMs <= (files.get(origin)?.modifiedMs ?? modifiedMs))
-          this.#status.addDifference(otherSchemeWarning(filename, origin));
+      if (
+        this.#readings.get(filename)?.isMissing === false ||
+        (await isFreshCopy(file, files, this.#readings, this.#context))
+      )
         continue;
-      }
+      // A name such as app-1.log can be another program's, unless this file is rotated to such names.
+      if (!hasSuffix && !hasSameNamingScheme(filename, rotated.filename)) continue;
       this.#release(filename);
       added.push(this.#add(filename, { origin, id: file.id, isFoundRotated: true }));
     }
     return added;
   }
 
-  /** The rest of a deleted file is read while it is open, but not the files that had its name after it. */
-  #reportMissedRotations(reading: FileReader, files: Files): void {
-    const { filename, isOpen, isRotated } = reading;
-    if (!isOpen || isRotated) return;
-    const untilMs = files.get(filename)?.modifiedMs ?? Number.POSITIVE_INFINITY;
-    const unread = [...files.values()]
-      .filter(({ size, modifiedMs }) => size > 0 && modifiedMs > this.#followedMs && modifiedMs <= untilMs)
-      .map((file) => file.filename)
-      .filter((name) => !this.#pattern.includes(name) && this.#readings.get(name)?.isMissing !== false);
-    const unwatchedMs = this.#context.clock.nowMs() - this.#followedMs;
-    const warning =
-      missedRotationsWarning(filename, unread) ?? unwatchedRotationWarning(reading, files.has(filename), unwatchedMs);
-    if (warning !== undefined) this.#status.addDifference(warning);
+  /** With logrotate's nocreate, a log can be created and rotated to a new name while no followed file moves. */
+  async #addWithoutOriginal(file: ListedFile, origin: string, files: Files): Promise<boolean> {
+    const reading = this.#all.find((each) => each.origin === origin && each.isInFolder);
+    const rotated = reading && files.get(reading.filename);
+    if (files.has(origin) || reading === undefined || rotated === undefined) return false;
+    const added = await this.#addRotatedAfter({ reading, file: rotated }, new Map([[file.filename, file]]));
+    if (added.length > 0) files.set(file.filename, file);
+    return added.length > 0;
   }
 
   async #filesOfOtherTasks(): Promise<readonly ListedFile[]> {
@@ -352,21 +332,28 @@ export class RotatingFileReaders {
   /** The reading's file is not among this task's files any more, or was overwritten. */
   async #lose(reading: FileReader, files: Files, foreign: readonly ListedFile[]): Promise<void> {
     const { filename, id, position } = reading;
-    const isKnown = reading.isMissing || reading.isGone;
+    // With an offset without an id, a log that returns shows that it was rotated. A drop folder reuses its names.
+    const mayReturn =
+      id === undefined && !reading.wasSeen && resolveFileFormat(this.#options.format, filename) !== "csv";
+    const isKnown = reading.isGone || (reading.isMissing && !mayReturn);
     await reading.setMissing();
-    const renamed = foreign.find((file) => id !== undefined && file.id === id);
+    const renamed = await findRenamedFile(reading, foreign);
     // The other task reads all of it.
     if (renamed !== undefined) await reading.close();
-    if (!reading.isOpen) {
-      const doubled =
-        renamed !== undefined && position > 0 ? duplicateLinesWarning(reading, renamed.filename) : undefined;
+    const unwatchedMs = this.#context.clock.nowMs() - this.#followedMs;
+    let difference: string | undefined;
+    if (reading.isOpen) difference = unwatchedRotationWarning(reading, files.has(filename), unwatchedMs);
+    else if (!isKnown) {
+      this.#context.logger.info(`${filename} is gone, and was read up to byte ${position}`);
       const isSuperseded = reading.isRotated && this.#isSuperseded(reading);
-      const unwatchedMs = this.#context.clock.nowMs() - this.#followedMs;
-      const difference = renamed === undefined ? lostLinesWarning(reading, files, isSuperseded, unwatchedMs) : doubled;
-      if (!isKnown) this.#context.logger.info(`${filename} is gone, and was read up to byte ${position}`);
-      if (!isKnown && difference !== undefined) this.#status.addDifference(difference);
-      reading.setGone();
+      if (renamed === undefined) difference = lostLinesWarning(reading, files, isSuperseded, unwatchedMs);
+      else if (position > 0) difference = duplicateLinesWarning(reading, renamed.filename);
     }
+    if (difference !== undefined && !renamed && (await isCompressedAsRead(this.#context.files, reading, files)))
+      difference = undefined;
+    if (difference !== undefined) this.#status.addDifference(difference);
+    reading.isOffsetDue ||= difference !== undefined;
+    if (!reading.isOpen && (difference !== undefined || !mayReturn)) reading.setGone();
     if (!files.has(filename)) return;
     if (position > 0 && !reading.isRotated) {
       this.#context.logger.warn(`${filename} was replaced, and is read from the start`);
@@ -382,24 +369,6 @@ export class RotatingFileReaders {
   #isSuperseded(reading: FileReader): boolean {
     const successor = this.#readings.get(reading.origin);
     return successor !== undefined && successor !== reading && successor.position > 0;
-  }
-
-  /** A file of which no record is read has no content by which its copy could be recognized. */
-  async #findUnreadCopies(files: Files): Promise<void> {
-    for (const reading of this.#readings.values()) {
-      const { filename, position, unreadSinceMs: sinceMs } = reading;
-      const file = files.get(filename);
-      if (file === undefined || sinceMs === undefined || file.modifiedMs <= sinceMs) continue;
-      const isUnread = (name: string): boolean =>
-        isRotationOf(name, filename) && !this.#pattern.includes(name) && this.#readings.get(name)?.isMissing !== false;
-      const names = await this.#pattern.namesInFolder().catch(() => []);
-      for (const copy of (await this.#pattern.list(names.filter(isUnread))).values()) {
-        // A copy is older than the truncation that follows it.
-        if (copy.size <= position || copy.modifiedMs <= sinceMs || copy.modifiedMs > file.modifiedMs) continue;
-        this.#status.addDifference(unreadFileCopyWarning(filename, copy.filename));
-      }
-      reading.unreadSinceMs = file.modifiedMs;
-    }
   }
 
   /** A replacement that begins with all that was read would have been continued, had it been complete at first. */
@@ -427,7 +396,8 @@ export class RotatingFileReaders {
       const { filename, id } = file;
       if (!this.#isOwn(filename) || this.#readings.get(filename)?.isMissing === false) continue;
       // The file has two names, or was renamed while the folder was listed.
-      if ((id !== undefined && ids.has(id)) || (await this.#isFreshCopy(file, files))) continue;
+      if ((id !== undefined && ids.has(id)) || (await isFreshCopy(file, files, this.#readings, this.#context)))
+        continue;
       foreign ??= new Map((await this.#filesOfOtherTasks()).map((other) => [other.id, other.filename]));
       const link = id === undefined ? undefined : foreign.get(id);
       if (link !== undefined) this.#status.addDifference(linkedFileWarning(filename, link));
@@ -446,23 +416,6 @@ export class RotatingFileReaders {
     return true;
   }
 
-  /** logrotate truncates or deletes the original next, and its reading then continues in the copy. */
-  async #isFreshCopy(file: ListedFile, files: Files): Promise<boolean> {
-    const isGuessed = stripRotationSuffix(file.filename) === file.filename;
-    const name = (isGuessed ? guessOriginalName : stripRotationSuffix)(file.filename);
-    const renamed = name !== file.filename && this.#readings.get(renameCopyNameOf(name))?.origin === name;
-    const original = (renamed ? files.get(renameCopyNameOf(name)) : undefined) ?? files.get(name);
-    if (original === undefined || original === file || !this.#readings.get(original.filename)?.hasContent) return false;
-    // The log of another program may never be idle.
-    const copiedMs = isGuessed ? (file.createdMs ?? 0) : file.modifiedMs;
-    if (Math.abs(this.#context.clock.nowMs() - copiedMs) >= fileIdleMsMin) return false;
-    const headOf = async (listed: ListedFile): Promise<Buffer> => {
-      const opened = await TailedFile.open(this.#context.files, listed);
-      return opened.head(Math.min(file.size, comparedBytes)).finally(() => opened.close());
-    };
-    return (await headOf(file)).equals(await headOf(original));
-  }
-
   async *#read(files: Files): Batches {
     for (const reading of this.#nameless) {
       // The offset under this name belongs to the file that has it now.
@@ -472,10 +425,7 @@ export class RotatingFileReaders {
       if (!reading.isOpen) this.#nameless.delete(reading);
     }
     const due = [...this.#readings.values()].filter((each) => !each.isMissing || each.isOpen || each.isOffsetDue);
-    const ageOf = ({ isRotated, filename }: FileReader): number =>
-      isRotated ? (files.get(filename)?.modifiedMs ?? 0) : Number.MAX_SAFE_INTEGER;
-    due.sort((a, b) => ageOf(a) - ageOf(b) || (a.filename < b.filename ? -1 : 1));
-    for (const [index, reading] of due.entries()) {
+    for (const [index, reading] of inReadingOrder(due, files).entries()) {
       yield* reading.available(reading.isMissing ? undefined : files.get(reading.filename));
       await reading.closeIfEnded(this.#isSuperseded(reading));
       if (due.length - index > openFilesMax || reading.id === undefined) await reading.close();

@@ -2,120 +2,12 @@
 import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
 import fs from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { after, test } from "node:test";
+import { test } from "node:test";
 import { gzipSync } from "node:zlib";
-import { createRealWorld, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import type { SourceOffset, SourcePartition, TaskSettings } from "../../../connector/index.ts";
+import { Folder } from "../../../testing/source-folder.ts";
 import { isAssignedToTask, splitIntoTasks } from "../../task-split.ts";
 import { isGlobPattern } from "../file-glob.ts";
-import { RotatingFileReaders } from "./file-readers.ts";
-
-const root = fs.mkdtempSync(join(tmpdir(), "samsa-rotations-"));
-after(() => fs.rmSync(root, { recursive: true }));
-const world = createRealWorld({ logger: silentLogger });
-
-/** A folder with a source, which polls when the test says so. */
-class Folder implements AsyncDisposable {
-  readonly values: unknown[] = [];
-  readonly offsets = new Map<unknown, SourceOffset>();
-  readonly #path = fs.mkdtempSync(join(root, "folder-"));
-  readonly #setting: string;
-  readonly #lastLine: string;
-  readonly #parts: readonly TaskSettings[];
-  readonly #problems = new Map<TaskSettings, string>();
-  #tasks: RotatingFileReaders[] = [];
-  #nowMs = 0;
-  #modifiedMs = Date.now();
-
-  constructor(setting: string, { lastLine = "auto", tasks = 1 } = {}) {
-    this.#setting = setting;
-    this.#lastLine = lastLine;
-    this.#parts = splitIntoTasks(tasks);
-  }
-
-  get problem(): string {
-    return [...this.#problems.values()].join("");
-  }
-
-  pathOf(name: string): string {
-    return join(this.#path, name);
-  }
-
-  /** Each write has a later time, as it has outside of tests. */
-  write(name: string, content: string | Buffer, flag: "a" | "w" = "a"): void {
-    fs.writeFileSync(this.pathOf(name), content, { flag });
-    this.#modifiedMs += 2;
-    fs.utimesSync(this.pathOf(name), new Date(this.#modifiedMs), new Date(this.#modifiedMs));
-  }
-
-  rename(from: string, to: string): void {
-    if (fs.existsSync(this.pathOf(from))) fs.renameSync(this.pathOf(from), this.pathOf(to));
-  }
-
-  replace(name: string, content: string | Buffer): void {
-    this.write("temporary", content);
-    this.rename("temporary", name);
-  }
-
-  read(name: string): Buffer {
-    return fs.readFileSync(this.pathOf(name));
-  }
-
-  /** `batchesMax`: the task is killed when it has stored so many. */
-  async poll({ afterMs = 500, batchesMax = Number.POSITIVE_INFINITY } = {}): Promise<void> {
-    this.#nowMs += afterMs;
-    if (this.#tasks.length === 0) this.#tasks = this.#parts.map((task) => this.#start(task));
-    let batches = 0;
-    for (const task of this.#tasks) {
-      for await (const { partition, offset, records } of task.available()) {
-        if (batches++ === batchesMax) return this.stop();
-        this.offsets.set(partition?.filename ?? partition?.task, JSON.parse(JSON.stringify(offset)));
-        this.values.push(...records.map(({ value, refused }) => refused ?? value.value));
-      }
-    }
-  }
-
-  /** Lets the time of day pass without a poll. */
-  fallBehind(): void {
-    this.#modifiedMs += 60_000;
-  }
-
-  /** Polls before and after a long pause of the writer. */
-  async pause(): Promise<void> {
-    await this.poll();
-    await this.poll({ afterMs: 60_000 });
-  }
-
-  async stop(): Promise<void> {
-    for (const task of this.#tasks.splice(0)) await task.close();
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.stop();
-  }
-
-  #start(task: TaskSettings): RotatingFileReaders {
-    const options = { format: "auto", key: "", encoding: "auto", delimiter: "auto", hasHeader: true, recordsMax: 2 };
-    return new RotatingFileReaders(
-      this.#setting,
-      { ...options, lastLine: this.#lastLine, isOneOfSeveral: isGlobPattern(this.#setting) },
-      {
-        ...world,
-        task,
-        clock: { ...world.clock, monotonicMs: () => this.#nowMs, nowMs: () => this.#modifiedMs },
-        signal: new AbortController().signal,
-        allowedPath: async (name: string) => this.pathOf(name),
-        offsetOf: ({ filename, task }: SourcePartition) => this.offsets.get(filename ?? task),
-        name: "lines",
-        report: ({ problem }) => void this.#problems.set(task, problem ?? ""),
-        offsets: Array.from(this.offsets, ([filename, offset]) => ({ partition: { filename }, offset })),
-      },
-    );
-  }
-}
 
 const { SAMSA_SEED: one, SAMSA_SEEDS: many = 8 } = process.env;
 const seeds = one === undefined ? Array.from({ length: Number(many) }, () => randomInt(2 ** 31)) : [Number(one)];
@@ -284,7 +176,7 @@ test("stopping the file source before it finishes a replaced file is reported as
 test("the file source reports possible data loss after a copytruncate rotation whose copy it cannot match", async () => {
   for (const [first, expected] of [
     ["one\ntwo\n", /no copy has all 8 bytes/],
-    ["", /lines of app\.log\.1 are missing/],
+    ["", /app\.log\.1 .* its lines are missing/],
   ] as const) {
     await using folder = new Folder("app.log");
     folder.write("app.log", first);
@@ -392,7 +284,7 @@ for (const suffix of ["", ".gz"])
     for (const line of ["e\n", "f\n", "g\n"]) rotate(line);
     await folder.pause();
     assert.deepEqual(folder.values, ["a", "b", "c", "d", "e"]);
-    assert.match(folder.problem, /rotated several times.*app\.log\.1/);
+    assert.match(folder.problem, /app\.log\.1.* its lines are missing/);
   });
 
 for (const rotated of ["old/app.log.1", "app.log.1.gz"])
@@ -943,7 +835,7 @@ test("the file source reports a file that is rotated with another naming scheme 
       folder.write("app.log", `after ${name}\n`);
     }
     await folder.pause();
-    assert.match(folder.problem, /app-20260131.log is not read/);
+    assert.match(folder.problem, /app-20260131.log .* its lines are missing/);
   }
 });
 

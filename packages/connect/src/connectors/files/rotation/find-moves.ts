@@ -4,16 +4,21 @@
  * Invariant: a reading only continues in a file that begins with the bytes that it has read, and no two in the same.
  */
 
+import type { SourceContext } from "../../../connector/index.ts";
 import type { ListedFile } from "../file-glob.ts";
-import type { FileReader } from "../file-reader.ts";
-import type { FilePosition } from "../followed-file.ts";
+import { type FileReader, fileIdleMsMin } from "../file-reader.ts";
+import { type FilePosition, TailedFile } from "../followed-file.ts";
 import {
   guessOriginalName,
   isRotatedFileName,
+  possibleOriginalNames,
   renameCopyNameOf,
   rotatedNameMatcher,
   stripRotationSuffix,
 } from "./rotated-names.ts";
+
+/** A file that begins with so many bytes of another one is its copy. */
+const comparedBytes = 4096;
 
 export interface RotatedFileMatch {
   readonly reading: FileReader;
@@ -100,6 +105,20 @@ export async function findRotatedFiles(
   return inSafeOrder([...moves.values()]);
 }
 
+/** With an offset without an id, the file is recognized by a rotated name and by its content. */
+export async function findRenamedFile(
+  reading: FileReader,
+  files: readonly ListedFile[],
+): Promise<ListedFile | undefined> {
+  if (reading.id !== undefined) return files.find(({ id }) => id === reading.id);
+  const isRelated = rotatedNameMatcher([reading.filename]);
+  for (const file of reading.hasContent ? files : []) {
+    if (!isRelated(file.filename) || !possibleOriginalNames(file.filename).includes(reading.filename)) continue;
+    if ((await reading.positionIn(file).catch(() => undefined)) !== undefined) return file;
+  }
+  return undefined;
+}
+
 /** An offset is stored under its new name before another one replaces it under its old name. */
 function inSafeOrder(moves: readonly RotatedFileMatch[]): RotatedFileMatch[] {
   const byOldName = new Map(moves.map((move) => [move.reading.filename, move]));
@@ -111,4 +130,26 @@ function inSafeOrder(moves: readonly RotatedFileMatch[]): RotatedFileMatch[] {
   };
   for (const move of moves) add(move);
   return ordered;
+}
+
+/** logrotate truncates or deletes the original next, and its reading then continues in the copy. */
+export async function isFreshCopy(
+  file: ListedFile,
+  files: ReadonlyMap<string, ListedFile>,
+  readings: ReadonlyMap<string, FileReader>,
+  context: Pick<SourceContext<never>, "clock" | "files">,
+): Promise<boolean> {
+  const isGuessed = stripRotationSuffix(file.filename) === file.filename;
+  const name = (isGuessed ? guessOriginalName : stripRotationSuffix)(file.filename);
+  const renamed = name !== file.filename && readings.get(renameCopyNameOf(name))?.origin === name;
+  const original = (renamed ? files.get(renameCopyNameOf(name)) : undefined) ?? files.get(name);
+  if (original === undefined || original === file || !readings.get(original.filename)?.hasContent) return false;
+  // The log of another program may never be idle.
+  const copiedMs = isGuessed ? (file.createdMs ?? 0) : file.modifiedMs;
+  if (Math.abs(context.clock.nowMs() - copiedMs) >= fileIdleMsMin) return false;
+  const headOf = async (listed: ListedFile): Promise<Buffer> => {
+    const opened = await TailedFile.open(context.files, listed);
+    return opened.head(Math.min(file.size, comparedBytes)).finally(() => opened.close());
+  };
+  return (await headOf(file)).equals(await headOf(original));
 }

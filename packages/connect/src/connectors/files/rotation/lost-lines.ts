@@ -2,7 +2,12 @@
 
 import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
-import { guessOriginalName, isCompressedFileName, isRotatedFileName, stripRotationSuffix } from "./rotated-names.ts";
+import {
+  isCompressedFileName,
+  isRotatedFileName,
+  possibleOriginalNames,
+  stripRotationSuffix,
+} from "./rotated-names.ts";
 
 /** A log that disappears after this time without a new line has probably expired, unless a new file has its name. */
 const expiredLogMsMin = 3_600_000;
@@ -27,8 +32,10 @@ export function lostLinesWarning(
   if (reading.isBehind) return unreadRestWarning(reading, event);
   if (isSuperseded) return undefined;
   // Offsets without an id do not record deletions, so a file that has left no trace may be gone for long.
-  const hasTrace = (): boolean => files.has(filename) || names.some((name) => guessOriginalName(name) === filename);
-  if (reading.id === undefined && (reading.wasSeen || !hasTrace())) return undefined;
+  const isCurrentLog = /(?:^|[/\\])[^\d/\\]*\.log$/i.test(filename);
+  const hasTrace = (): boolean =>
+    files.has(filename) || names.some((name) => possibleOriginalNames(name).includes(filename));
+  if (reading.id === undefined && (reading.wasSeen || !(isCurrentLog || hasTrace()))) return undefined;
   if (!reading.wasSeen)
     return `${filename} ${event} while the connector was stopped. If it had lines after byte ${position}, they are not read. ${advice}`;
   const isTruncated = files.get(filename)?.id === reading.id;
@@ -46,23 +53,16 @@ export function lostLinesWarning(
   return `${filename} was truncated, and no copy has all ${position} bytes that were read. Lines that were written just before may be missing, and a shorter copy that matches the pattern is read again. Rotate by renaming, not with copytruncate.`;
 }
 
-/** `unread`: the files that were written since the last poll. One compressed file is the one that was being read. */
-export function missedRotationsWarning(filename: string, unread: readonly string[]): string | undefined {
-  const rotated = unread.filter((name) => isRotationOf(name, filename) || name === `${filename}.old`);
-  if (rotated.length <= 1 && rotated.every((name) => isCompressedFileName(name, filename))) return undefined;
-  return `${filename} was rotated several times while the connector was behind, so lines may be missing. Look for them in ${rotated.slice(0, 5).join(", ")}, and keep more rotated files uncompressed.`;
-}
-
 /** A log is hardly rotated twice within this time. */
-export const unwatchedMsMin = 10_000;
+const unwatchedMsMin = 10_000;
 
 /** Rotated files that are moved to another folder or deleted leave no trace of how many there were. */
 export function unwatchedRotationWarning(
-  { filename, isLog }: FileReader,
+  { filename, isLog, isRotated }: FileReader,
   isReplaced: boolean,
   unwatchedMs: number,
 ): string | undefined {
-  if (unwatchedMs < unwatchedMsMin || !(isLog || isReplaced)) return undefined;
+  if (isRotated || unwatchedMs < unwatchedMsMin || !(isLog || isReplaced)) return undefined;
   return `${filename} was replaced, moved or deleted while the connector was behind for ${Math.round(unwatchedMs / 1000)} seconds. It is read to its end, but if it was rotated more than once in that time, the later files are not read. Keep rotated files uncompressed in the same folder.`;
 }
 
@@ -88,17 +88,11 @@ export const linkedFileWarning = (filename: string, other: string): string =>
 export const unfinishedFileWarning = (filename: string): string =>
   `${filename} was replaced, and the connector stopped while it read the rest of the old file. Those lines are missing. ${advice}`;
 
-export const unreadFileCopyWarning = (filename: string, copy: string): string =>
-  `${filename} was copied and truncated before any of it was read. The lines of ${copy} are missing; add that file to the connector's files.`;
-
 export const unreadRotationWarning = (filename: string, rotated: string): string =>
-  `If ${rotated} is a rotated ${filename}, it was rotated before a poll had found it, and its lines are missing. Add it to the connector's files then.`;
+  `If ${rotated} is a rotated ${filename}, some or all of its lines are missing, because it was rotated before they were read. Add them to the connector's files then.`;
 
-export const isRotationOf = (filename: string, origin: string): boolean =>
+const isRotationOf = (filename: string, origin: string): boolean =>
   filename !== origin &&
   (stripRotationSuffix(filename) === origin ||
     isRotatedFileName(filename, origin) ||
     isCompressedFileName(filename, origin));
-
-export const otherSchemeWarning = (filename: string, origin: string): string =>
-  `${filename} is not read, because the previous rotation of ${origin} has a name of another form. If it is a rotation too, add it to the connector's files.`;

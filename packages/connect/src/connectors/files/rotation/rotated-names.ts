@@ -42,3 +42,12 @@ export function isCompressedFileName(filename: string, original: string): boolea
   const plain = stripCompressionSuffix(filename);
   return plain !== filename && isRotatedFileName(plain, original);
 }
+
+/** Returns the names that a file may have had before it was rotated or compressed, the longest first. */
+export function possibleOriginalNames(filename: string): string[] {
+  const plain = stripCompressionSuffix(filename);
+  const names = [plain, plain.replace(/\.old$/, "")];
+  for (const { index, 1: extension = "" } of [...plain.matchAll(/[._-](?=\d[\d._T-]*?(\.[a-z]+)?$)/gi)].reverse())
+    names.push(plain.slice(0, index) + extension);
+  return [...new Set(names)].filter((name) => name !== filename);
+}

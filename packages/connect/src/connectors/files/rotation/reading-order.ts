@@ -1,0 +1,24 @@
+/** The order in which a poll reads its files: rotated files by their age, and then the others by their names. */
+import type { ListedFile } from "../file-glob.ts";
+import type { FileReader } from "../file-reader.ts";
+import { possibleOriginalNames } from "./rotated-names.ts";
+
+export function inReadingOrder(readings: readonly FileReader[], files: ReadonlyMap<string, ListedFile>): FileReader[] {
+  const logs = new Set(
+    readings.filter(({ isRotated, filename }) => isRotated || filename.endsWith(".log")).map(({ origin }) => origin),
+  );
+  // A pattern also finds rotated files that were never seen under their original names.
+  const hasRotatedName = (filename: string): boolean => {
+    const isOriginal = (name: string): boolean =>
+      logs.has(name) || (filename.startsWith(name) && (name.endsWith(".log") || files.has(name)));
+    return possibleOriginalNames(filename).some(isOriginal);
+  };
+  const keyed = readings.map((reading) => {
+    const { filename, isRotated, isMissing } = reading;
+    const ageMs = isRotated || hasRotatedName(filename) ? files.get(filename)?.modifiedMs : Number.MAX_SAFE_INTEGER;
+    // app.10.log follows app.9.log.
+    const name = filename.replace(/\d+(?=\.log$)|(?<=\.)\d+(?=\.jsonl$|$)/, (digits) => digits.padStart(20, "0"));
+    return { reading, ageMs: isMissing ? 0 : (ageMs ?? 0), name };
+  });
+  return keyed.sort((a, b) => a.ageMs - b.ageMs || (a.name < b.name ? -1 : 1)).map(({ reading }) => reading);
+}

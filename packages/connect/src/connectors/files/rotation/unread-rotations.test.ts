@@ -1,0 +1,134 @@
+/** Which rotated files the file source reports, and which it does not. */
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import fs from "node:fs";
+import { test } from "node:test";
+import { gzipSync } from "node:zlib";
+import { Folder } from "../../../testing/source-folder.ts";
+
+const offsetWithoutId = { position: 4, tail: "2c8b08da5ce60398" };
+
+async function idle(folder: Folder): Promise<void> {
+  await folder.poll();
+  folder.fallBehind();
+  await folder.pause();
+}
+
+async function assertReportStaysCleared(folder: Folder): Promise<void> {
+  await folder.stop();
+  folder.offsets.delete("0");
+  await idle(folder);
+  assert.doesNotMatch(folder.problem, /lines/);
+}
+
+test("the file source reports once that a log with an offset without a file id has left its folder", async () => {
+  for (const name of ["app.log", "syslog"]) {
+    await using folder = new Folder(name);
+    folder.offsets.set(name, offsetWithoutId);
+    await folder.poll();
+    if (name === "syslog") folder.write(name, "three\n");
+    await folder.poll();
+    assert.match(folder.problem, /lines after byte 4/);
+    await assertReportStaysCleared(folder);
+  }
+});
+
+test("the file source reports once that a log was created and compressed between two polls or during a stop", async () => {
+  for (let choices = 0; choices < 8; choices++) {
+    await using folder = new Folder("app.log", { notifies: false });
+    const compression = { suffix: choices & 1 ? ".gz" : ".xz", keepsTime: (choices & 2) > 0 };
+    folder.write("app.log", "one\n");
+    await folder.poll();
+    folder.rename("app.log", "app.log-1");
+    folder.compress("app.log-1", compression);
+    await folder.pause();
+    if (choices & 4) await folder.stop();
+    folder.write("app.log-2", "two\n");
+    folder.compress("app.log-2", compression);
+    await idle(folder);
+    assert.deepEqual(folder.problem.match(/app\.log-\d/g), ["app.log-2"], `${choices}`);
+    await assertReportStaysCleared(folder);
+  }
+});
+
+test("the file source reports a rotated log that is compressed during a stop only if it has unread lines", async () => {
+  for (const next of ["", "next\n"])
+    for (const late of ["", "late\n"]) {
+      await using folder = new Folder("app.log");
+      folder.write("app.log", `${randomBytes(400_000).toString("hex")}\n`);
+      await folder.poll();
+      folder.rename("app.log", "app.log.1");
+      folder.write("app.log", next);
+      await folder.poll();
+      await folder.stop();
+      folder.write("app.log.1", late);
+      folder.compress("app.log.1");
+      await idle(folder);
+      assert.match(folder.problem, late === "" ? /^$/ : /app\.log\.1\.gz/);
+    }
+});
+
+test("the file source reports a damaged compressed rotation and continues", async () => {
+  const whole = gzipSync(randomBytes(600_000));
+  for (const bytes of [
+    whole.subarray(0, 2),
+    whole.subarray(0, -9),
+    whole.subarray(1),
+    Buffer.concat([whole, Buffer.alloc(600_000)]),
+  ]) {
+    await using folder = new Folder("app.log");
+    await folder.poll();
+    folder.write("app.log.1.gz", bytes);
+    folder.write("app.log", "one\n");
+    await folder.poll();
+    assert.deepEqual(folder.values, ["one"]);
+    assert.match(folder.problem, /app\.log\.1\.gz/);
+  }
+});
+
+test("the file source does not report another program's app-2.log when app.log is rotated", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "first\n");
+  await folder.poll();
+  for (const day of [1, 2, 3]) {
+    folder.write("app-2.log", "other\n");
+    await idle(folder);
+    folder.write("app-2.log", "other\n");
+    folder.rename("app.log", `app.log-2026010${day}`);
+    folder.write("app.log", `${day}\n`);
+    await folder.poll();
+    await folder.stop();
+  }
+  assert.deepEqual([folder.values, folder.problem], [["first", "1", "2", "3"], ""]);
+});
+
+test("the file source reports nothing in a drop folder whose files are uploaded, unpacked and archived", async () => {
+  await using folder = new Folder("*.csv", { tasks: 2 });
+  for (const name of ["a.csv", "gone.csv"]) folder.offsets.set(name, offsetWithoutId);
+  await folder.poll();
+  folder.write("b.csv.gz", gzipSync("id,n\nb,1\n"));
+  await idle(folder);
+  folder.write("b.csv", "id,n\nb,1\n");
+  fs.rmSync(folder.pathOf("b.csv.gz"));
+  folder.write("a.csv.12345", "id,n\na,1\n");
+  await folder.pause();
+  folder.rename("a.csv.12345", "a.csv");
+  await folder.poll();
+  await folder.stop();
+  folder.compress("a.csv", { keepsTime: false });
+  await idle(folder);
+  assert.deepEqual([folder.values.length, folder.problem], [2, ""]);
+});
+
+test("the file source reads several rotations in order if its pattern matches their names", async () => {
+  for (const [setting, ...names] of [
+    ["*.log", "app.2.log", "app.1.log", "app.log"],
+    ["app.log*", "app.log.2", "app.log.1", "app.log"],
+    ["*.log", "app.9.log", "app.10.log"],
+  ] as const) {
+    await using folder = new Folder(setting);
+    for (const name of names) folder.write(name, `${name}\n`);
+    await folder.poll();
+    assert.deepEqual(folder.values, names);
+  }
+});
