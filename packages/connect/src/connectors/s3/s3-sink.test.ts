@@ -245,6 +245,29 @@ test("the S3 sink commits no offset for a recreated topic when it stores an obje
   );
 });
 
+for (const isAway of [false, true])
+  test(`the S3 sink ${isAway ? "reports" : "stores"} the waiting records of a deleted topic when it loses their partition, if the store is ${isAway ? "away" : "up"}`, async () => {
+    const store = new MemoryStore();
+    await using worker = await opened(store);
+    await write(worker, "gone", [0, 1, 2, 3, 4, 5], 2);
+    await worker.worker.configure("gone", { ...config, topics: "gone", "flush.size": "2" });
+    const admin = worker.kafka.admin();
+    const isCommitted = async () =>
+      (await admin.groups.offsets("connect-gone")).every((each) => each.error === undefined && each.offset === 2);
+    await waitUntil(worker.kafka, () => store.lines.length === 4);
+    while (!(await isCommitted()));
+    store.disturb = () => {
+      if (isAway) throw new ObjectStoreError("unavailable", "the store is away");
+    };
+    await admin.topics.delete(["gone"]);
+    await write(worker, "gone", []);
+    const status = () => worker.worker.storage.statuses.tasks("gone").get(0)?.trace ?? "";
+    await waitUntil(worker.kafka, () => (isAway ? /gone was deleted/.test(status()) : /5/.test(store.lines.join())));
+    await worker.worker.setTarget("gone", "PAUSED");
+    await worker.reaches("gone", "PAUSED", 0);
+    if (!isAway) assert.equal(store.lines.toSorted().join(), '"0","1","2","3","4","5"');
+  });
+
 test("S3 settings with .. as a path segment are rejected", async () => {
   await using worker = await opened(new MemoryStore());
   for (const setting of ["topics.dir", "directory.delim", "file.delim", "url"]) {

@@ -31,6 +31,8 @@ const waitingBytesMax = 256 * 1024 * 1024;
 const lookMs = 1000;
 /** A repeated object waits this much longer for its last record, which compaction may have removed. */
 const repetitionMsMax = 60_000;
+/** A stop waits this long for the broker to say whether a topic exists. */
+const describeTimeoutMs = 3000;
 const metadataPrefix = "object=";
 
 type Context = SinkContext<typeof s3SettingDefinitions> & ReadAheadContext;
@@ -84,6 +86,8 @@ class S3Objects {
   readonly #begun = new Map<string, BegunWrite>();
   #waitingBytes = 0;
   #last: Promise<void> = Promise.resolve();
+  /** Settles when the objects of revoked partitions are stored or dropped. */
+  #revocations: Promise<void> = Promise.resolve();
   /** The last attempt without further records has failed, which the status shows. */
   #isAway = false;
   #isClosed = false;
@@ -114,6 +118,8 @@ class S3Objects {
   }
 
   onRevoked(partitions: readonly Pick<SinkPartition, "topic" | "partition">[]): void {
+    const objects = partitions.flatMap(({ topic, partition }) => this.#objects.get(`${topic}-${partition}`) ?? []);
+    if (objects.length > 0) this.#revocations = this.#revocations.then(() => this.#storeIfDeleted(objects));
     for (const { topic, partition } of partitions) {
       this.#forget(`${topic}-${partition}`);
       this.#added.delete(`${topic}-${partition}`);
@@ -121,10 +127,36 @@ class S3Objects {
     }
   }
 
-  /** What is not stored is read again. */
-  close(): void {
+  close(): Promise<void> {
     this.#isClosed = true;
-    this.#objects.clear();
+    this.onRevoked([...this.#objects.values()]);
+    return this.#revocations;
+  }
+
+  /** No task can read the records of a deleted topic again. Never rejects. */
+  async #storeIfDeleted(objects: readonly OpenObject[]): Promise<void> {
+    for (const object of await this.#ofDeletedTopics(objects).catch(() => [])) {
+      try {
+        const key = object.repeatedKey ?? (await this.#keyOf(object));
+        // Another task may have written a longer object before the deletion.
+        if ((await this.#sizeOf(key)) !== undefined) continue;
+        await this.#store.put(key, objectContentFromBytes(this.#formatOf(object.repeatedKey).contentOf(object.rows)));
+      } catch (error) {
+        this.#context.reportProblem(
+          `The topic ${object.topic} was deleted, and its last records could not be stored: ${messageWithCauses(error)}`,
+        );
+      }
+    }
+  }
+
+  async #ofDeletedTopics(objects: readonly OpenObject[]): Promise<OpenObject[]> {
+    const names = [...new Set(objects.map(({ topic }) => topic))];
+    const described = await this.#context.kafka.admin().topics.describe(names, { timeoutMs: describeTimeoutMs });
+    return objects.filter(({ topic, topicId }) => {
+      const found = described[names.indexOf(topic)];
+      if (found?.error !== undefined) return found.error.code === "UNKNOWN_TOPIC_OR_PARTITION";
+      return topicId !== "" && found?.id !== topicId;
+    });
   }
 
   /** One write or look after the other, so that no object grows while it is being stored. */
