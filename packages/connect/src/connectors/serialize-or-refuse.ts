@@ -10,3 +10,10 @@ export function serializeOrRefuse<Result>(record: SinkRecord, serialize: () => R
     throw new RecordRefused(record, `The record cannot be written as JSON: ${String(error)}`, { cause: error });
   }
 }
+
+/** For the error of a batch. `JSON.parse` accepts any depth, but conversions are recursive. */
+export function refuseStackOverflow(error: unknown): never {
+  if (!(Error.isError(error) && error.message === "Maximum call stack size exceeded")) throw error;
+  // The worker finds the record by halving the batch.
+  throw new RecordRefused(undefined, "the record is nested too deeply", { cause: error });
+}

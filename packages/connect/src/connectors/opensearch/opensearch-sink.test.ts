@@ -172,3 +172,11 @@ test("the OpenSearch sink reports an ingest pipeline that moves records without 
   assert.equal(await problemsWithPipeline([keyless], { _index: "other" }), "");
   assert.match(await problemsWithPipeline([keyless, recordAt(1, "t")], { _index: "other" }), /ingest pipeline/);
 });
+
+test("the OpenSearch sink refuses a key or a value that is nested too deeply", async () => {
+  const nested = { value: JSON.parse(`${'{"a":'.repeat(50_000)}1${"}".repeat(50_000)}`) };
+  for (const part of [{ key: nested }, { value: nested }]) {
+    const writing = writeFirst([{ ...recordAt(0, "c", 1), ...part }], new StoredDocument(0, undefined));
+    await assert.rejects(writing, { name: "RecordRefused", message: /nested too deeply/ });
+  }
+});

@@ -36,6 +36,7 @@ import {
   readDocuments,
 } from "../row-names/row-writes.ts";
 import { expandTableNameFormat } from "../row-names/table-names.ts";
+import { refuseStackOverflow } from "../serialize-or-refuse.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { createWarnOnce } from "../warn-once.ts";
 import type { BulkAction, DocumentLocation } from "./bulk-items.ts";
@@ -93,7 +94,11 @@ export const opensearchSink = sink({
   doc: "Keeps rows as documents in OpenSearch or Elasticsearch.",
   open(context): FingerprintingSink & MarkingSink {
     const writer = new SearchWriter(context as Context);
-    return { needsFingerprints: true, targetMarks: writer.marks, write: (records) => writer.write(records) };
+    return {
+      needsFingerprints: true,
+      targetMarks: writer.marks,
+      write: (records) => writer.write(records).catch(refuseStackOverflow),
+    };
   },
 });
 

@@ -21,6 +21,7 @@ import {
   type RowDocumentWrite,
 } from "../row-names/row-writes.ts";
 import { expandTableNameFormat } from "../row-names/table-names.ts";
+import { refuseStackOverflow } from "../serialize-or-refuse.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { createWarnOnce } from "../warn-once.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
@@ -82,7 +83,7 @@ export const redisSink = sink({
       },
       write(records) {
         marks.written.add("database");
-        return reportIfUnresponsive(redis, context, writer.write(records));
+        return reportIfUnresponsive(redis, context, writer.write(records).catch(refuseStackOverflow));
       },
       close: () => redis.disconnect(),
     };
