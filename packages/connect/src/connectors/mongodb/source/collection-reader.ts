@@ -60,6 +60,7 @@ interface KnownCollection {
 
 /** Without records the position is stored this often, so that it stays within the oplog. */
 const idleOffsetIntervalMs = 10_000;
+const listedNamesMax = 20;
 
 const operations: ReadonlyMap<string, string> = new Map([
   ["insert", "c"],
@@ -185,11 +186,20 @@ export class CollectionReader {
 
   /** Without a snapshot, nothing replaces the changes before a reset of the offsets, or while a collection was excluded. */
   async #reportEarlierRecords(): Promise<void> {
+    const names = await this.#findUnknownWithRecords();
+    if (names.length === 0) return;
+    const subject = names.length === 1 ? `topic of ${names[0]} has` : `topics of ${listOf(names)} have`;
+    this.#status.addDifference(
+      `The ${subject} earlier records, so copies may lack the changes that were not read. To read all documents again, set snapshot.mode=initial and reset the offsets.`,
+    );
+  }
+
+  async #findUnknownWithRecords(): Promise<string[]> {
+    const names: string[] = [];
     for (const [name, collection] of this.#listed)
       if (!this.#known.has(name) && (await tableTopicsHaveRecords(this.#context, this.#records.topicOf(collection))))
-        this.#status.addDifference(
-          `The topic of ${name} has earlier records, so copies may lack the changes while it was not read. To read all documents again, set snapshot.mode=initial and reset the offsets.`,
-        );
+        names.push(name);
+    return names;
   }
 
   async *#follow(listedTime: OplogTime): Batches {
@@ -214,10 +224,16 @@ export class CollectionReader {
   }
 
   async *#missingSnapshots(): Batches {
+    const repeated = this.#takesSnapshots ? await this.#findUnknownWithRecords() : [];
+    const kept: string[] = [];
+    for (const name of repeated) if (!(await this.#canTruncate(namespaceOf(name)))) kept.push(name);
+    const subject = kept.length === 1 ? `collection ${kept[0]} is` : `collections ${listOf(kept)} are`;
+    if (kept.length > 0) this.#status.addDifference(keptDocumentsMessage(`The ${subject} read again`));
     for (const [name, collection] of this.#listed) {
       const known = this.#known.get(name);
       if (!this.#takesSnapshots || (known !== undefined && known.isUnfinished !== true)) continue;
-      if (known === undefined) await this.#clear(collection, this.#position.time, "is read again");
+      if (known === undefined && !kept.includes(name))
+        await this.#clear(collection, this.#position.time, "is read again");
       yield* this.#snapshot(collection, collection.uuid);
     }
     this.#listed.clear();
@@ -310,17 +326,19 @@ export class CollectionReader {
 
   /** Removes the collection's earlier documents from the copies, or reports that they remain. */
   async #clear(namespace: MongoNamespace, time: OplogTime, cause: string): Promise<void> {
-    const { kafka } = this.#context;
     const [name, topic] = [formatMongoNamespace(namespace), this.#records.topicOf(namespace)];
     if (!this.#known.has(name) && !(await tableTopicsHaveRecords(this.#context, topic))) return;
-    // A compacted topic refuses records without a key.
-    const isAllowed =
-      !this.#skipped.has("t") && !((await topicHasRecords(kafka, topic)) && (await isTopicCompacted(kafka, topic)));
-    if (isAllowed) this.#pending.push(this.#records.truncate(namespace, time));
-    else
-      this.#status.addDifference(
-        `The collection ${name} ${cause}, so copies may keep documents that no longer exist. With skipped.operations=none, a topic that is not compacted gets a truncate record.`,
-      );
+    if (await this.#canTruncate(namespace)) this.#pending.push(this.#records.truncate(namespace, time));
+    else this.#status.addDifference(keptDocumentsMessage(`The collection ${name} ${cause}`));
+  }
+
+  /** A compacted topic refuses records without a key. */
+  async #canTruncate(namespace: MongoNamespace): Promise<boolean> {
+    const { kafka } = this.#context;
+    const topic = this.#records.topicOf(namespace);
+    return (
+      !this.#skipped.has("t") && !((await topicHasRecords(kafka, topic)) && (await isTopicCompacted(kafka, topic)))
+    );
   }
 
   async *#snapshot(namespace: MongoNamespace, uuid: string | undefined): Batches {
@@ -375,3 +393,10 @@ export class CollectionReader {
 
 const unreadableMessage = (name: string): string =>
   `${name} is not read, because views and time series have no change events. Add it to collection.exclude.list.`;
+
+const keptDocumentsMessage = (fact: string): string =>
+  `${fact}, so copies may keep documents that no longer exist. With skipped.operations=none, a topic that is not compacted gets a truncate record.`;
+
+/** A line for each collection would displace the other lines of the status. */
+const listOf = (names: readonly string[]): string =>
+  names.toSorted().slice(0, listedNamesMax).join(", ") + (names.length > listedNamesMax ? " and others" : "");
