@@ -250,6 +250,27 @@ test("the MongoDB sink refuses half of a surrogate pair in a value, a name or a 
   await remove("halves");
 });
 
+test("a document that a text, hashed, 2d or positional index refuses is a bad record of the MongoDB sink", async () => {
+  const target = collection("indexed", "indexed");
+  for (const key of [{ shop: 1, text: "text" }, { tag: "hashed" }, { at: "2d" }, { "list.0": 1 }] as Document[])
+    await target.createIndex(key);
+  const places = [[500, 1], ["a", "b"], [1], [1, "a"]].map((at) => ({ at }));
+  const refused = [
+    { language: "zh" },
+    { language: 5 },
+    { shop: [1, 2] },
+    { tag: [1] },
+    { list: [{ 0: 1 }] },
+    ...places,
+  ];
+  await using producer = kafka.producer();
+  for (const [id, row] of [{}, ...refused, {}].entries())
+    await producer.send("indexed", { key: `{"id":${id}}`, value: JSON.stringify({ text: "word", ...row }) });
+  await add("indexed", "mongodb-sink", { url: mongo.url("indexed"), topics: "indexed", "errors.tolerance": "all" });
+  await eventuallyEquals(() => target.distinct("_id"), [0, refused.length + 1]);
+  await remove("indexed");
+});
+
 test("a MongoDB change event above 16 MiB arrives whole, and a record above its topic's size limit fails the source", async () => {
   await mongo.client.db("large").createCollection("files", { changeStreamPreAndPostImages: { enabled: true } });
   await collection("large", "files").insertOne({ _id: 1, text: "a".repeat(9_000_000) });
@@ -418,7 +439,7 @@ test("the MongoDB sink writes PostgreSQL rows as documents with BSON types, and 
   };
   await collection("shop", "expected").insertOne(expected as Document);
   await eventuallyEquals(() => mongo.bytesOf("shop", "orders"), await mongo.bytesOf("shop", "expected"));
-  await statusMatches(worker, "orders", /^RUNNING Times in placed .* are cut to milliseconds/);
+  await statusMatches(worker, "orders", /^RUNNING Times are cut to milliseconds/);
   await remove("shop", "orders");
 });
 
@@ -675,6 +696,26 @@ test("after a reset of the offsets without a snapshot, the MongoDB source says t
     /^RUNNING The topic of again.notes has earlier records.*collection again.old .* no longer found/s,
   );
   await remove("again");
+});
+
+test("after a reset of the offsets, the MongoDB source names a dropped collection beside many that remain", async () => {
+  const names = ["a", "b", "c", "d", "old"];
+  for (const name of names) await collection("many", name).insertOne({ _id: 1 });
+  await add("many", "mongodb", { url: mongo.url("many") });
+  for (const name of names) await eventsOf(`many.many.${name}`, 1);
+  for (const [mode, fact] of Object.entries({ initial: "are read again", no_data: "have earlier records" })) {
+    await stop("many");
+    await collection("many", "old").drop();
+    await worker.call("DELETE", "/connectors/many/offsets");
+    await add("many", "mongodb", { url: mongo.url("many"), "snapshot.mode": mode });
+    await resume("many");
+    await statusMatches(
+      worker,
+      "many",
+      new RegExp(`many.a, many.b, many.c, many.d ${fact}.*many.old has earlier`, "s"),
+    );
+  }
+  await remove("many");
 });
 
 test("the MongoDB source fails when its replica set becomes a shard, whose documents can move away", async (context) => {

@@ -13,7 +13,8 @@ const statementsMax = 10_000;
 
 /** The server's errors about a document: its values, names, depth and size, validation, and indexes. */
 const dataErrorCodes: ReadonlySet<number> = new Set([
-  2, 9, 14, 15, 22, 52, 53, 54, 55, 56, 57, 66, 73, 121, 171, 10334, 11000, 16755, 17280, 17419, 17420, 51091,
+  2, 9, 14, 15, 22, 52, 53, 54, 55, 56, 57, 66, 73, 121, 171, 201, 10334, 11000, 13026, 13027, 13068, 16746, 16755,
+  16766, 16804, 17261, 17262, 17280, 17419, 17420, 51091,
 ]);
 
 export interface MongoWriteTarget {

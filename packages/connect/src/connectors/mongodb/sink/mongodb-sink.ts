@@ -121,6 +121,7 @@ class MongoWriter {
       writesDates: config["time.handling.mode"].toLowerCase() === "date",
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
       report: (problem) => this.#report(problem),
+      warn: this.#warn,
     });
   }
 

@@ -15,7 +15,8 @@ import {
 import { RecordRefused } from "../../../connector/index.ts";
 import { requireWellFormedText } from "../../../connector/well-formed-text.ts";
 import { hasUnnormalizedNumberKey } from "../../row-changes/equal-keys.ts";
-import type { Row, RowChange } from "../../row-changes/row-change.ts";
+import type { Row, RowChange, TypedColumnValue } from "../../row-changes/row-change.ts";
+import { formatTypedValue, resolveAmbiguousDecimals } from "../../row-changes/typed-text.ts";
 import type { MongoDriver } from "../connection.ts";
 import { isUnnormalizedDocumentKey, normalizedDocumentIdText, parseDocumentId } from "../documents/document-ids.ts";
 import { type BsonDocument, parseExtendedJson, toBsonDate } from "../documents/json-to-bson.ts";
@@ -39,6 +40,8 @@ export interface RowDocumentOptions {
   readonly writesDates: boolean;
   isPlaceholder(value: unknown): boolean;
   report(problem: string): void;
+  /** Logs each text once. */
+  warn(text: string): void;
 }
 
 interface Column {
@@ -54,6 +57,12 @@ const dateMsMax = 8.64e15;
 function requireWellFormedTexts(value: unknown): void {
   if (typeof value === "string") requireWellFormedText(undefined, value);
   if (Array.isArray(value) || isMap(value)) for (const item of value) requireWellFormedTexts(item);
+}
+
+/** Debezium's times in text have the type of microseconds, but SQL Server and Oracle have more digits. */
+function typeWithAllDigits({ value, type }: TypedColumnValue): Type | undefined {
+  if (type === undefined || !("digits" in type) || typeof value !== "string") return type;
+  return /\.\d{6}0*[1-9]/.test(value) ? { ...type, digits: 9 } : type;
 }
 
 export class RowToDocumentConverter {
@@ -111,14 +120,26 @@ export class RowToDocumentConverter {
 
   #fields(row: Row, topic: string, isKey: boolean): BsonDocument {
     return new Map(
-      Array.from(row, ([name, { value, type }]) => {
+      Array.from(row, ([name, column]) => {
+        const { value } = column;
         if (!isKey && this.#options.isPlaceholder(value)) return [name, null];
+        // The key of any tombstone counts as Debezium's, but must give the same id as that of its row.
+        if (!isKey && column.type === undefined && column.isFromDebezium) return [name, this.#ofEnvelope(column, name)];
+        const type = typeWithAllDigits(column);
         const decoded = type && createDecoder(type)(value ?? null);
         // Such as the date `infinity`.
         if (type === undefined || decoded instanceof UnconvertibleValue) return [name, this.#untyped(value)];
         return [name, this.#typed(decoded ?? null, type, { topic, name, isKey })];
       }),
     );
+  }
+
+  /** Without a type, an object of scale and value is Debezium's decimal. */
+  #ofEnvelope(column: TypedColumnValue, name: string): unknown {
+    const { value } = column;
+    if (Array.isArray(value)) return value.map((item) => this.#ofEnvelope({ ...column, value: item }, name));
+    const text = formatTypedValue(resolveAmbiguousDecimals(column), undefined, name);
+    return text === undefined ? this.#untyped(value) : this.#decimal(text);
   }
 
   #typed(value: Value, type: Type, column: Column): unknown {
@@ -175,10 +196,13 @@ export class RowToDocumentConverter {
     const rest = ((BigInt(value) % perMs) + perMs) % perMs;
     const timeMs = Number((BigInt(value) - rest) / perMs) * (type.kind === "date" ? dayMs : 1);
     if (Math.abs(timeMs) > dateMsMax || (isKey && rest !== 0n)) return undefined;
-    if (rest !== 0n)
+    if (rest !== 0n) {
+      this.#options.warn(`Times in ${name} of ${topic} are cut to milliseconds.`);
+      // One text covers all columns, so that they do not displace other reports.
       this.#options.report(
-        `Times in ${name} of ${topic} are cut to milliseconds, the precision of MongoDB's dates. time.handling.mode=string keeps all digits.`,
+        "Times are cut to milliseconds, the precision of MongoDB's dates. The worker's log names the columns. time.handling.mode=string keeps all digits.",
       );
+    }
     return toBsonDate(timeMs);
   }
 

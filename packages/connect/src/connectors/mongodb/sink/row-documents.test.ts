@@ -1,0 +1,49 @@
+/** Times and decimals of rows as the values of documents. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import * as driver from "mongodb";
+import type { Data, SinkRecord } from "../../../connector/index.ts";
+import { sinkRecordToRowChange } from "../../row-changes/row-change.ts";
+import { RowToDocumentConverter } from "./row-documents.ts";
+
+function convert(value: Data, writesDates = true) {
+  const [problems, warnings] = [new Set<string>(), new Set<string>()];
+  const position = { topic: "orders", originalTopic: "orders", topicId: "id", partition: 0, offset: 0 };
+  const record: SinkRecord = { ...position, key: { value: "k" }, value, headers: [], timestampMs: 0 };
+  const change = sinkRecordToRowChange(record, true);
+  assert.ok(change);
+  const { document } = new RowToDocumentConverter(driver, {
+    writesDates,
+    isPlaceholder: () => false,
+    report: (problem) => void problems.add(problem),
+    warn: (text) => void warnings.add(text),
+  }).writeOf(change);
+  return { document, problems, warnings };
+}
+
+function rowOfTimes(value: Readonly<Record<string, string>>): Data {
+  const time = { type: "string", name: "io.debezium.time.ZonedTimestamp" } as const;
+  return { schema: { type: "struct", fields: Object.keys(value).map((field) => ({ ...time, field })) }, value };
+}
+
+test("the MongoDB sink reports the cut times of all columns in one line of its status, and logs each column", () => {
+  const time = "2020-01-01T00:00:00.123456Z";
+  const { problems, warnings } = convert(rowOfTimes({ placed: time, paid: time }));
+  assert.equal(problems.size, 1);
+  assert.match([...warnings].join(), /placed of orders.*paid of orders/);
+});
+
+test("the MongoDB sink keeps or reports the nanoseconds of a ZonedTimestamp", () => {
+  const times = { fine: "2020-01-01T00:00:00.123000789Z", usual: "2020-01-01T00:00:00.123456Z" };
+  assert.deepEqual(Object.fromEntries(convert(rowOfTimes(times), false).document ?? []), { _id: "k", ...times });
+  assert.equal(convert(rowOfTimes({ fine: times.fine })).problems.size, 1);
+});
+
+test("the MongoDB sink decodes an object of scale and value without a type only in an envelope", () => {
+  const price = { scale: 2, value: "BM4=" };
+  const after = { price, prices: [price, null] };
+  const { document } = convert({ value: { before: null, after, source: {}, op: "c" } });
+  const decimal = driver.Decimal128.fromString("12.30");
+  assert.deepEqual([document?.get("price"), document?.get("prices")], [decimal, [decimal, null]]);
+  assert.deepEqual(convert({ value: after }).document?.get("price"), new Map(Object.entries(price)));
+});
