@@ -9,8 +9,10 @@ import { begunPartitionKind } from "../tasks/sink-start-offsets.ts";
 import type { TaskProgressListener } from "../tasks/task-context.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 
+/** The status counts further ones. */
+const listedMax = 10;
 /** Earlier problems are only in the log. */
-const storedMax = 10;
+const storedMax = 100;
 
 const partitionOf = (task: number) => ({ samsa: "problems", task });
 
@@ -34,8 +36,11 @@ export function withStoredProblems(
     return [...new Set(stored.flatMap((each): string[] => (typeof each === "string" ? JSON.parse(each) : [])))];
   };
   let problems = readStored();
-  const show = (): void =>
-    progress.problem([...problems, `This message remains until: samsa connect restart ${connector}`].join("\n"));
+  const show = (): void => {
+    const lines = problems.slice(0, listedMax);
+    if (problems.length > listedMax) lines.push(`${problems.length - listedMax} more are in the log.`);
+    progress.problem([...lines, `This message remains until: samsa connect restart ${connector}`].join("\n"));
+  };
   if (problems.length > 0) show();
   // An earlier run of the task, also on another worker, can store a problem after this one has begun.
   storage.offsets.setListener(connector, partitionOf(task), () => {
@@ -48,6 +53,8 @@ export function withStoredProblems(
     problem(reason) {
       if (reason === undefined || problems.includes(hide(reason))) return;
       problems = [hide(reason), ...problems].slice(0, storedMax);
+      if (problems.length > listedMax)
+        logger.warn(`The status of ${connector} no longer lists: ${problems[listedMax]}`);
       const stored = { problems: JSON.stringify(problems) };
       storage
         .storeOffsets(storage.offsets.recordsForAllKeys(connector, partitionOf(task), stored))
