@@ -47,3 +47,20 @@ test("the MongoDB sink decodes an object of scale and value without a type only 
   assert.deepEqual([document?.get("price"), document?.get("prices")], [decimal, [decimal, null]]);
   assert.deepEqual(convert({ value: after }).document?.get("price"), new Map(Object.entries(price)));
 });
+
+test("the MongoDB sink keeps the nanoseconds of a ZonedTimestamp in a list of structs", () => {
+  const at = "2020-01-01T00:00:00.123000789Z";
+  const schema = { type: "struct", fields: [{ field: "log", type: "array", items: rowOfTimes({ at }).schema }] };
+  const { document } = convert({ schema, value: { log: [{ at }] } } as Data, false);
+  assert.deepEqual(document?.get("log"), [new Map([["at", at]])]);
+});
+
+test("the MongoDB sink writes a JSON column as text if one of its objects has a name twice", () => {
+  const schema = {
+    type: "struct",
+    fields: [{ field: "json", type: "string", name: "io.debezium.data.Json" }],
+  } as const;
+  const written = (json: string): unknown => convert({ schema, value: { json } }).document?.get("json");
+  assert.equal(written('[{"a": 1, "a": 2}]'), '[{"a": 1, "a": 2}]');
+  assert.deepEqual(written('[{"a": 1}, {"a": 2}]'), [new Map([["a", 1]]), new Map([["a", 2]])]);
+});

@@ -4,8 +4,11 @@ import {
   createDecoder,
   createValuePrinter,
   isMap,
+  isNestedType,
   isPlainObject,
   isRawJsonNumber,
+  JsonScanner,
+  mapTypeMembers,
   parseExactJson,
   printJson,
   type Type,
@@ -61,8 +64,35 @@ function requireWellFormedTexts(value: unknown): void {
 
 /** Debezium's times in text have the type of microseconds, but SQL Server and Oracle have more digits. */
 function typeWithAllDigits({ value, type }: TypedColumnValue): Type | undefined {
-  if (type === undefined || !("digits" in type) || typeof value !== "string") return type;
-  return /\.\d{6}0*[1-9]/.test(value) ? { ...type, digits: 9 } : type;
+  const mayHaveTimes = type !== undefined && ("digits" in type || isNestedType(type));
+  return mayHaveTimes && hasNanoseconds(value) ? withNanoseconds(type) : type;
+}
+
+function hasNanoseconds(value: unknown): boolean {
+  if (typeof value === "string") return /:\d\d\.\d{6}0*[1-9]/.test(value);
+  if (Array.isArray(value) || isMap(value)) return [...value].some(hasNanoseconds);
+  return isPlainObject(value) && Object.entries(value).some(hasNanoseconds);
+}
+
+function withNanoseconds(type: Type): Type {
+  if (isNestedType(type)) return mapTypeMembers(type, withNanoseconds);
+  return "digits" in type && type.encoding === "text" ? { ...type, digits: 9 } : type;
+}
+
+/** Whether an object in the next value has a name twice, which PostgreSQL's `json` allows. */
+function hasRepeatedName(scanner: JsonScanner): boolean {
+  const kind = scanner.nextKind();
+  if (kind === "array") {
+    for (let more = scanner.enterArray(); more; more = scanner.nextItem()) if (hasRepeatedName(scanner)) return true;
+  } else if (kind === "object") {
+    const names = new Set<string>();
+    for (let more = scanner.enterObject(); more; more = scanner.nextMember()) {
+      const name = scanner.readName();
+      if (names.has(name) || hasRepeatedName(scanner)) return true;
+      names.add(name);
+    }
+  } else scanner.skipValue();
+  return false;
 }
 
 export class RowToDocumentConverter {
@@ -165,6 +195,7 @@ export class RowToDocumentConverter {
       case "uuid":
         return new UUID(value as string);
       case "json":
+        if (hasRepeatedName(new JsonScanner().reset(Buffer.from(value as string)))) return value;
         return this.#untyped(parseExactJson(value as string));
       case "date":
       case "timestamp":
