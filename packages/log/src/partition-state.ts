@@ -135,6 +135,9 @@ export class PartitionLogState {
     this.segments = loaded.segments;
     this.producers = loaded.producers;
     this.snapshots = loaded.snapshots;
+    // Recovery may have written this snapshot. A flush syncs those above the recovery point in any case.
+    if (loaded.directoryChanged && loaded.snapshots.has(loaded.recoveryPoint))
+      this.unsyncedSnapshots.add(loaded.recoveryPoint);
     this.epochs = loaded.epochs;
     this.tail = context.tailCache.partition();
     this.logStartOffset = loaded.logStartOffset;

@@ -6,6 +6,7 @@
  *   checkpoint before the epochs and segments below it are removed. Only a full disk removes segments earlier.
  * - A copied segment is flushed before its files are removed. Until then, recovery needs its batches for the producer
  *   state and for the leader epochs, without which the copy does not count as part of the log.
+ * - The active segment is flushed before retention closes it. Recovery would take a lost end for a gap from compaction.
  */
 import type { FileSystemError } from "@samsa/env";
 import type { AppendQueue } from "../appending/append-queue.ts";
@@ -127,12 +128,17 @@ export class LogStartOffsetUpdater {
     try {
       const { deletable, isAll } = findExpiredSegments(state, nowMs);
       if (deletable === 0 && !isAll) return undefined;
+      return this.#removeExpiredAlone(nowMs, { isAll }).catch((error: unknown) => this.#retentionFailed(error));
     } catch (error) {
       this.#retentionFailed(error);
       return undefined;
     }
-    const removal = this.#changes.alone(() => this.#removeExpired(nowMs), { keepsAppends: true });
-    return removal.catch((error: unknown) => this.#retentionFailed(error));
+  }
+
+  async #removeExpiredAlone(nowMs: number, { isAll }: { readonly isAll: boolean }): Promise<void> {
+    // Appends continue during this flush, and wait only for a short one.
+    if (isAll) await this.#flushUnlessFull();
+    await this.#changes.alone(() => this.#removeExpired(nowMs), { keepsAppends: true });
   }
 
   #retentionFailed(error: unknown): void {
@@ -148,7 +154,10 @@ export class LogStartOffsetUpdater {
     const { deletable, isAll } = findExpiredSegments(state, nowMs);
     if (this.#state.isClosed) return;
     if (isAll) {
+      await this.#flushUnlessFull();
       this.#rollUnlessFull();
+      // The new snapshot is all that remains of the producers.
+      await this.#flushUnlessFull();
       // If the new segment's name were lost but the removals were not, the log would restart at an old offset.
       await state.context.world.files.syncDirectory(state.directory);
     }
@@ -181,6 +190,10 @@ export class LogStartOffsetUpdater {
   async #flushSegmentsBefore(index: number): Promise<void> {
     const { segments, recoveryPoint, logEndOffset } = this.#state;
     if (recoveryPoint > (segments.at(index)?.baseOffset ?? logEndOffset)) return;
+    await this.#flushUnlessFull();
+  }
+
+  async #flushUnlessFull(): Promise<void> {
     const error = await new Promise<FileSystemError | undefined>((resolve) => this.#flusher.flush(resolve));
     if (error !== undefined && !isDiskFull(error)) throw error;
   }

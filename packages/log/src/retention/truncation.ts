@@ -11,6 +11,7 @@ import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
 import type { LocalLogStartState } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
+import { syncProducerSnapshot } from "../segments/flusher.ts";
 import type { LogSegment } from "../segments/segment.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { SegmentRemover } from "./segment-removal.ts";
@@ -94,7 +95,11 @@ async function removeAll(
   await startTruncation(state, 0);
   await removeFrom(state, removal, 0);
   if (state.epochs.replace(leaderEpochs)) state.epochsChanged();
-  if (producerSnapshot !== undefined) state.writeSnapshotNow(producerSnapshot, offset);
+  if (producerSnapshot !== undefined) {
+    state.writeSnapshotNow(producerSnapshot, offset);
+    // No local batch shows which transactions are open here.
+    await syncProducerSnapshot(state, offset);
+  }
   // Only the epochs show which remote segments belong to the log, so they come before the segment that continues it.
   if (leaderEpochs.length > 0) await state.epochsDurable();
   state.segments.add(state.createSegment(offset));

@@ -138,12 +138,16 @@ export class LogFlusher {
   async #syncSnapshot(endOffset: number): Promise<void> {
     if (!this.#state.snapshots.has(endOffset)) return;
     if (endOffset <= this.#state.recoveryPoint && !this.#state.unsyncedSnapshots.has(endOffset)) return;
-    const { context, directory } = this.#state;
-    const file = context.fileCache.file(directory, offsetFileName(endOffset, snapshotSuffix));
-    await syncCachedFile(file);
-    file.closeNow();
-    this.#state.unsyncedSnapshots.delete(endOffset);
+    await syncProducerSnapshot(this.#state, endOffset);
   }
+}
+
+/** Rejects with `FileSystemError`. */
+export async function syncProducerSnapshot(state: PartitionLogState, endOffset: number): Promise<void> {
+  const file = state.context.fileCache.file(state.directory, offsetFileName(endOffset, snapshotSuffix));
+  await syncCachedFile(file);
+  file.closeNow();
+  state.unsyncedSnapshots.delete(endOffset);
 }
 
 /** Rejects with `FileSystemError`. */
