@@ -296,6 +296,11 @@ export class PartitionLog {
     this.#state.assignEpoch(epoch, startOffset);
   }
 
+  /** Replaces the epochs of a tiered log. Those of the batches in its files must stay the same. */
+  restoreLeaderEpochs(entries: readonly EpochEntry[]): void {
+    if (this.#state.epochs.replace(entries)) this.#state.epochsChanged();
+  }
+
   /** Returns the end offset of `epoch` in this log (OffsetForLeaderEpoch). */
   endOffsetForEpoch(epoch: number): EpochEndOffset {
     return this.#state.epochs.endOffsetFor(epoch, this.#state.logEndOffset);

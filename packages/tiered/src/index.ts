@@ -22,6 +22,7 @@ export { type ObjectStoreQuotas, ThrottledObjectStore } from "./objects/throttle
 export { ObjectCache } from "./reading/object-cache.ts";
 export { RemoteReader, type RemoteReadResult } from "./reading/remote-reader.ts";
 export type { SegmentDecryptorFactory } from "./reading/stored-segment.ts";
+export { restoredLeaderEpochs } from "./recovery/lost-epochs.ts";
 export {
   markersForOpenTransactions,
   recoveredLogStart,

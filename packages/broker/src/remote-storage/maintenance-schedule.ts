@@ -19,6 +19,7 @@ import {
   type RemoteLog,
   type RemoteMaintenanceOptions,
   type RemotePartition,
+  restoredLeaderEpochs,
   type TieredPartition,
 } from "@samsa/tiered";
 import type { HostedPartition } from "../partitions/partition.ts";
@@ -175,8 +176,19 @@ export class RemoteLogTaskScheduler {
     else this.#unfenced.set(log, undefined);
   }
 
+  /** A leader takes the epochs that its checkpoint lacks from the copies, which makes them readable again. */
+  restoreEpochs(partition: HostedPartition): void {
+    const { log } = partition;
+    const remote = partition.isLeader ? this.#remoteLogOf(toTieredPartition(partition)) : undefined;
+    const epochs = remote && restoredLeaderEpochs(remote, log);
+    if (epochs === undefined) return;
+    log.restoreLeaderEpochs(epochs);
+    this.#options.logger.warn(`Lost leader epochs of ${log.name} are restored from its segments in remote storage`);
+  }
+
   /** Returns the offset below which the records were deleted. A leader raises its log start offset to it. */
   correctStart(partition: HostedPartition): number {
+    this.restoreEpochs(partition);
     const { log } = partition;
     const identity = toTieredPartition(partition);
     const remote = this.#remoteLogOf(identity);

@@ -389,3 +389,21 @@ for (const failure of ["kill", "crash"] as const) {
     await simulation.settle(whole(), { eventsMax: 5_000_000 });
   });
 }
+
+test("a leader whose checkpoint has lost the leader epochs of remote segments restores them", async () => {
+  const simulation = createSimulation({ seed: 1 });
+  const { files } = simulation.world(testNodeHost);
+  const checkpoint = "/data/orders-0/leader-epoch-checkpoint";
+  const whole = async () => {
+    await formatSimulatedNode(simulation.world(testNodeHost), config, { clusterId: "testclustertestcluster" });
+    await withStorage(simulation, async (kafka) => {
+      await kafka.admin().topics.create([{ name: "orders", configs: { ...configs, "local.retention.ms": "1000" } }]);
+      await kafka.producer().send("orders", { value: "old" });
+      await until(simulation, async () => (await offset(kafka, "earliest-local")) === 1);
+    });
+    await files.remove(checkpoint);
+    await withStorage(simulation, async (kafka) => assert.deepEqual(await readAll(kafka, "orders", 1), ["old"]));
+    assert.match((await files.readWhole(checkpoint)).toString(), /^0\n\d\n0 0\n/);
+  };
+  await simulation.settle(whole(), { eventsMax: 5_000_000 });
+});

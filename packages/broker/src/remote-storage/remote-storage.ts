@@ -244,6 +244,7 @@ export class RemoteStorage implements RemoteLogAccess {
     const isNothingCopied = this.#options.partitions.visible.topics.topic(remoteLogMetadataTopic) === undefined;
     const remote = isNothingCopied ? new RemoteLog() : await this.#whenLoaded(identity);
     if (remote === undefined) return notFound(errorCode.REQUEST_TIMED_OUT);
+    this.#maintenance.restoreEpochs(partition);
     const both = { ...identity, remote, log };
     if (timestamp === "latestTiered" || timestamp === "earliestPendingUpload") return findTieredOffset(both, timestamp);
     try {

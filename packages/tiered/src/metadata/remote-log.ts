@@ -178,7 +178,7 @@ function segmentOf(message: Extract<RemoteLogRecord, { type: "segment" }>["messa
 }
 
 /** Returns the segment up to its last record that the log has in the same epoch; undefined if there is none. */
-function sharedPart(segment: RemoteSegment, history: readonly SegmentEpoch[]): RemoteSegment | undefined {
+export function sharedPart(segment: RemoteSegment, history: readonly SegmentEpoch[]): RemoteSegment | undefined {
   // Records of old formats have no epochs, and neither has a segment that compaction has emptied at the start of a log.
   if (segment.epochs.length === 0) return segment;
   const logStart = history[0]?.startOffset ?? Number.POSITIVE_INFINITY;

@@ -1,8 +1,9 @@
-/** A log whose files are lost continues after its remote segments. */
+/** A log whose files are lost continues after its remote segments, and one whose epochs are lost gets theirs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RemoteLog } from "../metadata/remote-log.ts";
 import { remoteSegmentState } from "../metadata/remote-segment.ts";
+import { restoredLeaderEpochs } from "./lost-epochs.ts";
 import { recoveredLogStart } from "./lost-log.ts";
 
 type Copy = readonly [from: number, to: number, epochs: Readonly<Record<number, number>>];
@@ -67,4 +68,50 @@ test("when a log is recovered from overlapping remote segments, the newer segmen
 test("recoveredLogStart returns undefined if no segment was completely copied to remote storage", () => {
   assert.equal(recoveredLogStart(new RemoteLog()), undefined);
   assert.equal(recoveredLogStart(remoteLogOf([[0, 9, { 0: 0 }]], remoteSegmentState.copying)), undefined);
+});
+
+const agreeing: readonly Copy[] = [
+  [0, 9, { 0: 0 }],
+  [10, 29, { 2: 10, 4: 20 }],
+];
+
+/** The log's files begin at offset 30. */
+function restored(copies: readonly Copy[], epochs: Copy[2], logStartOffset = 0): Copy[2] | undefined {
+  const leaderEpochs = Object.entries(epochs).map(([epoch, startOffset]) => ({ epoch: Number(epoch), startOffset }));
+  const found = restoredLeaderEpochs(remoteLogOf(copies), { logStartOffset, localStartOffset: 30, leaderEpochs });
+  return found && Object.fromEntries(found.map(({ epoch, startOffset }) => [epoch, startOffset]));
+}
+
+test("leader epochs that are missing or begin too late are restored from remote segments that agree", () => {
+  const all = { 0: 0, 2: 10, 4: 20, 6: 30 };
+  assert.deepEqual(restored(agreeing, { 6: 30 }), all);
+  assert.deepEqual(restored(agreeing, { 0: 0, 4: 20, 6: 30 }), all);
+  assert.deepEqual(restored(agreeing, { 0: 0, 4: 30, 6: 35 }), { ...all, 6: 35 });
+  assert.deepEqual(restored(agreeing, { 0: 15, 6: 30 }, 15), { 2: 15, 4: 20, 6: 30 });
+  assert.deepEqual(restored([...agreeing, [25, 39, { 4: 25 }]], { 6: 30 }), all);
+  assert.equal(restored(agreeing, all), undefined);
+});
+
+test("leader epochs are not restored from remote segments that have a gap or contradict each other or the log", () => {
+  assert.equal(restored(agreeing.slice(1), { 6: 30 }), undefined);
+  assert.equal(restored(agreeing.slice(0, 1), { 6: 30 }), undefined);
+  assert.equal(restored([...agreeing, [10, 19, { 0: 10 }]], { 6: 30 }), undefined);
+  assert.equal(restored([...agreeing, [25, 29, { 5: 25 }]], { 6: 30 }), undefined);
+  assert.equal(restored(agreeing, { 0: 0, 3: 10, 6: 30 }), undefined);
+  assert.equal(restored(agreeing, { 0: 0, 3: 30 }), undefined);
+});
+
+test("restored leader epochs begin at the first remote segment that is left after a deletion", () => {
+  const startAfterDeletion = (copies: readonly Copy[]): number | undefined => {
+    const remote = remoteLogOf(copies);
+    const message = {
+      remoteLogSegmentId: { topicIdPartition: { name: "t", id: "t", partition: 0 }, id: "0" },
+      ...{ brokerId: 1, eventTimestampMs: 1, customMetadata: null, remoteLogSegmentState: remoteSegmentState.deleting },
+    };
+    remote.replay({ type: "update", fence: undefined, message });
+    return restoredLeaderEpochs(remote, { logStartOffset: 0, localStartOffset: 30, leaderEpochs: [] })?.[0]
+      ?.startOffset;
+  };
+  assert.equal(startAfterDeletion(agreeing), 10);
+  assert.equal(startAfterDeletion([...agreeing, [0, 9, { 0: 0 }]]), 0);
 });

@@ -40,7 +40,7 @@ export function recoveredLogStart(remote: RemoteLog): RecoveredLogStart | undefi
  * The epochs of the newest leader's log. An epoch of records that an unclean election has dropped does not begin below
  * the later one.
  */
-function historyOf(copied: readonly RemoteSegment[]): SegmentEpoch[] {
+export function historyOf(copied: readonly RemoteSegment[]): SegmentEpoch[] {
   const starts = new Map<number, number>();
   const epochs = copied.flatMap((segment) => segment.epochs).sort((one, other) => other.epoch - one.epoch);
   for (const { epoch, startOffset } of epochs) {
