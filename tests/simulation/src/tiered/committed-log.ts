@@ -42,6 +42,13 @@ export class CommittedLog {
     return found?.offset ?? -1;
   }
 
+  /** Returns the id of the producer of the last committed record, if the leader knows it. */
+  async lastProducer(): Promise<number | undefined> {
+    const [found] = await this.kafka.admin().transactions.producers([{ topic: this.topic, partition: 0 }]);
+    assert.ifError(found?.error);
+    return found?.producers?.find(({ lastTimestamp }) => lastTimestamp === this.records.at(-1)?.timestamp)?.producerId;
+  }
+
   /** Writes a batch for each record. */
   async write(count: number): Promise<void> {
     const producer = this.kafka.producer();

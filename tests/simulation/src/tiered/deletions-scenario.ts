@@ -1,9 +1,11 @@
 /**
  * The log start offset and the objects of a tiered topic are two stores of one fact. Brokers crash after deletions, and
- * the topic's settings change while segments are copied and removed.
+ * the topic's settings change while segments are copied and removed. At times the topic is idle until its local log is
+ * empty.
  *
  * Invariants: each offset from the log start is readable; the records are the committed ones; the log starts no later
- * than DeleteRecords, retention or disabling remote storage allow; in the end no object is left below the log start.
+ * than DeleteRecords, retention or disabling remote storage allow; an idle log keeps its producers; in the end no
+ * object is left below the log start.
  */
 import assert from "node:assert/strict";
 import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
@@ -35,6 +37,14 @@ const configs = {
   "local.retention.bytes": "500",
   // Otherwise a power failure loses the last records of a single replica.
   "flush.messages": "1",
+};
+/** No append is flushed, and retention closes the active segment. */
+const idleConfigs = {
+  "flush.messages": "1000000",
+  "internal.segment.bytes": "1000000",
+  "local.retention.bytes": "-1",
+  "local.retention.ms": "1000",
+  "remote.log.copy.disable": "false",
 };
 /** None of these allows the deletion of a record. */
 const harmlessChanges: readonly Readonly<Record<string, string>>[] = [
@@ -78,7 +88,13 @@ export class DeletionsScenario {
     await this.#cluster.start();
     const [created] = await log.kafka.admin().topics.create([{ name: topic, replicationFactor, configs }]);
     assert.ifError(created?.error);
-    const steps = [() => this.#copy(), () => this.#deleteRecords(), () => this.#expire(), () => this.#disable()];
+    const steps = [
+      () => this.#copy(),
+      () => this.#deleteRecords(),
+      () => this.#expire(),
+      () => this.#disable(),
+      () => this.#idle(),
+    ];
     const first = this.#random.integer(steps.length);
     for (let round = 0; round < rounds; round++) {
       await log.writeWithAborted(this.#random.integer(4) + 1);
@@ -137,6 +153,28 @@ export class DeletionsScenario {
     await this.#settle();
   }
 
+  /** Each crash may begin a leader epoch, whose only batches are deleted before the next crash. */
+  async #idle(): Promise<void> {
+    const log = this.#log;
+    await log.alter(idleConfigs);
+    for (let count = 0; count < 2; count++) {
+      await log.writeWithAborted(1 + this.#random.integer(2));
+      const producer = await log.lastProducer();
+      if (this.#random.integer(2) === 0) {
+        await log.sleep(this.#random.integer(taskMsMax));
+        // A single replica may lose unflushed records in a power failure.
+        await this.#restart(this.#leader, { mayLosePower: this.#replicationFactor > 1 });
+        await this.#whenWhole();
+      }
+      await log.until("the local logs are empty", () => this.#replicas.every(({ sizeInBytes }) => sizeInBytes === 0));
+      const broker = this.#random.integer(3) > 0 ? this.#leader : this.#pick(this.#replicas).broker;
+      if (this.#random.integer(2) === 0) await this.#restart(broker);
+      await this.#crash(broker);
+      assert.equal(await log.lastProducer(), producer, "the last producer is still known");
+    }
+    await log.alter({ ...configs, "local.retention.ms": "-2" });
+  }
+
   /** After each of the next changes in the store, the broker crashes or a setting changes. */
   async #disturbTasks({ changesMax }: { readonly changesMax: number }): Promise<void> {
     await this.#whenWhole();
@@ -161,10 +199,14 @@ export class DeletionsScenario {
     return broker;
   }
 
-  async #crash(broker: number): Promise<void> {
-    if (this.#random.integer(2) === 0) this.#cluster.kill(broker);
+  async #restart(broker: number, { mayLosePower = true } = {}): Promise<void> {
+    if (!mayLosePower || this.#random.integer(2) === 0) this.#cluster.kill(broker);
     else this.#cluster.losePower(broker);
     await this.#cluster.start();
+  }
+
+  async #crash(broker: number): Promise<void> {
+    await this.#restart(broker);
     await this.#verify();
     await this.#whenWhole();
   }
@@ -196,7 +238,12 @@ export class DeletionsScenario {
     return manifests.every(([, content]) => JSON.parse(String(content)).remoteLogSegmentMetadata.endOffset >= start);
   }
 
-  get #replicas(): { readonly broker: number; readonly isLeader: boolean; readonly localStartOffset: number }[] {
+  get #replicas(): {
+    readonly broker: number;
+    readonly isLeader: boolean;
+    readonly localStartOffset: number;
+    readonly sizeInBytes: number;
+  }[] {
     return brokers.flatMap((broker) => {
       const replica = this.#cluster.inspect(broker)?.partitions.find((each) => each.topic === topic);
       return replica === undefined ? [] : [{ ...replica, broker }];
