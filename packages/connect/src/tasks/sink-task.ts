@@ -288,12 +288,12 @@ class SinkTask {
           if (record !== undefined) converted.push({ consumed, record });
         }
         const [first, last] = [converted[0]?.record, batch.at(-1)];
-        if (last) await losses?.beforeBatch(last);
-        if (last)
-          await addedPartitions?.beforeBatch(
-            last,
-            converted.some(({ consumed }) => consumed.key !== null),
-          );
+        if (last) {
+          await this.#unchanged.checkCompaction(kafka, last.topic);
+          await losses?.beforeBatch(last);
+          const hasKeys = converted.some(({ consumed }) => consumed.key !== null);
+          await addedPartitions?.beforeBatch(last, hasKeys);
+        }
         // After a pause of the whole process, another worker may have written these records.
         await this.#context.confirmed();
         if (this.#context.signal.aborted) return;

@@ -7,10 +7,10 @@ import { supersededHeaderName } from "../connector/superseded-header.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { UnchangedValueChecker } from "./unchanged-values.ts";
 
-const updateWith = (body: string): ConnectRecord => ({
+const updateWith = (body: string, state: string | null = "draft"): ConnectRecord => ({
   ...{ topic: "posts", partition: 0, offset: 5, timestampMs: Date.UTC(2024, 1), headers: [] },
   key: { value: { id: 1 } },
-  value: { value: { op: "u", source: {}, before: null, after: { id: 1, state: "draft", body } } },
+  value: { value: { op: "u", source: {}, before: null, after: { id: 1, state, body } } },
 });
 const [partial, complete] = [updateWith("same"), updateWith("text")];
 const superseded = { ...partial, headers: [{ key: supersededHeaderName, value: "true" }] };
@@ -64,21 +64,27 @@ test("a task reports a placeholder that its transforms nest, or may give to anot
   }
 });
 
+test("a task reports a key or topic from another column even if that is null in the first record", () => {
+  for (const chain of ["unwrap, ValueToKey fields=state", "unwrap route.by.field=state"])
+    assert.match(check(chain, [updateWith("same", null), partial]).problems.join(), /outside the key/, chain);
+});
+
 test("a task reports once that a custom transform gets placeholders", () => {
   assert.equal(check("unwrap", [partial, { ...partial, topic: "pages" }], true).problems.length, 1);
   assert.deepEqual(check("unwrap", [complete], true).problems, []);
 });
 
-test("a source reports a compacted topic only if it gets a placeholder", async () => {
-  for (const [record, value, count] of [
-    [partial, "compact", 1],
-    [partial, "delete", 0],
-    [complete, "compact", 0],
+test("a task reports the compacted topic that it reads or writes only if it gets a placeholder", async () => {
+  for (const [record, topic, value, count] of [
+    [partial, "posts", "compact", 1],
+    [{ ...partial, offset: undefined }, "routed", "compact", 1],
+    [partial, "posts", "delete", 0],
+    [complete, "posts", "compact", 0],
   ] as const) {
     const configs = { describe: async () => [{ configs: [{ name: "cleanup.policy", value }] }] };
     const kafka = { admin: () => ({ configs }), cluster: { world: { clock: { monotonicMs: () => 0 } } } };
-    const { checker, problems } = check("unwrap", [record]);
-    await checker.checkCompaction(kafka as unknown as Kafka, "posts");
+    const { checker, problems } = check("unwrap, RegexRouter regex=posts replacement=routed", [record]);
+    await checker.checkCompaction(kafka as unknown as Kafka, topic);
     assert.equal(problems.length, count);
   }
 });

@@ -30,7 +30,6 @@ export class UnchangedValueChecker {
   readonly #isPlaceholder: ((value: unknown) => boolean) | undefined;
   readonly #reportedRisks = new Set<string>();
   readonly #topicsWithTombstones = new Set<string>();
-  readonly #topicsWithCheckedKeys = new Set<string>();
   readonly #nextCompactionCheckMs = new Map<string, number>();
   readonly #topicsWithNewPlaceholders = new Set<string>();
 
@@ -48,7 +47,7 @@ export class UnchangedValueChecker {
     if (risk !== undefined) this.#reportOnce(given.topic, risk);
   }
 
-  /** For a source, after it has created the topic. */
+  /** `topic`: one that a sink reads, or that a source has created. */
   async checkCompaction(kafka: Kafka, topic: string): Promise<void> {
     if (!this.#topicsWithNewPlaceholders.delete(topic)) return;
     const nowMs = kafka.cluster.world.clock.monotonicMs();
@@ -73,12 +72,14 @@ export class UnchangedValueChecker {
     if (!isSuperseded && !isPartial) return undefined;
     const { transform, hasCustomTransform } = this.#configuration;
     const staysPartial = this.#hasPlaceholder(rowOf(changed));
-    if (staysPartial) this.#topicsWithNewPlaceholders.add(changed.topic);
+    const isOfSource = given.offset === undefined;
+    if (staysPartial) this.#topicsWithNewPlaceholders.add(isOfSource ? changed.topic : given.topic);
     if (hasCustomTransform) return risks.custom;
     if (isSuperseded) return this.#passesDeletion(given, changed) ? undefined : risks.kept;
     if (!staysPartial) return this.#hasPlaceholder({ row: rowOf(changed) }, nestedDepthMax) ? risks.nested : undefined;
-    if (this.#topicsWithCheckedKeys.has(given.topic) || !isPlainObject(given.key.value)) return undefined;
-    this.#topicsWithCheckedKeys.add(given.topic);
+    if (this.#reportedRisks.has(risks.moved) || !isPlainObject(given.key.value) || isSameRow(given, changed))
+      return undefined;
+    // Each record is tried, because the column may have been null in the earlier ones.
     const [event, after] = [eventOf(given), keyColumnsOf(given)];
     const update = tryTransform(transform, withValue(given, event === undefined ? after : { ...event, after }));
     return update !== undefined && isSameRow(update, changed) ? undefined : risks.moved;
