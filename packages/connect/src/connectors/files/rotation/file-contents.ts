@@ -5,7 +5,7 @@ import { crc32c } from "@samsa/protocol/records";
 import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
 import { type FilePosition, fileChunkBytes, fileStartPosition, TailedFile } from "../followed-file.ts";
-import { possibleOriginalNames, stripCompressionSuffix } from "./rotated-names.ts";
+import { possibleOriginalNames, rotatedNameMatcher, stripCompressionSuffix } from "./rotated-names.ts";
 
 const emptyBytesBySuffix: Readonly<Record<string, number>> = { ".bz2": 14, ".xz": 32, ".zst": 13 };
 
@@ -44,8 +44,10 @@ export async function isCompressedAsRead(
 ): Promise<boolean> {
   // A truncated file may have had more lines than its copy.
   if (reading.isBehind || listed.get(reading.filename)?.id === reading.id) return false;
+  // The prefix is compared first, because thousands of files can be compressed at once.
+  const isRelated = rotatedNameMatcher([reading.origin]);
   for (const [name, file] of listed) {
-    if (!name.endsWith(".gz") || !possibleOriginalNames(name).includes(reading.origin)) continue;
+    if (!isRelated(name) || !name.endsWith(".gz") || !possibleOriginalNames(name).includes(reading.origin)) continue;
     // Only the time identifies a file without records.
     if (file.modifiedMs < (reading.unreadSinceMs ?? 0)) continue;
     const end = await contentEndOf(files, file, reading.position);

@@ -6,6 +6,7 @@ import {
   isCompressedFileName,
   isRotatedFileName,
   possibleOriginalNames,
+  rotatedNameMatcher,
   stripRotationSuffix,
 } from "./rotated-names.ts";
 
@@ -25,8 +26,12 @@ export function lostLinesWarning(
 ): string | undefined {
   const { filename, origin, position } = reading;
   const names = [...files.keys()];
-  const compressed = reading.isRotated ? undefined : names.find((name) => isCompressedFileName(name, origin));
-  if (compressed !== undefined && files.has(filename))
+  const isReplaced = !reading.isRotated && files.has(filename);
+  const isRelated = rotatedNameMatcher([origin]);
+  const compressed = isReplaced
+    ? names.find((name) => isRelated(name) && isCompressedFileName(name, origin))
+    : undefined;
+  if (compressed !== undefined)
     return `${filename} was rotated and compressed before its end was seen. Lines after byte ${position} of the old file are not read; look for them in files such as ${compressed}. The files that were rotated after it are only read if the pattern matches them. logrotate's delaycompress avoids this for one rotation.`;
   const event = files.has(filename) ? "was replaced or truncated" : "was deleted or moved";
   if (reading.isBehind) return unreadRestWarning(reading, event);
@@ -34,7 +39,7 @@ export function lostLinesWarning(
   // Offsets without an id do not record deletions, so a file that has left no trace may be gone for long.
   const isCurrentLog = /(?:^|[/\\])[^\d/\\]*\.log$/i.test(filename);
   const hasTrace = (): boolean =>
-    files.has(filename) || names.some((name) => possibleOriginalNames(name).includes(filename));
+    files.has(filename) || names.some((name) => isRelated(name) && possibleOriginalNames(name).includes(filename));
   if (reading.id === undefined && (reading.wasSeen || !(isCurrentLog || hasTrace()))) return undefined;
   if (!reading.wasSeen)
     return `${filename} ${event} while the connector was stopped. If it had lines after byte ${position}, they are not read. ${advice}`;

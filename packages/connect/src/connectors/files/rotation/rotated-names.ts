@@ -49,5 +49,7 @@ export function possibleOriginalNames(filename: string): string[] {
   const names = [plain, plain.replace(/\.old$/, "")];
   for (const { index, 1: extension = "" } of [...plain.matchAll(/[._-](?=\d[\d._T-]*?(\.[a-z]+)?$)/gi)].reverse())
     names.push(plain.slice(0, index) + extension);
+  // winston compresses app.log to app1.log.gz.
+  if (plain !== filename) names.push(plain.replace(/(?<=[a-z])\d+(?=\.log$)/i, ""));
   return [...new Set(names)].filter((name) => name !== filename);
 }

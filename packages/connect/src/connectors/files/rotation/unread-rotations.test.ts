@@ -125,10 +125,51 @@ test("the file source reads several rotations in order if its pattern matches th
     ["*.log", "app.2.log", "app.1.log", "app.log"],
     ["app.log*", "app.log.2", "app.log.1", "app.log"],
     ["*.log", "app.9.log", "app.10.log"],
+    ["app-*", "app-01.log", "app-01.log.1", "app-01.log.2", "app-02.log", "app-02.log.1"],
   ] as const) {
     await using folder = new Folder(setting);
     for (const name of names) folder.write(name, `${name}\n`);
     await folder.poll();
     assert.deepEqual(folder.values, names);
   }
+});
+
+test("the file source reports a damaged gzip file that has replaced a rotated log during a stop", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  folder.rename("app.log", "app.log.1");
+  folder.write("app.log", "two\n");
+  await idle(folder);
+  await folder.stop();
+  folder.write("app.log.1.gz", gzipSync("one\nlate\n").subarray(0, -9));
+  fs.rmSync(folder.pathOf("app.log.1"));
+  await idle(folder);
+  assert.match(folder.problem, /app\.log\.1\.gz/);
+});
+
+test("the file source reports winston's app1.log.gz only if it has unread lines", async () => {
+  for (const setting of ["app.log", "*.log"]) {
+    await using folder = new Folder(setting, { notifies: false });
+    folder.write("app.log", "one\n");
+    await folder.poll();
+    folder.rename("app.log", "app2.log");
+    folder.compress("app2.log", { keepsTime: false });
+    folder.write("app1.log.gz", gzipSync("two\n"));
+    folder.write("app.log", "three\n");
+    await idle(folder);
+    assert.deepEqual(folder.problem.match(/app\d\.log\.gz/g), ["app1.log.gz"]);
+  }
+});
+
+test("the file source reports an unread app.log.1 whose writer never pauses", async () => {
+  await using folder = new Folder("*.log");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  for (const line of ["two\n", "three\n", "four\n"]) {
+    folder.fallBehind();
+    folder.write("app.log.1", line);
+    await folder.pause();
+  }
+  assert.deepEqual(folder.problem.match(/app\.log\.1/g), ["app.log.1"]);
 });

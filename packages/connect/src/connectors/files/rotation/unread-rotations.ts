@@ -22,6 +22,8 @@ import {
 const checkIntervalMs = 5000;
 /** An offset lists so many checked files. */
 const storedMax = 20;
+/** A log that is written for longer is not a temporary file. */
+const temporaryMsMax = 60_000;
 
 interface Options extends Pick<SourceContext<never>, "clock" | "files" | "offsetOf"> {
   readonly pattern: FileGlob;
@@ -210,6 +212,9 @@ export class UnreadRotationCheck {
     const { filename, plain, origin, family } = file;
     const isCompressed = plain !== filename;
     const isFresh = Math.abs(clock.nowMs() - file.modifiedMs) < fileIdleMsMin;
+    // winston-daily-rotate-file continues app.log in app.log.1, which may never be idle.
+    const isLasting = file.modifiedMs - (file.createdMs ?? file.modifiedMs) >= temporaryMsMax;
+    if (isFresh && isLasting && !isCompressed && origin.endsWith(".log") && !changed.has(origin)) return "unread";
     // The file may still be copied or compressed, or be a temporary one.
     if (isFresh && (!changed.has(origin) || (isCompressed && names.has(plain)))) return "later";
     const end = await contentEndOf(files, file);
@@ -220,9 +225,12 @@ export class UnreadRotationCheck {
       // Logback gives a file a temporary name while it compresses it.
       if (isFresh && family.some((each) => each.isInFolder && each.filename.endsWith(".tmp"))) return "later";
       if (readings.get(plain)?.isInFolder) return "later";
+      if (family.some((each) => hasTimeOf(file, each))) return "accounted";
       // Without the content, each file that has just disappeared accounts for one compressed file.
-      const isExpected = family.some((each) => hasTimeOf(file, each)) || family.some((each) => lost.delete(each));
-      return isExpected ? "accounted" : "unread";
+      if (!family.some((each) => lost.delete(each))) return "unread";
+      if (!filename.endsWith(".gz")) return "accounted";
+      // A gzip file is half written, damaged or unreadable.
+      return isFresh ? "later" : "unread";
     }
     if (end.position === 0) {
       for (const reading of family) if (reading.position === 0 && lost.delete(reading)) break;
