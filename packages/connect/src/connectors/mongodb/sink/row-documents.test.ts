@@ -1,6 +1,7 @@
-/** Times and decimals of rows as the values of documents. */
+/** The columns of rows as the values of documents. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseType, type Type } from "@samsa/values";
 import * as driver from "mongodb";
 import type { Data, SinkRecord } from "../../../connector/index.ts";
 import { sinkRecordToRowChange } from "../../row-changes/row-change.ts";
@@ -63,4 +64,52 @@ test("the MongoDB sink writes a JSON column as text if one of its objects has a 
   const written = (json: string): unknown => convert({ schema, value: { json } }).document?.get("json");
   assert.equal(written('[{"a": 1, "a": 2}]'), '[{"a": 1, "a": 2}]');
   assert.deepEqual(written('[{"a": 1}, {"a": 2}]'), [new Map([["a", 1]]), new Map([["a", 2]])]);
+});
+
+function convertColumn(logical: Type, column: unknown): unknown {
+  const schema = { type: "struct", fields: [{ field: "column", type: "string", logical }] } as const;
+  return convert({ schema, value: { column } }).document?.get("column");
+}
+
+const documentOf = (fields: object) => new Map(Object.entries(fields));
+
+test("the MongoDB sink writes the properties of a nested object, whichever its schema names", () => {
+  const type = parseType("map<string,list<struct<day date,absent string>>>");
+  assert.deepEqual(
+    convertColumn(type, { a: [{ day: 0, extra: 2 }] }),
+    documentOf({ a: [documentOf({ day: new Date(0), extra: 2 })] }),
+  );
+});
+
+test("the MongoDB sink names the branch of a union only if the record names it", () => {
+  const type = parseType("struct<day date>");
+  const branches = ["Placed", "Cancelled"].map((name) => ({ name, property: `shop.${name}`, type }));
+  const written = documentOf({ day: new Date(0) });
+  assert.deepEqual(
+    convertColumn({ kind: "union", branches, encoding: "named" }, { "shop.Cancelled": { day: 0 } }),
+    documentOf({ Cancelled: written }),
+  );
+  assert.deepEqual(convertColumn({ kind: "union", branches }, { day: 0 }), written);
+});
+
+test("the MongoDB sink keeps the types of the members beside an invalid one", () => {
+  assert.deepEqual(
+    convertColumn(parseType("struct<id uuid,day date>"), { id: "", day: 0 }),
+    documentOf({ id: "", day: new Date(0) }),
+  );
+});
+
+test("the MongoDB sink writes an array with more dimensions than its type as arrays", () => {
+  assert.deepEqual(convertColumn(parseType("list<string>"), [["a"], [null]]), [["a"], [null]]);
+});
+
+test("the MongoDB sink writes the numbers of 24:00 and infinity as text, and refuses a negative time", () => {
+  assert.match(String(convertColumn({ kind: "time", digits: 3 }, 86_400_000)), /^24:00:00/);
+  assert.equal(convertColumn({ kind: "timestamp", digits: 6, encoding: "debezium" }, 9223372036825200000n), "infinity");
+  assert.throws(() => convertColumn({ kind: "time", digits: 3 }, -1), /column/);
+});
+
+test("the MongoDB sink writes each form of a map as a document", () => {
+  for (const map of [{ 1: 0 }, new Map([[1, 0]]), [[1, 0]], [{ key: 1, value: 0 }]])
+    assert.deepEqual(convertColumn(parseType("map<date,date>"), map), documentOf({ "1970-01-02": new Date(0) }));
 });

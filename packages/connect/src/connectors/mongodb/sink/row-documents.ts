@@ -3,14 +3,16 @@ import { messageOf } from "@samsa/env";
 import {
   createDecoder,
   createValuePrinter,
+  type Field,
   isMap,
   isNestedType,
   isPlainObject,
   isRawJsonNumber,
   JsonScanner,
-  mapTypeMembers,
+  type PlainObject,
   parseExactJson,
   printJson,
+  printUnquotedJson,
   type Type,
   UnconvertibleValue,
   type Value,
@@ -63,20 +65,29 @@ function requireWellFormedTexts(value: unknown): void {
 }
 
 /** Debezium's times in text have the type of microseconds, but SQL Server and Oracle have more digits. */
-function typeWithAllDigits({ value, type }: TypedColumnValue): Type | undefined {
-  const mayHaveTimes = type !== undefined && ("digits" in type || isNestedType(type));
-  return mayHaveTimes && hasNanoseconds(value) ? withNanoseconds(type) : type;
+function typeWithAllDigits(plain: unknown, type: Type): Type {
+  if (!("digits" in type) || typeof plain !== "string") return type;
+  return /\.\d{6}0*[1-9]/.test(plain) ? { ...type, digits: 9 } : type;
 }
 
-function hasNanoseconds(value: unknown): boolean {
-  if (typeof value === "string") return /:\d\d\.\d{6}0*[1-9]/.test(value);
-  if (Array.isArray(value) || isMap(value)) return [...value].some(hasNanoseconds);
-  return isPlainObject(value) && Object.entries(value).some(hasNanoseconds);
+/** Returns the name of the field for a key of a map. */
+function fieldNameOf(key: unknown, type: Extract<Type, { kind: "map" }>): string {
+  if (type.keys.kind === "string") return printUnquotedJson(key);
+  const keys = typeWithAllDigits(key, type.keys);
+  // Only the decoder of a map reads a number of days from a name.
+  const map = createDecoder({ ...type, keys })(typeof key === "string" ? { [key]: null } : [[key, null]]);
+  if (map instanceof UnconvertibleValue) return printUnquotedJson(key);
+  const [name = null] = (map as ReadonlyMap<Value, Value>).keys();
+  return typeof name === "string" ? name : createValuePrinter(keys)(name);
 }
 
-function withNanoseconds(type: Type): Type {
-  if (isNestedType(type)) return mapTypeMembers(type, withNanoseconds);
-  return "digits" in type && type.encoding === "text" ? { ...type, digits: 9 } : type;
+/** Returns undefined if the value is no form of a map. */
+function entriesOf(plain: unknown): (readonly [unknown, unknown])[] | undefined {
+  if (!Array.isArray(plain))
+    return isMap(plain) ? [...plain] : isPlainObject(plain) ? Object.entries(plain) : undefined;
+  const isEntry = (item: unknown): boolean => isPlainObject(item) && Object.keys(item).sort().join() === "key,value";
+  const pairs = plain.map((item) => (isEntry(item) ? [item.key, item.value] : item));
+  return pairs.every((pair) => Array.isArray(pair) && pair.length === 2) ? pairs : undefined;
 }
 
 /** Whether an object in the next value has a name twice, which PostgreSQL's `json` allows. */
@@ -155,11 +166,7 @@ export class RowToDocumentConverter {
         if (!isKey && this.#options.isPlaceholder(value)) return [name, null];
         // The key of any tombstone counts as Debezium's, but must give the same id as that of its row.
         if (!isKey && column.type === undefined && column.isFromDebezium) return [name, this.#ofEnvelope(column, name)];
-        const type = typeWithAllDigits(column);
-        const decoded = type && createDecoder(type)(value ?? null);
-        // Such as the date `infinity`.
-        if (type === undefined || decoded instanceof UnconvertibleValue) return [name, this.#untyped(value)];
-        return [name, this.#typed(decoded ?? null, type, { topic, name, isKey })];
+        return [name, this.#typed(value, column.type, { topic, name, isKey })];
       }),
     );
   }
@@ -172,10 +179,60 @@ export class RowToDocumentConverter {
     return text === undefined ? this.#untyped(value) : this.#decimal(text);
   }
 
-  #typed(value: Value, type: Type, column: Column): unknown {
+  /** Each member is decoded alone, so that one without a valid value or a type does not affect the others. */
+  #typed(plain: unknown, type: Type | undefined, column: Column): unknown {
+    if (type === undefined || plain === null || plain === undefined) return this.#untyped(plain);
+    if (isNestedType(type)) return this.#nested(plain, type, column) ?? this.#untyped(plain);
+    // A database's array can have more dimensions than its type.
+    if (Array.isArray(plain) && type.encoding !== "inline") return plain.map((item) => this.#typed(item, type, column));
+    const exact = typeWithAllDigits(plain, type);
+    const decoded = createDecoder(exact)(plain);
+    if (!(decoded instanceof UnconvertibleValue)) return this.#scalar(decoded, exact, column);
+    // Such as the date `infinity`.
+    return formatTypedValue(plain, type, column.name) ?? this.#untyped(plain);
+  }
+
+  /** Returns undefined if the value does not have the form of its type. */
+  #nested(plain: unknown, type: Type, column: Column): unknown {
+    switch (type.kind) {
+      case "list":
+        return Array.isArray(plain) ? plain.map((item) => this.#typed(item, type.items, column)) : undefined;
+      case "struct":
+        return isPlainObject(plain) ? this.#struct(plain, type.fields, column) : undefined;
+      case "map": {
+        const entries = entriesOf(plain);
+        return (
+          entries &&
+          new Map(entries.map(([key, item]) => [fieldNameOf(key, type), this.#typed(item, type.values, column)]))
+        );
+      }
+      case "union": {
+        if (type.encoding === "named" && isPlainObject(plain)) return this.#struct(plain, type.branches, column);
+        const decoded = createDecoder(type)(plain);
+        const kinds = Array.isArray(plain) ? ["list"] : ["struct", "map"];
+        const branch = Array.isArray(decoded)
+          ? type.branches[decoded[0] as number]
+          : type.branches.find((each) => kinds.includes(each.type.kind));
+        return this.#typed(plain, branch?.type, column);
+      }
+      default:
+        return undefined;
+    }
+  }
+
+  /** An object of JSON Schema can have other properties than its type. */
+  #struct(plain: PlainObject, fields: readonly Field[], column: Column): BsonDocument {
+    const others = new Set(Object.keys(plain));
+    const document = new Map<string, unknown>();
+    for (const { name, property = name, type } of fields)
+      if (others.delete(property)) document.set(name, this.#typed(plain[property], type, column));
+    for (const name of others) document.set(name, this.#untyped(plain[name]));
+    return document;
+  }
+
+  #scalar(value: Value, type: Type, column: Column): unknown {
     const { Double, Int32, Long, UUID } = this.#driver;
     if (value === null) return null;
-    const items = value as readonly Value[];
     switch (type.kind) {
       case "int8":
       case "int16":
@@ -203,17 +260,6 @@ export class RowToDocumentConverter {
         return this.#date(value as number | bigint, type, column) ?? createValuePrinter(type)(value);
       case "time":
         return createValuePrinter(type)(value);
-      case "list":
-        return items.map((item) => this.#typed(item, type.items, column));
-      case "struct":
-        return new Map(type.fields.map((each, at) => [each.name, this.#typed(items[at] ?? null, each.type, column)]));
-      case "map": {
-        const nameOf = (key: Value): string => (typeof key === "string" ? key : createValuePrinter(type.keys)(key));
-        const entries = [...(value as ReadonlyMap<Value, Value>)];
-        return new Map(entries.map(([key, item]) => [nameOf(key), this.#typed(item, type.values, column)]));
-      }
-      case "union":
-        return this.#typed(items[1] ?? null, type.branches[items[0] as number]?.type ?? type, column);
       default:
         return value;
     }
@@ -255,7 +301,7 @@ export class RowToDocumentConverter {
       return Number(text) === (Number(text) | 0) ? Number(text) : this.#driver.Long.fromString(text);
     }
     if (Array.isArray(value)) return value.map((item) => this.#untyped(item));
-    const entries = isMap(value) ? [...value] : isPlainObject(value) ? Object.entries(value) : undefined;
+    const entries = entriesOf(value);
     return entries ? new Map(entries.map(([name, item]) => [String(name), this.#untyped(item)])) : (value ?? null);
   }
 }
