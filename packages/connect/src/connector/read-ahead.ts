@@ -1,4 +1,5 @@
 /** Lets a sink read later records of a partition before they are delivered, and what other tasks have done. */
+import type { IdentifiedTopic } from "./deleted-topics.ts";
 import type { PartitionOffset, SinkRecord } from "./index.ts";
 
 /** A part of the context of sinks that is not public. */
@@ -11,6 +12,8 @@ export interface ReadAheadContext {
   requireCurrentBatch(): void;
   /** Returns the group's offsets of the newly assigned partitions, with the `metadata` that `commitOffsets` got. */
   committedOffsets(): Promise<readonly (PartitionOffset & { readonly metadata: string })[]>;
+  /** Returns the items whose topic is deleted, also if it was created again. */
+  ofDeletedTopics<Item extends IdentifiedTopic>(items: readonly Item[], timeoutMs: number): Promise<Item[]>;
   /** The partitions whose offsets the target has had. The worker stores them until their offsets are changed or reset. */
   readonly writtenPartitions: {
     readonly has: (partition: Omit<PartitionOffset, "offset">) => boolean;

@@ -3,10 +3,11 @@
  *
  * Invariant: an offset is committed only when all records before it are written or left out on purpose.
  */
-import type { ConsumedRecord, Consumer, KafkaError, OffsetToCommit, Producer, TopicPartition } from "@samsa/client";
+import type { ConsumedRecord, Consumer, KafkaError, Producer, TopicPartition } from "@samsa/client";
 import { ReplacedLogDetector } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import { typesHeaderName } from "@samsa/values";
+import { filterOfDeletedTopics } from "../connector/deleted-topics.ts";
 import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import type {
   OpenSink,
@@ -73,11 +74,12 @@ export async function runSinkTask(
   const commitStartOffsets = await createStartOffsetCommitter(context, group, storage.own);
   let newlyAssigned: readonly TopicPartition[] = [];
   const sink: MarkingSink = await openUnlessStopped(connector, context, {
-    commitOffsets: (offsets) => commitOffsets(context, consumer, offsets),
+    commitOffsets: (offsets) => commitOffsets(context, group, consumer, offsets),
     readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
     confirmOwnership: () => context.confirmed().then(() => signal.throwIfAborted()),
     requireCurrentBatch: () => task.requireCurrentBatch(),
     committedOffsets: () => fetchGroupOffsets(kafka, group, newlyAssigned),
+    ofDeletedTopics: (items, timeoutMs) => filterOfDeletedTopics(kafka, group, items, timeoutMs),
     writtenPartitions: createWrittenPartitions(storage.own),
   });
   const losses = sink.targetMarks && new TargetLossDetector(context, sink.targetMarks, storage.own);
@@ -186,16 +188,13 @@ function topicIdOf({ kafka }: TaskContext, topic: string): string {
 /** Leaves out the offsets of deleted topics, which would skip records of the topics that have their names now. */
 async function commitOffsets(
   { kafka }: TaskContext,
+  group: string,
   consumer: Consumer<Buffer | null, Buffer | null>,
   offsets: readonly PartitionOffset[],
 ): Promise<void> {
-  const current: OffsetToCommit[] = [];
-  for (const { topicId = "", ...offset } of offsets) {
-    // The consumer's metadata can be older than the deletion.
-    const [described] = topicId === "" ? [] : await kafka.admin().topics.describe([offset.topic]);
-    if (described?.error !== undefined && described.error.code !== "UNKNOWN_TOPIC_OR_PARTITION") throw described.error;
-    if (described === undefined || described.id === topicId) current.push(offset);
-  }
+  // The consumer's metadata can be older than the deletion.
+  const deleted = await filterOfDeletedTopics(kafka, group, offsets);
+  const current = offsets.filter((each) => !deleted.includes(each)).map(({ topicId: _, ...offset }) => offset);
   // The broker accepts any partition from a member, and the commit would set the next owner's offset back.
   const { assignment } = consumer;
   for (const { topic, partition } of current)

@@ -268,6 +268,30 @@ for (const isAway of [false, true])
     if (!isAway) assert.equal(store.lines.toSorted().join(), '"0","1","2","3","4","5"');
   });
 
+test("the S3 sink stores each record once if a broker other than its coordinator does not know the topic", async (t) => {
+  const store = new MemoryStore();
+  await using worker = await opened(store);
+  await write(worker, "young", [0, 1, 2]);
+  const { topics } = worker.kafka.admin();
+  const { describe } = topics;
+  t.mock.method(Object.getPrototypeOf(topics), "describe", (names: string[]) =>
+    describe.call(
+      topics,
+      names.map((name) => (name === "young" ? "unknown" : name)),
+    ),
+  );
+  await worker.worker.configure("young", { ...config, topics: "young", "flush.size": "2" });
+  await waitUntil(worker.kafka, () => store.lines.length === 2);
+  await worker.worker.configure("young", {
+    ...config,
+    topics: "young",
+    "flush.size": "1",
+    "s3.compression.type": "gzip",
+  });
+  await waitUntil(worker.kafka, () => [...store.objects.keys()].some((key) => key.endsWith("2.json.gz")));
+  assert.equal(store.lines.join(), '"0","1","2"');
+});
+
 test("S3 settings with .. as a path segment are rejected", async () => {
   await using worker = await opened(new MemoryStore());
   for (const setting of ["topics.dir", "directory.delim", "file.delim", "url"]) {

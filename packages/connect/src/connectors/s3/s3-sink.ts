@@ -135,7 +135,7 @@ class S3Objects {
 
   /** No task can read the records of a deleted topic again. Never rejects. */
   async #storeIfDeleted(objects: readonly OpenObject[]): Promise<void> {
-    for (const object of await this.#ofDeletedTopics(objects).catch(() => [])) {
+    for (const object of await this.#context.ofDeletedTopics(objects, describeTimeoutMs).catch(() => [])) {
       try {
         const key = object.repeatedKey ?? (await this.#keyOf(object));
         // Another task may have written a longer object before the deletion.
@@ -147,16 +147,6 @@ class S3Objects {
         );
       }
     }
-  }
-
-  async #ofDeletedTopics(objects: readonly OpenObject[]): Promise<OpenObject[]> {
-    const names = [...new Set(objects.map(({ topic }) => topic))];
-    const described = await this.#context.kafka.admin().topics.describe(names, { timeoutMs: describeTimeoutMs });
-    return objects.filter(({ topic, topicId }) => {
-      const found = described[names.indexOf(topic)];
-      if (found?.error !== undefined) return found.error.code === "UNKNOWN_TOPIC_OR_PARTITION";
-      return topicId !== "" && found?.id !== topicId;
-    });
   }
 
   /** One write or look after the other, so that no object grows while it is being stored. */
