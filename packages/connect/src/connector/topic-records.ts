@@ -25,8 +25,14 @@ export async function topicHasRecords(kafka: Kafka, topic: string): Promise<bool
 }
 
 /** False if the user may not read the topic's settings. */
-export async function isTopicCompacted(kafka: Kafka, name: string): Promise<boolean> {
-  const [found] = await kafka.admin().configs.describe([{ type: "topic", name }], { keys: ["cleanup.policy"] });
+export async function isTopicCompacted(
+  kafka: Kafka,
+  name: string,
+  options: { readonly timeoutMs?: number } = {},
+): Promise<boolean> {
+  const [found] = await kafka
+    .admin()
+    .configs.describe([{ type: "topic", name }], { ...options, keys: ["cleanup.policy"] });
   if (found === undefined || found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return false;
   if (found.error !== undefined) throw found.error;
   return found.configs.some((config) => config.name === "cleanup.policy" && config.value?.includes("compact"));

@@ -1,13 +1,13 @@
 /** Transforms and topics that keep copies from replacing the placeholder of an unchanged large value. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Kafka } from "@samsa/client";
+import { type Kafka, KafkaError } from "@samsa/client";
 import { createTransformChain } from "../configuration/transform-chain.ts";
 import { supersededHeaderName } from "../connector/superseded-header.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { UnchangedValueChecker } from "./unchanged-values.ts";
 
-const updateWith = (body: string, state: string | null = "draft"): ConnectRecord => ({
+const updateWith = (body: string, state: unknown = "draft"): ConnectRecord => ({
   ...{ topic: "posts", partition: 0, offset: 5, timestampMs: Date.UTC(2024, 1), headers: [] },
   key: { value: { id: 1 } },
   value: { value: { op: "u", source: {}, before: null, after: { id: 1, state, body } } },
@@ -56,6 +56,7 @@ test("a task reports a placeholder that its transforms nest, or may give to anot
   for (const [chain, expected] of [
     ["unwrap, HoistField field=row", /not a column/],
     ["unwrap, ExtractField field=body", /not a column/],
+    ["unwrap, ValueToKey fields=body, ReplaceField exclude=body", /not a column/],
     ["unwrap, ValueToKey fields=state", /outside the key/],
     ["unwrap route.by.field=state", /outside the key/],
   ] as const) {
@@ -64,9 +65,23 @@ test("a task reports a placeholder that its transforms nest, or may give to anot
   }
 });
 
-test("a task reports a key or topic from another column even if that is null in the first record", () => {
+test("a task reports a key or topic from another column even if that is null", () => {
   for (const chain of ["unwrap, ValueToKey fields=state", "unwrap route.by.field=state"])
-    assert.match(check(chain, [updateWith("same", null), partial]).problems.join(), /outside the key/, chain);
+    assert.match(check(chain, [updateWith("same", null)]).problems.join(), /outside the key/, chain);
+});
+
+test("a task reports a key or topic from another column if the given key is not a struct", () => {
+  for (const value of [1, "1", null]) {
+    // The column equals the key only in the record with the placeholder.
+    const records = [complete, updateWith("same", 1)].map((record) => ({ ...record, key: { value } }));
+    for (const chain of [
+      "unwrap, ValueToKey fields=state, ExtractField$Key field=state",
+      "unwrap route.by.field=state",
+    ])
+      assert.match(check(chain, records).problems.join(), /outside the key/, chain);
+    assert.deepEqual(check("unwrap, RegexRouter regex=posts replacement=routed", records).problems, []);
+    assert.equal(check("unwrap, ValueToKey fields=id", records).problems.length, value === null ? 1 : 0);
+  }
 });
 
 test("a task reports once that a custom transform gets placeholders", () => {
@@ -86,5 +101,24 @@ test("a task reports the compacted topic that it reads or writes only if it gets
     const { checker, problems } = check("unwrap, RegexRouter regex=posts replacement=routed", [record]);
     await checker.checkCompaction(kafka as unknown as Kafka, topic);
     assert.equal(problems.length, count);
+  }
+});
+
+test("a task repeats a failed lookup of a topic's settings after a pause, which is short for a new topic", async () => {
+  for (const [code, pauseMs] of [
+    ["REQUEST_TIMED_OUT", 60_000],
+    ["UNKNOWN_TOPIC_OR_PARTITION", 1000],
+  ] as const) {
+    const { checker } = check("unwrap", [partial]);
+    const lookupsMs: number[] = [];
+    for (const nowMs of [0, pauseMs - 1, pauseMs]) {
+      const describe = async () => {
+        lookupsMs.push(nowMs);
+        return [{ error: new KafkaError(code, "failed") }];
+      };
+      const cluster = { world: { clock: { monotonicMs: () => nowMs } } };
+      await checker.checkCompaction({ admin: () => ({ configs: { describe } }), cluster } as unknown as Kafka, "posts");
+    }
+    assert.deepEqual(lookupsMs, [0, pauseMs]);
   }
 });

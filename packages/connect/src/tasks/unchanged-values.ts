@@ -10,7 +10,7 @@
  */
 // biome-ignore lint/style/noRestrictedImports: a pure function
 import { isDeepStrictEqual } from "node:util";
-import type { Kafka } from "@samsa/client";
+import { type Kafka, KafkaError } from "@samsa/client";
 import { isPlainObject, placeholderPredicate } from "@samsa/values";
 import { hasSupersededHeader } from "../connector/superseded-header.ts";
 import { isTopicCompacted } from "../connector/topic-records.ts";
@@ -21,7 +21,11 @@ import type { TaskContext } from "./task-context.ts";
 type Configuration = Pick<TaskContext["configuration"], "own" | "transform" | "hasCustomTransform">;
 
 const compactionCheckIntervalMs = 60_000;
+const compactionCheckTimeoutMs = 5000;
+const unknownTopicRetryMs = 1000;
 const nestedDepthMax = 8;
+/** Null alone is no change for a column that is null or has its default. Most transforms accept a small number. */
+const madeUpValues = [null, 97];
 
 export class UnchangedValueChecker {
   readonly #configuration: Configuration;
@@ -32,6 +36,10 @@ export class UnchangedValueChecker {
   readonly #topicsWithTombstones = new Set<string>();
   readonly #nextCompactionCheckMs = new Map<string, number>();
   readonly #topicsWithNewPlaceholders = new Set<string>();
+  /** By topic, for keys that are no struct: the columns that have equalled the key in each record. */
+  readonly #columnsEqualToKey = new Map<string, readonly string[]>();
+  /** After a failure no topic is checked until then, because each check could wait for its timeout. */
+  #compactionRetryMs = Number.NEGATIVE_INFINITY;
 
   constructor(configuration: Configuration, report: (problem: string) => void) {
     this.#configuration = configuration;
@@ -43,21 +51,27 @@ export class UnchangedValueChecker {
   /** `changed`: the result of the transforms. */
   checkTransforms(given: ConnectRecord, changed: ConnectRecord | undefined): void {
     if (given.value.value === null) this.#topicsWithTombstones.add(given.topic);
+    if (changed !== given && this.#isPlaceholder !== undefined) this.#noteColumnsEqualToKey(given);
     const risk = changed === undefined ? undefined : this.#riskOf(given, changed);
     if (risk !== undefined) this.#reportOnce(given.topic, risk);
   }
 
   /** `topic`: one that a sink reads, or that a source has created. */
   async checkCompaction(kafka: Kafka, topic: string): Promise<void> {
-    if (!this.#topicsWithNewPlaceholders.delete(topic)) return;
-    const nowMs = kafka.cluster.world.clock.monotonicMs();
-    if (nowMs < (this.#nextCompactionCheckMs.get(topic) ?? nowMs)) return;
+    if (!this.#topicsWithNewPlaceholders.has(topic) || this.#reportedRisks.has(risks.compacted)) return;
+    const { clock } = kafka.cluster.world;
+    const nowMs = clock.monotonicMs();
+    if (nowMs < this.#compactionRetryMs || nowMs < (this.#nextCompactionCheckMs.get(topic) ?? nowMs)) return;
     try {
-      if (await isTopicCompacted(kafka, topic)) this.#reportOnce(topic, risks.compacted);
+      if (await isTopicCompacted(kafka, topic, { timeoutMs: compactionCheckTimeoutMs }))
+        this.#reportOnce(topic, risks.compacted);
+      this.#topicsWithNewPlaceholders.delete(topic);
       this.#nextCompactionCheckMs.set(topic, nowMs + compactionCheckIntervalMs);
-    } catch {
+    } catch (error) {
       // A broker may not know a new topic yet.
-      this.#topicsWithNewPlaceholders.add(topic);
+      if (KafkaError.is(error) && error.code === "UNKNOWN_TOPIC_OR_PARTITION")
+        this.#nextCompactionCheckMs.set(topic, nowMs + unknownTopicRetryMs);
+      else this.#compactionRetryMs = clock.monotonicMs() + compactionCheckIntervalMs;
     }
   }
 
@@ -70,19 +84,46 @@ export class UnchangedValueChecker {
   #riskOf(given: ConnectRecord, changed: ConnectRecord): string | undefined {
     const [isSuperseded, isPartial] = [hasSupersededHeader(given), this.#hasPlaceholder(rowOf(given))];
     if (!isSuperseded && !isPartial) return undefined;
-    const { transform, hasCustomTransform } = this.#configuration;
     const staysPartial = this.#hasPlaceholder(rowOf(changed));
     const isOfSource = given.offset === undefined;
     if (staysPartial) this.#topicsWithNewPlaceholders.add(isOfSource ? changed.topic : given.topic);
-    if (hasCustomTransform) return risks.custom;
+    if (this.#configuration.hasCustomTransform) return risks.custom;
     if (isSuperseded) return this.#passesDeletion(given, changed) ? undefined : risks.kept;
-    if (!staysPartial) return this.#hasPlaceholder({ row: rowOf(changed) }, nestedDepthMax) ? risks.nested : undefined;
-    if (this.#reportedRisks.has(risks.moved) || !isPlainObject(given.key.value) || isSameRow(given, changed))
-      return undefined;
-    // Each record is tried, because the column may have been null in the earlier ones.
-    const [event, after] = [eventOf(given), keyColumnsOf(given)];
-    const update = tryTransform(transform, withValue(given, event === undefined ? after : { ...event, after }));
-    return update !== undefined && isSameRow(update, changed) ? undefined : risks.moved;
+    if (!staysPartial)
+      return this.#hasPlaceholder({ key: changed.key.value, row: rowOf(changed) }, nestedDepthMax)
+        ? risks.nested
+        : undefined;
+    if (changed === given || this.#reportedRisks.has(risks.moved)) return undefined;
+    return this.#dependsOnlyOnKey(given, changed) ? undefined : risks.moved;
+  }
+
+  /** Whether the record gets the same topic and key with other values outside its key. */
+  #dependsOnlyOnKey(given: ConnectRecord, changed: ConnectRecord): boolean {
+    const event = eventOf(given);
+    const results = madeUpValues.flatMap((value) => {
+      const after = this.#rowWithOtherColumns(given, value);
+      return tryTransform(this.#configuration.transform, withValue(given, event ? { ...event, after } : after)) ?? [];
+    });
+    return results.length === 0 ? isSameRow(given, changed) : results.every((each) => isSameRow(each, changed));
+  }
+
+  #noteColumnsEqualToKey(record: ConnectRecord): void {
+    const key = record.key.value;
+    const row = key === null || isPlainObject(key) ? undefined : rowOf(record);
+    if (!isPlainObject(row)) return;
+    const names = this.#columnsEqualToKey.get(record.topic) ?? Object.keys(row);
+    this.#columnsEqualToKey.set(
+      record.topic,
+      names.filter((name) => equalsKey(row[name], key)),
+    );
+  }
+
+  /** The row with `other` in each column outside its key. */
+  #rowWithOtherColumns(record: ConnectRecord, other: unknown): Record<string, unknown> {
+    const [row, key] = [rowOf(record), record.key.value];
+    const keyNames = isPlainObject(key) ? Object.keys(key) : (this.#columnsEqualToKey.get(record.topic) ?? []);
+    const columns = isPlainObject(row) ? Object.entries(row) : [];
+    return Object.fromEntries(columns.map(([name, value]) => [name, keyNames.includes(name) ? value : other]));
   }
 
   #passesDeletion(given: ConnectRecord, changed: ConnectRecord): boolean {
@@ -90,7 +131,8 @@ export class UnchangedValueChecker {
     const event = eventOf(given);
     // It has another time, and can be part of a key change.
     const later = { ...given, timestampMs: 0, headers: [{ key: "__debezium.newkey", ...given.key }] };
-    const deletions = event ? [withValue(later, { ...event, op: "d", before: keyColumnsOf(given), after: null })] : [];
+    const before = this.#rowWithOtherColumns(given, null);
+    const deletions = event ? [withValue(later, { ...event, op: "d", before, after: null })] : [];
     if (!event || this.#topicsWithTombstones.has(given.topic)) deletions.push({ ...later, value: { value: null } });
     const results = deletions.map((each) => tryTransform(transform, each));
     // The transform unwrap remembers whether the last record was a deletion.
@@ -110,7 +152,7 @@ const risks = {
   kept: "their rows were gone when the source queried them. The transforms may not pass the deletions on, so copies can keep these rows without the values",
   nested: "after the transforms their placeholder is not a column. Copies store it instead of the value",
   moved:
-    "a transform takes the key or the topic from a column outside the key. If that column changes, copies can get outdated values",
+    "a transform may take the key or the topic from a column outside the key. If that column changes, copies can get outdated values",
   compacted:
     "compaction removes the earlier records with these values. A copy that is behind can keep outdated values, and a new one lacks them",
 } as const;
@@ -127,14 +169,9 @@ function rowOf(record: ConnectRecord): unknown {
   return event === undefined ? record.value.value : event.after;
 }
 
-/** The row with null outside its key. */
-function keyColumnsOf(record: ConnectRecord): Record<string, unknown> {
-  const [row, key] = [rowOf(record), record.key.value];
-  const columns = isPlainObject(row) ? Object.entries(row) : [];
-  return Object.fromEntries(
-    columns.map(([name, value]) => [name, isPlainObject(key) && Object.hasOwn(key, name) ? value : null]),
-  );
-}
+/** A converter may have written the key as text. */
+const equalsKey = (value: unknown, key: unknown): boolean =>
+  typeof value === "object" || typeof key === "object" ? isDeepStrictEqual(value, key) : String(value) === String(key);
 
 const withValue = (record: ConnectRecord, value: unknown): ConnectRecord => ({
   ...record,
