@@ -109,6 +109,11 @@ test("the Protobuf converter writes a null list or map as empty, and logs this o
   for (const note of ["a", "b"])
     assert.deepEqual(await through({ tags: null, sizes: null, note }), { tags: [], sizes: {}, note });
   assert.match(warnings.join("\n"), /^The field tags of nulls is null[^\n]*\nThe field sizes of nulls is null[^\n]*$/);
+  await converter.toBytes("deleted", {
+    schema: struct({ before: schema }),
+    value: { before: { ...kept, tags: null } },
+  });
+  assert.match(String(warnings.at(-1)), /^The field before\.tags of deleted is null/);
 });
 
 test("the registry converter replaces null with the field's default only if configured to", async () => {

@@ -28,7 +28,7 @@ interface WriteOptions {
   readonly replacesNull: boolean;
   /** The values have no schema of their own. */
   readonly isInferred: boolean;
-  /** Called once for each field whose null the format cannot keep. */
+  /** Called once with the path of each field whose null the format cannot keep. */
   readonly onLostNull: (field: string) => void;
 }
 
@@ -65,7 +65,8 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
         (schema.fields ?? []).map((field, index) => {
           const written = type.fields[index];
           if (written === undefined) throw new Error(`The schema has no field ${field.field}.`);
-          const write = registryValueWriter(field, written.type, options);
+          const onLostNull = (path: string): void => options.onLostNull(`${field.field}.${path}`);
+          const write = registryValueWriter(field, written.type, { ...options, onLostNull });
           const change =
             written.hasPresence === false ? reportingNull(write, () => options.onLostNull(field.field)) : write;
           const alias = options.isInferred && written.name !== field.field ? written.name : undefined;
