@@ -25,6 +25,8 @@ export interface TopologyContext {
   readonly hashedTopics?: Map<string, number | undefined>;
   readonly partitionSamples?: ReadonlyMap<string, PartitionSample>;
   readonly onFirstTypes?: FirstTypesListener | undefined;
+  /** Called when a table takes an unchanged large value from its previous row. */
+  readonly onUnchangedValue?: ((topic: string) => void) | undefined;
   /** See `PersistentQuery`. */
   readonly earlierSources?: readonly (readonly DataSource[])[] | undefined;
   readonly log: ProcessingLog;

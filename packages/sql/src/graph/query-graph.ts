@@ -8,12 +8,7 @@ import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import { buildTopologyOfStep } from "./build-graph.ts";
 import type { MaterializedStore, RowTable, SerializedKey } from "./flow.ts";
-import {
-  type FirstTypesListener,
-  type ProcessingLog,
-  processorNameGenerator,
-  type TopologyContext,
-} from "./graph-context.ts";
+import { type ProcessingLog, processorNameGenerator, type TopologyContext } from "./graph-context.ts";
 import { createKeyReader, createKeyWriter } from "./key-writer.ts";
 import { PartitionSample } from "./partition-samples.ts";
 import { buildResultTypesHeader } from "./result-types.ts";
@@ -46,7 +41,7 @@ export function buildQueryTopology(
   query: PersistentQuery,
   target: DataSource,
   log: ProcessingLog,
-  onFirstTypes?: FirstTypesListener,
+  listeners: Pick<TopologyContext, "onFirstTypes" | "onUnchangedValue"> = {},
 ): QueryTopology {
   const { plan, time, properties, starts, isKeeper, version } = query;
   const isOfFirstRelease = version === 1;
@@ -68,7 +63,7 @@ export function buildQueryTopology(
     firstOffsets,
     hashedTopics,
     partitionSamples,
-    onFirstTypes,
+    ...listeners,
     earlierSources: query.earlierSources,
     log,
     nameOf: processorNameGenerator(),

@@ -127,7 +127,7 @@ function rekeyedRows(
   source: DataSource,
   changeOf: ChangeOf,
   rowType: ValueType<Row>,
-  { builder, nameOf, log }: TopologyContext,
+  { builder, nameOf, log, onUnchangedValue }: TopologyContext,
 ): Stream<SerializedKey, Row> {
   const types = { key: serializedKeyType(source.window), value: rowValueType };
   const isStored = source.envelope !== undefined && source.kind === "TABLE";
@@ -137,7 +137,11 @@ function rekeyedRows(
     () => ({
       process(record, context) {
         const store = handle && context.store(handle);
-        const change = changeOf(record, context.origin, store && ((key) => store.get(key)?.value.slice(1)));
+        const change = changeOf(record, context.origin, (key) => {
+          const previous = store?.get(key)?.value.slice(1);
+          if (previous !== undefined) onUnchangedValue?.(source.topic);
+          return previous;
+        });
         const position = { partition: context.origin?.partition ?? context.partition, timestamp: record.timestamp };
         const headers = passedOn(record.headers);
         const emit = (key: SerializedKey, row: Row | null): void => {

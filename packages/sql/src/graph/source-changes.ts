@@ -25,6 +25,8 @@ import {
 const truncateHeader = "__samsa.truncate";
 /** Connect adds this header to a truncate record if its topic also has the rows of other tables. */
 const mergedHeader = "__samsa.merged";
+/** Marks a change event whose row was gone when its source queried the large values. */
+const supersededHeader = "__samsa.superseded";
 
 export const keylessRowWarning = "The record has no key, so it is not a row of the table.";
 
@@ -56,6 +58,13 @@ export interface PartitionAndTimestamp {
  */
 export function isRowDeletedByTruncate(row: PartitionAndTimestamp, truncate: PartitionAndTimestamp): boolean {
   return row.partition === truncate.partition || row.timestamp < truncate.timestamp;
+}
+
+/** A superseded row is reported too, because a join can copy its NULL into results that stay. */
+function missingValueReason(headers: readonly RecordHeader[]): string {
+  return headers.some(({ key }) => key === supersededHeader)
+    ? "the row was gone when the source queried this large value. A later record deletes the row, so only results until then lack it."
+    : "the change event omits this unchanged large value, and no earlier row has it.";
 }
 
 export class SourceChangeDecoder {
@@ -159,10 +168,7 @@ export class SourceChangeDecoder {
     const before = key === null || notes.unchanged.length === 0 ? undefined : previous?.(key);
     for (const index of notes.unchanged) {
       row[index] = before?.[index] ?? null;
-      if (row[index] === null)
-        this.#report(
-          `${this.#columns[index]?.name} is NULL: the change event omits this unchanged large value, and no earlier row has it.`,
-        );
+      if (row[index] === null) this.#report(`${this.#columns[index]?.name} is NULL: ${missingValueReason(headers)}`);
     }
     this.#reportLosses();
     return { key, row };

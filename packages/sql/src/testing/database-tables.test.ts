@@ -104,6 +104,23 @@ test("a CDC value that does not fit its column is NULL and reported, and the res
   );
 });
 
+test("a join keeps the NULL of a superseded row after its deletion, and reports why", async (context) => {
+  const service = open(context);
+  change(service, "c", 1, order(1, "9.00"));
+  await executeStatements(
+    service,
+    `${createTable} CREATE STREAM visits (id BIGINT) WITH (KAFKA_TOPIC = 'visits', FORMAT = 'JSON', PARTITIONS = 1);
+     CREATE STREAM joined AS SELECT v.id, note FROM visits v JOIN orders o ON v.id = o.id;`,
+  );
+  const value = json({ after: { id: 2, note: defaultUnavailablePlaceholder }, source: {}, op: "c" });
+  const headers = [{ key: "__samsa.superseded", value: "true" }];
+  service.write("orders", { key: json({ id: 2 }), value, headers, timestamp: 1 });
+  await executeStatements(service, "INSERT INTO visits (id) VALUES (2);");
+  change(service, "d", 2, null);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM joined;"), ["[2,null]"]);
+  assert.match(JSON.stringify(service.problems), /NOTE is NULL: the row was gone/);
+});
+
 test("SUM over a CDC table writes a DECIMAL with 38 digits, and a table over the result topic infers that type", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "1.00"));

@@ -12,6 +12,7 @@ import { topicsAccessedByQuery } from "../../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
+import { createCompactionCheck } from "./compacted-topics.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
 import { findChangesInSubjects, findChangesSinceRecords } from "./earlier-types.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
@@ -70,8 +71,13 @@ export class RunningQuery {
     this.target = target;
     this.#environment = environment;
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
-    this.graph = buildQueryTopology(query, target, this.problems.note, (source, meanings, position) => {
-      this.#reportChangedTypes(source, meanings, position).catch((error: unknown) => this.#warnOfUncheckedTypes(error));
+    this.graph = buildQueryTopology(query, target, this.problems.note, {
+      onFirstTypes: (source, meanings, position) => {
+        this.#reportChangedTypes(source, meanings, position).catch((error: unknown) =>
+          this.#warnOfUncheckedTypes(error),
+        );
+      },
+      onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
     });
     this.#work = before.then(() => this.#start());
   }
