@@ -55,6 +55,8 @@ export interface RecordAppenderOptions {
 interface NextRecords extends TopicReadResult {
   /** The rows of the other records, which needed no decoding. */
   readonly scanned?: ParquetFileWriter;
+  /** See `CompactionLossCheckInput`. */
+  readonly unfilled?: readonly DecodedRecord[];
   /** The table's properties that must be committed with the records. */
   readonly properties?: Readonly<Record<string, string>>;
 }
@@ -107,6 +109,7 @@ export class RecordAppender {
     const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
     const compaction = await compactionLossProperties(metadata, {
       ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, readStartMs, nowMs: clock.nowMs() },
+      unfilled: read.unfilled ?? [],
       deleteRetentionMs: async () => Number(await reader.config("delete.retention.ms")),
       brokerCount: () => reader.brokerCount(),
     });
@@ -187,7 +190,8 @@ export class RecordAppender {
           { reader, decoder, progress },
           clock.nowMs(),
         );
-        return { ...all, ...read, records, properties: { ...keyed.properties, ...current.properties, ...forgotten } };
+        const properties = { ...keyed.properties, ...current.properties, ...forgotten };
+        return { ...all, ...read, records, unfilled: current.records, properties };
       }
       this.#rowsMax = Math.ceil(all.records.length / 4);
     }

@@ -142,6 +142,28 @@ for (const [deleteRetentionMs, warns] of [
     assert.equal(compactionWarning.test((await writeTable(topic)).warnings.join()), warns);
   });
 
+test("an Iceberg table warns of outdated large values if compaction removes their change during its first read", async () => {
+  const topic = "outdated";
+  await admin.topics.create([{ name: topic, partitions: 40 }]);
+  const large = "x".repeat(900_000);
+  for (const [key, text] of [
+    ["a", large],
+    ["a", "new"],
+    ["a", "__debezium_unavailable_value"],
+  ] as const)
+    await producer.send(topic, { partition: 0, key, value: JSON.stringify({ text }) });
+  const fillers = Array.from({ length: 39 }, (_, index) => ({ partition: index + 1, key: "filler", value: "{}" }));
+  await Promise.all(fillers.map((filler) => producer.send(topic, filler)));
+  await writeTable(topic, { versions: new InterruptedVersions(warehouse, topic) });
+  await compact(topic, 1);
+  const set = { "delete.retention.ms": "3600000", "cleanup.policy": "delete" };
+  await admin.configs.alter([{ type: "topic", name: topic, set }]);
+  const { warnings } = await writeTable(topic);
+  assert((await readTableRows(warehouse, topic)).some(({ kafka_key, text }) => kafka_key === "a" && text === large));
+  assert.match(warnings.join(), /outdated large values/);
+  assert.doesNotMatch((await writeTable(topic, { rebuild: true })).warnings.join(), /outdated large values/);
+});
+
 test("an Iceberg table stores the CRC of a partition's last batch if the next deletion waits for another partition", async () => {
   const topic = "waiting";
   await admin.topics.create([{ name: topic, partitions: 40 }]);
