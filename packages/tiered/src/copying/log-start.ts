@@ -1,5 +1,6 @@
 /** Where a tiered log has to start: after the segments that retention removes, and after those that are deleted. */
-import type { SegmentDescription } from "@samsa/log";
+import type { PartitionLog, SegmentDescription } from "@samsa/log";
+import { type RemoteLog, sharedPart } from "../metadata/remote-log.ts";
 import { remoteSegmentState } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 
@@ -28,6 +29,11 @@ export function endOffsetOfExpiredSegments(
   return expired;
 }
 
+interface LogWithCopies {
+  readonly log: Pick<PartitionLog, "logStartOffset" | "localStartOffset" | "logEndOffset" | "leaderEpochs">;
+  readonly remote: RemoteLog;
+}
+
 /**
  * Returns the offset below which the records were deleted. It is above the log start offset if this replica has missed
  * a deletion, because it was away or has crashed.
@@ -35,12 +41,22 @@ export function endOffsetOfExpiredSegments(
  * Segments that are unreadable for another reason, such as a lost file of leader epochs or lost records in
  * `__remote_log_metadata`, do not count: a higher start would hide the damage, and delete their objects.
  */
-export function firstRetainedRemoteOffset({ log, remote }: RemotePartition): number {
+export function firstRetainedRemoteOffset({ log, remote }: LogWithCopies): number {
   const readableFrom = remote.startBefore(log.localStartOffset, log);
   if (readableFrom <= log.logStartOffset) return log.logStartOffset;
   const { deletedUpTo } = remote;
   let firstKnown = log.leaderEpochs[0]?.startOffset ?? log.logEndOffset;
   for (const { state, startOffset, endOffset } of remote.all)
     if (state === remoteSegmentState.copied && endOffset >= deletedUpTo) firstKnown = Math.min(firstKnown, startOffset);
-  return Math.min(readableFrom, Math.max(deletedUpTo, firstKnown));
+  const start = Math.min(readableFrom, Math.max(deletedUpTo, firstKnown));
+  // Copies that are newer than the deletion were not deleted by it.
+  const again = [...remote.copiedAgain].filter(
+    ({ startOffset, endOffset }) => startOffset < start && endOffset >= log.logStartOffset,
+  );
+  const lacksEpochs = again.some(
+    (copy) => (sharedPart(copy, log.leaderEpochs)?.endOffset ?? -1) < Math.min(copy.endOffset, start - 1),
+  );
+  // A deletion explains no gap above its end.
+  const isDamaged = lacksEpochs || (again.length > 0 && readableFrom > start);
+  return isDamaged ? log.logStartOffset : start;
 }

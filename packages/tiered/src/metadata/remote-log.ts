@@ -33,6 +33,7 @@ export class RemoteLog {
   readonly #segments = new Map<string, RemoteSegment>();
   #readable: Readable | undefined;
   #deletedUpTo = 0;
+  readonly #copiedAgain = new Set<RemoteSegment>();
   #fence = "";
 
   /**
@@ -46,6 +47,11 @@ export class RemoteLog {
   /** The highest end (exclusive) of a complete copy whose deletion has begun. */
   get deletedUpTo(): number {
     return this.#deletedUpTo;
+  }
+
+  /** The complete copies of offsets that were deleted from the store before, when remote storage was disabled. */
+  get copiedAgain(): ReadonlySet<RemoteSegment> {
+    return this.#copiedAgain;
   }
 
   /** Segments in any state but deleted, in the order in which their copies began. */
@@ -96,6 +102,7 @@ export class RemoteLog {
 
   /** A new copy nearly always follows the others, so they need not be sorted again. */
   #addReadable(segment: RemoteSegment): void {
+    if (segment.startOffset < this.#deletedUpTo) this.#copiedAgain.add(segment);
     if (this.#readable === undefined) return;
     const { epochs, segments } = this.#readable;
     const shared = sharedPart(segment, epochs);
@@ -105,7 +112,9 @@ export class RemoteLog {
   }
 
   /** A deleted copy is nearly always below the start of the log, so it was not readable. */
-  #removeReadable({ endOffset }: RemoteSegment): void {
+  #removeReadable(segment: RemoteSegment): void {
+    const { endOffset } = segment;
+    this.#copiedAgain.delete(segment);
     this.#deletedUpTo = Math.max(this.#deletedUpTo, endOffset + 1);
     const first = this.#readable?.segments[0];
     if (first !== undefined && endOffset >= first.startOffset) this.#readable = undefined;

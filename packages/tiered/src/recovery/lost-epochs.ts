@@ -34,8 +34,10 @@ export function restoredLeaderEpochs(remote: RemoteLog, log: LocalLog): SegmentE
   const local = epochsFrom(log.leaderEpochs, to);
   if (isNewer || local.some(({ epoch }) => epoch < lastEpoch)) return undefined;
   const leaderEpochs = [...copied, ...local.filter(({ epoch }) => epoch > lastEpoch)];
+  // If the log's own copies may all be deleted, none is left to contradict one of dropped records.
+  const lastCompared = remote.deletedUpTo >= to ? Number.POSITIVE_INFINITY : to - 1;
   const agree = copies.every(
-    (copy) => (sharedPart(copy, leaderEpochs)?.endOffset ?? -1) >= Math.min(copy.endOffset, to - 1),
+    (copy) => (sharedPart(copy, leaderEpochs)?.endOffset ?? -1) >= Math.min(copy.endOffset, lastCompared),
   );
   return agree && remote.startBefore(to, { leaderEpochs }) <= from ? leaderEpochs : undefined;
 }

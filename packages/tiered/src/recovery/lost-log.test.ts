@@ -1,6 +1,7 @@
 /** A log whose files are lost continues after its remote segments, and one whose epochs are lost gets theirs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { firstRetainedRemoteOffset } from "../copying/log-start.ts";
 import { RemoteLog } from "../metadata/remote-log.ts";
 import { remoteSegmentState } from "../metadata/remote-segment.ts";
 import { restoredLeaderEpochs } from "./lost-epochs.ts";
@@ -22,6 +23,14 @@ function remoteLogOf(copies: readonly Copy[], state: number = remoteSegmentState
     });
   }
   return remote;
+}
+
+function change(remote: RemoteLog, index: number, state: number): void {
+  const message = {
+    remoteLogSegmentId: { topicIdPartition: { name: "t", id: "t", partition: 0 }, id: String(index) },
+    ...{ brokerId: 1, eventTimestampMs: 1, customMetadata: null, remoteLogSegmentState: state },
+  };
+  remote.replay({ type: "update", fence: undefined, message });
 }
 
 test("a partition whose local log is lost continues after its last remote segment, with all leader epochs", () => {
@@ -104,14 +113,46 @@ test("leader epochs are not restored from remote segments that have a gap or con
 test("restored leader epochs begin at the first remote segment that is left after a deletion", () => {
   const startAfterDeletion = (copies: readonly Copy[]): number | undefined => {
     const remote = remoteLogOf(copies);
-    const message = {
-      remoteLogSegmentId: { topicIdPartition: { name: "t", id: "t", partition: 0 }, id: "0" },
-      ...{ brokerId: 1, eventTimestampMs: 1, customMetadata: null, remoteLogSegmentState: remoteSegmentState.deleting },
-    };
-    remote.replay({ type: "update", fence: undefined, message });
+    change(remote, 0, remoteSegmentState.deleting);
     return restoredLeaderEpochs(remote, { logStartOffset: 0, localStartOffset: 30, leaderEpochs: [] })?.[0]
       ?.startOffset;
   };
   assert.equal(startAfterDeletion(agreeing), 10);
   assert.equal(startAfterDeletion([...agreeing, [0, 9, { 0: 0 }]]), 0);
+});
+
+test("leader epochs are not restored from a dropped copy that has outlasted the deletion of the log's own", () => {
+  const remote = remoteLogOf([
+    [0, 29, { 0: 0 }],
+    [10, 39, { 1: 10 }],
+  ]);
+  change(remote, 0, remoteSegmentState.deleting);
+  const leaderEpochs = [
+    { epoch: 0, startOffset: 0 },
+    { epoch: 2, startOffset: 30 },
+  ];
+  const log = { logStartOffset: 0, localStartOffset: 30, logEndOffset: 30, leaderEpochs };
+  assert.equal(restoredLeaderEpochs(remote, log), undefined);
+  assert.equal(firstRetainedRemoteOffset({ remote, log }), 30);
+});
+
+test("the start of a log with lost leader epochs stays below segments that were copied again after a deletion", () => {
+  const copies: Copy[] = [[0, 9, { 0: 0 }], ...agreeing, [25, 29, { 5: 25 }]];
+  const remote = remoteLogOf(copies, remoteSegmentState.copying);
+  change(remote, 0, remoteSegmentState.copied);
+  change(remote, 0, remoteSegmentState.deleting);
+  for (const index of [1, 2, 3]) change(remote, index, remoteSegmentState.copied);
+  const log = { logStartOffset: 0, localStartOffset: 30, logEndOffset: 30, leaderEpochs: [] };
+  assert.equal(restoredLeaderEpochs(remote, log), undefined);
+  for (const leaderEpochs of [
+    [],
+    [{ epoch: 0, startOffset: 0 }],
+    [
+      { epoch: 2, startOffset: 10 },
+      { epoch: 4, startOffset: 20 },
+    ],
+  ])
+    assert.equal(firstRetainedRemoteOffset({ remote, log: { ...log, leaderEpochs } }), 0);
+  change(remote, 1, remoteSegmentState.deleting);
+  assert.equal(firstRetainedRemoteOffset({ remote, log }), 10);
 });
