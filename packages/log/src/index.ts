@@ -21,6 +21,7 @@ export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log
 export { type PartitionLog, remoteStorageRetentionHolder } from "./partition-log.ts";
 export type * from "./partition-log-api.ts";
 export { emptyReadResult, refusedAppendResult } from "./partition-log-api.ts";
+export { advanceProducerSnapshot } from "./producers/advance-snapshot.ts";
 export { encodeOpenTransactionsSnapshot, openTransactionsInSnapshot } from "./producers/open-transactions.ts";
 export type { ClosedSegment } from "./segments/closed-segment.ts";
 export type { LogDirectory } from "./store/log-directory.ts";

@@ -40,7 +40,12 @@ import { PartitionLogReader } from "./reading/partition-reads.ts";
 import { findTimestampInBatch, type TimestampedOffset } from "./reading/timestamp-search.ts";
 import { LogStartOffsetUpdater } from "./retention/log-start.ts";
 import { SegmentRemover } from "./retention/segment-removal.ts";
-import { restartLogAfterRemoteSegments, truncateFullyAndStartAt, truncateLogTo } from "./retention/truncation.ts";
+import {
+  lowerHolds,
+  restartLogAfterRemoteSegments,
+  truncateFullyAndStartAt,
+  truncateLogTo,
+} from "./retention/truncation.ts";
 import { type ClosedSegment, openClosedSegment } from "./segments/closed-segment.ts";
 import { describeSegments } from "./segments/describe-segments.ts";
 import { LogFlusher, syncCachedFile } from "./segments/flusher.ts";
@@ -376,9 +381,14 @@ export class PartitionLog {
     return this.#flusher.unflushedOffsets > 0 && nowMs - this.#flusher.lastFlushMs >= this.#state.config.flushMs;
   }
 
-  /** Truncates the log to the batches that end below `offset`. Pending appends fail. Rejects with `FileSystemError`. */
-  truncateTo(offset: number): Promise<void> {
-    return this.#truncate(() => truncateLogTo(this.#state, this.#removal, offset));
+  /**
+   * Truncates the log to the batches that end below `offset`. Pending appends fail. `producerSnapshot` is for an offset
+   * below the files of a tiered log. Rejects with `FileSystemError`.
+   */
+  truncateTo(offset: number, producerSnapshot?: Buffer): Promise<void> {
+    // Retention that runs first must not delete the files with this offset.
+    lowerHolds(this.#state, offset);
+    return this.#truncate(() => truncateLogTo(this.#state, this.#removal, offset, producerSnapshot));
   }
 
   /** Deletes all records; the next append starts at `offset`. Rejects with `FileSystemError`. */

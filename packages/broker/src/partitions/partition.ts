@@ -78,6 +78,8 @@ export interface RemoteLogAccess {
     partition: HostedPartition,
     record: OffsetAndEpoch,
   ): Promise<Omit<LocalLogStartState, "logStartOffset">>;
+  /** Returns the producer snapshot at a remote offset; undefined if a copy is damaged. Rejects like `beginningBehind`. */
+  producersAt(partition: HostedPartition, offset: number): Promise<Buffer | undefined>;
 }
 
 /** The copied segments of a partition. */

@@ -97,14 +97,21 @@ export class LostLogRecovery {
     const remote = await remoteLogOf(identity);
     const behind = recoveredLogStart(remote);
     if (behind === undefined || behind.offset < log.logEndOffset) return true;
-    const { offset, logStartOffset } = behind;
+    const { offset } = behind;
+    // The first copies may still have deleted records.
+    const logStartOffset = Math.max(behind.logStartOffset, log.logStartOffset);
     const isLost = offset > log.logEndOffset;
     // A segment is copied after its transactions have ended, so the markers of open ones are lost.
     if (!isLost && log.activeProducers.every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0)) return true;
     const last = remote.at(offset - 1, behind);
     const open = last && (await reader.openTransactions(identity, last));
     const change = partition.follow(leaderEpoch, async () => {
-      if (isLost) await log.startBehindRemote({ ...behind, ...(open && { producerSnapshot: open.producerSnapshot }) });
+      if (isLost)
+        await log.startBehindRemote({
+          ...behind,
+          logStartOffset,
+          ...(open && { producerSnapshot: open.producerSnapshot }),
+        });
       return this.#endTransactions(log, leaderEpoch, open);
     });
     if (change === undefined) return false;

@@ -200,6 +200,13 @@ export class RemoteStorage implements RemoteLogAccess {
     return this.#reader.stateBehind(identity, segment);
   }
 
+  async producersAt(partition: HostedPartition, offset: number): Promise<Buffer | undefined> {
+    const identity = toTieredPartition(partition);
+    const remote = await this.#whenLoaded(identity);
+    if (remote === undefined) throw new Error("the segments in remote storage are not known yet");
+    return this.#reader.producersAt({ ...identity, remote, log: partition.log }, offset);
+  }
+
   read(partition: HostedPartition, request: ReadRequest, arrived: () => void): RemoteReadResult {
     // After a restart, the high watermark may be in the remote part. The reader waits for it, not for the store.
     if (request.offset >= request.upTo) return emptyReadResult(errorCode.NONE);

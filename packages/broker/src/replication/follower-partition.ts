@@ -103,7 +103,7 @@ export class FollowerPartition {
       this.#takeTime(() => this.#continueBehindRemote("earliestLocal"));
     else if (error !== errorCode.NONE) this.#pause(error);
     else if (divergingEpoch.epoch >= 0 || divergingEpoch.endOffset >= 0)
-      this.#takeTime(() => this.#change((log) => log.truncateTo(truncationOffset(log, divergingEpoch))));
+      this.#takeTime(() => this.#truncateTo(truncationOffset(this.partition.log, divergingEpoch)));
     else await this.#takeRecords(data, frame).catch((problem: unknown) => this.#failed(problem));
   }
 
@@ -179,16 +179,25 @@ export class FollowerPartition {
    */
   async #truncateOrReset(): Promise<void> {
     const { startOffset, endOffset } = await this.#options.leaderLog(this).offsets();
-    await this.#change(async (log) => {
-      if (endOffset < log.logEndOffset) {
-        this.#options.logger.warn("Truncating the log, because the leader's log ends earlier", {
-          partition: log.name,
-          leaderEnd: endOffset,
-          ourEnd: log.logEndOffset,
-        });
-        await log.truncateTo(endOffset);
-      } else if (startOffset > log.logEndOffset) await log.truncateFullyAndStartAt(startOffset);
-    });
+    const { log } = this.partition;
+    if (endOffset < log.logEndOffset) {
+      this.#options.logger.warn("Truncating the log, because the leader's log ends earlier", {
+        partition: log.name,
+        leaderEnd: endOffset,
+        ourEnd: log.logEndOffset,
+      });
+      await this.#truncateTo(endOffset);
+    } else if (startOffset > log.logEndOffset) await this.#change((own) => own.truncateFullyAndStartAt(startOffset));
+  }
+
+  /** Below the files of a tiered log, only its copies show the producers and their open transactions. */
+  async #truncateTo(offset: number): Promise<void> {
+    const { log } = this.partition;
+    const isRemote = offset > log.logStartOffset && offset < log.localStartOffset;
+    const producerSnapshot = isRemote
+      ? await this.#options.remoteRecords?.producersAt(this.partition, offset)
+      : undefined;
+    await this.#change((own) => own.truncateTo(offset, producerSnapshot));
   }
 
   /**

@@ -17,7 +17,12 @@ import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { SegmentRemover } from "./segment-removal.ts";
 
 /** Rejects with `FileSystemError`. */
-export async function truncateLogTo(state: PartitionLogState, removal: SegmentRemover, offset: number): Promise<void> {
+export async function truncateLogTo(
+  state: PartitionLogState,
+  removal: SegmentRemover,
+  offset: number,
+  producerSnapshot: Buffer | undefined,
+): Promise<void> {
   if (offset >= state.logEndOffset) {
     // A leader may have recorded the start of its epoch without having appended.
     if (state.epochs.truncateFromEnd(state.logEndOffset)) state.epochsChanged();
@@ -26,7 +31,8 @@ export async function truncateLogTo(state: PartitionLogState, removal: SegmentRe
   if (offset < state.segments.first.baseOffset) {
     if (state.isTiered && offset >= state.logStartOffset) {
       const leaderEpochs = state.epochs.entries.filter(({ startOffset }) => startOffset < offset);
-      await restartAt(state, removal, { offset, logStartOffset: state.logStartOffset, leaderEpochs });
+      const beginning = { offset, logStartOffset: state.logStartOffset, leaderEpochs };
+      await restartAt(state, removal, { ...beginning, ...(producerSnapshot && { producerSnapshot }) });
     } else await truncateFullyAndStartAt(state, removal, offset);
     return;
   }
@@ -141,11 +147,15 @@ async function startTruncation(state: PartitionLogState, offset: number): Promis
   forgetReads(state);
   state.cutAt = Math.min(state.cutAt, offset);
   // Records that replace the removed ones are not released yet.
-  for (const [holder, held] of state.holds) if (held > offset) state.holds.set(holder, offset);
+  lowerHolds(state, offset);
   state.tail.truncateTo(offset);
   if (offset >= state.recoveryPoint) return;
   state.recoveryPoint = offset;
   await state.context.checkpointRecoveryPoints();
+}
+
+export function lowerHolds({ holds }: PartitionLogState, offset: number): void {
+  for (const [holder, held] of holds) if (held > offset) holds.set(holder, offset);
 }
 
 /**

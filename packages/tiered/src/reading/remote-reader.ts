@@ -14,6 +14,7 @@ import {
 } from "@samsa/env";
 import {
   type AbortedTransaction,
+  advanceProducerSnapshot,
   emptyReadResult,
   encodeOpenTransactionsSnapshot,
   type LocalLogStartState,
@@ -29,7 +30,7 @@ import { type RemoteSegment, recoveredSegmentBrokerId } from "../metadata/remote
 import type { TransactionsOpenAtSegmentEnd } from "../recovery/lost-log.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 import { RecentRemoteReads } from "./recent-reads.ts";
-import { collectCachedBatches, retryUntilCacheLoaded } from "./segment-batches.ts";
+import { collectCachedBatches, readBatches, retryUntilCacheLoaded } from "./segment-batches.ts";
 import {
   PendingCacheLoad,
   RemoteSegmentReader,
@@ -143,11 +144,33 @@ export class RemoteReader {
         unknown: unknown.map(({ transactionFirstOffset }) => transactionFirstOffset),
       };
     } catch (error) {
-      if (!(error instanceof UnreadableObjectError)) throw error;
-      const sentence = `The open transactions of ${nameOf(partition)} are unknown, so aborted records may be read as committed`;
-      this.#logger.error(`${sentence}: ${error.message}`);
-      return undefined;
+      return this.#reportUnknownTransactions(partition, error);
     }
+  }
+
+  /** Returns the producer snapshot at an offset below the log's files. Fails like `openTransactions`. */
+  async producersAt(partition: RemotePartition, offset: number): Promise<Buffer | undefined> {
+    const { log, remote } = partition;
+    const segments = remote.readable(log);
+    // The snapshot of a copy that the log shares only in part includes dropped records.
+    const last = segments.findLast(
+      ({ id, endOffset }) => endOffset < offset && endOffset === remote.get(id)?.endOffset,
+    );
+    const stored = segments.map((segment) => new RemoteSegmentReader(this.#options, partition, segment));
+    try {
+      const state = last && (await this.stateBehind(partition, last));
+      return await advanceProducerSnapshot(state?.producerSnapshot, readBatches(stored, state?.offset ?? 0, offset));
+    } catch (error) {
+      return this.#reportUnknownTransactions(partition, error);
+    }
+  }
+
+  /** Rethrows an error that a retry may heal. */
+  #reportUnknownTransactions(partition: TieredPartition, error: unknown): undefined {
+    if (!(error instanceof UnreadableObjectError)) throw error;
+    const sentence = `The open transactions of ${nameOf(partition)} are unknown, so aborted records may be read as committed`;
+    this.#logger.error(`${sentence}: ${error.message}`);
+    return undefined;
   }
 
   #load(

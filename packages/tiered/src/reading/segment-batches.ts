@@ -12,6 +12,7 @@ import {
 
 /** The smallest batch of any message format, with the fields that are read here. */
 const headerBytesMin = 27;
+const pieceBytesMax = 1024 * 1024;
 
 export async function retryUntilCacheLoaded<T>(attempt: () => T | PendingCacheLoad): Promise<T> {
   for (;;) {
@@ -79,6 +80,25 @@ export function collectCachedBatches(
 
   function cut(cutShort: "size" | "segment"): Batches {
     return { parts, sizeInBytes, cutShort, endOffset, position };
+  }
+}
+
+/** Yields the whole batches in [from, upTo) of segments that are sorted by offset and may overlap. */
+export async function* readBatches(
+  segments: readonly RemoteSegmentReader[],
+  from: number,
+  upTo: number,
+): AsyncGenerator<Buffer> {
+  let offset = from;
+  for (const stored of segments) {
+    while (stored.segment.startOffset < upTo && offset < upTo && offset <= stored.segment.endOffset) {
+      const head = await retryUntilCacheLoaded(() => stored.head());
+      const request = { offset, upTo, bytesMax: pieceBytesMax, minOneBatch: true };
+      const { parts, endOffset } = await retryUntilCacheLoaded(() => collectCachedBatches(stored, head, request));
+      if (parts.length === 0) break;
+      yield* parts;
+      offset = endOffset;
+    }
   }
 }
 
