@@ -16,7 +16,7 @@ const settings = {
   "remote.log.manager.task.interval.ms": "500",
   "log.retention.check.interval.ms": "500",
   "log.cleaner.backoff.ms": "500",
-  "log.cleaner.dedupe.buffer.size": "1048576",
+  "log.cleaner.dedupe.buffer.size": "2097152",
   "transaction.state.log.num.partitions": "1",
   "transaction.state.log.replication.factor": "2",
   "transaction.state.log.min.isr": "1",
