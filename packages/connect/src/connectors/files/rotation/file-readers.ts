@@ -13,6 +13,7 @@ import { FileReader, type FileReaderOptions } from "../file-reader.ts";
 import { FileChanged, fileStartPosition } from "../followed-file.ts";
 import { isCompressedAsRead } from "./file-contents.ts";
 import { findRenamedFile, findRotatedFiles, isFreshCopy, type RotatedFileMatch } from "./find-moves.ts";
+import { skippedTargetWarnings } from "./link-targets.ts";
 import {
   duplicateCopyWarning,
   duplicateLinesWarning,
@@ -215,6 +216,17 @@ export class RotatingFileReaders {
     for (const reading of this.#readings.values()) {
       if (reading.isUnused) continue;
       const file = files.get(reading.filename);
+      // The task has stopped after it had stored this file's offset under the name of a link to it.
+      const isLinked = reading.isRotated && reading.id !== undefined && files.get(reading.origin)?.id === reading.id;
+      if (
+        isLinked &&
+        this.#readings.get(reading.origin)?.id === reading.id &&
+        file?.id === reading.id &&
+        !reading.wasSeen
+      ) {
+        this.#add(reading.filename, undefined);
+        continue;
+      }
       // A missing file can return under another name. Without a creation time, only an open file keeps its id.
       const returned = byId.get(reading.id);
       const holder = returned && this.#readings.get(returned.filename);
@@ -264,6 +276,8 @@ export class RotatingFileReaders {
     const found = new Set(moves.map(({ reading }) => reading));
     const lost = displaced.filter((reading) => !found.has(reading));
     const foreign = lost.length === 0 ? [] : await this.#filesOfOtherTasks();
+    const folder = { pattern: this.#pattern, files: this.#context.files, readings: this.#all };
+    for (const text of await skippedTargetWarnings(lost, files, folder)) this.#status.addDifference(text);
     for (const reading of lost) await this.#lose(reading, files, foreign);
     for (const filename of oldNames) this.#readings.delete(filename);
     const moved: FileReader[] = [];
@@ -299,6 +313,8 @@ export class RotatingFileReaders {
     for (const file of files.values()) {
       const { filename, modifiedMs } = file;
       if (filename === origin || modifiedMs < rotated.modifiedMs) continue;
+      // The original name can be a link to this file.
+      if (file.id !== undefined && file.id === files.get(origin)?.id) continue;
       const hasSuffix = stripRotationSuffix(filename) === origin;
       if (!hasSuffix && (!isRotatedFileName(filename, origin) || this.#pattern.includes(filename))) continue;
       if (

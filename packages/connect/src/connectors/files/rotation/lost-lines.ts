@@ -42,7 +42,7 @@ export function lostLinesWarning(
     files.has(filename) || names.some((name) => isRelated(name) && possibleOriginalNames(name).includes(filename));
   if (reading.id === undefined && (reading.wasSeen || !(isCurrentLog || hasTrace()))) return undefined;
   if (!reading.wasSeen)
-    return `${filename} ${event} while the connector was stopped. If it had lines after byte ${position}, they are not read. ${advice}`;
+    return `${filename} ${event} while the connector was stopped. If it had lines after byte ${position}, they are not read. Files that had this name in between may be unread too. ${advice}`;
   const isTruncated = files.get(filename)?.id === reading.id;
   if (!isTruncated && reading.isLog && (files.has(filename) || reading.unchangedMs < expiredLogMsMin))
     return `${filename} ${event} while it was not open, because the task has too many files. If it had lines after byte ${position}, they are not read. ${advice}`;

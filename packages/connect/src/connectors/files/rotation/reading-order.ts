@@ -17,11 +17,15 @@ export function inReadingOrder(readings: readonly FileReader[], files: ReadonlyM
       logs.has(name) || (filename.startsWith(name) && (name.endsWith(".log") || files.has(name)));
     return possibleOriginalNames(filename).some(isOriginal);
   };
+  const byId = Map.groupBy(files.values(), ({ id }) => id);
   const keyed = readings.map((reading) => {
     const { filename, isRotated, isMissing } = reading;
     const ageMs = isRotated || hasRotatedName(filename) ? files.get(filename)?.modifiedMs : Number.MAX_SAFE_INTEGER;
+    // A link such as current.log takes the place of a target with a later name.
+    const aliases = reading.id === undefined ? [] : (byId.get(reading.id) ?? []);
+    const lastName = aliases.reduce((last, each) => (each.filename > last ? each.filename : last), filename);
     // app.10.log follows app.9.log.
-    const name = filename.replace(/\d+(?=\.log(?:\.\d+)?$)|(?<=\.)\d+(?=\.jsonl$|$)/g, (digits) =>
+    const name = lastName.replace(/\d+(?=\.log(?:\.\d+)?$)|(?<=\.)\d+(?=\.jsonl$|$)/g, (digits) =>
       digits.padStart(20, "0"),
     );
     return { reading, ageMs: isMissing ? 0 : (ageMs ?? 0), name };

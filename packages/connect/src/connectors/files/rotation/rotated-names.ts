@@ -43,6 +43,9 @@ export function isCompressedFileName(filename: string, original: string): boolea
   return plain !== filename && isRotatedFileName(plain, original);
 }
 
+/** Returns `app.log` for winston's `app1.log`. */
+export const stripCounter = (filename: string): string => filename.replace(/(?<=[a-z])\d+(?=\.log$)/i, "");
+
 /** Returns the names that a file may have had before it was rotated or compressed, the longest first. */
 export function possibleOriginalNames(filename: string): string[] {
   const plain = stripCompressionSuffix(filename);
@@ -50,6 +53,6 @@ export function possibleOriginalNames(filename: string): string[] {
   for (const { index, 1: extension = "" } of [...plain.matchAll(/[._-](?=\d[\d._T-]*?(\.[a-z]+)?$)/gi)].reverse())
     names.push(plain.slice(0, index) + extension);
   // winston compresses app.log to app1.log.gz.
-  if (plain !== filename) names.push(plain.replace(/(?<=[a-z])\d+(?=\.log$)/i, ""));
+  if (plain !== filename) names.push(stripCounter(plain));
   return [...new Set(names)].filter((name) => name !== filename);
 }

@@ -173,3 +173,16 @@ test("the file source reports an unread app.log.1 whose writer never pauses", as
   }
   assert.deepEqual(folder.problem.match(/app\.log\.1/g), ["app.log.1"]);
 });
+
+test("the file source reports winston's unread app1.log if the file before it has expired", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  folder.write("app7.log", "another program's\n");
+  await idle(folder);
+  folder.write("app7.log", "another program's\n");
+  folder.write("app1.log", "two\n");
+  folder.replace("app.log", "three\n");
+  await idle(folder);
+  assert.deepEqual(folder.problem.match(/app\d\.log/g), ["app1.log"]);
+});

@@ -15,6 +15,7 @@ import {
   hasSameNamingScheme,
   possibleOriginalNames,
   stripCompressionSuffix,
+  stripCounter,
   stripRotationSuffix,
 } from "./rotated-names.ts";
 
@@ -120,7 +121,9 @@ export class UnreadRotationCheck {
       const source = file.plain === file.filename ? undefined : file.family.find((each) => hasTimeOf(file, each));
       if (source !== undefined) findings.lost.delete(source);
       if (size === 0 || modifiedMs <= this.#checkedMs || this.#checked.get(origin)?.includes(key)) continue;
-      const verdict = (await poll.isFreshCopy(file)) ? "later" : await this.#judge(file, findings);
+      // The poll has found this file under its original name, which is a link or was just rotated.
+      const isCurrent = file.id !== undefined && file.id === poll.files.get(origin)?.id;
+      const verdict = isCurrent || (await poll.isFreshCopy(file)) ? "later" : await this.#judge(file, findings);
       if (verdict === "later" || (verdict === "unread" && (await poll.tryToRead(file, origin)))) {
         untilMs = Math.min(untilMs, modifiedMs - 1);
         continue;
@@ -199,7 +202,9 @@ export class UnreadRotationCheck {
   /** Returns undefined unless the file looks like a rotation of one of the task's names. */
   #originOf(name: string, names: ReadonlySet<string>): string | undefined {
     const { pattern, readings, isOwn, offsetOf } = this.#options;
-    const possible = possibleOriginalNames(name).filter((each) => pattern.includes(each));
+    const possible = [...possibleOriginalNames(name), stripCounter(name)].filter(
+      (each) => each !== name && pattern.includes(each),
+    );
     const followed = possible.find((each) => readings.has(each));
     if (followed !== undefined) return readings.get(followed)?.origin;
     const known = possible.find((filename) => names.has(filename) || offsetOf({ filename }) !== undefined);

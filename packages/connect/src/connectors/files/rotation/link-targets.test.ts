@@ -1,0 +1,60 @@
+/** The file source on a symbolic link that a logger points at its current file. */
+import assert from "node:assert/strict";
+import fs from "node:fs";
+import { test } from "node:test";
+import { Folder } from "../../../testing/source-folder.ts";
+
+function beginFile(folder: Folder, link: string, target: string): void {
+  folder.write(target, `${target}\n`);
+  fs.rmSync(folder.pathOf(link), { force: true });
+  fs.symlinkSync(target, folder.pathOf(link));
+}
+
+test("the file source reports only the file in between if a link changes twice", async () => {
+  for (const event of ["none", "stop", "compression"]) {
+    await using folder = new Folder("current.log");
+    folder.write("app.0.log", "old\n");
+    for (const target of ["app.1.log", "app.2.log"]) {
+      beginFile(folder, "current.log", target);
+      await folder.poll();
+    }
+    assert.equal(folder.problem, "");
+    if (event === "stop") await folder.stop();
+    folder.write("other.3.log", "other\n");
+    for (const target of ["app.3.log", "app.4.log"]) beginFile(folder, "current.log", target);
+    if (event === "compression")
+      for (const name of ["app.2.log", "app.3.log"]) folder.compress(name, { keepsTime: false });
+    await folder.pause();
+    assert.deepEqual(folder.values, ["app.1.log", "app.2.log", "app.4.log"]);
+    assert.deepEqual(folder.problem.match(/\w+\.\d\.log/g), ["app.3.log"]);
+  }
+});
+
+test("the file source reads each line once if a link's targets are named like its rotations", async () => {
+  for (const form of ["app-2026010#.log", "app.log.#"]) {
+    for (const isBrieflyMissing of [false, true]) {
+      await using folder = new Folder("app.log");
+      const lines: string[] = [];
+      for (let batchesMax = 0; batchesMax < 6; batchesMax++) {
+        const target = form.replace("#", String(batchesMax));
+        folder.write(target, `${batchesMax}\n`);
+        fs.rmSync(folder.pathOf("app.log"), { force: true });
+        if (isBrieflyMissing && batchesMax > 0) await folder.poll();
+        beginFile(folder, "app.log", target);
+        lines.push(String(batchesMax), target);
+        await folder.poll({ batchesMax });
+        await folder.pause();
+      }
+      assert.deepEqual(folder.values, lines);
+      assert.equal(folder.problem, "");
+    }
+  }
+});
+
+test("the file source reads files in order if its pattern also matches a link to the newest one", async () => {
+  await using folder = new Folder("*.log");
+  const targets = ["server.1.log", "server.2.log"];
+  for (const target of targets) beginFile(folder, "current.log", target);
+  await folder.pause();
+  assert.deepEqual(folder.values, targets);
+});
