@@ -51,7 +51,6 @@ import {
   FetchedRecordIterator,
   markRecordProcessed,
   type RecordInProgress,
-  takeConsecutiveRecords,
 } from "./reading/fetched-record-iterator.ts";
 import { Fetcher } from "./reading/fetcher.ts";
 import { NewPartitionDetector } from "./reading/new-partitions.ts";
@@ -247,7 +246,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       for (;;) {
         const first = await this.#ready.next();
         if (first === undefined) return;
-        const taken = takeConsecutiveRecords(first, recordsMax, bytesMax);
+        const taken = this.#ready.takeConsecutive(first, recordsMax, bytesMax);
         first.progress.join(taken.length);
         const records: ConsumedRecord<Key, Value>[] = [];
         let validCount = 0;

@@ -128,3 +128,21 @@ interface ProduceMessage {
 function recordBytesOf({ topicData }: ProduceMessage): number {
   return topicData.flatMap(({ partitionData }) => partitionData).reduce((sum, { records }) => sum + records.length, 0);
 }
+
+test("batches() starves no partition if each gets a new record during every batch", () =>
+  scene.play(async () => {
+    const topic = "busy";
+    await scene.kafka.admin().topics.create([{ name: topic, partitions: 3 }]);
+    const producer = scene.kafka.producer();
+    const records = [0, 1, 2].map((partition) => ({ value: "v", partition }));
+    await producer.send(topic, records);
+    const consumer = scene.kafka.consumer({ topics: topic, from: "earliest" });
+    const turns: (number | undefined)[] = [];
+    for await (const [first] of consumer.batches()) {
+      if (turns.push(first?.partition) === 9) break;
+      await producer.send(topic, records);
+      await scene.sleep(1000);
+    }
+    await consumer.close();
+    assert.deepEqual(turns.sort(), [0, 0, 0, 1, 1, 1, 2, 2, 2]);
+  }));

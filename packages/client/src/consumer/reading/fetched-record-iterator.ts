@@ -78,18 +78,46 @@ export class FetchedRecordIterator {
     }
   }
 
+  /**
+   * Returns the first record and those that follow it. A corrupted record is thrown when it is its turn, after the
+   * records before it were processed.
+   */
+  takeConsecutive(first: RecordInProgress, countMax: number, bytesMax: number): RecordInProgress[] {
+    const { state } = first;
+    const all: RecordInProgress[] = [first];
+    let bytes = sizeOf(first.raw);
+    try {
+      while (all.length < countMax && bytes < bytesMax && state.hasReady) {
+        const taken = takeFrom(state);
+        if (taken === undefined) {
+          this.#endTurn(state);
+          continue;
+        }
+        all.push(taken);
+        bytes += sizeOf(taken.raw);
+      }
+    } catch (error) {
+      if (!KafkaError.is(error)) throw error;
+    }
+    return all;
+  }
+
   #take(): RecordInProgress | undefined {
     for (const state of this.#inTurn) {
       if (state.isEmpty) this.#inTurn.delete(state);
       if (!state.hasReady) continue;
       const taken = takeFrom(state);
       if (taken !== undefined) return taken;
-      // This is the end of a response, so the next partition has its turn.
-      this.#inTurn.delete(state);
-      this.#inTurn.add(state);
-      this.#options.hasRoom();
+      this.#endTurn(state);
     }
     return undefined;
+  }
+
+  /** Called at the end of a response. */
+  #endTurn(state: ConsumedPartitionState): void {
+    this.#inTurn.delete(state);
+    this.#inTurn.add(state);
+    this.#options.hasRoom();
   }
 }
 
@@ -98,31 +126,6 @@ function takeFrom(state: ConsumedPartitionState): RecordInProgress | undefined {
   if (raw === undefined) return undefined;
   state.progress.begin(raw.offset, raw.leaderEpoch);
   return { state, progress: state.progress, raw, topicId: state.topicId };
-}
-
-/**
- * Returns the first record and those that follow it. A corrupted record is thrown when it is its turn, after the
- * records before it were processed.
- */
-export function takeConsecutiveRecords(
-  first: RecordInProgress,
-  countMax: number,
-  bytesMax: number,
-): RecordInProgress[] {
-  const { state } = first;
-  const all: RecordInProgress[] = [first];
-  let bytes = sizeOf(first.raw);
-  try {
-    while (all.length < countMax && bytes < bytesMax && state.hasReady) {
-      const taken = takeFrom(state);
-      if (taken === undefined) continue;
-      all.push(taken);
-      bytes += sizeOf(taken.raw);
-    }
-  } catch (error) {
-    if (!KafkaError.is(error)) throw error;
-  }
-  return all;
 }
 
 function sizeOf({ key, value, headers }: RawRecord): number {
