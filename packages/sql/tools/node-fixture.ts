@@ -7,6 +7,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
+import { setTimeout } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { startNode } from "samsa";
 import type { Session } from "../src/service/engine.ts";
@@ -50,6 +51,14 @@ export async function querySortedJsonRows(service: SqlService, text: string): Pr
   return rows.sort();
 }
 
+const waitMsMax = 60_000;
+/** The node runs in the same process, so queries without a pause would slow it down. */
+const pollIntervalMs = 10;
+
 export async function waitUntil(isSo: () => Promise<boolean>): Promise<void> {
-  while (!(await isSo())) await new Promise((resolve) => setImmediate(resolve));
+  const deadline = AbortSignal.timeout(waitMsMax);
+  while (!(await isSo())) {
+    assert(!deadline.aborted, `Timed out waiting for ${isSo}`);
+    await setTimeout(pollIntervalMs);
+  }
 }

@@ -1,6 +1,8 @@
 /** Persistent queries over change events that omit unchanged large values. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import type { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 import {
@@ -10,34 +12,43 @@ import {
   waitUntil,
 } from "../../../tools/node-fixture.ts";
 import { openSqlService } from "../../service/open-service.ts";
+import { createCompactionCheck } from "./compacted-topics.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();
 
-test("a persistent query reports its table's topic only if that is compacted and has a placeholder", async () => {
+test("a persistent query reports its table's compacted topic once that has a placeholder", async () => {
   const warnings: string[] = [];
+  const reports = () => warnings.filter((warning) => warning.includes("outdated"));
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
   await using service = await openSqlService({ brokers, stateDirectory: directory, logger });
+  await kafka.admin().topics.create([{ name: "posts", partitions: 1, configs: { "cleanup.policy": "compact" } }]);
+  await service.execute(
+    `CREATE TABLE posts (id INT PRIMARY KEY, n INT, body VARCHAR) WITH (KAFKA_TOPIC='posts', FORMAT='JSON', ENVELOPE='DEBEZIUM');
+     CREATE TABLE copied AS SELECT * FROM posts;`,
+    fromBeginningSession,
+  );
   const producer = kafka.producer();
-  for (const [name, policy, last] of [
-    ["retained", "delete", defaultUnavailablePlaceholder],
-    ["complete", "compact", "long"],
-    ["compacted", "compact", defaultUnavailablePlaceholder],
-  ] as const) {
-    await kafka.admin().topics.create([{ name, partitions: 1, configs: { "cleanup.policy": policy } }]);
-    for (const [n, body] of ["long", last].entries()) {
-      const value = JSON.stringify({ op: "u", source: {}, before: null, after: { id: 1, n, body } });
-      await producer.send(name, { key: '{"id":1}', value });
-    }
-    await service.execute(
-      `CREATE TABLE ${name} (id INT PRIMARY KEY, n INT, body VARCHAR) WITH (KAFKA_TOPIC='${name}', FORMAT='JSON', ENVELOPE='DEBEZIUM');
-       CREATE TABLE ${name}_copy AS SELECT * FROM ${name};`,
-      fromBeginningSession,
-    );
+  for (const [n, body] of ["long", "long", defaultUnavailablePlaceholder].entries()) {
+    assert.deepEqual(reports(), []);
+    const value = JSON.stringify({ op: "u", source: {}, before: null, after: { id: 1, n, body } });
+    await producer.send("posts", { key: '{"id":1}', value });
     await waitUntil(
-      async () => String(await querySortedJsonRows(service, `SELECT * FROM ${name}_copy;`)) === '[1,1,"long"]',
+      async () => String(await querySortedJsonRows(service, "SELECT * FROM copied;")) === `[1,${n},"long"]`,
     );
   }
-  const reports = () => warnings.filter((warning) => warning.includes("outdated"));
   await waitUntil(async () => reports().length > 0);
-  assert.match(reports().join("\n"), /^CTAS_COMPACTED_COPY.*REPLICA IDENTITY FULL.*$/);
+  assert.match(reports().join("\n"), /^CTAS_COPIED.*REPLICA IDENTITY FULL.*$/);
+});
+
+test("the compaction check reports a topic only if its cleanup.policy has compact", async () => {
+  for (const value of ["delete", "compact,delete"]) {
+    const admin = () => ({ configs: { describe: async () => [{ configs: [{ value }] }] } });
+    const reports: unknown[] = [];
+    createCompactionCheck(
+      { admin, cluster: kafka.cluster } as unknown as Kafka,
+      (each) => void reports.push(each),
+    )("posts");
+    await setImmediate();
+    assert.equal(reports.length, value === "delete" ? 0 : 1, value);
+  }
 });
