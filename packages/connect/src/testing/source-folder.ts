@@ -13,6 +13,11 @@ import { splitIntoTasks } from "../connectors/task-split.ts";
 const world = createRealWorld({ logger: silentLogger });
 const filesWithoutNotifications: FileSystem = { ...world.files, watchDirectory: () => () => undefined };
 
+interface FileTimes {
+  readonly createdMs: number;
+  readonly modifiedMs: number;
+}
+
 /** A folder with a source, which polls when the test says so. */
 export class Folder implements AsyncDisposable {
   readonly values: unknown[] = [];
@@ -23,12 +28,20 @@ export class Folder implements AsyncDisposable {
   readonly #lastLine: string;
   readonly #parts: readonly TaskSettings[];
   readonly #problems = new Map<TaskSettings, string>();
+  /** By inode. The real times depend on the machine's speed, and on the resolution of its file system. */
+  readonly #times = new Map<string | undefined, FileTimes>();
   #tasks: RotatingFileReaders[] = [];
   #nowMs = 0;
-  #modifiedMs = world.clock.nowMs();
+  #modifiedMs = 1_800_000_000_001;
 
   constructor(setting: string, { lastLine = "auto", tasks = 1, notifies = true } = {}) {
-    this.#files = notifies ? world.files : filesWithoutNotifications;
+    this.#files = {
+      ...(notifies ? world.files : filesWithoutNotifications),
+      status: async (path) => {
+        const status = await world.files.status(path);
+        return status && { ...status, ...this.#times.get(status.inode) };
+      },
+    };
     this.#setting = setting;
     this.#lastLine = lastLine;
     this.#parts = splitIntoTasks(tasks);
@@ -43,10 +56,11 @@ export class Folder implements AsyncDisposable {
   }
 
   /** Each write has a later time, as it has outside of tests. */
-  write(name: string, content: string | Buffer, flag: "a" | "w" = "a"): void {
+  write(name: string, content: string | Buffer, flag: "a" | "w" | "r+" = "a"): void {
+    const before = this.#timesOf(name);
     fs.writeFileSync(this.pathOf(name), content, { flag });
     this.#modifiedMs += 2;
-    fs.utimesSync(this.pathOf(name), this.#modifiedMs / 1000, this.#modifiedMs / 1000);
+    this.#times.set(this.#inodeOf(name), { createdMs: this.#modifiedMs, ...before, modifiedMs: this.#modifiedMs });
   }
 
   rename(from: string, to: string): void {
@@ -64,11 +78,11 @@ export class Folder implements AsyncDisposable {
 
   /** logrotate keeps the file's time, and logging libraries do not. Other formats than gzip are only imitated. */
   compress(name: string, { suffix = ".gz", keepsTime = true, keepsFile = false } = {}): void {
-    if (!this.has(name)) return;
-    const { mtime } = fs.statSync(this.pathOf(name));
+    const times = this.#timesOf(name);
+    if (times === undefined) return;
     const bytes = gzipSync(this.read(name));
     this.write(name + suffix, suffix === ".gz" ? bytes : Buffer.concat([Buffer.alloc(12), bytes]), "w");
-    if (keepsTime) fs.utimesSync(this.pathOf(name + suffix), mtime, mtime);
+    if (keepsTime) this.#times.set(this.#inodeOf(name + suffix), { ...times, createdMs: this.#modifiedMs });
     if (!keepsFile) fs.rmSync(this.pathOf(name));
   }
 
@@ -108,6 +122,14 @@ export class Folder implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
     fs.rmSync(this.#path, { recursive: true });
+  }
+
+  #inodeOf(name: string): string | undefined {
+    return world.files.statusNow(this.pathOf(name))?.inode;
+  }
+
+  #timesOf(name: string): FileTimes | undefined {
+    return this.#times.get(this.#inodeOf(name));
   }
 
   #start(task: TaskSettings): RotatingFileReaders {

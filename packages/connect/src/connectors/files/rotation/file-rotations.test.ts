@@ -628,7 +628,7 @@ test("the file source waits in a preallocated file whose zeros exceed the limit 
   fs.truncateSync(folder.pathOf("app.log"), 32 * 1024 * 1024);
   await folder.pause();
   assert.match(folder.problem, /has no line break yet/);
-  fs.writeFileSync(folder.pathOf("app.log"), "one\ntwo\n", { flag: "r+" });
+  folder.write("app.log", "one\ntwo\n", "r+");
   await folder.pause();
   assert.deepEqual(folder.values, ["one", "two"]);
 });
@@ -687,6 +687,7 @@ test(
 
 test("the file source reports a write to a deleted file only after it has closed the file", onLinux, async () => {
   await using folder = new Folder("*.log");
+  folder.write("app.log", "");
   await using writer = await fs.promises.open(folder.pathOf("app.log"), "a");
   await folder.poll();
   fs.rmSync(folder.pathOf("app.log"));
