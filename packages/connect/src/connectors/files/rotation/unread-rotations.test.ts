@@ -186,3 +186,16 @@ test("the file source reports winston's unread app1.log if the file before it ha
   await idle(folder);
   assert.deepEqual(folder.problem.match(/app\d\.log/g), ["app1.log"]);
 });
+
+test("the file source does not report another program's worker2.log if it is rotated with worker.log", async () => {
+  await using folder = new Folder("worker.log");
+  const names = ["worker.log", "worker2.log"];
+  for (const name of names) folder.write(name, `old ${name}\n`);
+  await folder.poll();
+  for (const name of names) {
+    folder.rename(name, `${name}.1`);
+    folder.write(name, `new ${name}\n`);
+  }
+  await idle(folder);
+  assert.deepEqual([folder.values, folder.problem], [["old worker.log", "new worker.log"], ""]);
+});

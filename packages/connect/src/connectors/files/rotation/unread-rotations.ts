@@ -257,8 +257,11 @@ const hasTimeOf = (file: ListedFile, { modifiedMs = 0 }: FileReader): boolean =>
 
 /** orders-2.csv is a file of its own if orders.csv is new, or was rotated to names of another form. */
 function mayBeRotation(name: string, origin: string, family: readonly FileReader[]): boolean {
-  if (name !== stripCompressionSuffix(name) || origin.endsWith(".log")) return true;
   const rotated = family.filter(({ isRotated }) => isRotated);
+  // winston, which rotates app.log to app1.log, uses no other names.
+  if (stripCounter(name) === origin && rotated.some(({ isInFolder }) => isInFolder))
+    return rotated.some(({ filename }) => stripCounter(filename) === origin);
+  if (name !== stripCompressionSuffix(name) || origin.endsWith(".log")) return true;
   if (rotated.length === 0) return family.length > 0;
   return rotated.some((each) => each.isInFolder || hasSameNamingScheme(name, each.filename));
 }
