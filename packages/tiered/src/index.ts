@@ -27,6 +27,7 @@ export {
   markersForOpenTransactions,
   recoveredLogStart,
   type TransactionsOpenAtSegmentEnd,
+  withoutDroppedEpochs,
 } from "./recovery/lost-log.ts";
 export { RecoveryMetadataWriter } from "./recovery/recovery-metadata-writer.ts";
 export { type SchemasBackupContent, writeSchemasBackup } from "./recovery/saved-schemas.ts";

@@ -4,7 +4,7 @@
  *
  * Invariant: an elected leader of an empty tiered log leads when it knows all copies that were made before its election.
  */
-import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
+import { type Clock, type Logger, messageOf, ObjectStoreError, sleep } from "@samsa/env";
 import type { PartitionLog } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import {
@@ -14,6 +14,7 @@ import {
   recoveredLogStart,
   type TieredPartition,
   type TransactionsOpenAtSegmentEnd,
+  withoutDroppedEpochs,
 } from "@samsa/tiered";
 import type { HostedPartition } from "../partitions/partition.ts";
 
@@ -23,7 +24,7 @@ export interface LostLogRecoveryOptions {
   readonly logger: Logger;
   /** Resolves to what remote storage has of the partition now. Rejects if that cannot be read. */
   readonly remoteLogOf: (partition: TieredPartition) => Promise<RemoteLog>;
-  readonly reader: Pick<RemoteReader, "openTransactions">;
+  readonly reader: Pick<RemoteReader, "openTransactions" | "stateBehind">;
 }
 
 const retryMs = 200;
@@ -95,7 +96,7 @@ export class LostLogRecovery {
     const { topic, topicId, index, log, leaderEpoch } = partition;
     const identity = { topic, topicId, partition: index };
     const remote = await remoteLogOf(identity);
-    const behind = recoveredLogStart(remote);
+    const behind = recoveredLogStart(remote, log);
     if (behind === undefined || behind.offset < log.logEndOffset) return true;
     const { offset } = behind;
     // The first copies may still have deleted records.
@@ -105,11 +106,13 @@ export class LostLogRecovery {
     if (!isLost && log.activeProducers.every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0)) return true;
     const last = remote.at(offset - 1, behind);
     const open = last && (await reader.openTransactions(identity, last));
+    const stored = last && open && (await reader.stateBehind(identity, last).catch(ignoreDamage));
     const change = partition.follow(leaderEpoch, async () => {
       if (isLost)
         await log.startBehindRemote({
           ...behind,
           logStartOffset,
+          leaderEpochs: withoutDroppedEpochs(remote, behind, stored?.leaderEpochs ?? []),
           ...(open && { producerSnapshot: open.producerSnapshot }),
         });
       return this.#endTransactions(log, leaderEpoch, open);
@@ -146,4 +149,10 @@ export class LostLogRecovery {
     });
     return markers.length;
   }
+}
+
+/** Rethrows an error that a retry may heal. */
+function ignoreDamage(error: unknown): undefined {
+  if (error instanceof ObjectStoreError) throw error;
+  return undefined;
 }

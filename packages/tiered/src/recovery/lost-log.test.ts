@@ -5,7 +5,7 @@ import { firstRetainedRemoteOffset } from "../copying/log-start.ts";
 import { RemoteLog } from "../metadata/remote-log.ts";
 import { remoteSegmentState } from "../metadata/remote-segment.ts";
 import { restoredLeaderEpochs } from "./lost-epochs.ts";
-import { recoveredLogStart } from "./lost-log.ts";
+import { recoveredLogStart, withoutDroppedEpochs } from "./lost-log.ts";
 
 type Copy = readonly [from: number, to: number, epochs: Readonly<Record<number, number>>];
 
@@ -155,4 +155,13 @@ test("the start of a log with lost leader epochs stays below segments that were 
     assert.equal(firstRetainedRemoteOffset({ remote, log: { ...log, leaderEpochs } }), 0);
   change(remote, 1, remoteSegmentState.deleting);
   assert.equal(firstRetainedRemoteOffset({ remote, log }), 10);
+});
+
+test("a recovered log keeps the epochs that the checkpoint of its last copy has lost", () => {
+  const remote = remoteLogOf(agreeing);
+  const start = recoveredLogStart(remote);
+  assert(start !== undefined);
+  const all = start.leaderEpochs;
+  for (const stored of [[], all, ...all.map((_, index) => all.toSpliced(index, 1))])
+    assert.deepEqual(withoutDroppedEpochs(remote, start, stored), all);
 });

@@ -7,7 +7,7 @@
  */
 import type { PartitionLog } from "@samsa/log";
 import { buildControlBatch } from "@samsa/protocol/records";
-import type { RemoteLog } from "../metadata/remote-log.ts";
+import { type RemoteLog, sharedPart } from "../metadata/remote-log.ts";
 import { type RemoteSegment, remoteSegmentState, type SegmentEpoch } from "../metadata/remote-segment.ts";
 
 export interface RecoveredLogStart {
@@ -26,14 +26,42 @@ export interface TransactionsOpenAtSegmentEnd {
   readonly unknown: readonly number[];
 }
 
-/** Returns undefined if nothing was copied. */
-export function recoveredLogStart(remote: RemoteLog): RecoveredLogStart | undefined {
+/** Returns undefined if nothing was copied, or if the newest copies would replace records of `log`. */
+export function recoveredLogStart(
+  remote: RemoteLog,
+  log?: Pick<PartitionLog, "leaderEpochs" | "logEndOffset">,
+): RecoveredLogStart | undefined {
   const leaderEpochs = historyOf([...remote.all].filter(({ state }) => state === remoteSegmentState.copied));
+  // The files of an idle log are empty too. An unclean election may have dropped a higher epoch than its own.
+  const diverges =
+    log !== undefined &&
+    remote.readable(log).some((copy) => {
+      const sharedUpTo = sharedPart(copy, leaderEpochs)?.endOffset ?? copy.startOffset - 1;
+      return sharedUpTo < Math.min(copy.endOffset, log.logEndOffset - 1);
+    });
+  if (diverges) return undefined;
   const readable = remote.readable({ leaderEpochs });
   const [first] = readable;
   const last = readable.at(-1);
   if (first === undefined || last === undefined) return undefined;
   return { offset: last.endOffset + 1, logStartOffset: first.startOffset, leaderEpochs };
+}
+
+/**
+ * After several unclean elections, a dropped epoch can lie between two of the log's own. Only `stored`, the checkpoint of
+ * the last copy, shows that. A checkpoint that would leave a gap has lost entries, and is ignored.
+ */
+export function withoutDroppedEpochs(
+  remote: RemoteLog,
+  start: RecoveredLogStart,
+  stored: readonly SegmentEpoch[],
+): readonly SegmentEpoch[] {
+  const isKept = ({ epoch }: SegmentEpoch) =>
+    (stored.findLast((each) => each.epoch <= epoch)?.epoch ?? epoch) === epoch;
+  const copied = [...remote.all].filter(({ state }) => state === remoteSegmentState.copied);
+  const leaderEpochs = historyOf(copied.map((copy) => ({ ...copy, epochs: copy.epochs.filter(isKept) })));
+  const hasGap = remote.startBefore(start.offset, { leaderEpochs }) > remote.startBefore(start.offset, start);
+  return hasGap ? start.leaderEpochs : leaderEpochs;
 }
 
 /**

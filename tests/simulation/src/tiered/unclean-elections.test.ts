@@ -95,3 +95,40 @@ test("an empty log that continues after its remote segments keeps the start offs
   };
   return simulation.settle(whole(), { eventsMax: 1_000_000 });
 });
+
+/** Broker 3 replaces the last records of broker 2, which is then elected again. */
+async function restartIdleLeader(simulation: Simulation, isReplaced: boolean): Promise<void> {
+  const { cluster, log } = await start(simulation);
+  await log.write(2);
+  await cluster.stop(3);
+  await log.write(2);
+  const kept = [...log.records];
+  await cluster.stop(2);
+  await cluster.start([3]);
+  await log.write(20);
+  await log.until("the other records are copied", async () => (await log.offset("earliest-local")) > 10);
+  await cluster.stop(3);
+  await cluster.start([2]);
+  log.records = kept;
+  await log.alter({ "local.retention.ms": "1000" });
+  const isEmpty = async () => (await log.offset("earliest-local")) === log.endOffset;
+  await log.until("the files are empty", isEmpty);
+  // The store only shows the election if the leader has copied a record of its epoch.
+  if (isReplaced) await log.write(1);
+  await log.until("the files are empty", isEmpty);
+  await cluster.stop(2);
+  if (isReplaced) {
+    const { partitions } = log.kafka.admin();
+    await partitions.reassign([{ topic, partition: 0, replicas: [4] }]);
+    await partitions.electLeaders([{ topic, partition: 0 }], { election: "unclean" });
+  } else await cluster.start([2]);
+  assert.equal(await log.verify(), 0);
+  assert.equal(await log.offset("latest"), log.endOffset);
+}
+
+for (const isReplaced of [false, true]) {
+  test(`dropped copies replace no records of an idle leader that ${isReplaced ? "is replaced by a new replica" : "restarts"}`, () => {
+    const simulation = createSimulation({ seed: 1 });
+    return simulation.settle(restartIdleLeader(simulation, isReplaced), { eventsMax: 1_000_000 });
+  });
+}
