@@ -84,6 +84,16 @@ test("a task reports a key or topic from another column if the given key is not 
   }
 });
 
+test("a sink task reports a placeholder in a key change, unless the record is superseded", () => {
+  const problemsOf = (record: ConnectRecord, chain = "unwrap") =>
+    check(chain, [{ ...record, headers: [...record.headers, { key: "__debezium.oldkey", value: { id: 2 } }] }])
+      .problems;
+  for (const chain of [unwrapWith("rewrite"), "Filter predicate=p"])
+    assert.match(problemsOf(partial, chain).join(), /changed the primary key/, chain);
+  assert.deepEqual(problemsOf(partial, "unwrap, ReplaceField exclude=body"), []);
+  for (const record of [complete, superseded]) assert.deepEqual(problemsOf(record), []);
+});
+
 test("a task reports once that a custom transform gets placeholders", () => {
   assert.equal(check("unwrap", [partial, { ...partial, topic: "pages" }], true).problems.length, 1);
   assert.deepEqual(check("unwrap", [complete], true).problems, []);

@@ -93,6 +93,7 @@ export class UnchangedValueChecker {
       return this.#hasPlaceholder({ key: changed.key.value, row: rowOf(changed) }, nestedDepthMax)
         ? risks.nested
         : undefined;
+    if (!isOfSource && given.headers.some(({ key }) => key === "__debezium.oldkey")) return risks.rekeyed;
     if (changed === given || this.#reportedRisks.has(risks.moved)) return undefined;
     return this.#dependsOnlyOnKey(given, changed) ? undefined : risks.moved;
   }
@@ -153,6 +154,7 @@ const risks = {
   nested: "after the transforms their placeholder is not a column. Copies store it instead of the value",
   moved:
     "a transform may take the key or the topic from a column outside the key. If that column changes, copies can get outdated values",
+  rekeyed: "it has changed the primary key. Copies lack these values, or have those of an earlier row with the new key",
   compacted:
     "compaction removes the earlier records with these values. A copy that is behind can keep outdated values, and a new one lacks them",
 } as const;

@@ -27,6 +27,8 @@ const truncateHeader = "__samsa.truncate";
 const mergedHeader = "__samsa.merged";
 /** Marks a change event whose row was gone when its source queried the large values. */
 const supersededHeader = "__samsa.superseded";
+/** Marks a key change. A stored row with the new key is another one, whose deletion was dropped or rewritten. */
+const oldKeyHeader = "__debezium.oldkey";
 
 export const keylessRowWarning = "The record has no key, so it is not a row of the table.";
 
@@ -165,7 +167,8 @@ export class SourceChangeDecoder {
     }
     // In an envelope, the tombstone repeats the deletion before it.
     if (notes.isTombstone) return envelope === "DEBEZIUM" ? undefined : { key, row: null };
-    const before = key === null || notes.unchanged.length === 0 ? undefined : previous?.(key);
+    const usesPrevious = notes.unchanged.length > 0 && !headers.some((header) => header.key === oldKeyHeader);
+    const before = key !== null && usesPrevious ? previous?.(key) : undefined;
     for (const index of notes.unchanged) {
       row[index] = before?.[index] ?? null;
       if (row[index] === null) this.#report(`${this.#columns[index]?.name} is NULL: ${missingValueReason(headers)}`);

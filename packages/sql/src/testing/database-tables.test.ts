@@ -104,6 +104,18 @@ test("a CDC value that does not fit its column is NULL and reported, and the res
   );
 });
 
+test("a table reports a placeholder in a key change, and takes no value from an earlier row with the new key", async (context) => {
+  const service = open(context);
+  change(service, "c", 1, order(1, "9.00"));
+  await executeStatements(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
+  const value = json({ after: { id: 1, note: defaultUnavailablePlaceholder }, source: {}, op: "c" });
+  const headers = [{ key: "__debezium.oldkey", value: '{"id":2}' }];
+  service.write("orders", { key: json({ id: 1 }), value, headers, timestamp: 1 });
+  for (const table of ["orders", "copy"])
+    assert.deepEqual(await queryRowsAsJson(service, `SELECT id, note FROM ${table};`), ["[1,null]"]);
+  assert.match(JSON.stringify(service.problems), /NOTE is NULL/);
+});
+
 test("a join keeps the NULL of a superseded row after its deletion, and reports why", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
