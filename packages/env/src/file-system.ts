@@ -127,6 +127,8 @@ export interface FileSystem {
    * disappeared. Changes can be missed, such as those of other machines. Never throws. Returns the function that stops it.
    */
   watchDirectory?(path: string, listener: (name: string, isRenamed: boolean) => void): () => void;
+  /** Resolves all symbolic links in the path. A file system without links lacks it. */
+  realPath?(path: string): Promise<string>;
   /** Creates missing parents, too. Does nothing if the directory exists. */
   makeDirectory(path: string): Promise<void>;
   /** Atomic. Replaces an existing file at `to`. */

@@ -55,6 +55,8 @@ export const realFileSystem: FileSystem = {
 
   listDirectories: (path) => attempt("list", path, () => directoriesIn(path)),
 
+  realPath: (path) => attempt("status", path, () => fs.promises.realpath(path)),
+
   watchDirectory(path, listener) {
     try {
       const watcher = fs.watch(path, { persistent: false }, (event, name) => {

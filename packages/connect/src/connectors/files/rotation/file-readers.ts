@@ -13,7 +13,7 @@ import { FileReader, type FileReaderOptions } from "../file-reader.ts";
 import { FileChanged, fileStartPosition } from "../followed-file.ts";
 import { isCompressedAsRead } from "./file-contents.ts";
 import { findRenamedFile, findRotatedFiles, isFreshCopy, type RotatedFileMatch } from "./find-moves.ts";
-import { skippedTargetWarnings } from "./link-targets.ts";
+import { rotatedTargetWarnings, skippedTargetWarnings } from "./link-targets.ts";
 import {
   duplicateCopyWarning,
   duplicateLinesWarning,
@@ -417,6 +417,9 @@ export class RotatingFileReaders {
       foreign ??= new Map((await this.#filesOfOtherTasks()).map((other) => [other.id, other.filename]));
       const link = id === undefined ? undefined : foreign.get(id);
       if (link !== undefined) this.#status.addDifference(linkedFileWarning(filename, link));
+      if (!this.#readings.has(filename))
+        for (const text of await rotatedTargetWarnings(file, this.#context.files, this.#sinceMs))
+          this.#status.addDifference(text);
       if (!(await this.#resumeNameless(file))) this.#add(filename, undefined).moveTo(file, fileStartPosition);
       ids.add(id);
     }

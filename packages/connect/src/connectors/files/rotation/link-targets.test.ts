@@ -58,3 +58,21 @@ test("the file source reads files in order if its pattern also matches a link to
   await folder.pause();
   assert.deepEqual(folder.values, targets);
 });
+
+test("the file source reports a rotation in the folder of a new link's target, unless it is older than the connector", async () => {
+  await using folder = new Folder("*.log");
+  fs.mkdirSync(folder.pathOf("pod"));
+  folder.write("pod/0.log.20260101", "old\n");
+  await folder.poll();
+  folder.write("pod/0.log.20260102", "unread\n");
+  folder.compress("pod/0.log.20260102");
+  folder.write("pod/1.log", "other\n");
+  beginFile(folder, "web.log", "pod/0.log");
+  await folder.pause();
+  folder.rename("pod/0.log", "pod/0.log.20260103");
+  await folder.poll();
+  folder.write("pod/0.log", "next\n");
+  await folder.pause();
+  assert.deepEqual(folder.values, ["pod/0.log", "next"]);
+  assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/0.log.20260102.gz"]);
+});

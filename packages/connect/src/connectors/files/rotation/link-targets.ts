@@ -46,6 +46,27 @@ export async function skippedTargetWarnings(
   return warnings;
 }
 
+/**
+ * For a name that a poll finds for the first time. If it is a link into another folder, as in Kubernetes, its target may
+ * have been rotated there already. `sinceMs`: when the connector began.
+ */
+export async function rotatedTargetWarnings(link: ListedFile, files: FileSystem, sinceMs: number): Promise<string[]> {
+  const resolve = (path: string) => files.realPath?.(path).catch(() => undefined);
+  const folderOf = (path: string): string => path.replace(/[/\\][^/\\]*$/, "");
+  const target = await resolve(link.path);
+  if (target === undefined || target === link.path) return [];
+  const folder = folderOf(target);
+  if (folder === (await resolve(folderOf(link.path)))) return [];
+  const warnings: string[] = [];
+  for (const name of await files.list(folder).catch(() => [])) {
+    const path = target.slice(0, folder.length + 1) + name;
+    if (path === target || stripRotationSuffix(stripCompressionSuffix(path)) !== target) continue;
+    const { size = 0, modifiedMs = 0 } = (await files.status(path).catch(() => undefined)) ?? {};
+    if (size > 0 && modifiedMs > sinceMs) warnings.push(unreadRotationWarning(link.filename, path));
+  }
+  return warnings;
+}
+
 /** Leaves out the files that the pattern matches, and those that cannot be listed. */
 async function listNumberedFiles(pattern: FileGlob): Promise<ListedFile[]> {
   const found: ListedFile[] = [];
