@@ -399,7 +399,7 @@ class SinkTask {
       if (changed === undefined) return undefined;
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;
-      const record = (isPreview ? undefined : this.#keys?.add(given, changed, consumed.key)) ?? changed;
+      const record = this.#keys?.add(given, changed, consumed.key, isPreview) ?? changed;
       const located = { ...record, originalTopic: topic, topicId, partition, offset, timestampMs };
       if (!this.#sink.needsFingerprints) return located;
       return Object.assign(located, { fingerprint: computeRecordFingerprint(timestamp, consumed.key, consumed.value) });

@@ -290,3 +290,20 @@ test("sinks whose URLs list several hosts have key formats of their own, which a
   assert.equal((await sink({ ...to("b"), "key.converter": "bytes" })).problems, "");
   assert.match((await sink({ ...to("a", "new"), "key.converter": "bytes" })).problems, /may have rows twice/);
 });
+
+test("a row sink keeps the quotes in a key that its converter has decoded", async () => {
+  const configuration = await configured({ "connector.class": "redis", url: "redis://127.0.0.1:1", topics: "users" });
+  const keys = new SinkKeyFormatChecker(configuration, { offsetOf: () => undefined, store() {} }, assert.fail);
+  const keyOf = (record: ConnectRecord) => sinkRecordToRowChange(record as SinkRecord, true)?.key?.get("key")?.value;
+  for (const op of ["c", "tombstone"]) {
+    const record = { ...event(op), key: { value: '"Oslo"' } };
+    for (const [bytes, expected] of [
+      ['"Oslo"', "Oslo"],
+      [JSON.stringify('"Oslo"'), '"Oslo"'],
+      ['\0\0\0\0\x01\x0c"Oslo"', '"Oslo"'],
+    ] as const) {
+      assert.equal(keyOf(keys.add(record, record, Buffer.from(bytes))), expected);
+      assert.equal(keyOf(keys.add(record, record, Buffer.from(bytes), true)), expected);
+    }
+  }
+});

@@ -77,7 +77,8 @@ export class SinkKeyFormatChecker {
   }
 
   /** Returns `changed`, the result of the transforms; a tombstone gets its table and key type. `bytes`: its Kafka key. */
-  add(given: ConnectRecord, changed: ConnectRecord, bytes: Buffer | null): ConnectRecord {
+  add(given: ConnectRecord, changed: ConnectRecord, bytes: Buffer | null, isPreview = false): ConnectRecord {
+    if (isPreview) return withLiteralQuotes(changed, bytes);
     const { value } = changed.value;
     if (isPlainObject(value) && value.op === "t" && bytes === null) return changed;
     const aspects = () => {
@@ -94,7 +95,8 @@ export class SinkKeyFormatChecker {
       } as const;
     };
     this.#formats.add({ given, changed, version: 0, frame: () => describeKeyFields(changed.key.value), aspects });
-    return this.#usesTables && bytes !== null ? this.#withTable(given, changed, bytes) : changed;
+    const record = withLiteralQuotes(changed, bytes);
+    return this.#usesTables && bytes !== null ? this.#withTable(given, record, bytes) : record;
   }
 
   /** The added records are written. Settings that the target has refused leave no rows, so they do not count. */
@@ -139,6 +141,13 @@ export class SinkKeyFormatChecker {
     this.#storage.store(known.partition, keyType ? { ...stored, keyType: printType(keyType) } : stored);
     return changed;
   }
+}
+
+/** Quotes are part of a key that a converter or a transform has decoded, so `decode.keys` must keep them. */
+function withLiteralQuotes(record: ConnectRecord, bytes: Buffer | null): ConnectRecord {
+  const { columns, value } = record.key;
+  const isQuoted = columns === undefined && typeof value === "string" && value.startsWith('"');
+  return isQuoted && value !== bytes?.toString() ? { ...record, key: { ...record.key, columns: { value } } } : record;
 }
 
 function tableIn(value: unknown): SourceTable | undefined {
