@@ -35,3 +35,11 @@ test("the OpenSearch sink keeps the form of a time that the format of an existin
   assert.equal(searchable("2020-01-01Z", "date as text", "yyyy-MM-dd||yyyy-MM-dd'T'HH:mmX"), "2020-01-01");
   assert.equal(searchable(1000, "timestamp(6)", "date_time||epoch_millis"), "1970-01-01T00:00:00.001000Z");
 });
+
+test("the OpenSearch sink does not map Debezium's decimal as an object if its schema has lost its name", () => {
+  const mappingOf = (type: string, value: unknown) =>
+    inferIndexFieldMapping("price", { value, type: parseType(type), schema: undefined, sourceType: undefined }, value);
+  assert.equal(mappingOf("struct<scale int32,value bytes>", "12.30")?.type, "double");
+  assert.equal(mappingOf("struct<scale int32,value bytes>", null), undefined);
+  assert.notEqual(mappingOf("struct<scale int32,value string>", null)?.properties, undefined);
+});

@@ -1,7 +1,7 @@
 /** The type of a field in an index, by the type of its column, and the form of the values that it can search. */
 import { isPlainObject, type Type } from "@samsa/values";
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
-import { formatTypedValue } from "../row-changes/typed-text.ts";
+import { formatTypedValue, isUnnamedDecimalType } from "../row-changes/typed-text.ts";
 import type { DocumentFields } from "../row-names/row-writes.ts";
 
 /** The server adds this to each text that it maps itself, so queries for FIELD.keyword work for all of them. */
@@ -33,6 +33,7 @@ export function inferIndexFieldMapping(
 function mappingOf(type: Type, value: unknown, sourceType: string | undefined): DocumentFields | undefined {
   // The document has the object `{ value }`.
   if ("encoding" in type && type.encoding === "wrapper") return undefined;
+  if (isUnnamedDecimalType(type)) return typeof value === "string" ? decimal : undefined;
   switch (type.kind) {
     case "list":
       return mappingOf(type.items, firstOf(value), sourceType);

@@ -175,3 +175,11 @@ test("the PostgreSQL sink reports a bit string whose bytes a column reads as cha
   });
   assert.deepEqual(reported, ["int4", "text"]);
 });
+
+test("the PostgreSQL sink writes Debezium's decimal to a numeric column if its schema has lost its name", () => {
+  const fields = [
+    { field: "scale", type: "int32" },
+    { field: "value", type: "bytes" },
+  ] as const;
+  assert.equal(written({ scale: 2, value: Buffer.from([4, 206]) }, "numeric", { type: "struct", fields }), '"12.30"');
+});

@@ -36,7 +36,8 @@ export function logicalTypeOfSchemaName(schema: Schema | undefined): Type | unde
  * Throws RecordRefused if the value is not valid for its type.
  */
 export function formatTypedValue(plain: unknown, declared: Type | undefined, path: string): string | undefined {
-  const type = declared ?? (isVariableDecimal(plain) && !isAmount(plain) ? variableDecimal : undefined);
+  const mayBeDecimal = declared === undefined || isUnnamedDecimalType(declared);
+  const type = mayBeDecimal && isVariableDecimal(plain) && !isAmount(plain) ? variableDecimal : declared;
   if (type === undefined || plain === null || plain === undefined) return undefined;
   if (type.kind === "decimal" || type.kind === "numeric") {
     const isBinary =
@@ -77,6 +78,13 @@ const isVariableDecimal = (plain: unknown): plain is PlainObject =>
   Object.keys(plain).length === 2 &&
   Number.isInteger(plain.scale) &&
   (Buffer.isBuffer(plain.value) || (typeof plain.value === "string" && base64.test(plain.value)));
+
+/** Debezium's decimal with its own scale, in a schema without Connect's names, as in Protobuf. */
+export const isUnnamedDecimalType = (type: Type): boolean =>
+  type.kind === "struct" &&
+  type.fields.length === 2 &&
+  type.fields.some(({ name, type }) => name === "scale" && type.kind.includes("int")) &&
+  type.fields.some(({ name, type }) => name === "value" && type.kind === "bytes" && type.encoding !== "hex");
 
 /** Confluent's Decimal keeps its form in the recursive part of a Protobuf message. */
 export const typeOfDecimalMessage = (plain: unknown): Type | undefined =>
