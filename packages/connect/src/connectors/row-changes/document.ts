@@ -41,7 +41,7 @@ export function rowToDocument(row: Row, isPlaceholder?: (value: unknown) => bool
 function fieldValue(column: TypedColumnValue, name: string, onAmbiguous: () => void): unknown {
   const { value, schema, sourceType } = column;
   if (typeof value === "string" && sourceType !== undefined) {
-    if (/^jsonb?$/.test(sourceType)) return parsed(value, name);
+    if (/^jsonb?$/.test(sourceType)) return parseJsonOrRejectRecord(value, name);
     if (sourceType === "date" || /^time\b.*without/.test(sourceType)) return value.replace(/Z$/, "");
   }
   return jsonValue(resolveAmbiguousDecimals(column), schema, name, onAmbiguous);
@@ -57,7 +57,7 @@ function jsonValue(value: unknown, schema: Schema | undefined, path: string, onA
   if (text !== undefined) return toPostgresEraNotation(text);
   // MaskField keeps the name of a schema whose values are no longer JSON.
   if (type?.kind === "json" && typeof value === "string" && schema?.logical?.kind !== "string")
-    return parsed(value, path);
+    return parseJsonOrRejectRecord(value, path);
   if (Buffer.isBuffer(value)) return value.toString("base64");
   if (typeof value === "number" && !Number.isFinite(value)) return String(value);
   if (Array.isArray(value))
@@ -73,7 +73,7 @@ function jsonValue(value: unknown, schema: Schema | undefined, path: string, onA
   );
 }
 
-function parsed(text: string, path: string): unknown {
+export function parseJsonOrRejectRecord(text: string, path: string): unknown {
   try {
     return parseExactJson(text);
   } catch {

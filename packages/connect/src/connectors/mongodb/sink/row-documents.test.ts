@@ -113,3 +113,7 @@ test("the MongoDB sink writes each form of a map as a document", () => {
   for (const map of [{ 1: 0 }, new Map([[1, 0]]), [[1, 0]], [{ key: 1, value: 0 }]])
     assert.deepEqual(convertColumn(parseType("map<date,date>"), map), documentOf({ "1970-01-02": new Date(0) }));
 });
+
+test("the MongoDB sink names the column and the value of invalid JSON", () => {
+  assert.throws(() => convertColumn({ kind: "json" }, "1x"), /column: "1x" is not valid JSON/);
+});

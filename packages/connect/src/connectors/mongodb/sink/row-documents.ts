@@ -10,7 +10,6 @@ import {
   isRawJsonNumber,
   JsonScanner,
   type PlainObject,
-  parseExactJson,
   printJson,
   printUnquotedJson,
   type Type,
@@ -19,6 +18,7 @@ import {
 } from "@samsa/values";
 import { RecordRefused } from "../../../connector/index.ts";
 import { requireWellFormedText } from "../../../connector/well-formed-text.ts";
+import { parseJsonOrRejectRecord } from "../../row-changes/document.ts";
 import { hasUnnormalizedNumberKey } from "../../row-changes/equal-keys.ts";
 import type { Row, RowChange, TypedColumnValue } from "../../row-changes/row-change.ts";
 import { formatTypedValue, resolveAmbiguousDecimals } from "../../row-changes/typed-text.ts";
@@ -251,9 +251,11 @@ export class RowToDocumentConverter {
         return this.#decimal(createValuePrinter(type)(value));
       case "uuid":
         return new UUID(value as string);
-      case "json":
+      case "json": {
+        const document = parseJsonOrRejectRecord(value as string, column.name);
         if (hasRepeatedName(new JsonScanner().reset(Buffer.from(value as string)))) return value;
-        return this.#untyped(parseExactJson(value as string));
+        return this.#untyped(document);
+      }
       case "date":
       case "timestamp":
       case "timestamptz":
