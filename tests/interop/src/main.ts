@@ -134,7 +134,7 @@ const suites: readonly Suite[] = [
   { name: "mariadb-setups", needs: ["mariadb"], brokers: ["samsa"], core: true, file: "binlog-setups" },
   ...onMysql("kills", "binlog-kills"),
   ...onMysql("setups", "binlog-setups"),
-  { name: "sink-values", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"] },
+  { name: "sink-values", needs: ["postgres-server", "redis", "search", "mongodb"], brokers: ["samsa"] },
   { name: "mongodb-setups", needs: ["mongodb", "postgres-server", "redis"], brokers: ["samsa"] },
   { name: "mongodb-kills", needs: ["mongodb"], brokers: ["samsa"] },
   { name: "faulty-connectors", needs: [], brokers: ["samsa"] },

@@ -13,11 +13,20 @@ import { source } from "@samsa/connect/connector";
 import { openTestWorker, type TestWorker } from "@samsa/connect/testing";
 import { createRealWorld, type ObjectStore, ObjectStoreError, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
-import { isNestedType, type PlainObject, parseExactJson, printJson, typesHeaderName } from "@samsa/values";
+import {
+  isNestedType,
+  isPlainObject,
+  type PlainObject,
+  parseExactJson,
+  printJson,
+  typesHeaderName,
+} from "@samsa/values";
+import { Binary, type Collection, Decimal128, UUID } from "mongodb";
 import type { Sql } from "postgres";
 import { startNode } from "samsa";
 import { eventuallyEquals } from "./conditions.ts";
 import { type Encodings, extremeRecords, extremeRows, isEqual } from "./extreme-rows.ts";
+import { MongodbServer } from "./mongodb/mongodb-server.ts";
 import { PostgresServer } from "./postgres-server.ts";
 import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
 
@@ -78,8 +87,24 @@ async function rowsInPostgres(sql: Sql, table: string): Promise<PlainObject[]> {
   });
 }
 
+function plainOfBson(value: unknown): unknown {
+  if (value instanceof UUID) return value.toString();
+  if (value instanceof Decimal128) return parseExactJson(value.toString());
+  if (value instanceof Binary) return Buffer.from(value.value());
+  if (Array.isArray(value)) return value.map(plainOfBson);
+  if (!isPlainObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, plainOfBson(item)]));
+}
+
+async function rowsInMongodb(collection: Collection): Promise<PlainObject[]> {
+  const documents = await collection.find({}, { useBigInt64: true }).toArray();
+  const rows = plainOfBson(documents) as PlainObject[];
+  return rows.map((row) => ({ ...row, id: Number(row.id), c_json: printJson(row.c_json) }));
+}
+
 async function start(context: TestContext): Promise<Services> {
   const [server, copies, node] = await Promise.all([PostgresServer.start(), RedisAndSearchSinks.start(), startNode()]);
+  const mongodb = await MongodbServer.start();
   const sql = server.connect("postgres");
   const folder = mkdtempSync(join(tmpdir(), "samsa-values-"));
   const received = new Map<string, PlainObject[]>();
@@ -105,7 +130,7 @@ async function start(context: TestContext): Promise<Services> {
   context.after(async () => {
     await opened[Symbol.asyncDispose]();
     service.close();
-    await Promise.all([sql.end({ timeout: 0 }), registry.close(), node.stop(), copies.close()]);
+    await Promise.all([sql.end({ timeout: 0 }), registry.close(), node.stop(), copies.close(), mongodb.close()]);
     await server.close();
     rmSync(folder, { recursive: true });
   });
@@ -117,6 +142,11 @@ async function start(context: TestContext): Promise<Services> {
     },
     redis: { settings: () => ({ url: copies.redisUrl }), rows: (topic) => copies.documentsInRedis(topic) },
     opensearch: { settings: () => ({ url: copies.searchUrl }), rows: (topic) => copies.documentsInSearch(topic) },
+    "mongodb-sink": {
+      // MongoDB's dates have only milliseconds.
+      settings: () => ({ url: mongodb.url("copies"), "time.handling.mode": "string" }),
+      rows: (topic) => rowsInMongodb(mongodb.client.db("copies").collection(topic)),
+    },
     http: {
       settings: (topic) => ({ url: `${url}/${topic}`, "batch.size": "1000" }),
       rows: async (topic) => received.get(`/${topic}`) ?? [],
