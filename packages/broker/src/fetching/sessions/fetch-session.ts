@@ -143,7 +143,8 @@ class SessionTarget implements RequestedFetchPartition, PartitionWaiter {
   takeChange(result: CachedPartitionState): boolean {
     const failing = result.errorCode !== errorCode.NONE;
     const moved = this.highWatermark !== result.highWatermark || this.leaderStartOffset !== result.logStartOffset;
-    this.highWatermark = failing ? -1 : result.highWatermark;
+    // A follower that has to truncate ignores the high watermark, so the next response repeats it.
+    this.highWatermark = failing || result.sendsElsewhere ? -1 : result.highWatermark;
     this.leaderStartOffset = result.logStartOffset;
     return failing || moved || result.sizeInBytes > 0 || result.sendsElsewhere;
   }

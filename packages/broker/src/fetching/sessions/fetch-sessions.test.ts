@@ -17,6 +17,7 @@ interface State {
   readonly highWatermark?: number;
   readonly sizeInBytes?: number;
   readonly errorCode?: number;
+  readonly sendsElsewhere?: boolean;
 }
 
 /** Serves every target; returns what the response has for each partition, `{}` if nothing is new. */
@@ -172,4 +173,11 @@ test("a full fetch session cache evicts a session only for a follower, or if the
   nowMs = 120_001;
   assert.notStrictEqual(finish(resolve(all, { epoch: 0, partitions: { 0: 0 } })).sessionId, 0);
   assert.strictEqual(all.evictions, 2);
+});
+
+test("a fetch session repeats the high watermark once after a response with a diverging epoch", () => {
+  const all = sessions(10);
+  const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } }), { 0: { sendsElsewhere: true } });
+  assert.deepStrictEqual(finish(resolve(all, { sessionId, epoch: 1 })).named, [0]);
+  assert.deepStrictEqual(finish(resolve(all, { sessionId, epoch: 2 })).named, []);
 });
