@@ -199,3 +199,16 @@ test("the file source does not report another program's worker2.log if it is rot
   await idle(folder);
   assert.deepEqual([folder.values, folder.problem], [["old worker.log", "new worker.log"], ""]);
 });
+
+test("the file source reports winston's unread app1.log if logrotate has rotated the same log", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "first\n");
+  await folder.poll();
+  await folder.stop();
+  for (const name of ["app.log.1", "app2.log", "app1.log"]) {
+    folder.rename("app.log", name);
+    folder.write("app.log", `after ${name}\n`);
+  }
+  await idle(folder);
+  assert.deepEqual(folder.problem.match(/app\d\.log/g)?.sort(), ["app1.log", "app2.log"]);
+});

@@ -191,7 +191,7 @@ export class UnreadRotationCheck {
         const identity = `${name} ${file.id}`;
         const isOld = plain === name && file.modifiedMs <= this.#checkedMs;
         if (isSteady || isOld || this.#unrelated.has(identity)) unrelated.add(identity);
-        if (unrelated.has(identity) || !mayBeRotation(name, origin, family)) continue;
+        if (unrelated.has(identity) || !mayBeRotation(name, origin, family, names)) continue;
       }
       rotations.push({ ...file, origin, plain, family });
     }
@@ -256,10 +256,16 @@ const hasTimeOf = (file: ListedFile, { modifiedMs = 0 }: FileReader): boolean =>
   Math.abs(file.modifiedMs - modifiedMs) < 1 || file.modifiedMs === Math.floor(modifiedMs / 1000) * 1000;
 
 /** orders-2.csv is a file of its own if orders.csv is new, or was rotated to names of another form. */
-function mayBeRotation(name: string, origin: string, family: readonly FileReader[]): boolean {
+function mayBeRotation(
+  name: string,
+  origin: string,
+  family: readonly FileReader[],
+  names: ReadonlySet<string>,
+): boolean {
   const rotated = family.filter(({ isRotated }) => isRotated);
-  // winston, which rotates app.log to app1.log, uses no other names.
-  if (stripCounter(name) === origin && rotated.some(({ isInFolder }) => isInFolder))
+  // winston counts from app1.log, and logrotate may rotate the same log.
+  const isWithoutFirst = stripCounter(name) === origin && !names.has(origin.replace(/(?=\.log$)/i, "1"));
+  if (isWithoutFirst && rotated.some(({ isInFolder }) => isInFolder))
     return rotated.some(({ filename }) => stripCounter(filename) === origin);
   if (name !== stripCompressionSuffix(name) || origin.endsWith(".log")) return true;
   if (rotated.length === 0) return family.length > 0;
