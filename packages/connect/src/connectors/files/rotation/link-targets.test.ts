@@ -76,3 +76,23 @@ test("the file source reports a rotation in the folder of a new link's target, u
   assert.deepEqual(folder.values, ["pod/0.log", "next"]);
   assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/0.log.20260102.gz"]);
 });
+
+for (const isStopped of [false, true])
+  test(`the file source reports the second rotation of a link's target ${isStopped ? "in a stop that began without a target" : "between two polls"}`, async () => {
+    await using folder = new Folder("*.log");
+    fs.mkdirSync(folder.pathOf("pod"));
+    beginFile(folder, "web.log", "pod/0.log");
+    await folder.pause();
+    folder.write("pod/0.log", "rest\n");
+    folder.rename("pod/0.log", "pod/0.log.1");
+    if (isStopped) {
+      await folder.pause();
+      await folder.stop();
+      folder.compress("pod/0.log.1", { keepsTime: false });
+    }
+    folder.write("pod/0.log.2", "unread\n");
+    folder.write("pod/0.log", "next\n");
+    await folder.pause();
+    assert.deepEqual(folder.values, ["pod/0.log", "rest", "next"]);
+    assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/0.log.2"]);
+  });

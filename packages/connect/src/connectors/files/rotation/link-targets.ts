@@ -1,6 +1,6 @@
 /** Finds the files that a link such as `current.log` has pointed at between two polls. */
 import type { FileSystem } from "@samsa/env";
-import type { FileGlob, ListedFile } from "../file-glob.ts";
+import { type FileGlob, fileIdOf, type ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
 import { contentEndOf } from "./file-contents.ts";
 import { unreadRotationWarning } from "./lost-lines.ts";
@@ -21,10 +21,13 @@ export async function skippedTargetWarnings(
   const warnings: string[] = [];
   let others: readonly ListedFile[] | undefined;
   for (const reading of lost) {
-    const id = listed.get(reading.filename)?.id;
-    if (id === undefined || id === reading.id || reading.isRotated || reading.modifiedMs === undefined) continue;
+    const link = listed.get(reading.filename);
+    if (link?.id === undefined || link.id === reading.id) continue;
+    if (reading.isRotated || reading.modifiedMs === undefined) continue;
+    const { id } = link;
     // Other files can be replaced too often to list a large folder each time.
     if (!reading.isLog) continue;
+    warnings.push(...(await rotatedTargetWarnings(link, files, reading.modifiedMs, readings)));
     others ??= await listNumberedFiles(pattern);
     const target = others.find((file) => file.id === id);
     if (target === undefined) continue;
@@ -47,10 +50,15 @@ export async function skippedTargetWarnings(
 }
 
 /**
- * For a name that a poll finds for the first time. If it is a link into another folder, as in Kubernetes, its target may
- * have been rotated there already. `sinceMs`: when the connector began.
+ * A link into another folder, as in Kubernetes, has its rotations there. Those that were written after `sinceMs` count.
+ * `readings`: undefined if the link is new. Otherwise a compressed file may be one that was read, and does not count.
  */
-export async function rotatedTargetWarnings(link: ListedFile, files: FileSystem, sinceMs: number): Promise<string[]> {
+export async function rotatedTargetWarnings(
+  link: ListedFile,
+  files: FileSystem,
+  sinceMs: number,
+  readings?: readonly FileReader[],
+): Promise<string[]> {
   const resolve = (path: string) => files.realPath?.(path).catch(() => undefined);
   const folderOf = (path: string): string => path.replace(/[/\\][^/\\]*$/, "");
   const target = await resolve(link.path);
@@ -60,9 +68,10 @@ export async function rotatedTargetWarnings(link: ListedFile, files: FileSystem,
   const warnings: string[] = [];
   for (const name of await files.list(folder).catch(() => [])) {
     const path = target.slice(0, folder.length + 1) + name;
-    if (path === target || stripRotationSuffix(stripCompressionSuffix(path)) !== target) continue;
-    const { size = 0, modifiedMs = 0 } = (await files.status(path).catch(() => undefined)) ?? {};
-    if (size > 0 && modifiedMs > sinceMs) warnings.push(unreadRotationWarning(link.filename, path));
+    if (path === target || stripRotationSuffix(readings ? path : stripCompressionSuffix(path)) !== target) continue;
+    const status = await files.status(path).catch(() => undefined);
+    if (status === undefined || status.size === 0 || status.modifiedMs <= sinceMs) continue;
+    if (!readings?.some(({ id }) => id === fileIdOf(status))) warnings.push(unreadRotationWarning(link.filename, path));
   }
   return warnings;
 }
