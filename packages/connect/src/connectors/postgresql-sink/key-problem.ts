@@ -1,6 +1,7 @@
 /** Compares the key of a record with the primary key of its table, which does not follow a redefined key of the source. */
 import { isPlainObject, printUnquotedJson } from "@samsa/values";
-import { defaultKeyColumnName, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
+import { unquoteJsonString } from "../../connector/quoted-keys.ts";
+import { defaultKeyColumnName, type RowChange } from "../row-changes/row-change.ts";
 import { numberColumns, toPostgresValue } from "./sql-value.ts";
 import type { TargetColumns } from "./target-columns.ts";
 

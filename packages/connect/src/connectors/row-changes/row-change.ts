@@ -7,6 +7,7 @@
 import { isChangeOperation, isDebeziumEnvelope, isPlainObject, type PlainObject, type Type } from "@samsa/values";
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
+import { unquoteJsonString } from "../../connector/quoted-keys.ts";
 import { parseSourceTable, type SourceTable } from "../../connector/source-table.ts";
 import {
   mergedTablesHeaderName,
@@ -147,16 +148,6 @@ function decodedKey(key: Data): Row | undefined {
   if (key.columns !== undefined) return keyOf(key.columns, valueTypeOfConnectData(key.columns));
   const value = unquoteJsonString(key);
   return value === undefined ? undefined : keyOf({ value }, undefined);
-}
-
-/** The default converter reads a JSON string as text with its quotes. */
-export function unquoteJsonString({ value }: Pick<Data, "value">): string | undefined {
-  if (typeof value !== "string" || !value.startsWith('"') || !value.endsWith('"')) return undefined;
-  try {
-    return JSON.parse(value) as string;
-  } catch {
-    return undefined;
-  }
 }
 
 /**

@@ -7,10 +7,11 @@
  * Invariant: a row is stored under one name, and keeps it until it is deleted.
  */
 import { getOwnField, printJson } from "@samsa/values";
+import { unquoteJsonString } from "../../connector/quoted-keys.ts";
 import { hasSupersededHeader } from "../../connector/superseded-header.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
-import { type Row, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
+import type { Row, RowChange } from "../row-changes/row-change.ts";
 import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
 import { ambiguousDecimalsWarning } from "../row-changes/typed-text.ts";
 

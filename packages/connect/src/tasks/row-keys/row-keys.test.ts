@@ -307,3 +307,15 @@ test("a row sink keeps the quotes in a key that its converter has decoded", asyn
     }
   }
 });
+
+test("a row sink reports a topic with keys that lose their quotes and keys without any, also after a restart", async () => {
+  const keyed = (...keys: unknown[]) => keys.map((value) => ({ ...event("c"), key: { value } }));
+  const decoding = { "decode.keys": "true" };
+  assert.match((await connectors().sink(decoding, keyed("7", 7))).problems, /in quotes/);
+  assert.equal((await connectors().sink({ "decode.keys": "false" }, keyed("7", 7))).problems, "");
+  assert.equal((await connectors().sink({ ...decoding, ...json }, keyed("a", '"a"'))).problems, "");
+  const { sink } = connectors();
+  assert.equal((await sink(decoding, keyed("7", '"7"'))).problems, "");
+  assert.match((await sink(decoding, keyed(7))).problems, /in quotes/);
+  assert.equal((await sink(decoding, keyed(7, 8))).problems, "");
+});

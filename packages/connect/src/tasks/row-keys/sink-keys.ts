@@ -3,6 +3,7 @@ import { isPlainObject, parseType, printJson, printType, printUnquotedJson, type
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
+import { unquoteJsonString } from "../../connector/quoted-keys.ts";
 import { parseSourceTable, type SourceTable } from "../../connector/source-table.ts";
 import { tableHeaderName } from "../../connector/truncate-header.ts";
 import { sinkRecordTypesOf, valueTypeOfConnectData } from "../../connector/types.ts";
@@ -37,6 +38,9 @@ const changedKeys = (topic: string): string =>
 const unknownTable = (topic: string): string =>
   `A tombstone of ${topic} does not follow its deletion, as after compaction, and the topic has several tables. So the target may keep that row. Use \${topic} for the target's name, or give each table a topic.`;
 
+const mixedQuotes = (topic: string): string =>
+  `Some keys of ${topic} are in quotes and others are not. The sink removes the quotes, so the keys a and "a" are the same row. If they are different rows, set decode.keys=false, delete the target's rows of that topic, and reset the offsets.`;
+
 export const isRowSink = ({ connector }: ConnectorConfiguration): boolean => "decode.keys" in connector.config;
 
 export class SinkKeyFormatChecker {
@@ -50,6 +54,8 @@ export class SinkKeyFormatChecker {
   readonly #usesKeyTypes: boolean;
   readonly #formats: KeyFormatTracker;
   readonly #topics = new Map<string, TopicTables>();
+  /** By topic: whether its text keys lose quotes. */
+  readonly #quoting = new Map<string, boolean | "mixed">();
   /** The last deletion of each partition. */
   readonly #deletions = new Map<
     string,
@@ -96,6 +102,7 @@ export class SinkKeyFormatChecker {
     };
     this.#formats.add({ given, changed, version: 0, frame: () => describeKeyFields(changed.key.value), aspects });
     const record = withLiteralQuotes(changed, bytes);
+    if (this.#configuration.own["decode.keys"] === true) this.#checkQuotes(given.topic, record.key);
     return this.#usesTables && bytes !== null ? this.#withTable(given, record, bytes) : record;
   }
 
@@ -104,6 +111,20 @@ export class SinkKeyFormatChecker {
     const { formats, changedTopics, problems } = this.#formats.take();
     for (const problem of [...changedTopics.map(changedKeys), ...problems]) this.#report(problem);
     for (const { partition, offset } of formats) this.#storage.store(partition, offset);
+  }
+
+  /** Text keys do not show whether their quotes are those of JSON. Rows can only merge if a topic has both forms. */
+  #checkQuotes(topic: string, key: ConnectRecord["key"]): void {
+    if (key.columns !== undefined || typeof key.value !== "string") return;
+    const isQuoted = unquoteJsonString(key) !== undefined;
+    const known = this.#quoting.get(topic);
+    if (known === isQuoted || known === "mixed") return;
+    const partition = { target: this.#target, quotesOf: topic };
+    const wasQuoted = known ?? this.#storage.offsetOf(partition)?.isQuoted;
+    const isMixed = wasQuoted === !isQuoted;
+    if (isMixed) this.#report(mixedQuotes(topic));
+    if (wasQuoted !== isQuoted) this.#storage.store(partition, { isQuoted });
+    this.#quoting.set(topic, isMixed ? "mixed" : isQuoted);
   }
 
   /** Compaction can remove the envelope of a deletion, and the topic's name need not be that of the table. */
