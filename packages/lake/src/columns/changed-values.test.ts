@@ -312,3 +312,13 @@ test("after a timestamp becomes JSON text or a number in a union, its value goes
   const [row] = await rowsAfterChange(before, [[recordOf("long", "at"), "string"], { at: 5 }]);
   assert.notEqual(row?.kafka_unfit, undefined);
 });
+
+test("a Protobuf Date without a year goes to kafka_unfit", async () => {
+  const table = new MemoryTable();
+  const encode = table.encoder(
+    "PROTOBUF",
+    'import "google/type/date.proto"; message M { optional google.type.Date v = 1; }',
+  );
+  await table.send(...[0, 1].map((year) => ({ value: encode({ v: { year, month: 1, day: 1 } }) })));
+  assert.deepEqual(await table.rows(), [unfit({ year: 0, month: 1, day: 1 }), { v: -719_162 }]);
+});

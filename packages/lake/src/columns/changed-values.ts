@@ -3,6 +3,7 @@ import {
   createConverter,
   createDecoder,
   createValuePrinter,
+  dateOfEpochDay,
   isIntegerKind,
   isMap,
   isNestedType,
@@ -56,6 +57,9 @@ function scalarTest(source: Type, target: Type): ValueTest | undefined {
   const { kind } = target;
   const isTime = kind === "date" || "digits" in target;
   if (source.kind === "bytes") return kind === "string" ? () => true : undefined;
+  // In Protobuf, the year 0 means that a date has no year.
+  if (source.kind === "date" && source.encoding === "message" && kind !== "string")
+    return (day) => dateOfEpochDay(Number(day)).year === 0;
   // Without a listed type, numbers have no time unit, and JSON text has no known fields.
   if (isIntegerKind(source.kind) && isTime) return () => true;
   if (isIntegerKind(kind) && (source.kind === "date" || "digits" in source) && source.encoding === "text")

@@ -117,6 +117,10 @@ function lossCheck(given: AnnotatedType, traits: SchemaTraits, path: string): Fi
       return firstOf(plain, (item) => find?.(type.kind === "list" ? item : item?.[1]));
     };
   }
+  if (type.kind === "date" && type.encoding === "message") {
+    const loss = `the difference between a missing year and 1 BC in ${path || "their date"}, since Protobuf's year 0 is read as 1 BC`;
+    return (plain) => (isPlainObject(plain) && (plain.year ?? 0) === 0 ? loss : undefined);
+  }
   if (type.encoding !== "message" || !("digits" in type)) return undefined;
   const loss = `the digits of ${path || "their time"} below a millisecond`;
   return (plain) => (isPlainObject(plain) && Number(plain.nanos ?? 0) % 1e6 !== 0 ? loss : undefined);
