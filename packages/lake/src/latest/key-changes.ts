@@ -19,6 +19,12 @@ export function previousKeyOfRecord(record: DecodedRecord): string | undefined {
   return keyInHeader(record, oldKeyHeader);
 }
 
+/** If `unwrap` has rewritten such a deletion as a row, that has defaults and empty values instead of the old ones. */
+export function isPreviousKeyDeletion(record: Pick<DecodedRecord, "headers">): boolean {
+  // Another engine can change a row's headers, so they are not parsed.
+  return record.headers?.includes(`"${newKeyHeader}":`) === true;
+}
+
 /** Returns the deletion of the old key for each record with a new key, if it is among the records. */
 export function findPreviousKeyDeletions(records: readonly DecodedRecord[]): ReadonlyMap<DecodedRecord, DecodedRecord> {
   const byKeys = new Map<string, DecodedRecord[]>();

@@ -38,3 +38,42 @@ for (const [name, removal] of [
     await table.send(removal, rowWith("new"), unchanged);
     assert.deepEqual(await table.rows(), [{ large: "new" }]);
   });
+
+test("a key change takes no TOAST value from the rewritten deletion of its old key", async () => {
+  const stored = { key: "1", value: '{"large":"text"}' };
+  const deletion = { key: "1", value: '{"large":""}', headers: { "__debezium.newkey": "2" } };
+  const value = JSON.stringify({ large: defaultUnavailablePlaceholder });
+  const creation = { key: "2", value, headers: { "__debezium.oldkey": "1" } };
+  for (const [commits, expected] of [
+    [[[stored], [deletion, creation]], { large: "text" }],
+    [[[stored, deletion], [creation]], { kafka_unfit: value }],
+    // Debezium repeats records after a restart.
+    [
+      [
+        [stored, deletion, creation],
+        [deletion, creation],
+      ],
+      { kafka_unfit: value },
+    ],
+    [[[stored, deletion, creation, deletion, creation]], { kafka_unfit: value }],
+  ] as const) {
+    const table = new MemoryTable({ isLatest: true });
+    for (const records of commits) await table.send(...records);
+    assert.deepEqual(await table.rows(), [{ large: "" }, expected]);
+  }
+});
+
+test("a repeated key change takes no TOAST value from a later row with its old key", async () => {
+  const value = JSON.stringify({ large: defaultUnavailablePlaceholder });
+  const changes = [
+    { key: "1", value: null, headers: { "__debezium.newkey": "2" } },
+    { key: "2", value, headers: { "__debezium.oldkey": "1" } },
+    { key: "1", value: '{"large":"later"}' },
+  ];
+  for (const commits of [[changes, changes], [[...changes, ...changes]]]) {
+    const table = new MemoryTable({ isLatest: true });
+    await table.send({ key: "1", value: '{"large":"first"}' });
+    for (const records of commits) await table.send(...records);
+    assert.deepEqual(await table.rows(), [{ kafka_unfit: value }, { large: "later" }]);
+  }
+});

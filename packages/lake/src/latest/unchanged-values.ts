@@ -24,7 +24,12 @@ import { readParquetInRowChunks } from "../files/read-parquet.ts";
 import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 import { parseJsonFields } from "../values/json-values.ts";
-import { findPreviousKeyDeletions, previousKeyOfRecord, sortRecordsInChangeOrder } from "./key-changes.ts";
+import {
+  findPreviousKeyDeletions,
+  isPreviousKeyDeletion,
+  previousKeyOfRecord,
+  sortRecordsInChangeOrder,
+} from "./key-changes.ts";
 import type { KeyIndex } from "./key-index.ts";
 import { isRecordNewerThan, type RecordPosition } from "./latest-records.ts";
 import { fillNestedPlaceholders, hasNestedPlaceholder } from "./rows-as-text.ts";
@@ -42,6 +47,7 @@ type Previous = Pick<DecodedValue, "fields" | "types"> & RecordPosition;
 
 /** Small records can stand for large rows. This limits the previous values of one commit. */
 const unchangedBytesMax = 64 * 1024 * 1024;
+const headersColumn = kafkaMetadataColumns[4];
 const unfitColumn = kafkaMetadataColumns[5];
 
 /**
@@ -56,7 +62,9 @@ export async function fillUnchangedValues(
   const incomplete = incompleteRecords(records);
   if (incomplete.size === 0) return records;
   const bytesMax = isLimited ? unchangedBytesMax : Number.POSITIVE_INFINITY;
-  const keys = new Set(Array.from(incomplete.keys(), (record) => previousKeyOfRecord(record) ?? record.key ?? ""));
+  const keys = new Set(
+    [...incomplete.keys()].flatMap((record) => [previousKeyOfRecord(record) ?? [], record.key ?? []].flat()),
+  );
   const previous = await storedRows(table, { keys, names: new Set([...incomplete.values()].flat()), bytesMax });
   if (previous === undefined) return undefined;
   const deletions = findPreviousKeyDeletions(records);
@@ -68,9 +76,13 @@ export async function fillUnchangedValues(
   const removed = new Set<Previous | undefined>();
   const previousOf = (record: DecodedRecord): Previous | undefined => {
     const [oldKey, deletion] = [previousKeyOfRecord(record), deletions.get(record)];
+    const own = previous.get(record.key ?? "");
+    const current = removed.has(own) ? undefined : own;
+    if (oldKey === undefined) return current;
+    // If the new key has a row, the source may be repeating the change, and the old key can belong to a later row.
+    if (current?.fields?.size) return undefined;
     if (deletion !== undefined) return deletedRows.get(deletion);
-    const found = previous.get(oldKey ?? record.key ?? "");
-    if (oldKey === undefined) return removed.has(found) ? undefined : found;
+    const found = previous.get(oldKey);
     // Without its deletion, the old key's row in another partition can be an earlier or a later one.
     return found?.partition === record.partition ? found : undefined;
   };
@@ -91,7 +103,7 @@ export async function fillUnchangedValues(
     const before = previous.get(whole.key);
     if (deletedRows.has(record)) deletedRows.set(record, before);
     if (before !== undefined && !isRecordNewerThan(whole, before)) continue;
-    if (whole.isTombstone === true || isDeletionEnvelope(whole)) removed.add(before);
+    if (whole.isTombstone === true || isDeletionEnvelope(whole) || isPreviousKeyDeletion(whole)) removed.add(before);
     else if (whole.fields !== undefined) previous.set(whole.key, whole);
   }
   return completed;
@@ -196,7 +208,8 @@ async function storedRows(
   let bytes = 0;
   for (const [path, ofFile] of Map.groupBy(found, (row) => row.path)) {
     let first = 0;
-    for (const [unfit = [], ...cells] of readParquetInRowChunks(await warehouse.read(path), [unfitColumn, ...own])) {
+    const chunks = readParquetInRowChunks(await warehouse.read(path), [unfitColumn, headersColumn, ...own]);
+    for (const [unfit = [], headers = [], ...cells] of chunks) {
       for (const { key, position, partition, timestampMs } of ofFile) {
         const row = position - first;
         if (row < 0 || row >= unfit.length) continue;
@@ -208,6 +221,7 @@ async function storedRows(
           const fitting = type === undefined || plain === null ? undefined : new CarriedOverFieldValue(type, plain);
           if (names.has(name)) fields.set(name, new UnconvertibleFieldValue(value, fitting));
         }
+        if (isPreviousKeyDeletion({ headers: String(headers[row]) })) fields.clear();
         for (const value of fields.values()) bytes += sizeOf(value);
         if (bytes > bytesMax) return undefined;
         rows.set(key, { fields, types, partition, timestampMs });
