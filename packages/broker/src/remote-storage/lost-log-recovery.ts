@@ -99,20 +99,20 @@ export class LostLogRecovery {
     const behind = recoveredLogStart(remote, log);
     if (behind === undefined || behind.offset < log.logEndOffset) return true;
     const { offset } = behind;
-    // The first copies may still have deleted records.
-    const logStartOffset = Math.max(behind.logStartOffset, log.logStartOffset);
     const isLost = offset > log.logEndOffset;
     // A segment is copied after its transactions have ended, so the markers of open ones are lost.
     if (!isLost && log.activeProducers.every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0)) return true;
     const last = remote.at(offset - 1, behind);
     const open = last && (await reader.openTransactions(identity, last));
     const stored = last && open && (await reader.stateBehind(identity, last).catch(ignoreDamage));
+    const start = stored === undefined ? behind : withoutDroppedEpochs(remote, behind, stored.leaderEpochs);
+    // The first copies may still have deleted records.
+    const logStartOffset = Math.max(start.logStartOffset, log.logStartOffset);
     const change = partition.follow(leaderEpoch, async () => {
       if (isLost)
         await log.startBehindRemote({
-          ...behind,
+          ...start,
           logStartOffset,
-          leaderEpochs: withoutDroppedEpochs(remote, behind, stored?.leaderEpochs ?? []),
           ...(open && { producerSnapshot: open.producerSnapshot }),
         });
       return this.#endTransactions(log, leaderEpoch, open);

@@ -163,5 +163,37 @@ test("a recovered log keeps the epochs that the checkpoint of its last copy has 
   assert(start !== undefined);
   const all = start.leaderEpochs;
   for (const stored of [[], all, ...all.map((_, index) => all.toSpliced(index, 1))])
-    assert.deepEqual(withoutDroppedEpochs(remote, start, stored), all);
+    assert.deepEqual(withoutDroppedEpochs(remote, start, stored), start);
+});
+
+for (const droppedEnd of [13, 25]) {
+  test(`a recovered log ignores a dropped copy that begins below its retained records and ends at ${droppedEnd}`, () => {
+    const remote = remoteLogOf([
+      [8, droppedEnd, { 1: 8 }],
+      [12, 19, { 0: 12 }],
+      [20, 29, { 2: 20 }],
+    ]);
+    const start = recoveredLogStart(remote);
+    assert(start !== undefined);
+    const leaderEpochs = [
+      { epoch: 0, startOffset: 12 },
+      { epoch: 2, startOffset: 20 },
+    ];
+    assert.deepEqual(withoutDroppedEpochs(remote, start, leaderEpochs), {
+      offset: 30,
+      logStartOffset: 12,
+      leaderEpochs,
+    });
+  });
+}
+
+test("a recovered log keeps an epoch below a missing copy that the checkpoint of its last copy has lost", () => {
+  const remote = remoteLogOf([
+    [0, 9, { 0: 0 }],
+    [10, 19, { 1: 10 }],
+    [30, 39, { 2: 30 }],
+  ]);
+  const start = recoveredLogStart(remote);
+  assert(start !== undefined);
+  assert.deepEqual(withoutDroppedEpochs(remote, start, start.leaderEpochs.toSpliced(1, 1)), start);
 });

@@ -31,7 +31,13 @@ export function recoveredLogStart(
   remote: RemoteLog,
   log?: Pick<PartitionLog, "leaderEpochs" | "logEndOffset">,
 ): RecoveredLogStart | undefined {
-  const leaderEpochs = historyOf([...remote.all].filter(({ state }) => state === remoteSegmentState.copied));
+  const copied = copiesOf(remote);
+  const latestEpoch = ({ epochs }: RemoteSegment) => epochs.at(-1)?.epoch ?? -1;
+  const [newest] = copied.toSorted(
+    (one, other) => latestEpoch(other) - latestEpoch(one) || other.endOffset - one.endOffset,
+  );
+  // A dropped epoch between two of the newest copy would hide the end of that copy.
+  const leaderEpochs = historyWithoutSkipped(copied, newest?.epochs ?? []);
   // The files of an idle log are empty too. An unclean election may have dropped a higher epoch than its own.
   const diverges =
     log !== undefined &&
@@ -55,13 +61,30 @@ export function withoutDroppedEpochs(
   remote: RemoteLog,
   start: RecoveredLogStart,
   stored: readonly SegmentEpoch[],
-): readonly SegmentEpoch[] {
-  const isKept = ({ epoch }: SegmentEpoch) =>
-    (stored.findLast((each) => each.epoch <= epoch)?.epoch ?? epoch) === epoch;
-  const copied = [...remote.all].filter(({ state }) => state === remoteSegmentState.copied);
-  const leaderEpochs = historyOf(copied.map((copy) => ({ ...copy, epochs: copy.epochs.filter(isKept) })));
-  const hasGap = remote.startBefore(start.offset, { leaderEpochs }) > remote.startBefore(start.offset, start);
-  return hasGap ? start.leaderEpochs : leaderEpochs;
+): RecoveredLogStart {
+  const { offset } = start;
+  const leaderEpochs = historyWithoutSkipped(copiesOf(remote), stored);
+  const readable = remote.readable({ leaderEpochs });
+  const logStartOffset = readable[0]?.startOffset ?? offset;
+  const from = remote.startBefore(offset, { leaderEpochs });
+  const lastHidden = readable.findLast(
+    (copy) => (sharedPart(copy, start.leaderEpochs)?.endOffset ?? -1) < copy.endOffset,
+  );
+  // A dropped epoch hides copies of the log's own records.
+  if (lastHidden === undefined) return start;
+  // Retention keeps a dropped copy that begins below the log's own and overlaps them. That is no gap.
+  const hasGap = from > remote.startBefore(offset, start) && lastHidden.endOffset < from;
+  return hasGap ? start : { offset, logStartOffset, leaderEpochs };
+}
+
+function copiesOf(remote: RemoteLog): RemoteSegment[] {
+  return [...remote.all].filter(({ state }) => state === remoteSegmentState.copied);
+}
+
+/** Omits the epochs that `known` lacks after its first one. */
+function historyWithoutSkipped(copied: readonly RemoteSegment[], known: readonly SegmentEpoch[]): SegmentEpoch[] {
+  const isKept = ({ epoch }: SegmentEpoch) => (known.findLast((each) => each.epoch <= epoch)?.epoch ?? epoch) === epoch;
+  return historyOf(copied.map((copy) => ({ ...copy, epochs: copy.epochs.filter(isKept) })));
 }
 
 /**

@@ -96,8 +96,10 @@ test("an empty log that continues after its remote segments keeps the start offs
   return simulation.settle(whole(), { eventsMax: 1_000_000 });
 });
 
+const endings = ["restarts", "is replaced by a new replica", "is replaced after a copy with two epochs"] as const;
+
 /** Broker 3 replaces the last records of broker 2, which is then elected again. */
-async function restartIdleLeader(simulation: Simulation, isReplaced: boolean): Promise<void> {
+async function restartIdleLeader(simulation: Simulation, ending: (typeof endings)[number]): Promise<void> {
   const { cluster, log } = await start(simulation);
   await log.write(2);
   await cluster.stop(3);
@@ -110,14 +112,15 @@ async function restartIdleLeader(simulation: Simulation, isReplaced: boolean): P
   await cluster.stop(3);
   await cluster.start([2]);
   log.records = kept;
+  if (ending === "is replaced after a copy with two epochs") await log.write(1);
   await log.alter({ "local.retention.ms": "1000" });
   const isEmpty = async () => (await log.offset("earliest-local")) === log.endOffset;
   await log.until("the files are empty", isEmpty);
   // The store only shows the election if the leader has copied a record of its epoch.
-  if (isReplaced) await log.write(1);
+  if (ending === "is replaced by a new replica") await log.write(1);
   await log.until("the files are empty", isEmpty);
   await cluster.stop(2);
-  if (isReplaced) {
+  if (ending !== "restarts") {
     const { partitions } = log.kafka.admin();
     await partitions.reassign([{ topic, partition: 0, replicas: [4] }]);
     await partitions.electLeaders([{ topic, partition: 0 }], { election: "unclean" });
@@ -126,9 +129,9 @@ async function restartIdleLeader(simulation: Simulation, isReplaced: boolean): P
   assert.equal(await log.offset("latest"), log.endOffset);
 }
 
-for (const isReplaced of [false, true]) {
-  test(`dropped copies replace no records of an idle leader that ${isReplaced ? "is replaced by a new replica" : "restarts"}`, () => {
+for (const ending of endings) {
+  test(`dropped copies replace no records of an idle leader that ${ending}`, () => {
     const simulation = createSimulation({ seed: 1 });
-    return simulation.settle(restartIdleLeader(simulation, isReplaced), { eventsMax: 1_000_000 });
+    return simulation.settle(restartIdleLeader(simulation, ending), { eventsMax: 1_000_000 });
   });
 }
