@@ -24,6 +24,7 @@ export { RemoteReader, type RemoteReadResult } from "./reading/remote-reader.ts"
 export type { SegmentDecryptorFactory } from "./reading/stored-segment.ts";
 export { restoredLeaderEpochs } from "./recovery/lost-epochs.ts";
 export {
+  hasContradictingCopies,
   markersForOpenTransactions,
   recoveredLogStart,
   type TransactionsOpenAtSegmentEnd,

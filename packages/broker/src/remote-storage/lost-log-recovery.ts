@@ -8,6 +8,7 @@ import { type Clock, type Logger, messageOf, ObjectStoreError, sleep } from "@sa
 import type { PartitionLog } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import {
+  hasContradictingCopies,
   markersForOpenTransactions,
   type RemoteLog,
   type RemoteReader,
@@ -120,6 +121,10 @@ export class LostLogRecovery {
     if (change === undefined) return false;
     const fields = { logStartOffset, offset, transactionsEnded: await change };
     logger.warn(`${log.name} was empty and continues after its last segment in remote storage`, fields);
+    if (isLost && hasContradictingCopies(remote, start)) {
+      const sentence = `The remote segments of ${log.name} contradict each other after an unclean election`;
+      logger.error(`${sentence}, so it may have dropped records instead of those that replaced them`);
+    }
     if (open !== undefined && open.unknown.length > 0) {
       const sentence = `Transactions of ${log.name} are aborted because their outcome is not in remote storage`;
       logger.warn(sentence, { firstOffsets: open.unknown.join() });

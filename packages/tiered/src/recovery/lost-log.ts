@@ -77,6 +77,11 @@ export function withoutDroppedEpochs(
   return hasGap ? start : { offset, logStartOffset, leaderEpochs };
 }
 
+/** Whether the store has records of another history. The choice between the two can then be wrong. */
+export function hasContradictingCopies(remote: RemoteLog, { leaderEpochs }: RecoveredLogStart): boolean {
+  return copiesOf(remote).some((copy) => sharedPart(copy, leaderEpochs)?.endOffset !== copy.endOffset);
+}
+
 function copiesOf(remote: RemoteLog): RemoteSegment[] {
   return [...remote.all].filter(({ state }) => state === remoteSegmentState.copied);
 }

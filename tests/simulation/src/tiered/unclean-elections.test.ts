@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
+import type { Logger } from "@samsa/env";
 import { createSimulation, SimulatedBucket, type Simulation } from "@samsa/env/simulated";
 import { CommittedLog } from "./committed-log.ts";
 
@@ -130,8 +131,11 @@ async function restartIdleLeader(simulation: Simulation, ending: (typeof endings
 }
 
 for (const ending of endings) {
-  test(`dropped copies replace no records of an idle leader that ${ending}`, () => {
-    const simulation = createSimulation({ seed: 1 });
-    return simulation.settle(restartIdleLeader(simulation, ending), { eventsMax: 1_000_000 });
+  test(`dropped copies replace no records of an idle leader that ${ending}`, async () => {
+    const errors: string[] = [];
+    const logger: Logger = { ...silentLogger, error: (text) => void errors.push(text), child: () => logger };
+    const simulation = createSimulation({ seed: 1, logger: () => logger });
+    await simulation.settle(restartIdleLeader(simulation, ending), { eventsMax: 1_000_000 });
+    assert.equal(errors.join().includes("contradict each other"), ending !== "restarts", "a lost log reports the risk");
   });
 }
