@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 import { MemoryTable, type SentRecord } from "../testing/memory-table.ts";
+import { tableWarningsOf } from "../topics/commit-warnings.ts";
 
 const keyOf = (id: number) => `{"id":${id}}`;
 
@@ -76,4 +77,14 @@ test("a backlog with many tombstones in several partitions takes few commits", a
   assert.equal((await table.rows()).length, records.slice(-40).filter(({ value }) => value !== null).length);
   const commits = (await table.metadata()).snapshots.length;
   assert(commits <= 10, `${commits} commits`);
+});
+
+test("a table warns if a key change omits a TOAST value, because a repeated swap of keys would swap the values back", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  const moved = { "__debezium.oldkey": keyOf(9) };
+  await table.send(row(0, 1, 1, "first"), row(0, 1, 1), { ...row(0, 1, 2, "queried"), headers: moved });
+  await table.send({ ...row(0, 1, 8), headers: { ...moved, "__samsa.superseded": "true" } });
+  assert.deepEqual(tableWarningsOf(await table.metadata()), []);
+  await table.send(...keyChange(2, [0, 1], [0, 3]));
+  assert.match(tableWarningsOf(await table.metadata()).join(), /large values of other rows/);
 });

@@ -142,6 +142,12 @@ export function placeholderFieldNames(record: DecodedRecord): readonly string[] 
   return names;
 }
 
+/** A superseded record does not count, because a later one deletes its row. */
+export function isKeyChangeWithPlaceholder(record: DecodedRecord): boolean {
+  if (previousKeyOfRecord(record) === undefined || record.headers?.includes('"__samsa.superseded":')) return false;
+  return placeholderFieldNames(record).length > 0;
+}
+
 function incompleteRecords(records: readonly DecodedRecord[]): ReadonlyMap<DecodedRecord, readonly string[]> {
   const incomplete = new Map<DecodedRecord, readonly string[]>();
   for (const record of records) {

@@ -6,6 +6,7 @@ import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
 import { binaryKeyCollisionWarning } from "../latest/key-encodings.ts";
 import { findMissingOrderColumn } from "../latest/required-columns.ts";
 import { isRecordTruncated, lastTruncateRecords } from "../latest/truncations.ts";
+import { isKeyChangeWithPlaceholder } from "../latest/unchanged-values.ts";
 import { branchBeforeRebuildWarnings, outdatedBranchProblems, rollbackProblem } from "../table/replaced-columns.ts";
 import { relaxedRequiredColumnsWarning } from "../table/required-values.ts";
 import { rollbackWarning } from "../table/rollbacks.ts";
@@ -28,19 +29,22 @@ const mergedTruncationProperty = "samsa.truncation.merged";
 /** A JSON list of the first form of the keys since the last truncate record, and of the first other one. */
 const keyFormsProperty = "samsa.key.forms";
 const keyFormLengthMax = 2000;
+const movedValuesProperty = "samsa.moved.values";
 
 interface CommittedTable {
   readonly columns: readonly Column[];
   /** The types of `--columns`. */
   readonly listed: FieldTypes;
   readonly partitions: number;
+  /** The records of a table with the latest rows, before their placeholders are replaced. */
+  readonly unfilled: readonly DecodedRecord[];
 }
 
 /** The properties that a commit of these records sets. */
 export function commitWarningProperties(
   { properties }: TableMetadata,
   records: readonly DecodedRecord[],
-  { columns, listed, partitions }: CommittedTable,
+  { columns, listed, partitions, unfilled }: CommittedTable,
 ): Record<string, string> {
   const names = new Set(columns.map(({ name }) => name));
   const unlisted = columns.filter(({ name }) => !listed.has(name));
@@ -60,6 +64,7 @@ export function commitWarningProperties(
     ...(unapplied > 0 && { [unappliedProperty]: String(Number(properties[unappliedProperty] ?? 0) + unapplied) }),
     ...(records.some(({ isIgnoredTruncation }) => isIgnoredTruncation) && { [ignoredTruncationProperty]: "true" }),
     ...(records.some(({ isMergedTruncation }) => isMergedTruncation) && { [mergedTruncationProperty]: "true" }),
+    ...(unfilled.some(isKeyChangeWithPlaceholder) && { [movedValuesProperty]: "true" }),
     ...(truncation && { [truncationProperty]: String(truncation.timestampMs) }),
   };
 }
@@ -106,6 +111,8 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
       "The source table was truncated. A table of an earlier release keeps the earlier rows: delete them in an engine, or replace the table with --replace-table.",
     properties[mergedTruncationProperty] &&
       "A source table was truncated or read again. Its earlier rows were kept, because several tables write to the topic. Delete those that no longer exist in an engine.",
+    properties[movedValuesProperty] &&
+      "Changes of the primary key omit unchanged large values, which the table takes from the old key. If the source has repeated such records, as Debezium can after a restart, rows may have the large values of other rows. With REPLICA IDENTITY FULL, PostgreSQL always sends them.",
     missing &&
       `The column ${missing} was dropped. If a key has records in several partitions, an older one can replace a newer one. A truncate record stops the table.`,
     laterKey &&

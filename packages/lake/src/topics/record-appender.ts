@@ -97,7 +97,7 @@ export class RecordAppender {
     const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
     const readStartMs = clock.nowMs();
     const read = await this.#read(withHistory, progress, listed);
-    const { records: all, gapEnds, scanned, properties } = read;
+    const { records: all, gapEnds, scanned, properties, unfilled = [] } = read;
     const positions = await this.#positionsAfter(progress, read);
     if (positions.size === 0) return undefined;
     const { missed, truncated } = progress;
@@ -109,7 +109,7 @@ export class RecordAppender {
     const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
     const compaction = await compactionLossProperties(metadata, {
       ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, readStartMs, nowMs: clock.nowMs() },
-      unfilled: read.unfilled ?? [],
+      unfilled,
       deleteRetentionMs: async () => Number(await reader.config("delete.retention.ms")),
       brokerCount: () => reader.brokerCount(),
     });
@@ -124,7 +124,7 @@ export class RecordAppender {
         ...history,
         ...properties,
         ...registryUseProperties(metadata, values, all, scanned?.rows),
-        ...commitWarningProperties(metadata, all, { columns, listed, partitions: progress.ends.size }),
+        ...commitWarningProperties(metadata, all, { columns, listed, partitions: progress.ends.size, unfilled }),
       },
     };
     const access = { warehouse: versions.warehouse, random, versions };
