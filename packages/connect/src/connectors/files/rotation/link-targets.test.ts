@@ -96,3 +96,16 @@ for (const isStopped of [false, true])
     assert.deepEqual(folder.values, ["pod/0.log", "rest", "next"]);
     assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/0.log.2"]);
   });
+
+for (const target of ["pod/0.txt", "pod/syslog"])
+  test(`the file source reports the second rotation of a link's target ${target}, which is not named like a log`, async () => {
+    await using folder = new Folder("web.txt");
+    fs.mkdirSync(folder.pathOf("pod"));
+    beginFile(folder, "web.txt", target);
+    await folder.pause();
+    folder.rename(target, `${target}.1`);
+    folder.write(`${target}.2`, "unread\n");
+    folder.write(target, "next\n");
+    await folder.pause();
+    assert.deepEqual(folder.problem.match(/pod\/\S+/g), [`${target}.2`]);
+  });

@@ -25,9 +25,9 @@ export async function skippedTargetWarnings(
     if (link?.id === undefined || link.id === reading.id) continue;
     if (reading.isRotated || reading.modifiedMs === undefined) continue;
     const { id } = link;
+    warnings.push(...(await rotatedTargetWarnings(link, files, reading.modifiedMs, readings)));
     // Other files can be replaced too often to list a large folder each time.
     if (!reading.isLog) continue;
-    warnings.push(...(await rotatedTargetWarnings(link, files, reading.modifiedMs, readings)));
     others ??= await listNumberedFiles(pattern);
     const target = others.find((file) => file.id === id);
     if (target === undefined) continue;
@@ -67,8 +67,9 @@ export async function rotatedTargetWarnings(
   if (folder === (await resolve(folderOf(link.path)))) return [];
   const warnings: string[] = [];
   for (const name of await files.list(folder).catch(() => [])) {
-    const path = target.slice(0, folder.length + 1) + name;
-    if (path === target || stripRotationSuffix(readings ? path : stripCompressionSuffix(path)) !== target) continue;
+    const path: string = target.slice(0, folder.length + 1) + name;
+    const plain = readings ? path : stripCompressionSuffix(path);
+    if (!plain.startsWith(target) || !/^[._-]\d[\d._T-]*$/.test(plain.slice(target.length))) continue;
     const status = await files.status(path).catch(() => undefined);
     if (status === undefined || status.size === 0 || status.modifiedMs <= sinceMs) continue;
     if (!readings?.some(({ id }) => id === fileIdOf(status))) warnings.push(unreadRotationWarning(link.filename, path));
