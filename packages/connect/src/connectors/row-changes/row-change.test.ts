@@ -47,6 +47,7 @@ test("a database sink does not write a column whose TOAST value Debezium marks a
     fields: { name: "x" },
     unchanged: ["text", "list"],
     ambiguous: [],
+    withRepeatedNames: [],
   });
 });
 
@@ -162,4 +163,12 @@ test("a date that is a number gets Debezium's encoding from source.columns, whic
     Array.from(row?.values() ?? [], ({ type }) => type),
     ["date as debezium", "list<date as debezium>", "date as text"].map((text) => parseType(text)),
   );
+});
+
+test("a document lists the JSON columns in which an object has a name twice", () => {
+  const row = new Map([
+    ["twice", { value: '{"a":1,"a":2}', sourceType: "json", schema: undefined, type: undefined }],
+    ["once", { value: '{"a":{"a":2}}', sourceType: "json", schema: undefined, type: undefined }],
+  ]);
+  assert.deepEqual(rowToDocument(row).withRepeatedNames, ["twice"]);
 });

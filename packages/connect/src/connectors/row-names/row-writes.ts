@@ -11,6 +11,7 @@ import { unquoteJsonString } from "../../connector/quoted-keys.ts";
 import { hasSupersededHeader } from "../../connector/superseded-header.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
+import { repeatedNamesWarning } from "../row-changes/repeated-names.ts";
 import type { Row, RowChange } from "../row-changes/row-change.ts";
 import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
 import { ambiguousDecimalsWarning } from "../row-changes/typed-text.ts";
@@ -124,6 +125,7 @@ export async function planRowWrites(
     if (lacksValues && !isUnreadable && !hasSupersededHeader(change.record))
       store.report(missingToastValuesWarning(change.topic));
     for (const column of row.ambiguous) store.report(ambiguousDecimalsWarning(column, change.topic));
+    for (const column of row.withRepeatedNames) store.report(repeatedNamesWarning(column, change.topic));
     const unchanged = store.keepsFields ? [] : row.unchanged;
     const before = unchanged.map((column) => [column, earlier?.[column] ?? null]);
     // Only its key columns show which row a document belongs to.

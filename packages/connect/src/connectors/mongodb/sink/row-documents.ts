@@ -8,7 +8,6 @@ import {
   isNestedType,
   isPlainObject,
   isRawJsonNumber,
-  JsonScanner,
   type PlainObject,
   printJson,
   printUnquotedJson,
@@ -20,6 +19,7 @@ import { RecordRefused } from "../../../connector/index.ts";
 import { requireWellFormedText } from "../../../connector/well-formed-text.ts";
 import { parseJsonOrRejectRecord } from "../../row-changes/document.ts";
 import { hasUnnormalizedNumberKey } from "../../row-changes/equal-keys.ts";
+import { hasRepeatedName } from "../../row-changes/repeated-names.ts";
 import type { Row, RowChange, TypedColumnValue } from "../../row-changes/row-change.ts";
 import { formatTypedValue, resolveAmbiguousDecimals } from "../../row-changes/typed-text.ts";
 import type { MongoDriver } from "../connection.ts";
@@ -88,22 +88,6 @@ function entriesOf(plain: unknown): (readonly [unknown, unknown])[] | undefined 
   const isEntry = (item: unknown): boolean => isPlainObject(item) && Object.keys(item).sort().join() === "key,value";
   const pairs = plain.map((item) => (isEntry(item) ? [item.key, item.value] : item));
   return pairs.every((pair) => Array.isArray(pair) && pair.length === 2) ? pairs : undefined;
-}
-
-/** Whether an object in the next value has a name twice, which PostgreSQL's `json` allows. */
-function hasRepeatedName(scanner: JsonScanner): boolean {
-  const kind = scanner.nextKind();
-  if (kind === "array") {
-    for (let more = scanner.enterArray(); more; more = scanner.nextItem()) if (hasRepeatedName(scanner)) return true;
-  } else if (kind === "object") {
-    const names = new Set<string>();
-    for (let more = scanner.enterObject(); more; more = scanner.nextMember()) {
-      const name = scanner.readName();
-      if (names.has(name) || hasRepeatedName(scanner)) return true;
-      names.add(name);
-    }
-  } else scanner.skipValue();
-  return false;
 }
 
 export class RowToDocumentConverter {
@@ -253,7 +237,7 @@ export class RowToDocumentConverter {
         return new UUID(value as string);
       case "json": {
         const document = parseJsonOrRejectRecord(value as string, column.name);
-        if (hasRepeatedName(new JsonScanner().reset(Buffer.from(value as string)))) return value;
+        if (hasRepeatedName(value as string)) return value;
         return this.#untyped(document);
       }
       case "date":
