@@ -13,6 +13,7 @@ import { keyWithoutWindow, loadRecordSchemas } from "../graph/row-reader.ts";
 import type { PlannedQuery } from "../plan/plan-select.ts";
 import type { ResultRow } from "../service/engine.ts";
 import type { DataSource } from "../sources/source.ts";
+import { createCompactionCheck } from "./running/compacted-topics.ts";
 import { readTopicRecords, type StartPositions } from "./topic-records.ts";
 
 export interface PushQueryOptions {
@@ -42,11 +43,14 @@ export async function* runPushQuery(
 ): AsyncGenerator<ResultRow, void, undefined> {
   if (limit === 0) return;
   const builder = new Builder();
+  const checkCompaction = createCompactionCheck(kafka, log);
+  const topicsToCheck: string[] = [];
   const flow = buildTopologyOfStep(step, {
     builder,
     keyFormat: { name: "JSON" },
     from: () => from,
     log,
+    onUnchangedValue: (topic) => void topicsToCheck.push(topic),
     nameOf: processorNameGenerator(),
   });
   const results: ResultRow[] = [];
@@ -77,6 +81,7 @@ export async function* runPushQuery(
           if (preparing !== undefined) await preparing;
         }
         driver.topic(topic, raw).send(record);
+        while (topicsToCheck.length > 0) await checkCompaction(topicsToCheck.pop() as string);
         const emitted = results.splice(0);
         // Old records were only read to build the tables.
         if (isOld && from === "latest") continue;

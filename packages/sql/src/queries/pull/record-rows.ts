@@ -28,14 +28,22 @@ export interface StoredRecord {
 
 type Batches = AsyncIterable<readonly StoredRecord[]> | Iterable<readonly StoredRecord[]>;
 
+/** Called before the rows are returned, if one has taken an unchanged large value from its previous row. */
+type CompactionCheck = (topic: string) => Promise<void>;
+
 /** Rows that are returned in one batch. */
 const batchMax = 500;
 
 /** For a table, returns only the latest row of each key, without deleted ones. */
-export async function* decodeRecordsToRows(step: ReadStep, records: Batches, log: ProcessingLog): RowBatches {
+export async function* decodeRecordsToRows(
+  step: ReadStep,
+  records: Batches,
+  log: ProcessingLog,
+  check?: CompactionCheck,
+): RowBatches {
   const { source } = step;
   if (source.kind === "TABLE" && hasIrreproducibleKeyBytes(source)) {
-    yield* inBatches(await latestRows(step, records, log));
+    yield* inBatches(await latestRows(step, records, log, check));
     return;
   }
   const changesOf = changeReader(step, log);
@@ -84,11 +92,21 @@ function changeReader(
 }
 
 /** Such keys are only known after decoding, and a row may depend on the one before it. */
-async function latestRows(step: ReadStep, records: Batches, log: ProcessingLog): Promise<Row[]> {
+async function latestRows(
+  step: ReadStep,
+  records: Batches,
+  log: ProcessingLog,
+  check?: CompactionCheck,
+): Promise<Row[]> {
   const latest = new Map<string, PartitionAndTimestamp & { readonly row: Row }>();
   const keys = serializedKeyType(step.source.window);
   const textOf = (key: SerializedKey): string => latin1(keys.encode(key));
-  const changesOf = changeReader(step, log, (key) => latest.get(textOf(key))?.row);
+  let usesPreviousRow = false;
+  const changesOf = changeReader(step, log, (key) => {
+    const previous = latest.get(textOf(key))?.row;
+    usesPreviousRow ||= previous !== undefined;
+    return previous;
+  });
   const truncate = (position: PartitionAndTimestamp): void => {
     for (const [key, each] of latest) if (isRowDeletedByTruncate(each, position)) latest.delete(key);
     if (latest.size === 0) return;
@@ -101,6 +119,7 @@ async function latestRows(step: ReadStep, records: Batches, log: ProcessingLog):
       else if (change.key !== null)
         update(latest, textOf(change.key), change.row && { row: change.row, partition, timestamp }, step.source);
     });
+  if (usesPreviousRow) await check?.(step.source.topic);
   return Array.from(latest.values(), ({ row }) => row);
 }
 

@@ -7,6 +7,7 @@ import { visitExpression } from "../../parser/visit.ts";
 import type { PlanContext } from "../../plan/plan-context.ts";
 import type { ReadStep } from "../../plan/steps.ts";
 import type { Row } from "../../values/sql-value.ts";
+import { createCompactionCheck } from "../running/compacted-topics.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { readTopicRecords } from "../topic-records.ts";
 import type { PullQueryContext, RowBatches } from "./execute-step.ts";
@@ -104,5 +105,5 @@ async function* storedRows(
 
 function topicRows(step: ReadStep, { kafka, signal, log }: TopicRowsOptions): RowBatches {
   const records = readTopicRecords(kafka, new Map([[step.source.topic, "earliest"]]), { endsWithLast: true, signal });
-  return decodeRecordsToRows(step, records, log);
+  return decodeRecordsToRows(step, records, log, createCompactionCheck(kafka, log));
 }

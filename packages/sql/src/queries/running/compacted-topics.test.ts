@@ -1,7 +1,6 @@
-/** Persistent queries over change events that omit unchanged large values. */
+/** Queries over change events that omit unchanged large values. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setImmediate } from "node:timers/promises";
 import type { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
@@ -16,7 +15,7 @@ import { createCompactionCheck } from "./compacted-topics.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();
 
-test("a persistent query reports its table's compacted topic once that has a placeholder", async () => {
+test("persistent, pull and push queries report their table's compacted topic once that has a placeholder", async () => {
   const warnings: string[] = [];
   const reports = () => warnings.filter((warning) => warning.includes("outdated"));
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
@@ -38,17 +37,21 @@ test("a persistent query reports its table's compacted topic once that has a pla
   }
   await waitUntil(async () => reports().length > 0);
   assert.match(reports().join("\n"), /^CTAS_COPIED.*REPLICA IDENTITY FULL.*$/);
+  for (const text of ["SELECT * FROM posts;", "SELECT * FROM posts EMIT CHANGES LIMIT 3;"]) {
+    warnings.length = 0;
+    await querySortedJsonRows(service, text);
+    assert.equal(reports().length, 1, text);
+  }
 });
 
 test("the compaction check reports a topic only if its cleanup.policy has compact", async () => {
   for (const value of ["delete", "compact,delete"]) {
     const admin = () => ({ configs: { describe: async () => [{ configs: [{ value }] }] } });
     const reports: unknown[] = [];
-    createCompactionCheck(
+    await createCompactionCheck(
       { admin, cluster: kafka.cluster } as unknown as Kafka,
       (each) => void reports.push(each),
     )("posts");
-    await setImmediate();
     assert.equal(reports.length, value === "delete" ? 0 : 1, value);
   }
 });

@@ -9,8 +9,8 @@ const checkIntervalMs = 60_000;
 const reason =
   "The topic is compacted, and some change events omit unchanged large values. If the query was behind, it can have outdated values. With REPLICA IDENTITY FULL, PostgreSQL always sends them.";
 
-/** The check runs beside the query, and reports each topic once. */
-export function createCompactionCheck(kafka: Kafka, log: ProcessingLog): (topic: string) => void {
+/** The check reports each topic once, and never rejects. */
+export function createCompactionCheck(kafka: Kafka, log: ProcessingLog): (topic: string) => Promise<void> {
   const nextCheckMs = new Map<string, number>();
   const check = async (name: string): Promise<void> => {
     const [found] = await kafka.admin().configs.describe([{ type: "topic", name }], { keys: ["cleanup.policy"] });
@@ -19,11 +19,11 @@ export function createCompactionCheck(kafka: Kafka, log: ProcessingLog): (topic:
     nextCheckMs.set(name, Number.POSITIVE_INFINITY);
     log({ doing: `keeping the large values of ${name}`, reason });
   };
-  return (topic) => {
+  return async (topic) => {
     const nowMs = kafka.cluster.world.clock.monotonicMs();
     if (nowMs < (nextCheckMs.get(topic) ?? nowMs)) return;
     nextCheckMs.set(topic, nowMs + checkIntervalMs);
     // A later placeholder repeats a failed check.
-    check(topic).catch(() => {});
+    await check(topic).catch(() => {});
   };
 }
