@@ -5,6 +5,7 @@
  * Invariant for callers: they yield `store()` before a position that is past the event.
  */
 import type { SettingDefinitions, SourceBatch, SourceContext, SourcePartition } from "../connector/index.ts";
+import { statusLinesOf } from "../connector/status-lines.ts";
 
 type Context = Pick<SourceContext<SettingDefinitions>, "offsetOf" | "report" | "name">;
 
@@ -84,7 +85,10 @@ export class SourceProblemReporter {
   }
 
   #report(): void {
-    const lines = [...listed(this.#problems), ...listed([...this.#differences].toReversed())];
+    const lines = [
+      ...statusLinesOf(this.#problems, listedMax),
+      ...statusLinesOf([...this.#differences].toReversed(), listedMax),
+    ];
     if (this.#differences.size > 0) {
       const deletion = JSON.stringify([{ partition: this.#partition, offset: null }]);
       lines.push(
@@ -94,6 +98,3 @@ export class SourceProblemReporter {
     this.#context.report({ problem: lines.join("\n") || null });
   }
 }
-
-const listed = (texts: readonly string[]): readonly string[] =>
-  texts.length > listedMax ? [...texts.slice(0, listedMax), `${texts.length - listedMax} more are in the log.`] : texts;

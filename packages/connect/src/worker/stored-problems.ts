@@ -4,6 +4,7 @@
  */
 import type { TopicPartition } from "@samsa/client";
 import { messageWithCauses } from "../connect-error.ts";
+import { statusLinesOf } from "../connector/status-lines.ts";
 import type { StoredOffset } from "../storage/offsets.ts";
 import { begunPartitionKind } from "../tasks/sink-start-offsets.ts";
 import type { TaskProgressListener } from "../tasks/task-context.ts";
@@ -37,8 +38,7 @@ export function withStoredProblems(
   };
   let problems = readStored();
   const show = (): void => {
-    const lines = problems.slice(0, listedMax);
-    if (problems.length > listedMax) lines.push(`${problems.length - listedMax} more are in the log.`);
+    const lines = statusLinesOf(problems, listedMax);
     progress.problem([...lines, `This message remains until: samsa connect restart ${connector}`].join("\n"));
   };
   if (problems.length > 0) show();
