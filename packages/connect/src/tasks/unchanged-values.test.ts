@@ -37,7 +37,7 @@ test("a task reports a superseded record if its transforms drop, rewrite or rero
   const unwraps = ["drop", "rewrite", "rewrite-with-tombstone"].map(unwrapWith);
   for (const chain of [...unwraps, "unwrap, Filter predicate=p", "TimestampRouter"]) {
     assert.match(check(chain, [superseded]).problems.join(), /may not pass the deletions on/, chain);
-    assert.deepEqual(check(chain, [partial]).problems, [], chain);
+    assert.doesNotMatch(check(chain, [partial]).problems.join(), /deletions/, chain);
   }
 });
 
@@ -81,6 +81,40 @@ test("a task reports a key or topic from another column if the given key is not 
       assert.match(check(chain, records).problems.join(), /outside the key/, chain);
     assert.deepEqual(check("unwrap, RegexRouter regex=posts replacement=routed", records).problems, []);
     assert.equal(check("unwrap, ValueToKey fields=id", records).problems.length, value === null ? 1 : 0);
+  }
+});
+
+test("a task reports a key or topic that depends on the time, the offset or the operation", () => {
+  const routers = ["HH", "a", "EEE", "MM", "yyyy"].map((format) => `TimestampRouter timestamp.format=${format}`);
+  for (const chain of [
+    ...routers,
+    "InsertField$Key offset.field=at",
+    "unwrap add.fields=op, ValueToKey fields=id,__op",
+  ]) {
+    assert.match(check(chain, [partial]).problems.join(), /outside the key/, chain);
+    assert.deepEqual(check(chain, [complete]).problems, [], chain);
+  }
+});
+
+test("a task reports transforms that can give two rows of a topic the same key", () => {
+  const problemsOf = (step: string, state: unknown): string =>
+    check(`unwrap, ${step}`, [{ ...updateWith("same", state), key: { value: { id: 1, state } } }]).problems.join();
+  const lossy = ["ExtractField$Key field=id", "ValueToKey fields=id", "ReplaceField$Key exclude=state"];
+  for (const state of ["7", 0, 2n ** 60n, false, null, Buffer.from("a")]) {
+    for (const step of lossy) assert.match(problemsOf(step, state), /the same key/, step);
+    for (const step of ["ValueToKey fields=state,id", "ReplaceField$Key renames=state:s", "Cast$Key spec=id:string"])
+      assert.equal(problemsOf(step, state), "", step);
+  }
+  assert.match(problemsOf("MaskField$Key fields=state", 0), /the same key/);
+  assert.match(problemsOf("Cast$Key spec=state:int32", "7"), /the same key/);
+  assert.match(problemsOf("TimestampConverter$Key field=state target.type=Date", 0), /the same key/);
+});
+
+test("a task reports transforms that join two topics, unless they add the table to the key", () => {
+  for (const topic of ["posts", "pages"]) {
+    const records = [complete, { ...complete, topic: "pages" }, { ...partial, topic }];
+    assert.match(check("RegexRouter regex=.* replacement=posts", records).problems.join(), /the same key/);
+    assert.deepEqual(check("route topic.regex=.* topic.replacement=all", records).problems, []);
   }
 });
 

@@ -3,8 +3,8 @@
  * none. It cannot notice if one of these conditions fails, so the task reports them:
  *
  * 1. The placeholder arrives as a column of the row, and nothing is computed from it.
- * 2. All earlier changes of the row have arrived, with the same topic and key.
- * 3. So does the deletion after a superseded record.
+ * 2. All earlier changes of the row have arrived, with the same topic and key, which no other row has.
+ * 3. The deletion after a superseded record arrives too.
  *
  * Built-in transforms are tried with made-up records. A custom transform can break each condition.
  */
@@ -26,6 +26,8 @@ const unknownTopicRetryMs = 1000;
 const nestedDepthMax = 8;
 /** Null alone is no change for a column that is null or has its default. Most transforms accept a small number. */
 const madeUpValues = [null, 97];
+/** Between these times, each field of a date differs. */
+const madeUpTimesMs = [0, Date.UTC(2001, 6, 20, 13, 1, 1, 1)];
 
 export class UnchangedValueChecker {
   readonly #configuration: Configuration;
@@ -38,6 +40,8 @@ export class UnchangedValueChecker {
   readonly #topicsWithNewPlaceholders = new Set<string>();
   /** By topic, for keys that are no struct: the columns that have equalled the key in each record. */
   readonly #columnsEqualToKey = new Map<string, readonly string[]>();
+  /** By topic after the transforms: the first two topics that its records came from. */
+  readonly #originalTopics = new Map<string, readonly string[]>();
   /** After a failure no topic is checked until then, because each check could wait for its timeout. */
   #compactionRetryMs = Number.NEGATIVE_INFINITY;
 
@@ -52,7 +56,9 @@ export class UnchangedValueChecker {
   checkTransforms(given: ConnectRecord, changed: ConnectRecord | undefined): void {
     if (given.value.value === null) this.#topicsWithTombstones.add(given.topic);
     if (changed !== given && this.#isPlaceholder !== undefined) this.#noteColumnsEqualToKey(given);
-    const risk = changed === undefined ? undefined : this.#riskOf(given, changed);
+    if (changed === undefined) return;
+    if (this.#isPlaceholder !== undefined) this.#noteOriginalTopic(given.topic, changed.topic);
+    const risk = this.#riskOf(given, changed);
     if (risk !== undefined) this.#reportOnce(given.topic, risk);
   }
 
@@ -94,18 +100,51 @@ export class UnchangedValueChecker {
         ? risks.nested
         : undefined;
     if (!isOfSource && given.headers.some(({ key }) => key === "__debezium.oldkey")) return risks.rekeyed;
-    if (changed === given || this.#reportedRisks.has(risks.moved)) return undefined;
-    return this.#dependsOnlyOnKey(given, changed) ? undefined : risks.moved;
+    if (this.#reportedRisks.has(risks.moved) || this.#reportedRisks.has(risks.merged)) return undefined;
+    if (changed !== given && !this.#dependsOnlyOnKey(given, changed)) return risks.moved;
+    return this.#keepsRowsApart(given, changed) ? undefined : risks.merged;
   }
 
   /** Whether the record gets the same topic and key with other values outside its key. */
   #dependsOnlyOnKey(given: ConnectRecord, changed: ConnectRecord): boolean {
     const event = eventOf(given);
-    const results = madeUpValues.flatMap((value) => {
-      const after = this.#rowWithOtherColumns(given, value);
-      return tryTransform(this.#configuration.transform, withValue(given, event ? { ...event, after } : after)) ?? [];
+    const offset = given.offset === undefined ? undefined : given.offset + 1;
+    const atOtherTimes = madeUpTimesMs.map((timestampMs) => ({
+      ...(event ? withValue(given, { ...event, op: "c", ts_ms: timestampMs }) : given),
+      ...{ timestampMs, offset },
+    }));
+    const withOtherColumns = madeUpValues.map((value) => withRow(given, this.#rowWithOtherColumns(given, value)));
+    return [atOtherTimes, withOtherColumns].every((records) => {
+      const results = records.flatMap((each) => tryTransform(this.#configuration.transform, each) ?? []);
+      return results.length === 0 ? isSameRow(given, changed) : results.every((each) => isSameRow(each, changed));
     });
-    return results.length === 0 ? isSameRow(given, changed) : results.every((each) => isSameRow(each, changed));
+  }
+
+  /** Whether a record of another topic, or with a similar key, still has another topic or key after the transforms. */
+  #keepsRowsApart(given: ConnectRecord, changed: ConnectRecord): boolean {
+    const topics = this.#originalTopics.get(changed.topic)?.filter((topic) => topic !== given.topic) ?? [];
+    const others = topics.map((topic) => ({ ...given, topic }));
+    if (changed.key.value !== given.key.value) others.push(...this.#recordsWithSimilarKeys(given));
+    return others.every((each) => {
+      const result = tryTransform(this.#configuration.transform, each);
+      return result === undefined ? isDeepStrictEqual(given.key.value, changed.key.value) : !isSameRow(result, changed);
+    });
+  }
+
+  /** Returns one for each column of the key. */
+  #recordsWithSimilarKeys(record: ConnectRecord): ConnectRecord[] {
+    const [row, key] = [rowOf(record) as Record<string, unknown>, record.key.value];
+    const withKey = (value: unknown, names: readonly string[]): ConnectRecord => {
+      const columns = names.filter((name) => name in row).map((name) => [name, similarValue(row[name])]);
+      return { ...withRow(record, { ...row, ...Object.fromEntries(columns) }), key: { ...record.key, value } };
+    };
+    if (!isPlainObject(key)) return [withKey(similarValue(key), this.#columnsEqualToKey.get(record.topic) ?? [])];
+    return Object.keys(key).map((name) => withKey({ ...key, [name]: similarValue(key[name]) }, [name]));
+  }
+
+  #noteOriginalTopic(original: string, routed: string): void {
+    const topics = this.#originalTopics.get(routed) ?? [];
+    if (topics.length < 2 && topics[0] !== original) this.#originalTopics.set(routed, [...topics, original]);
   }
 
   #noteColumnsEqualToKey(record: ConnectRecord): void {
@@ -153,7 +192,8 @@ const risks = {
   kept: "their rows were gone when the source queried them. The transforms may not pass the deletions on, so copies can keep these rows without the values",
   nested: "after the transforms their placeholder is not a column. Copies store it instead of the value",
   moved:
-    "a transform may take the key or the topic from a column outside the key. If that column changes, copies can get outdated values",
+    "a transform may take the key or the topic from a time or a column outside the key. If that changes, copies can get outdated values",
+  merged: "the transforms may give two rows the same key and topic. Copies can then take the values of the other row",
   rekeyed: "it has changed the primary key. Copies lack these values, or have those of an earlier row with the new key",
   compacted:
     "compaction removes the earlier records with these values. A copy that is behind can keep outdated values, and a new one lacks them",
@@ -179,6 +219,21 @@ const withValue = (record: ConnectRecord, value: unknown): ConnectRecord => ({
   ...record,
   value: { ...record.value, value },
 });
+
+function withRow(record: ConnectRecord, after: unknown): ConnectRecord {
+  const event = eventOf(record);
+  return withValue(record, event ? { ...event, after } : after);
+}
+
+/** Returns another value that rounding or parsing would make equal. */
+function similarValue(value: unknown): unknown {
+  if (typeof value === "number") return value % 2 === 0 ? value + 1 : value - 1;
+  if (typeof value === "bigint") return value ^ 1n;
+  if (typeof value === "boolean") return !value;
+  if (typeof value === "string") return `0${value}`;
+  if (value instanceof Uint8Array) return Buffer.concat([value.subarray(0, -1), Buffer.of((value.at(-1) ?? 0) ^ 1)]);
+  return value === null ? 1 : null;
+}
 
 const isSameRow = (one: ConnectRecord, other: ConnectRecord): boolean =>
   one.topic === other.topic && isDeepStrictEqual(one.key.value, other.key.value);
