@@ -2,7 +2,7 @@
 // biome-ignore-all lint/style/noRestrictedImports: tests change real files, as other programs do
 import fs from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { createRealWorld, type FileSystem, silentLogger } from "@samsa/env";
 import type { SourceOffset, SourcePartition, TaskSettings } from "../connector/index.ts";
@@ -52,7 +52,7 @@ export class Folder implements AsyncDisposable {
   }
 
   pathOf(name: string): string {
-    return join(this.#path, name);
+    return resolve(this.#path, name);
   }
 
   /** Each write has a later time, as it has outside of tests. */

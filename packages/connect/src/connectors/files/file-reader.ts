@@ -312,7 +312,7 @@ export class FileReader {
     // Nothing more is expected in a file that was rotated or deleted.
     const isEnded = this.isRotated || this.isMissing;
     const mayEnd = isStill && (isEnded || lastLine !== "wait");
-    if (this.#options.isOneOfSeveral && (await file.head(2)).toString("hex") === "1f8b")
+    if (this.#options.isOneOfSeveral && (await file.read(0, 2)).toString("hex") === "1f8b")
       throw new ConfigurationRefused(`${path} is compressed. Choose a pattern that excludes it.`);
     const layout = this.#format === "csv" ? await this.#skipHeader(file, path, mayEnd) : undefined;
     if (this.#format === "csv" && layout === undefined) return;

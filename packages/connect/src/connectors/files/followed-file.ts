@@ -67,18 +67,13 @@ export class TailedFile {
     return this.#file.size();
   }
 
-  /** Returns the first bytes. */
-  head(size: number): Promise<Buffer> {
-    return this.read(0, size);
-  }
-
   async endsWithZeros(size: number): Promise<boolean> {
     return (await this.read(size - 2, 2)).toString("latin1") === "\0\0";
   }
 
   /** Returns at most `chunks` chunks of text. Throws FileChanged if the bytes before the position have changed. */
   async text(from: FilePosition, label: string, chunks = 1): Promise<TextChunk> {
-    const encoding = findTextEncoding(label) ?? detectTextEncoding(await this.head(encodingSampleBytes));
+    const encoding = findTextEncoding(label) ?? detectTextEncoding(await this.read(0, encodingSampleBytes));
     // One read has the tail and the text, so both are of the same content.
     const before = Math.min(from.position, tailBytes);
     const size = before + fileChunkBytes * chunks;

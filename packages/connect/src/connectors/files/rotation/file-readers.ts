@@ -13,7 +13,7 @@ import { FileReader, type FileReaderOptions } from "../file-reader.ts";
 import { FileChanged, fileStartPosition } from "../followed-file.ts";
 import { isCompressedAsRead } from "./file-contents.ts";
 import { findRenamedFile, findRotatedFiles, isFreshCopy, type RotatedFileMatch } from "./find-moves.ts";
-import { rotatedTargetWarnings, skippedTargetWarnings } from "./link-targets.ts";
+import { findLinkChanges, LinkTargetCheck } from "./link-targets.ts";
 import {
   duplicateCopyWarning,
   duplicateLinesWarning,
@@ -142,10 +142,13 @@ export class RotatingFileReaders {
       const nowMs = this.#context.clock.nowMs();
       const files = await this.#list();
       const before = this.#all;
+      const changes = findLinkChanges(files.values(), this.#readings);
       const displaced = await this.#displaced(files);
       const present = displaced.filter(({ isInFolder }) => isInFolder);
       const moved = displaced.length > 0 ? await this.#follow(displaced, files) : [];
       this.#followedMs = nowMs;
+      const links = new LinkTargetCheck(this.#pattern, this.#context.files, [...before, ...this.#all], this.#status);
+      for (const change of changes) await links.report(change);
       await this.#unread.check({
         nowMs,
         files,
@@ -156,7 +159,7 @@ export class RotatingFileReaders {
         tryToRead: (file, origin) => this.#addWithoutOriginal(file, origin, files),
       });
       for (const reading of moved) yield reading.batchOf([]);
-      await this.#addNew(files);
+      await this.#addNew(files, links);
       await this.#findHalfWrittenFiles(files);
       yield* this.#read(files);
       if (!this.#context.signal.aborted) this.#unread.confirm();
@@ -276,8 +279,6 @@ export class RotatingFileReaders {
     const found = new Set(moves.map(({ reading }) => reading));
     const lost = displaced.filter((reading) => !found.has(reading));
     const foreign = lost.length === 0 ? [] : await this.#filesOfOtherTasks();
-    const folder = { pattern: this.#pattern, files: this.#context.files, readings: this.#all };
-    for (const text of await skippedTargetWarnings(lost, files, folder)) this.#status.addDifference(text);
     for (const reading of lost) await this.#lose(reading, files, foreign);
     for (const filename of oldNames) this.#readings.delete(filename);
     const moved: FileReader[] = [];
@@ -405,7 +406,7 @@ export class RotatingFileReaders {
     this.#readings.delete(filename);
   }
 
-  async #addNew(files: Files): Promise<void> {
+  async #addNew(files: Files, links: LinkTargetCheck): Promise<void> {
     const ids = new Set([...this.#readings.values()].flatMap(({ id, isMissing }) => (isMissing ? [] : [id])));
     let foreign: ReadonlyMap<string | undefined, string> | undefined;
     for (const file of files.values()) {
@@ -417,9 +418,7 @@ export class RotatingFileReaders {
       foreign ??= new Map((await this.#filesOfOtherTasks()).map((other) => [other.id, other.filename]));
       const link = id === undefined ? undefined : foreign.get(id);
       if (link !== undefined) this.#status.addDifference(linkedFileWarning(filename, link));
-      if (!this.#readings.has(filename))
-        for (const text of await rotatedTargetWarnings(file, this.#context.files, this.#sinceMs))
-          this.#status.addDifference(text);
+      if (!this.#readings.has(filename)) await links.report({ link: file, sinceMs: this.#sinceMs });
       if (!(await this.#resumeNameless(file))) this.#add(filename, undefined).moveTo(file, fileStartPosition);
       ids.add(id);
     }

@@ -149,7 +149,7 @@ export async function isFreshCopy(
   if (Math.abs(context.clock.nowMs() - copiedMs) >= fileIdleMsMin) return false;
   const headOf = async (listed: ListedFile): Promise<Buffer> => {
     const opened = await TailedFile.open(context.files, listed);
-    return opened.head(Math.min(file.size, comparedBytes)).finally(() => opened.close());
+    return opened.read(0, Math.min(file.size, comparedBytes)).finally(() => opened.close());
   };
   return (await headOf(file)).equals(await headOf(original));
 }

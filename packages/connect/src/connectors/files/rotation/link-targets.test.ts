@@ -109,3 +109,60 @@ for (const target of ["pod/0.txt", "pod/syslog"])
     await folder.pause();
     assert.deepEqual(folder.problem.match(/pod\/\S+/g), [`${target}.2`]);
   });
+
+for (const isStopped of [false, true]) {
+  const when = isStopped ? "with restarts" : "while it runs";
+
+  test(`the file source reports only the unread ones of a link's compressed rotations ${when}`, async () => {
+    await using folder = new Folder("*.log");
+    fs.mkdirSync(folder.pathOf("pod"));
+    beginFile(folder, "web.log", "pod/0.log");
+    await folder.pause();
+    // The kubelet compresses the previous rotation first.
+    for (let day = 1; day < 8; day++) {
+      folder.compress(`pod/0.log.2026010${day - 1}`, { keepsTime: false });
+      folder.rename("pod/0.log", `pod/0.log.2026010${day}`);
+      folder.write("pod/0.log", `${day}\n`);
+      if (day === 3 || day === 4) continue;
+      await folder.pause();
+      if (isStopped) await folder.stop();
+      await folder.poll();
+    }
+    assert.deepEqual(folder.values, ["pod/0.log", "1", "2", "5", "6", "7"]);
+    assert.deepEqual(folder.problem.match(/pod\/\S+/g)?.sort(), ["pod/0.log.20260104.gz", "pod/0.log.20260105"]);
+  });
+
+  test(`the file source reports the copy of a link's target that was empty at the last poll ${when}`, async () => {
+    await using folder = new Folder("web.log");
+    fs.mkdirSync(folder.pathOf("pod"));
+    folder.write("pod/0.log", "");
+    fs.symlinkSync("pod/0.log", folder.pathOf("web.log"));
+    await folder.pause();
+    if (isStopped) await folder.stop();
+    for (const name of ["pod/0.log", "pod/0.log.1"]) folder.write(name, "unread\n");
+    folder.write("pod/0.log", "", "w");
+    await folder.pause();
+    assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/0.log.1"]);
+  });
+}
+
+test("the file source reports only the file in between if a link into another folder changes twice", async () => {
+  await using folder = new Folder("current.log");
+  fs.mkdirSync(folder.pathOf("pod"));
+  for (const number of [1, 2, 3, 4]) {
+    beginFile(folder, "current.log", `pod/app.${number}.log`);
+    if (number !== 3) await folder.pause();
+  }
+  assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/app.3.log"]);
+});
+
+test("the file source reports an unread rotation of a link's target that keeps its extension", async () => {
+  await using folder = new Folder("web.log");
+  fs.mkdirSync(folder.pathOf("pod"));
+  beginFile(folder, "web.log", "pod/app.log");
+  await folder.pause();
+  folder.rename("pod/app.log", "pod/app-1.log");
+  for (const name of ["pod/app-2.log", "pod/app.log"]) folder.write(name, `${name}\n`);
+  await folder.pause();
+  assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/app-2.log"]);
+});

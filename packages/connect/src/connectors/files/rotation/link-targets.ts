@@ -1,89 +1,137 @@
-/** Finds the files that a link such as `current.log` has pointed at between two polls. */
+/**
+ * Finds the unread files that a link such as `current.log` has pointed at between two polls. They are named after the
+ * link's target and are in its folder, where the source does not follow rotations.
+ */
 import type { FileSystem } from "@samsa/env";
-import { type FileGlob, fileIdOf, type ListedFile } from "../file-glob.ts";
+import type { SourceProblemReporter } from "../../source-status.ts";
+import type { FileGlob, ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
 import { contentEndOf } from "./file-contents.ts";
 import { unreadRotationWarning } from "./lost-lines.ts";
-import { hasSameNamingScheme, stripCompressionSuffix, stripRotationSuffix } from "./rotated-names.ts";
+import {
+  hasSameNamingScheme,
+  possibleOriginalNames,
+  stripCompressionSuffix,
+  stripRotationSuffix,
+} from "./rotated-names.ts";
 
-interface Options {
-  readonly pattern: FileGlob;
-  readonly files: FileSystem;
-  readonly readings: readonly FileReader[];
+interface LinkChange {
+  /** Any listed file can be a link. It then has the id and the times of its target. */
+  readonly link: ListedFile;
+  /** Files that were last written before this time were read or reported. */
+  readonly sinceMs: number;
+  /** The reading of the last known target, if that was another file. */
+  readonly former?: FileReader;
 }
 
-/** A link has the id of its target. `lost`: the readings whose files a poll has not found again. */
-export async function skippedTargetWarnings(
-  lost: readonly FileReader[],
-  listed: ReadonlyMap<string, ListedFile>,
-  { pattern, files, readings }: Options,
-): Promise<string[]> {
-  const warnings: string[] = [];
-  let others: readonly ListedFile[] | undefined;
-  for (const reading of lost) {
-    const link = listed.get(reading.filename);
-    if (link?.id === undefined || link.id === reading.id) continue;
-    if (reading.isRotated || reading.modifiedMs === undefined) continue;
-    const { id } = link;
-    warnings.push(...(await rotatedTargetWarnings(link, files, reading.modifiedMs, readings)));
-    // Other files can be replaced too often to list a large folder each time.
-    if (!reading.isLog) continue;
-    others ??= await listNumberedFiles(pattern);
-    const target = others.find((file) => file.id === id);
-    if (target === undefined) continue;
-    for (const file of others) {
-      if (file.id === id || file.size === 0 || file.modifiedMs < reading.modifiedMs) continue;
-      const plain = stripCompressionSuffix(file.filename);
-      if (!hasSameNamingScheme(stripRotationSuffix(plain), stripRotationSuffix(target.filename))) continue;
-      if (readings.some((each) => each.id === file.id)) continue;
-      // A file that is newer than the target is the next one.
-      const begunMs = Math.min(file.createdMs ?? file.modifiedMs, file.modifiedMs);
-      if (plain === file.filename && begunMs > target.modifiedMs) continue;
-      // While a file is being compressed, its original counts.
-      if (others.some((each) => each.filename === plain && each !== file)) continue;
-      const end = plain === file.filename ? undefined : await contentEndOf(files, file);
-      if (end === undefined || !(await reading.hasBytesUpTo(end)))
-        warnings.push(unreadRotationWarning(reading.filename, file.filename));
+/** Call it before the readings follow their files. */
+export function findLinkChanges(listed: Iterable<ListedFile>, readings: ReadonlyMap<string, FileReader>): LinkChange[] {
+  const changes: LinkChange[] = [];
+  for (const link of listed) {
+    const former = readings.get(link.filename);
+    if (former?.modifiedMs === undefined || former.isRotated) continue;
+    if (link.id !== former.id) changes.push({ link, sinceMs: former.modifiedMs, former });
+    // A file of which no record is read does not show that it was copied and truncated.
+    else if (former.unreadSinceMs !== undefined && link.modifiedMs > former.unreadSinceMs)
+      changes.push({ link, sinceMs: former.unreadSinceMs });
+  }
+  return changes;
+}
+
+/** It lists each folder once, so each poll needs its own. */
+export class LinkTargetCheck {
+  readonly #pattern: FileGlob;
+  readonly #files: FileSystem;
+  readonly #readings: readonly FileReader[];
+  readonly #status: SourceProblemReporter;
+  readonly #namesByFolder = new Map<string, readonly string[]>();
+  #numberedFiles: readonly ListedFile[] | undefined;
+
+  constructor(pattern: FileGlob, files: FileSystem, readings: readonly FileReader[], status: SourceProblemReporter) {
+    this.#pattern = pattern;
+    this.#files = files;
+    this.#readings = readings;
+    this.#status = status;
+  }
+
+  async report(change: LinkChange): Promise<void> {
+    const target = await this.#findTarget(change);
+    if (target === undefined) return;
+    const unread: ListedFile[] = [];
+    let lastKnown: string | undefined;
+    for (const file of await this.#listWrittenSince(change, target)) {
+      const reading = await this.#readingOf(file, change.link.filename);
+      if (reading === undefined) unread.push(file);
+      else if (reading === change.former) lastKnown ??= file.filename;
     }
+    for (const { filename } of unread)
+      if (lastKnown === undefined || !isCompressedPredecessor(filename, lastKnown))
+        this.#status.addDifference(unreadRotationWarning(change.link.filename, filename));
   }
-  return warnings;
+
+  /** A target in the pattern's folder is named as the pattern would name it. */
+  async #findTarget({ link, former }: LinkChange): Promise<string | undefined> {
+    const resolve = (path: string) => this.#files.realPath?.(path).catch(() => undefined);
+    const { folder } = this.#pattern;
+    const path = (await resolve(link.path)) ?? link.path;
+    if (path !== link.path && folderOf(path).slice(0, -1) !== (await resolve(folderOf(link.path)))) return path;
+    const filename = folder + path.slice(folderOf(path).length);
+    if (filename !== link.filename) return filename;
+    // Only the id shows a hard link. Other files than logs can be replaced too often to list a large folder each time.
+    if (!former?.isMissing || !former.isLog) return undefined;
+    this.#numberedFiles ??= await this.#list(folder, (name) => /\d/.test(name.slice(folder.length)));
+    return this.#numberedFiles.find(({ id }) => id === link.id)?.filename;
+  }
+
+  /** Returns the rotations of the target, and the files that the link may have pointed at before. */
+  async #listWrittenSince({ link, sinceMs, former }: LinkChange, target: string): Promise<ListedFile[]> {
+    const isRotation = (name: string): boolean => possibleOriginalNames(name).includes(target);
+    const isSibling = (name: string): boolean =>
+      hasSameNamingScheme(stripRotationSuffix(stripCompressionSuffix(name)), stripRotationSuffix(target));
+    const related = await this.#list(folderOf(target), (name) => isRotation(name) || (!!former && isSibling(name)));
+    const names = new Set(related.map(({ filename }) => filename));
+    return related.filter(({ filename, id, size, createdMs, modifiedMs }) => {
+      if (id === link.id || size === 0 || modifiedMs < sinceMs) return false;
+      if (former === undefined && modifiedMs === sinceMs) return false;
+      const plain = stripCompressionSuffix(filename);
+      // While a file is being compressed, its original counts.
+      if (plain !== filename) return plain === target || !names.has(plain);
+      // A sibling that is newer than the target is the next one.
+      return isRotation(filename) || Math.min(createdMs ?? modifiedMs, modifiedMs) <= link.modifiedMs;
+    });
+  }
+
+  /** Returns the reading that has this file, or the link's reading that has its content. */
+  async #readingOf(file: ListedFile, link: string): Promise<FileReader | undefined> {
+    const holder = this.#readings.find(({ id }) => id === file.id);
+    const family = this.#readings.filter(({ origin }) => origin === link);
+    const end = holder !== undefined || family.length === 0 ? undefined : await contentEndOf(this.#files, file);
+    if (end !== undefined) for (const reading of family) if (await reading.hasBytesUpTo(end)) return reading;
+    return holder;
+  }
+
+  /** Leaves out the files that the pattern matches, and those that cannot be listed. */
+  async #list(folder: string, isWanted: (filename: string) => boolean): Promise<ListedFile[]> {
+    const pattern = this.#pattern;
+    const path = folder === pattern.folder ? await pattern.folderPath() : folder;
+    const names = this.#namesByFolder.get(folder) ?? (await this.#files.list(path).catch(() => []));
+    this.#namesByFolder.set(folder, names);
+    const found: ListedFile[] = [];
+    for (const filename of names.map((name) => folder + name)) {
+      if (pattern.includes(filename) || !isWanted(filename)) continue;
+      const file = (await pattern.list([filename]).catch(() => undefined))?.get(filename);
+      if (file !== undefined) found.push(file);
+    }
+    return found;
+  }
 }
 
-/**
- * A link into another folder, as in Kubernetes, has its rotations there. Those that were written after `sinceMs` count.
- * `readings`: undefined if the link is new. Otherwise a compressed file may be one that was read, and does not count.
- */
-export async function rotatedTargetWarnings(
-  link: ListedFile,
-  files: FileSystem,
-  sinceMs: number,
-  readings?: readonly FileReader[],
-): Promise<string[]> {
-  const resolve = (path: string) => files.realPath?.(path).catch(() => undefined);
-  const folderOf = (path: string): string => path.replace(/[/\\][^/\\]*$/, "");
-  const target = await resolve(link.path);
-  if (target === undefined || target === link.path) return [];
-  const folder = folderOf(target);
-  if (folder === (await resolve(folderOf(link.path)))) return [];
-  const warnings: string[] = [];
-  for (const name of await files.list(folder).catch(() => [])) {
-    const path: string = target.slice(0, folder.length + 1) + name;
-    const plain = readings ? path : stripCompressionSuffix(path);
-    if (!plain.startsWith(target) || !/^[._-]\d[\d._T-]*$/.test(plain.slice(target.length))) continue;
-    const status = await files.status(path).catch(() => undefined);
-    if (status === undefined || status.size === 0 || status.modifiedMs <= sinceMs) continue;
-    if (!readings?.some(({ id }) => id === fileIdOf(status))) warnings.push(unreadRotationWarning(link.filename, path));
-  }
-  return warnings;
-}
+/** With its last slash. */
+const folderOf = (path: string): string => path.replace(/[^/\\]*$/, "");
 
-/** Leaves out the files that the pattern matches, and those that cannot be listed. */
-async function listNumberedFiles(pattern: FileGlob): Promise<ListedFile[]> {
-  const found: ListedFile[] = [];
-  for (const name of await pattern.namesInFolder().catch(() => [])) {
-    if (pattern.includes(name) || !/\d/.test(name.slice(pattern.folder.length))) continue;
-    const file = (await pattern.list([name]).catch(() => undefined))?.get(name);
-    if (file !== undefined) found.push(file);
-  }
-  return found;
+/** The kubelet compresses a file at the next rotation, which gives it a new time. Only its name shows its age. */
+function isCompressedPredecessor(filename: string, other: string): boolean {
+  const dateOf = (name: string): string => /[._-](20\d\d-?\d\d-?\d\d[\d_T-]*)[^/\\]*$/.exec(name)?.[1] ?? "";
+  const [date, otherDate] = [dateOf(filename), dateOf(other)];
+  return filename !== stripCompressionSuffix(filename) && date.length === otherDate.length && date < otherDate;
 }
