@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Kafka, KafkaError } from "@samsa/client";
+import { supersededHeaderName } from "@samsa/values";
 import { createTransformChain } from "../configuration/transform-chain.ts";
-import { supersededHeaderName } from "../connector/superseded-header.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { UnchangedValueChecker } from "./unchanged-values.ts";
 

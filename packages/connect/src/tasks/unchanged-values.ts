@@ -26,8 +26,8 @@ const unknownTopicRetryMs = 1000;
 const nestedDepthMax = 8;
 /** Null alone is no change for a column that is null or has its default. Most transforms accept a small number. */
 const madeUpValues = [null, 97];
-/** Between these times, each field of a date differs. */
-const madeUpTimesMs = [0, Date.UTC(2001, 6, 20, 13, 1, 1, 1)];
+/** The second is 2001-07-20T13:01:01.001Z, so each field of their dates differs. */
+const madeUpTimesMs = [0, 995_634_061_001];
 
 export class UnchangedValueChecker {
   readonly #configuration: Configuration;
@@ -231,7 +231,7 @@ function similarValue(value: unknown): unknown {
   if (typeof value === "bigint") return value ^ 1n;
   if (typeof value === "boolean") return !value;
   if (typeof value === "string") return `0${value}`;
-  if (value instanceof Uint8Array) return Buffer.concat([value.subarray(0, -1), Buffer.of((value.at(-1) ?? 0) ^ 1)]);
+  if (Buffer.isBuffer(value)) return Buffer.concat([value.subarray(0, -1), Buffer.of((value.at(-1) ?? 0) ^ 1)]);
   return value === null ? 1 : null;
 }
 

@@ -2,7 +2,7 @@
  * PostgreSQL leaves large values that an update has not changed out of its log, and change records have a placeholder for
  * them. A table with the latest rows takes these values from the key's previous record or row.
  */
-import { createEncoder, printJson } from "@samsa/values";
+import { createEncoder, printJson, supersededHeaderName } from "@samsa/values";
 import {
   type Cell,
   type ColumnType,
@@ -144,7 +144,7 @@ export function placeholderFieldNames(record: DecodedRecord): readonly string[] 
 
 /** A superseded record does not count, because a later one deletes its row. */
 export function isKeyChangeWithPlaceholder(record: DecodedRecord): boolean {
-  if (previousKeyOfRecord(record) === undefined || record.headers?.includes('"__samsa.superseded":')) return false;
+  if (previousKeyOfRecord(record) === undefined || record.headers?.includes(`"${supersededHeaderName}":`)) return false;
   return placeholderFieldNames(record).length > 0;
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "@samsa/env";
+import { supersededHeaderName } from "@samsa/values";
 import type { FormatColumn } from "../formats/row-format.ts";
 import type { FieldMeanings } from "../formats/typed/changed-types.ts";
 import type { ReadStep } from "../plan/steps.ts";
@@ -25,8 +26,6 @@ import {
 const truncateHeader = "__samsa.truncate";
 /** Connect adds this header to a truncate record if its topic also has the rows of other tables. */
 const mergedHeader = "__samsa.merged";
-/** Marks a change event whose row was gone when its source queried the large values. */
-const supersededHeader = "__samsa.superseded";
 /** Marks a key change. A stored row with the new key is another one, whose deletion was dropped or rewritten. */
 const oldKeyHeader = "__debezium.oldkey";
 
@@ -64,7 +63,7 @@ export function isRowDeletedByTruncate(row: PartitionAndTimestamp, truncate: Par
 
 /** A superseded row is reported too, because a join can copy its NULL into results that stay. */
 function missingValueReason(headers: readonly RecordHeader[]): string {
-  return headers.some(({ key }) => key === supersededHeader)
+  return headers.some(({ key }) => key === supersededHeaderName)
     ? "the row was gone when the source queried this large value. A later record deletes the row, so only results until then lack it."
     : "the change event omits this unchanged large value, and no earlier row has it.";
 }

@@ -5,6 +5,9 @@ import { toBufferView } from "../scalars/bytes.ts";
 
 export const defaultUnavailablePlaceholder = "__debezium_unavailable_value";
 
+/** Marks a record that lacks large values because its row was gone when the source queried them. A later record deletes it. */
+export const supersededHeaderName = "__samsa.superseded";
+
 /** What Debezium derives from the default placeholder for a list of UUIDs. */
 const uuid = "b68a35a7-17ad-35b3-af2a-ae46edb4545a";
 

@@ -1,9 +1,9 @@
 /** What a table writes for several changes of a row, and what it reports if its primary key differs from their key. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { supersededHeaderName } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import type { SinkRecord } from "../../connector/index.ts";
-import { supersededHeaderName } from "../../connector/superseded-header.ts";
 import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { TargetTable } from "./target-table.ts";
 

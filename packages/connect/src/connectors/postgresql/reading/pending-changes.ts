@@ -1,6 +1,7 @@
 /** The changes of the next batch. They become records together, so that one query finds the values that they lack. */
+
+import { supersededHeaderName } from "@samsa/values";
 import type { SourceRecord } from "../../../connector/index.ts";
-import { supersededHeaderName } from "../../../connector/superseded-header.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
 import {
   type ChangeOrigin,
