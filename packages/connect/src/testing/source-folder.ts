@@ -2,7 +2,7 @@
 // biome-ignore-all lint/style/noRestrictedImports: tests change real files, as other programs do
 import fs from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { createRealWorld, type FileSystem, silentLogger } from "@samsa/env";
 import type { SourceOffset, SourcePartition, TaskSettings } from "../connector/index.ts";
@@ -143,7 +143,11 @@ export class Folder implements AsyncDisposable {
         files: this.#files,
         clock: { ...world.clock, monotonicMs: () => this.#nowMs, nowMs: () => this.#modifiedMs },
         signal: new AbortController().signal,
-        allowedPath: async (name: string) => this.pathOf(name),
+        allowedPath: async (name: string) => {
+          const path = this.pathOf(name);
+          if (dirname(path) === dirname(this.pathOf(this.#setting))) return path;
+          throw new Error(`${name} is outside the source's folder.`);
+        },
         offsetOf: ({ filename, task }: SourcePartition) => this.offsets.get(filename ?? task),
         name: "lines",
         report: ({ problem }) => void this.#problems.set(task, problem ?? ""),

@@ -166,3 +166,39 @@ test("the file source reports an unread rotation of a link's target that keeps i
   await folder.pause();
   assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/app-2.log"]);
 });
+
+test("the file source reports the unread copy of a link's target that was truncated", async () => {
+  await using folder = new Folder("web.log");
+  fs.mkdirSync(folder.pathOf("pod"));
+  beginFile(folder, "web.log", "pod/0.log");
+  await folder.pause();
+  folder.write("pod/0.log", "unread\n");
+  folder.write("pod/0.log.1", folder.read("pod/0.log"));
+  folder.write("pod/0.log", "", "w");
+  await folder.pause();
+  assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/0.log.1"]);
+});
+
+test("the file source does not report other numbered logs that are rotated with a link's target", async () => {
+  await using folder = new Folder("web.log");
+  fs.mkdirSync(folder.pathOf("pod"));
+  beginFile(folder, "web.log", "pod/worker-2.log");
+  await folder.pause();
+  for (const name of ["pod/worker-1.log", "pod/worker-2.log"]) {
+    folder.write(name, `last of ${name}\n`);
+    folder.rename(name, `${name}.1`);
+    folder.write(name, `first of ${name}\n`);
+  }
+  await folder.pause();
+  assert.equal(folder.problem, "");
+});
+
+test("the file source reports only the skipped target with its link's number if several links change", async () => {
+  await using folder = new Folder("web1.log");
+  fs.mkdirSync(folder.pathOf("pod"));
+  for (const day of [1, 2, 3]) {
+    for (const name of ["web10", "web2", "web1"]) beginFile(folder, `${name}.log`, `pod/${name}-2026010${day}.log`);
+    if (day !== 2) await folder.pause();
+  }
+  assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/web1-20260102.log"]);
+});

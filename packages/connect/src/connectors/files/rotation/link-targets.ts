@@ -4,7 +4,7 @@
  */
 import type { FileSystem } from "@samsa/env";
 import type { SourceProblemReporter } from "../../source-status.ts";
-import type { FileGlob, ListedFile } from "../file-glob.ts";
+import { type FileGlob, fileIdOf, type ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
 import { contentEndOf } from "./file-contents.ts";
 import { unreadRotationWarning } from "./lost-lines.ts";
@@ -24,6 +24,13 @@ interface LinkChange {
   readonly former?: FileReader;
 }
 
+interface FolderListing {
+  readonly path: string;
+  /** Without those that the pattern matches. */
+  readonly filenames: readonly string[];
+  readonly byOriginalName: ReadonlyMap<string, readonly string[]>;
+}
+
 /** Call it before the readings follow their files. */
 export function findLinkChanges(listed: Iterable<ListedFile>, readings: ReadonlyMap<string, FileReader>): LinkChange[] {
   const changes: LinkChange[] = [];
@@ -34,6 +41,7 @@ export function findLinkChanges(listed: Iterable<ListedFile>, readings: Readonly
     // A file of which no record is read does not show that it was copied and truncated.
     else if (former.unreadSinceMs !== undefined && link.modifiedMs > former.unreadSinceMs)
       changes.push({ link, sinceMs: former.unreadSinceMs });
+    else if (link.size < former.position) changes.push({ link, sinceMs: former.modifiedMs });
   }
   return changes;
 }
@@ -44,7 +52,7 @@ export class LinkTargetCheck {
   readonly #files: FileSystem;
   readonly #readings: readonly FileReader[];
   readonly #status: SourceProblemReporter;
-  readonly #namesByFolder = new Map<string, readonly string[]>();
+  readonly #listings = new Map<string, FolderListing>();
   #numberedFiles: readonly ListedFile[] | undefined;
 
   constructor(pattern: FileGlob, files: FileSystem, readings: readonly FileReader[], status: SourceProblemReporter) {
@@ -75,20 +83,24 @@ export class LinkTargetCheck {
     const { folder } = this.#pattern;
     const path = (await resolve(link.path)) ?? link.path;
     if (path !== link.path && folderOf(path).slice(0, -1) !== (await resolve(folderOf(link.path)))) return path;
-    const filename = folder + path.slice(folderOf(path).length);
+    const filename = folder + baseNameOf(path);
     if (filename !== link.filename) return filename;
     // Only the id shows a hard link. Other files than logs can be replaced too often to list a large folder each time.
     if (!former?.isMissing || !former.isLog) return undefined;
-    this.#numberedFiles ??= await this.#list(folder, (name) => /\d/.test(name.slice(folder.length)));
+    const listing = await this.#listingOf(folder);
+    const isNumbered = (name: string): boolean => /\d/.test(name.slice(folder.length));
+    this.#numberedFiles ??= await this.#list(listing, listing.filenames.filter(isNumbered));
     return this.#numberedFiles.find(({ id }) => id === link.id)?.filename;
   }
 
   /** Returns the rotations of the target, and the files that the link may have pointed at before. */
   async #listWrittenSince({ link, sinceMs, former }: LinkChange, target: string): Promise<ListedFile[]> {
-    const isRotation = (name: string): boolean => possibleOriginalNames(name).includes(target);
-    const isSibling = (name: string): boolean =>
-      hasSameNamingScheme(stripRotationSuffix(stripCompressionSuffix(name)), stripRotationSuffix(target));
-    const related = await this.#list(folderOf(target), (name) => isRotation(name) || (!!former && isSibling(name)));
+    const listing = await this.#listingOf(folderOf(target));
+    const rotations = new Set(listing.byOriginalName.get(target));
+    let related = await this.#list(listing, rotations);
+    // If a rotation explains the link's new file, the target's siblings are other logs.
+    if (former !== undefined && !related.some(({ modifiedMs }) => modifiedMs >= sinceMs))
+      related = await this.#list(listing, listing.filenames.filter(siblingMatcher(link.filename, target)));
     const names = new Set(related.map(({ filename }) => filename));
     return related.filter(({ filename, id, size, createdMs, modifiedMs }) => {
       if (id === link.id || size === 0 || modifiedMs < sinceMs) return false;
@@ -97,7 +109,7 @@ export class LinkTargetCheck {
       // While a file is being compressed, its original counts.
       if (plain !== filename) return plain === target || !names.has(plain);
       // A sibling that is newer than the target is the next one.
-      return isRotation(filename) || Math.min(createdMs ?? modifiedMs, modifiedMs) <= link.modifiedMs;
+      return rotations.has(filename) || Math.min(createdMs ?? modifiedMs, modifiedMs) <= link.modifiedMs;
     });
   }
 
@@ -110,17 +122,32 @@ export class LinkTargetCheck {
     return holder;
   }
 
-  /** Leaves out the files that the pattern matches, and those that cannot be listed. */
-  async #list(folder: string, isWanted: (filename: string) => boolean): Promise<ListedFile[]> {
+  async #listingOf(folder: string): Promise<FolderListing> {
+    const known = this.#listings.get(folder);
+    if (known !== undefined) return known;
     const pattern = this.#pattern;
     const path = folder === pattern.folder ? await pattern.folderPath() : folder;
-    const names = this.#namesByFolder.get(folder) ?? (await this.#files.list(path).catch(() => []));
-    this.#namesByFolder.set(folder, names);
+    const names: readonly string[] = await this.#files.list(path).catch(() => []);
+    const filenames = names.map((name) => folder + name).filter((filename) => !pattern.includes(filename));
+    const byOriginalName = new Map<string, string[]>();
+    for (const filename of filenames)
+      for (const original of possibleOriginalNames(filename)) {
+        if (!byOriginalName.has(original)) byOriginalName.set(original, []);
+        byOriginalName.get(original)?.push(filename);
+      }
+    const listing = { path, filenames, byOriginalName };
+    this.#listings.set(folder, listing);
+    return listing;
+  }
+
+  /** A link can lead out of the allowed folders, so these files are only compared, and must never become records. */
+  async #list(listing: FolderListing, filenames: Iterable<string>): Promise<ListedFile[]> {
     const found: ListedFile[] = [];
-    for (const filename of names.map((name) => folder + name)) {
-      if (pattern.includes(filename) || !isWanted(filename)) continue;
-      const file = (await pattern.list([filename]).catch(() => undefined))?.get(filename);
-      if (file !== undefined) found.push(file);
+    for (const filename of filenames) {
+      const path = listing.path + baseNameOf(filename);
+      const status = await this.#files.status(path).catch(() => undefined);
+      if (status === undefined || status.isDirectory || status.isSpecial) continue;
+      found.push({ ...status, path, filename, id: fileIdOf(status) });
     }
     return found;
   }
@@ -128,6 +155,22 @@ export class LinkTargetCheck {
 
 /** With its last slash. */
 const folderOf = (path: string): string => path.replace(/[^/\\]*$/, "");
+
+const baseNameOf = (path: string): string => path.slice(folderOf(path).length);
+
+/** Siblings differ only in numbers, and keep those of their link: `web1.log` never points at `web2-20260131.log`. */
+function siblingMatcher(link: string, target: string): (filename: string) => boolean {
+  const targetName = baseNameOf(target);
+  const numbered = /^.*\d/.exec(baseNameOf(link))?.[0];
+  const hasNumber =
+    numbered !== undefined && targetName.startsWith(numbered) && /\D/.test(targetName.charAt(numbered.length));
+  const start = hasNumber ? targetName.slice(0, numbered.length + 1) : targetName.replace(/[\d.].*/s, "");
+  const prefix = folderOf(target) + start;
+  const original = stripRotationSuffix(target);
+  // The prefix is compared first, because thousands of links can change at once.
+  return (name) =>
+    name.startsWith(prefix) && hasSameNamingScheme(stripRotationSuffix(stripCompressionSuffix(name)), original);
+}
 
 /** The kubelet compresses a file at the next rotation, which gives it a new time. Only its name shows its age. */
 function isCompressedPredecessor(filename: string, other: string): boolean {
