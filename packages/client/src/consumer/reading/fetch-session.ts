@@ -133,7 +133,17 @@ export class FetchSession {
       if (topicId !== undefined) this.#byId.set(topicId, ofTopic);
     }
     if (!ofTopic.partitions.has(partition)) this.#count++;
-    const requested = { session: this, state, topic, topicId, partition, offset, leaderEpoch: epochOf(state), seeks };
+    const requested = {
+      session: this,
+      state,
+      topic,
+      topicId,
+      partition,
+      offset,
+      leaderEpoch: epochOf(state),
+      currentLeaderEpoch: state.expectedEpoch.value,
+      seeks,
+    };
     ofTopic.partitions.set(partition, requested);
     state.requested = requested;
     return requested;
@@ -163,11 +173,11 @@ function hasId({ topicId = zeroUuid }: ConsumedPartitionState): boolean {
 
 /** Whether the broker already has the partition's current position. */
 function isSame(
-  { offset, leaderEpoch, seeks, topicId }: FetchSessionPartition,
+  { offset, leaderEpoch, currentLeaderEpoch, seeks, topicId }: FetchSessionPartition,
   state: ConsumedPartitionState,
 ): boolean {
   const isThere = offset === state.fetchOffset && seeks === state.seeks && topicId === state.topicId;
-  return isThere && leaderEpoch === epochOf(state);
+  return isThere && leaderEpoch === epochOf(state) && currentLeaderEpoch === state.expectedEpoch.value;
 }
 
 /** A follower may be behind the position without having lost anything, so the epoch is sent only to leaders. */

@@ -15,7 +15,10 @@ test("after a partition error, the fetcher waits for new metadata before it fetc
   let looked = 0;
   const cluster = {
     world: createRealWorld({ logger: silentLogger }),
-    metadata: { brokers: new Map([[1, {}]]), topics: new Map([["orders", { partitions: [{ leader: 1 }] }]]) },
+    metadata: {
+      brokers: new Map([[1, {}]]),
+      topics: new Map([["orders", { partitions: [{ leader: 1, leaderEpoch: 0, replicas: [1] }] }]]),
+    },
     isOld: false,
     async send() {
       requested++;

@@ -248,7 +248,7 @@ export class Fetcher {
       const requestTimeoutMs = waitMs + responseMsMax;
       const deadline = new Deadline(cluster.world.clock, requestTimeoutMs, signal);
       const how = { deadline, purpose: this.#purpose, requestTimeoutMs };
-      const { api, message } = this.#request(session.request(partitions), bytesMax, waitMs);
+      const { api, message } = this.#nextRequest(session, partitions, bytesMax, waitMs);
       const fetched = this.#options.fetching?.(broker);
       const response = await cluster.send({ broker }, api, message, how);
       fetched?.();
@@ -282,7 +282,17 @@ export class Fetcher {
     return session;
   }
 
-  #request(positions: FetchRequestPartitions, bytesMax: number, waitMsMax = 0) {
+  #nextRequest(session: FetchSession, partitions: readonly ConsumedPartitionState[], bytesMax: number, waitMs: number) {
+    const { cluster, settings } = this.#options;
+    for (const each of partitions) if (each.replica === undefined) each.expectedEpoch.update(cluster.metadata, each);
+    // A leader that names a closer replica does not check the position, so the rack is left out until it has.
+    const isValidating = settings.rack !== "" && partitions.some((each) => each.needsValidation);
+    // Only the first response of a session includes idle partitions.
+    if (isValidating) session.lost();
+    return this.#request(session.request(partitions), bytesMax, waitMs, isValidating ? "" : settings.rack);
+  }
+
+  #request(positions: FetchRequestPartitions, bytesMax: number, waitMsMax = 0, rack = "") {
     const { settings } = this.#options;
     return sendFetchRequest(positions, {
       waitMsMax,
@@ -290,7 +300,7 @@ export class Fetcher {
       bytesMax,
       partitionBytesMax: settings.fetchPartitionBytesMax,
       isReadCommitted: settings.isReadCommitted,
-      rack: settings.rack,
+      rack,
     });
   }
 
@@ -326,16 +336,17 @@ export class Fetcher {
   }
 
   #take(
-    { state: partition, offset, seeks }: FetchSessionPartition,
+    { state: partition, offset, seeks, currentLeaderEpoch }: FetchSessionPartition,
     data: FetchResponsePartitionData,
     hold: () => () => void,
   ): void {
     if (partition.isGone || partition.isLeaving || partition.seeks !== seeks) return;
     // The former leader may respond after a request to the next one.
-    if (partition.fetchOffset !== offset) return;
+    if (partition.fetchOffset !== offset || partition.expectedEpoch.value !== currentLeaderEpoch) return;
     if (data.errorCode !== errorCode.NONE && partition.replica !== undefined) {
       // The replica may be behind, or no longer exist. The leader knows.
       partition.replica = undefined;
+      partition.expectedEpoch.isValidated = false;
       return;
     }
     if (data.errorCode === errorCode.OFFSET_OUT_OF_RANGE) {
@@ -357,6 +368,7 @@ export class Fetcher {
       return;
     }
     partition.isLogged = false;
+    partition.expectedEpoch.isValidated = true;
     partition.highWatermark = Number(data.highWatermark);
     partition.lastStableOffset = Number(data.lastStableOffset);
     partition.logStartOffset = Number(data.logStartOffset);
@@ -408,7 +420,10 @@ export class Fetcher {
       this.#options.failed(partition, refusal);
       return;
     }
-    this.#refused.add(partition, refusal.message, { shouldLog: refusal.code !== "NOT_LEADER_OR_FOLLOWER" });
+    const isOtherEpoch = refusal.code === "FENCED_LEADER_EPOCH" || refusal.code === "UNKNOWN_LEADER_EPOCH";
+    if (isOtherEpoch) partition.expectedEpoch.countRefusal();
+    const shouldLog = !isOtherEpoch && refusal.code !== "NOT_LEADER_OR_FOLLOWER";
+    this.#refused.add(partition, refusal.message, { shouldLog });
   }
 }
 

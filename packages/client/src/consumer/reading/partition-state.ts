@@ -2,6 +2,7 @@
 import { formatTopicPartition, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { FetchedRecords } from "../fetched-records.ts";
 import type { RawRecord } from "./batches/raw-record.ts";
+import { ExpectedLeaderEpoch } from "./expected-epoch.ts";
 import type { FetchSessionPartition } from "./fetch-session.ts";
 import { PartitionProgress } from "./progress.ts";
 
@@ -16,6 +17,8 @@ export class ConsumedPartitionState implements TopicPartition {
    * the log must have the epoch if it still has the record.
    */
   fetchEpoch = -1;
+  /** It stays the same while a follower is read, which therefore refuses the first fetch after an election. */
+  readonly expectedEpoch = new ExpectedLeaderEpoch();
   progress = new PartitionProgress(0);
   /** The last values from the broker. With `read_committed`, reading stops at `lastStableOffset`. */
   highWatermark = -1;
@@ -64,6 +67,12 @@ export class ConsumedPartitionState implements TopicPartition {
   /** Whether the starting position is still unknown. */
   get needsPosition(): boolean {
     return this.fetchOffset === undefined && !this.isComing && !this.isGone && !this.isLeaving && !this.hasFailed;
+  }
+
+  /** Whether the leader has to check the position before a follower may be read. */
+  get needsValidation(): boolean {
+    const { value, isValidated } = this.expectedEpoch;
+    return !isValidated && value >= 0 && this.fetchEpoch >= 0 && this.replica === undefined;
   }
 
   get hasFailed(): boolean {
