@@ -14,12 +14,16 @@ import type { ReplicatedLog } from "./replicated-log.ts";
  * Resets the log to the snapshot's end if the snapshot is ahead of it: appending to the old log would leave a gap.
  * Rejects with `FileSystemError`.
  */
-export async function resetLogToNewerSnapshot(log: ReplicatedLog, latest: SnapshotId, logger: Logger): Promise<void> {
+export async function resetLogToNewerSnapshot(
+  log: ReplicatedLog,
+  latest: SnapshotId,
+  { logger, isController }: { readonly logger: Logger; readonly isController: boolean },
+): Promise<void> {
   const isAhead = latest.epoch > log.lastEpoch || (latest.epoch === log.lastEpoch && latest.offset > log.endOffset);
   if (!isAhead) return;
-  if (log.endOffset > log.startOffset) {
-    // A snapshot contains only records that were durable in the log, so the log's end was damaged, or this is another
-    // log.
+  // A broker does not sync its copy of the log, and fetches what a power failure has taken again.
+  if (isController && log.endOffset > log.startOffset) {
+    // A voter syncs its log, so the log's end was damaged, or this is another log.
     logger.error(
       "The metadata log ends before its newest snapshot and restarts there: any records after the snapshot are lost",
       { snapshot: latest, logEndOffset: log.endOffset, logLastEpoch: log.lastEpoch },

@@ -457,6 +457,16 @@ test("a Raft log that ends before its newest snapshot restarts at the snapshot, 
   assert.match(JSON.stringify(errors), /ends before its newest snapshot.*"logEndOffset":2/);
 });
 
+test("a broker's Raft log that ends before its newest snapshot restarts there without an error", async () => {
+  const { memory, log, client } = await firstRun();
+  await memory.settled(client.shutdown());
+  const name = "00000000000000000542-0000000002.checkpoint";
+  memory.files.set(`${directory}/${name}`, fixture(`static/${name}`));
+  Object.assign(memory.world, { logger: { ...silentLogger, error: (message: string) => assert.fail(message) } });
+  await run(memory, log, { endpoints: [] });
+  assert.equal(log.startOffset, 542);
+});
+
 test("a Raft snapshot on a full disk leaves no file, and a later snapshot succeeds", async () => {
   const { memory, client, faults } = await firstRun();
   client.append(1, words("a"));

@@ -372,14 +372,14 @@ class RaftDriver<T> implements RaftClient<T>, RaftReplicaContext {
   }
 
   async #load(snapshots: SnapshotStore): Promise<void> {
-    const { log, directory } = this.#options;
+    const { log, directory, endpoints } = this.#options;
     const { latest } = snapshots;
     if (latest !== undefined) {
       // Decode the snapshot before the log is truncated: if it is corrupt, the log must survive.
       const decoded = this.#decodeSnapshot(snapshots, latest);
       this.#startSnapshot = decoded;
       const { controlRecords } = await decoded;
-      await resetLogToNewerSnapshot(log, latest, this.world.logger);
+      await resetLogToNewerSnapshot(log, latest, { logger: this.world.logger, isController: endpoints.length > 0 });
       for (const record of controlRecords) {
         this.#step({ type: "controlRecordLoaded", offset: latest.offset - 1, record });
       }
