@@ -4,6 +4,8 @@ import { test } from "node:test";
 import { type Kafka, KafkaError } from "@samsa/client";
 import { supersededHeaderName } from "@samsa/values";
 import { createTransformChain } from "../configuration/transform-chain.ts";
+import type { Schema } from "../connector/index.ts";
+import { dateSchema } from "../connector/logical-names.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { UnchangedValueChecker } from "./unchanged-values.ts";
 
@@ -108,6 +110,22 @@ test("a task reports transforms that can give two rows of a topic the same key",
   assert.match(problemsOf("MaskField$Key fields=state", 0), /the same key/);
   assert.match(problemsOf("Cast$Key spec=state:int32", "7"), /the same key/);
   assert.match(problemsOf("TimestampConverter$Key field=state target.type=Date", 0), /the same key/);
+});
+
+test("a task reports a converted date in the key only if it loses its day", () => {
+  for (const day of ["2024-02-01Z", "2024-02-10Z", "2024-02-29"])
+    for (const format of ["yyyy-MM-dd", "yyyy-MM"]) {
+      const chain = `TimestampConverter$Key field=day target.type=Date format=${format}`;
+      const { problems } = check(chain, [{ ...partial, key: { value: { day } } }]);
+      assert.equal(problems.length, format === "yyyy-MM" ? 1 : 0, `${day} as ${format}`);
+    }
+});
+
+test("a task reports a key that is rounded to its month, also for the first and the last day", () => {
+  const schema: Schema = { type: "struct", fields: [{ ...dateSchema, field: "day" }] };
+  const chain = "TimestampConverter$Key field=day target.type=string format=yyyy-MM";
+  for (const day of [30, 31])
+    assert.match(check(chain, [{ ...partial, key: { schema, value: { day } } }]).problems.join(), /the same key/);
 });
 
 test("a task reports transforms that join two topics, unless they add the table to the key", () => {

@@ -124,7 +124,9 @@ export class UnchangedValueChecker {
   #keepsRowsApart(given: ConnectRecord, changed: ConnectRecord): boolean {
     const topics = this.#originalTopics.get(changed.topic)?.filter((topic) => topic !== given.topic) ?? [];
     const others = topics.map((topic) => ({ ...given, topic }));
-    if (changed.key.value !== given.key.value) others.push(...this.#recordsWithSimilarKeys(given));
+    // A number can be the first or the last of those that are rounded alike.
+    if (changed.key.value !== given.key.value)
+      for (const step of [-1, 1]) others.push(...this.#recordsWithSimilarKeys(given, step));
     return others.every((each) => {
       const result = tryTransform(this.#configuration.transform, each);
       return result === undefined ? isDeepStrictEqual(given.key.value, changed.key.value) : !isSameRow(result, changed);
@@ -132,14 +134,14 @@ export class UnchangedValueChecker {
   }
 
   /** Returns one for each column of the key. */
-  #recordsWithSimilarKeys(record: ConnectRecord): ConnectRecord[] {
+  #recordsWithSimilarKeys(record: ConnectRecord, step: number): ConnectRecord[] {
     const [row, key] = [rowOf(record) as Record<string, unknown>, record.key.value];
     const withKey = (value: unknown, names: readonly string[]): ConnectRecord => {
-      const columns = names.filter((name) => name in row).map((name) => [name, similarValue(row[name])]);
+      const columns = names.filter((name) => name in row).map((name) => [name, similarValue(row[name], step)]);
       return { ...withRow(record, { ...row, ...Object.fromEntries(columns) }), key: { ...record.key, value } };
     };
-    if (!isPlainObject(key)) return [withKey(similarValue(key), this.#columnsEqualToKey.get(record.topic) ?? [])];
-    return Object.keys(key).map((name) => withKey({ ...key, [name]: similarValue(key[name]) }, [name]));
+    if (!isPlainObject(key)) return [withKey(similarValue(key, step), this.#columnsEqualToKey.get(record.topic) ?? [])];
+    return Object.keys(key).map((name) => withKey({ ...key, [name]: similarValue(key[name], step) }, [name]));
   }
 
   #noteOriginalTopic(original: string, routed: string): void {
@@ -226,10 +228,13 @@ function withRow(record: ConnectRecord, after: unknown): ConnectRecord {
 }
 
 /** Returns another value that rounding or parsing would make equal. */
-function similarValue(value: unknown): unknown {
-  if (typeof value === "number") return value % 2 === 0 ? value + 1 : value - 1;
+function similarValue(value: unknown, step: number): unknown {
+  if (typeof value === "number") return value + step;
   if (typeof value === "bigint") return value ^ 1n;
   if (typeof value === "boolean") return !value;
+  // A date has only one text, so parsing keeps two dates apart.
+  if (typeof value === "string" && /^\d{4}-\d\d-\d\dZ?$/.test(value))
+    return value.replace(/\d\d(?=Z?$)/, (day) => String(Number(day) - 1 || 2).padStart(2, "0"));
   if (typeof value === "string") return `0${value}`;
   if (Buffer.isBuffer(value)) return Buffer.concat([value.subarray(0, -1), Buffer.of((value.at(-1) ?? 0) ^ 1)]);
   return value === null ? 1 : null;
