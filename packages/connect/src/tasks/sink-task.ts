@@ -275,6 +275,8 @@ class SinkTask {
     const { losses, addedPartitions } = this.#checks;
     let previousBatchMs = clock.monotonicMs();
     const recordsMax = configuration.framework["consumer.override.max.poll.records"];
+    const ended = new AbortController();
+    void this.#keys?.checkAtIntervals(clock, ended.signal);
     try {
       for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax })) {
         progress.working();
@@ -309,6 +311,7 @@ class SinkTask {
         counts.newestMs = batch.at(-1)?.timestamp;
       }
     } finally {
+      ended.abort();
       await this.#deadLetters?.close();
     }
   }

@@ -291,6 +291,29 @@ test("sinks whose URLs list several hosts have key formats of their own, which a
   assert.match((await sink({ ...to("a", "new"), "key.converter": "bytes" })).problems, /may have rows twice/);
 });
 
+test("one of two sink tasks that begin together reports it if only one of them gets keys in quotes", async () => {
+  const redis = { "connector.class": "redis", url: "redis://127.0.0.1:1", topics: "users" };
+  const configuration = await configured({ ...redis, "decode.keys": "true" });
+  for (const other of ['"a"', "b"]) {
+    const [written, problems]: [SourceOffset[], string[]] = [[], []];
+    const storage = {
+      offsetOf: () => written[1],
+      store: (partition: SourcePartition, offset: SourceOffset) =>
+        void ("quotesOf" in partition && written.push(offset)),
+    };
+    const ended = new AbortController();
+    const checks = ["a", other].map((value) => {
+      const keys = new SinkKeyFormatChecker(configuration, storage, (problem) => problems.push(problem));
+      const record = { ...event("c"), key: { value } };
+      keys.add(record, record, Buffer.from(value));
+      return keys.checkAtIntervals(kafka.cluster.world.clock, ended.signal);
+    });
+    ended.abort();
+    await Promise.all(checks);
+    assert.equal(problems.length, other === "b" ? 0 : 1, other);
+  }
+});
+
 test("a row sink keeps the quotes in a key that its converter has decoded", async () => {
   const configuration = await configured({ "connector.class": "redis", url: "redis://127.0.0.1:1", topics: "users" });
   const keys = new SinkKeyFormatChecker(configuration, { offsetOf: () => undefined, store() {} }, assert.fail);

@@ -1,4 +1,5 @@
 /** What a sink of rows needs to find a row again: the same key as before, and the table of a tombstone. */
+import { type Clock, sleep } from "@samsa/env";
 import { isPlainObject, parseType, printJson, printType, printUnquotedJson, type Type } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
@@ -30,6 +31,7 @@ interface TopicTables {
   keyType: Type | undefined;
 }
 
+const quotesCheckIntervalMs = 1000;
 const nameFormats = ["key.format", "index.format", "table.name.format", "collection.format"];
 
 const changedKeys = (topic: string): string =>
@@ -111,6 +113,19 @@ export class SinkKeyFormatChecker {
     const { formats, changedTopics, problems } = this.#formats.take();
     for (const problem of [...changedTopics.map(changedKeys), ...problems]) this.#report(problem);
     for (const { partition, offset } of formats) this.#storage.store(partition, offset);
+  }
+
+  /** Tasks that begin together store their forms of keys before they see each other's. The one that is replaced reports it. */
+  async checkAtIntervals(clock: Clock, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await sleep(clock, quotesCheckIntervalMs, { signal, background: true });
+      for (const [topic, isQuoted] of this.#quoting) {
+        const stored = this.#storage.offsetOf({ target: this.#target, quotesOf: topic });
+        if (isQuoted === "mixed" || stored?.isQuoted !== !isQuoted) continue;
+        this.#quoting.set(topic, "mixed");
+        this.#report(mixedQuotes(topic));
+      }
+    }
   }
 
   /** Text keys do not show whether their quotes are those of JSON. Rows can only merge if a topic has both forms. */
