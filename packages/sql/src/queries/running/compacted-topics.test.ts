@@ -1,7 +1,7 @@
 /** Queries over change events that omit unchanged large values. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Kafka } from "@samsa/client";
+import { type Kafka, KafkaError } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 import {
@@ -53,5 +53,17 @@ test("the compaction check reports a topic only if its cleanup.policy has compac
       (each) => void reports.push(each),
     )("posts");
     assert.equal(reports.length, value === "delete" ? 0 : 1, value);
+  }
+});
+
+test("the compaction check reports a failed lookup of the settings unless it lacks the permission", async () => {
+  for (const code of ["REQUEST_TIMED_OUT", "TOPIC_AUTHORIZATION_FAILED"] as const) {
+    const error = new KafkaError(code, "failed");
+    for (const describe of [async () => [{ error }], () => Promise.reject(error)]) {
+      const failing = { admin: () => ({ configs: { describe } }), cluster: kafka.cluster } as unknown as Kafka;
+      const reports: unknown[] = [];
+      await createCompactionCheck(failing, (each) => void reports.push(each))("posts");
+      assert.equal(reports.length, code === "REQUEST_TIMED_OUT" ? 1 : 0, code);
+    }
   }
 });
