@@ -62,8 +62,8 @@ export class QueryErrorLog {
   get summary(): string | undefined {
     if (this.#count === 0) return undefined;
     const lines = this.#last.map(({ doing, reason, times }) => `  ${doing}: ${reason}${timesText(times)}`);
-    const total = this.#count === 1 ? "1 error has" : `${this.#count} errors have`;
-    return [`${total} skipped a record or changed a value:`, ...lines].join("\n");
+    const total = this.#count === 1 ? "1 problem" : `${this.#count} problems`;
+    return [`${total} may have affected the result:`, ...lines].join("\n");
   }
 
   /** Also passes further log lines to `listener`, with the same rate limit. */

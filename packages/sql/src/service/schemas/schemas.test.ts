@@ -163,7 +163,7 @@ test("a CDC table with several partitions is joined by its key, and DESCRIBE war
   const [described] = await db.run`DESCRIBE orders;`;
   assert.match(
     described?.warnings[1]?.message ?? "",
-    /In CTAS_NOTED_\d+, 1 error .*\n.*`PRICE` is DECIMAL\(10, 2\), but the JSON has "NaN"/,
+    /In CTAS_NOTED_\d+, 1 problem .*\n.*`PRICE` is DECIMAL\(10, 2\), but the JSON has "NaN"/,
   );
 });
 
