@@ -73,7 +73,7 @@ export async function* runPushQuery(
   const starts = startsOf(sources, from);
   let count = 0;
   try {
-    for await (const batch of readTopicRecords(kafka, starts, { endsWithLast: false, signal })) {
+    for await (const batch of readTopicRecords(kafka, starts, { endsWithLast: false, signal, log })) {
       for (const { topic, partition, offset, key, value, timestamp, headers, isOld } of batch) {
         const record = { key, value, timestamp, headers: headers?.headers ?? [], origin: { partition, offset } };
         for (const source of sources) {

@@ -1,7 +1,9 @@
 /** Reads whole topics, with the records of all partitions merged by timestamp. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { ConsumedPartitionState, RawRecord } from "@samsa/client/internals";
+import type { ProcessingLog } from "../graph/graph-context.ts";
 import { EventLoopYielder } from "./pull/time-slices.ts";
+import { deletedRecordsError } from "./running/deleted-records.ts";
 
 export interface TopicRecord extends RawRecord {
   readonly topic: string;
@@ -23,6 +25,8 @@ export interface TopicReadOptions {
   /** Stops after the last record that exists now; otherwise waits for new ones. */
   readonly endsWithLast: boolean;
   readonly signal: AbortSignal;
+  /** Gets the report if records are deleted before they are read. */
+  readonly log?: ProcessingLog;
 }
 
 /** Records in one batch. */
@@ -40,7 +44,7 @@ interface Partition {
 export async function* readTopicRecords(
   kafka: Kafka,
   topics: StartPositions,
-  { endsWithLast, signal }: TopicReadOptions,
+  { endsWithLast, signal, log }: TopicReadOptions,
 ): AsyncGenerator<readonly TopicRecord[], void, undefined> {
   let wake = (): void => {};
   let failure: { readonly error: unknown } | undefined;
@@ -58,7 +62,13 @@ export async function* readTopicRecords(
     },
   );
   const seekFirst = async (state: ConsumedPartitionState): Promise<void> => {
-    state.seek(await firstOffset(kafka, state));
+    const { topic, partition, fetchOffset: offset = 0 } = state;
+    // Nothing is fetched meanwhile, so the gap is reported once.
+    state.fetchOffset = undefined;
+    const nextOffset = await firstOffset(kafka, state);
+    log?.(deletedRecordsError({ topic, partition, offset, nextOffset }));
+    state.seek(nextOffset);
+    wake();
     reader.wake();
   };
   const stop = (): void => wake();

@@ -95,7 +95,7 @@ export class Application implements AsyncDisposable {
       : createAtLeastOnceProducer(kafka);
     const startOffsets = new StartOffsets(kafka, logger, topology, applicationId);
     const outOfRange = (input: ConsumedPartitionState): void =>
-      void startOffsets.skipGap(input).then(() => this.#reader.wake(), failed);
+      void startOffsets.skipGap(input, settings.onDeleted).then(() => this.#reader.wake(), failed);
     this.#reader = kafka.partitionReader({ isolation: "read_committed" }, { arrived: wake, outOfRange, failed });
     this.#followers = new PartitionTailers(kafka, logger, failed);
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));

@@ -1,5 +1,5 @@
 /** The options of `run`. */
-import { KafkaError, type KafkaOptions } from "@samsa/client";
+import { type DeletedRecords, KafkaError, type KafkaOptions } from "@samsa/client";
 import type { OnBadRecord } from "./bad-records.ts";
 
 export interface RunOptions extends KafkaOptions {
@@ -45,6 +45,11 @@ export interface RunOptions extends KafkaOptions {
   readonly startTimeoutMs?: number;
 }
 
+export interface InternalRunOptions extends RunOptions {
+  /** Called when an input continues at another offset, because its next one no longer exists. */
+  readonly onDeleted?: (records: DeletedRecords) => void;
+}
+
 const defaults = {
   guarantee: "at-least-once",
   stateDirectory: "samsa-streams",
@@ -56,7 +61,7 @@ const defaults = {
   startTimeoutMs: 30_000,
 } as const;
 
-export type RunSettings = RunOptions &
+export type RunSettings = InternalRunOptions &
   Required<Pick<RunOptions, keyof typeof defaults>> & { readonly movedStores: "refuse" | "reset" };
 
 /** Kafka allows these characters in topic names, and the id becomes part of some. */

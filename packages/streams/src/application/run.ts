@@ -15,7 +15,7 @@ import { openDiskStorage } from "../state/disk-storage.ts";
 import { createMemoryStorage } from "../stores/memory/memory-storage.ts";
 import type { StateStorage } from "../stores/task-state.ts";
 import { Application } from "./application.ts";
-import { type RunOptions, type RunSettings, resolveRunSettings } from "./options.ts";
+import { type InternalRunOptions, type RunOptions, type RunSettings, resolveRunSettings } from "./options.ts";
 import { loadProcessId, newProcessId } from "./process-id.ts";
 
 const lookAgainMs = 500;
@@ -32,7 +32,7 @@ export async function run(builder: Builder, options: RunOptions): Promise<Applic
 /** `kept` stores the state instead of the options' directory. */
 export async function runWithStateStorage(
   builder: Builder,
-  options: RunOptions,
+  options: InternalRunOptions,
   kept?: StateStorage,
 ): Promise<Application> {
   const settings = resolveRunSettings(options);

@@ -1,5 +1,5 @@
 /** Finds the offset at which a task starts: the committed one, or else the application's choice. */
-import type { Kafka } from "@samsa/client";
+import type { DeletedRecords, Kafka } from "@samsa/client";
 import {
   type CommittedOffset,
   type ConsumedPartitionState,
@@ -83,14 +83,17 @@ export class StartOffsets {
    * The next records have already been deleted, for example after a long stop. Continues with the first one that still
    * exists, as Kafka Streams does.
    */
-  async skipGap(input: ConsumedPartitionState): Promise<void> {
+  async skipGap(input: ConsumedPartitionState, onDeleted?: (records: DeletedRecords) => void): Promise<void> {
     const next = input.fetchOffset;
     input.fetchOffset = undefined;
     const { offset } = await this.#begin(input, new Deadline(this.#kafka.cluster.world.clock, taskOpenTimeoutMs));
     this.#logger.warn(
       `${input.name} no longer has records from offset ${next} on: the application continues at ${offset}`,
     );
-    if (!input.isGone) input.seek(offset);
+    if (input.isGone) return;
+    if (next !== undefined)
+      onDeleted?.({ topic: input.topic, partition: input.partition, offset: next, nextOffset: offset });
+    input.seek(offset);
   }
 
   async #begin({ topic, partition }: TopicPartition, deadline: Deadline): Promise<StartOffset> {

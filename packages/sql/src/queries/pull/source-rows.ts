@@ -104,6 +104,10 @@ async function* storedRows(
 }
 
 function topicRows(step: ReadStep, { kafka, signal, log }: TopicRowsOptions): RowBatches {
-  const records = readTopicRecords(kafka, new Map([[step.source.topic, "earliest"]]), { endsWithLast: true, signal });
+  const records = readTopicRecords(kafka, new Map([[step.source.topic, "earliest"]]), {
+    endsWithLast: true,
+    signal,
+    log,
+  });
   return decodeRecordsToRows(step, records, log, createCompactionCheck(kafka, log));
 }

@@ -1,7 +1,8 @@
 /** A running persistent query: a streams application that is restarted after a failure. */
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import { backoffMs, type Logger, messageOf, type Timer, type World } from "@samsa/env";
-import { type Application, type RunOptions, run, type TaskStatus } from "@samsa/streams";
+import type { Application, RunOptions, TaskStatus } from "@samsa/streams";
+import { runWithStateStorage } from "@samsa/streams/internals";
 import { sourcesReadByStep } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import type { FirstTypesListener } from "../../graph/graph-context.ts";
@@ -13,6 +14,7 @@ import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 import { createCompactionCheck } from "./compacted-topics.ts";
+import { deletedRecordsError } from "./deleted-records.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
 import { findChangesInSubjects, findChangesSinceRecords } from "./earlier-types.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
@@ -238,7 +240,10 @@ export class RunningQuery {
       const options = this.#options();
       await this.#speedUp(options.applicationId);
       await this.#fetchCommittedOffsets(options.applicationId);
-      const application = await run(this.graph.builder, options);
+      const application = await runWithStateStorage(this.graph.builder, {
+        ...options,
+        onDeleted: (records) => this.problems.note(deletedRecordsError(records)),
+      });
       this.#application = application;
       this.#startedMs = world.clock.monotonicMs();
       this.#failure = undefined;

@@ -1,0 +1,58 @@
+/** Queries whose next records are deleted before they read them. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { silentLogger } from "@samsa/env";
+import {
+  fromBeginningSession,
+  querySortedJsonRows,
+  startTestNodeFixture,
+  waitUntil,
+} from "../../../tools/node-fixture.ts";
+import { openSqlService } from "../../service/open-service.ts";
+
+const { brokers, kafka, directory } = await startTestNodeFixture();
+const open = () => openSqlService({ brokers, stateDirectory: directory, logger: silentLogger });
+
+test("SHOW QUERIES reports only the unread ones of the records that were deleted while the server was stopped", async () => {
+  const producer = kafka.producer();
+  const send = (partition: number, key: string) => producer.send("stock", { partition, key, value: '{"n":1}' });
+  {
+    await using service = await open();
+    await service.execute(
+      `CREATE TABLE stock (id VARCHAR PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='stock', VALUE_FORMAT='JSON', PARTITIONS=2);
+       CREATE TABLE copied AS SELECT * FROM stock;`,
+      fromBeginningSession,
+    );
+    await Promise.all([send(0, "a"), send(1, "b")]);
+    await waitUntil(async () => (await querySortedJsonRows(service, "SELECT * FROM copied;")).length === 2);
+  }
+  await send(0, "unread");
+  await kafka.admin().records.delete([2, 1].map((offset, partition) => ({ topic: "stock", partition, offset })));
+  await Promise.all([send(0, "c"), send(1, "d")]);
+  await using service = await open();
+  await waitUntil(async () => (await querySortedJsonRows(service, "SELECT * FROM copied;")).length === 4);
+  const status = JSON.stringify(await service.execute("SHOW QUERIES;", fromBeginningSession));
+  assert.match(status, /stock-0 no longer has offset 1, so the query continues at 2/);
+  assert.doesNotMatch(status, /stock-1/);
+});
+
+test("a push query reports records that were deleted while its reader was slow", async () => {
+  await using service = await open();
+  await service.execute(
+    "CREATE STREAM lines (line VARCHAR) WITH (KAFKA_TOPIC='lines', VALUE_FORMAT='KAFKA', PARTITIONS=1);",
+    fromBeginningSession,
+  );
+  const producer = kafka.producer();
+  // These are more than the query fetches ahead.
+  const count = 30;
+  for (let index = 0; index < count; index++) await producer.send("lines", { value: "x".repeat(900_000) });
+  await producer.send("lines", { value: "x" });
+  const { signal } = new AbortController();
+  const result = await service.query("SELECT LEN(line) FROM lines EMIT CHANGES;", fromBeginningSession, { signal });
+  assert(result.type === "rows");
+  for await (const { columns } of result.rows) {
+    if (columns[0] === 1) break;
+    await kafka.admin().records.delete([{ topic: "lines", partition: 0, offset: count }]);
+  }
+  assert.match(result.problems?.summary ?? "", /lines-0 no longer has offset \d+, so the query continues at 30/);
+});
