@@ -22,6 +22,8 @@ type Command =
   | { readonly kind: "truncate" | "raise"; readonly at: number };
 
 const valueSizes = fc.array(fc.integer({ min: 0, max: 1200 }), { minLength: 1, maxLength: 3 });
+/** Uniform, unlike `fc.double`, whose values are nearly all about 0. */
+const fraction = fc.noBias(fc.nat(100)).map((n) => n / 100);
 const command: fc.Arbitrary<Command> = fc.oneof(
   {
     weight: 8,
@@ -35,14 +37,14 @@ const command: fc.Arbitrary<Command> = fc.oneof(
     weight: 6,
     arbitrary: fc.record({
       kind: fc.constant("read" as const),
-      at: fc.double({ min: 0, max: 1, noNaN: true }),
+      at: fraction,
       bytesMax: fc.integer({ min: 1, max: 6000 }),
       minOneBatch: fc.boolean(),
     }),
   },
   {
     weight: 2,
-    arbitrary: fc.record({ kind: fc.constant("lookup" as const), at: fc.double({ min: 0, max: 1, noNaN: true }) }),
+    arbitrary: fc.record({ kind: fc.constant("lookup" as const), at: fraction }),
   },
   {
     weight: 3,
@@ -55,7 +57,7 @@ const command: fc.Arbitrary<Command> = fc.oneof(
     weight: 1,
     arbitrary: fc.record({
       kind: fc.constantFrom("truncate" as const, "raise" as const),
-      at: fc.double({ min: 0, max: 1, noNaN: true }),
+      at: fraction,
     }),
   },
 );

@@ -21,6 +21,7 @@ import {
   tryVisitRecordsSync,
   visitRecordsIncrementally,
 } from "../batches/large-batch.ts";
+import { positionOfOffset } from "../batches/stored-batch-scans.ts";
 import { type VisitBatchesOptions, visitBatchesThrottled } from "../batches/visit-batches-throttled.ts";
 import type { ByteRateThrottle } from "../long-work/throttle.ts";
 import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
@@ -135,7 +136,7 @@ export class CompactionRun {
     const transactions = new CleanerTransactionTracker();
     transactions.add(abortedTransactionsInRange(state, from, to));
     for (const [index, segment] of dirty.entries()) {
-      const position = segment.offsetIndex.lookup(from);
+      const position = await positionOfOffset(state.context, segment, from);
       const filling = new Filling(map, from);
       await visitBatchesThrottled(segment.log, { from: position, to: segment.sizeInBytes }, this.#feed, (b, at) => {
         if (transactions.canDiscard(b, at) || recordBatch.isControl(b, at)) return filling.pass(b, at);

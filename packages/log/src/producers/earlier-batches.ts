@@ -6,7 +6,8 @@
  */
 import { recordBatch } from "@samsa/protocol/records";
 import { batchLastOffset, hasProducerId } from "../batches/batch-header.ts";
-import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
+import { stopScanSignal } from "../batches/batch-scanner.ts";
+import { scanFromOffset } from "../batches/stored-batch-scans.ts";
 import type { LogSegments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
 import type { ProducerEntry, ProducerStateUpdate } from "./producer-entry.ts";
@@ -33,11 +34,10 @@ export async function restoreProducerBatchHistory(
   );
   const segment = segments.at(segments.floorIndex(endOffset - 1));
   if (recent.size === 0 || segment === undefined || endOffset <= segment.baseOffset) return;
-  const to = segment.sizeInBytes;
   let from = 0;
   for (let back = offsetsBack; back > 0; back = back >> 2) {
-    from = segment.offsetIndex.lookup(Math.max(segment.baseOffset, endOffset - back));
-    if (to - from <= bytesMax) break;
+    from = endOffset - back;
+    if (segment.sizeInBytes - segment.offsetIndex.lookup(from) <= bytesMax) break;
   }
   const earlier = new Map<number, ProducerStateUpdate[]>();
   const visit = (b: Buffer, at: number): string | undefined => {
@@ -48,6 +48,6 @@ export async function restoreProducerBatchHistory(
     earlier.set(change.producerId, [...(earlier.get(change.producerId) ?? []), change]);
     return undefined;
   };
-  await scanBatches(context.pool, segment.log, { from, to }, visit, context.pace);
+  await scanFromOffset(context, segment, from, visit);
   for (const [producerId, changes] of earlier) recent.get(producerId)?.recall(changes);
 }

@@ -8,7 +8,8 @@
  */
 import { recordBatch } from "@samsa/protocol/records";
 import { batchLastOffset, hasProducerId } from "../batches/batch-header.ts";
-import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
+import { stopScanSignal } from "../batches/batch-scanner.ts";
+import { StoredBatchCheck, scanFromOffset } from "../batches/stored-batch-scans.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
 import { readWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import type { LogConfig } from "../log-config.ts";
@@ -84,10 +85,10 @@ async function replay(
   from: number,
   endOffset: number,
 ): Promise<void> {
+  if (from >= endOffset) return;
   for (let index = Math.max(0, segments.floorIndex(from)); index < segments.all.length; index++) {
     const segment = segments.at(index);
     if (segment === undefined || segment.baseOffset >= endOffset) return;
-    const position = from > segment.baseOffset ? segment.offsetIndex.lookup(from) : 0;
     const visit = (b: Buffer, at: number): string | undefined => {
       if (batchLastOffset(b, at) < from) return undefined;
       const baseOffset = recordBatch.baseOffset(b, at);
@@ -96,6 +97,7 @@ async function replay(
       if (change !== undefined) producers.commit(change);
       return undefined;
     };
-    await scanBatches(context.pool, segment.log, { from: position, to: segment.sizeInBytes }, visit, context.pace);
+    const check = new StoredBatchCheck(segments, segment);
+    check.report(context, await scanFromOffset(context, segment, from, check.visitor(visit)));
   }
 }

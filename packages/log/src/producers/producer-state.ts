@@ -254,8 +254,12 @@ export class ProducerState {
     firstOffset: number,
     marker: ProducerStateUpdate & { kind: "marker" },
   ): AbortedTransactionEntry | undefined {
-    const transaction = this.#ongoing.get(firstOffset);
-    assert(transaction !== undefined, "cannot end a transaction that has not begun");
+    // If the base offset of a stored batch is corrupt, another transaction may have had the same first offset.
+    const transaction = this.#ongoing.get(firstOffset) ?? {
+      producerId: marker.producerId,
+      firstOffset,
+      lastOffset: -1,
+    };
     this.#ongoing.delete(firstOffset);
     if (this.#ongoing.size === 0) this.#ongoing = nothing;
     transaction.lastOffset = marker.offset;

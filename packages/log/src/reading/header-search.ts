@@ -17,7 +17,12 @@ export interface FoundBatch {
 }
 
 /** Returns true for the batch at which the search ends. May throw ProtocolError. */
-export type BatchHeaderPredicate = (position: number, sizeInBytes: number, lastOffset: number) => boolean;
+export type BatchHeaderPredicate = (
+  position: number,
+  sizeInBytes: number,
+  lastOffset: number,
+  baseOffset: number,
+) => boolean;
 
 /** Returns the first batch in the block that passes the test; else the position to continue at, or an error. */
 export function findBatchInBlock(
@@ -31,7 +36,8 @@ export function findBatchInBlock(
     while (block.length - at >= batchHeaderBytesMin) {
       const sizeInBytes = plausibleSize(block, at, position + at, segment);
       const lastOffset = batchLastOffset(block, at);
-      if (test(position + at, sizeInBytes, lastOffset)) return { position: position + at, sizeInBytes, lastOffset };
+      if (test(position + at, sizeInBytes, lastOffset, recordBatch.baseOffset(block, at)))
+        return { position: position + at, sizeInBytes, lastOffset };
       at += sizeInBytes;
     }
   } catch (error) {

@@ -9,7 +9,9 @@
 import { type FileRange, FileSystemError } from "@samsa/env";
 import { errorCode, ProtocolError } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
+import { readBatchBaseOffset } from "../batches/batch-check.ts";
 import { batchLastOffset } from "../batches/batch-header.ts";
+import { reportIndexMismatch } from "../batches/stored-batch-scans.ts";
 import type { CachedFileHandle } from "../files/file-cache.ts";
 import { asFileSystemError, isClosedFileError } from "../files/storage-error.ts";
 import { emptyReadResult, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
@@ -133,7 +135,30 @@ export class SegmentReader {
     const hint = this.#hint;
     if (hint !== undefined && hint.segment === segment && hint.offset === offset)
       this.#search(segment, hint.position, test, request, done);
-    else this.#searchFromIndex(segment, (index) => index.lookup(offset), test, request, done);
+    else this.#findByIndex(segment, test, request, done);
+  }
+
+  /** Searches from the start of the segment if the index leads to no batch at or before the requested offset. */
+  #findByIndex(segment: LogSegment, test: BatchHeaderPredicate, request: ReadRequest, done: Found): void {
+    const { truncations, context } = this.#state;
+    let isValid = false;
+    const lookup = (index: OffsetIndex): number => {
+      const position = index.lookup(request.offset);
+      isValid = position === 0;
+      return position;
+    };
+    const checkFirst: BatchHeaderPredicate = (position, sizeInBytes, lastOffset, baseOffset) => {
+      isValid ||= baseOffset >= segment.baseOffset && baseOffset <= request.offset;
+      return !isValid || test(position, sizeInBytes, lastOffset, baseOffset);
+    };
+    this.#searchFromIndex(segment, lookup, checkFirst, request, (error, found) => {
+      if (isValid || error instanceof FileSystemError || truncations !== this.#state.truncations) {
+        done(error, found);
+        return;
+      }
+      reportIndexMismatch(context, segment.offsetIndex);
+      this.#search(segment, 0, test, request, done);
+    });
   }
 
   #searchFromIndex(
@@ -168,7 +193,7 @@ export class SegmentReader {
   #search(segment: LogSegment, from: number, test: BatchHeaderPredicate, request: ReadRequest, done: Found): void {
     let position = from;
     for (;;) {
-      if (segment.sizeInBytes - position < batchHeaderBytesMin) {
+      if (position < 0 || segment.sizeInBytes - position < batchHeaderBytesMin) {
         done(undefined, undefined);
         return;
       }
@@ -337,6 +362,7 @@ function wholeBatches(b: Buffer, upTo: number): WholeBatches {
     if (magic === 2 && sizeInBytes < recordBatchHeaderBytes)
       return { sizeInBytes: at, nextOffset, problem: "no batch" };
     if (sizeInBytes > b.length - at) break;
+    if (readBatchBaseOffset(b, at) < 0) return { sizeInBytes: at, nextOffset, problem: "invalid base offset" };
     const lastOffset = batchLastOffset(b, at);
     if (lastOffset >= upTo) break;
     if (lastOffset < nextOffset)

@@ -9,12 +9,19 @@ import type { BufferPool, SharedBuffer } from "@samsa/env";
 import { type Int64, ProtocolError } from "@samsa/protocol";
 import { readMessageSet, recordBatch } from "@samsa/protocol/records";
 import { decompressedBatchBytesMax } from "../batches/batch-decompression.ts";
-import { batchLeaderEpoch, batchMaxTimestamp } from "../batches/batch-header.ts";
+import { batchLastOffset, batchLeaderEpoch, batchMaxTimestamp } from "../batches/batch-header.ts";
 import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
 import { processLargeBatch } from "../batches/incremental-work-runner.ts";
 import { sliceBatch, tryVisitRecordsSync, visitRecordsIncrementally } from "../batches/large-batch.ts";
+import {
+  checkMaxTimestamp,
+  positionOfOffset,
+  reportIndexMismatch,
+  scanFromOffset,
+} from "../batches/stored-batch-scans.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { LogSegment } from "../segments/segment.ts";
+import type { TimeIndexEntry } from "../segments/time-index.ts";
 import type { StorageContext } from "../storage-context.ts";
 
 export interface TimestampedOffset {
@@ -36,12 +43,16 @@ export async function findOffsetByTimestamp(
   state: PartitionLogState,
   timestamp: Int64,
 ): Promise<TimestampedOffset | undefined> {
+  for (const skipped of [...servedSegments(state)]) {
+    if (skipped.largestTimestamp >= timestamp) break;
+    if (!skipped.isMaxTimestampChecked) await checkMaxTimestamp(state, skipped);
+  }
   const segment = servedSegments(state).find((candidate) => candidate.largestTimestamp >= timestamp);
   if (segment === undefined) return undefined;
   const fromOffset = state.logStartOffset;
   await Promise.all([loadIndex(state, segment, "timeIndex"), loadIndex(state, segment, "offsetIndex")]);
-  const position = segment.offsetIndex.lookup(Math.max(segment.timeIndex.lookup(timestamp), fromOffset));
-  return firstIn(state, segment, position, {
+  const entry = segment.timeIndex.lookup(timestamp);
+  return firstIn(state, segment, entry !== undefined && entry.offset >= fromOffset ? entry : undefined, {
     mayHold: (b, at) => batchMaxTimestamp(b, at) >= timestamp,
     matches: (offset, recordTimestamp) => recordTimestamp >= timestamp && offset >= fromOffset,
   });
@@ -75,8 +86,8 @@ export async function findOffsetOfMaxTimestamp(state: PartitionLogState): Promis
   const { maxTimestamp } = segment;
   if (segment.sizeInBytes === 0) return undefined;
   await loadIndex(state, segment, "offsetIndex");
-  const position = segment.offsetIndex.lookup(segment.offsetOfMaxTimestamp);
-  return firstIn(state, segment, position, {
+  const entry = { timestamp: maxTimestamp, offset: segment.offsetOfMaxTimestamp };
+  return firstIn(state, segment, entry, {
     mayHold: (b, at) => batchMaxTimestamp(b, at) === maxTimestamp,
     matches: (_, recordTimestamp) => recordTimestamp === maxTimestamp,
   });
@@ -95,6 +106,24 @@ function loadIndex(state: PartitionLogState, segment: LogSegment, which: "offset
   });
 }
 
+/** Returns the position of the entry's batch, or 0 if the entry is wrong. Without one, that of the log start offset. */
+async function startPosition(
+  { context, logStartOffset }: PartitionLogState,
+  segment: LogSegment,
+  entry: TimeIndexEntry | undefined,
+): Promise<number> {
+  if (entry === undefined) return positionOfOffset(context, segment, logStartOffset);
+  let isValid = false;
+  const { position } = await scanFromOffset(context, segment, entry.offset, (b, at) => {
+    const timestamp = batchMaxTimestamp(b, at);
+    isValid = timestamp === entry.timestamp;
+    return timestamp < entry.timestamp && batchLastOffset(b, at) < entry.offset ? undefined : stopScanSignal;
+  });
+  if (isValid) return position;
+  reportIndexMismatch(context, segment.timeIndex);
+  return 0;
+}
+
 interface SearchTarget {
   /** Returns whether the batch may contain a match, based on its header. */
   mayHold(b: Buffer, at: number): boolean;
@@ -102,20 +131,20 @@ interface SearchTarget {
 }
 
 /**
- * Finds the first match in the segment, starting at `position`. A batch that would block the event loop is copied and
+ * Finds the first match in the segment, starting at `entry`. A batch that would block the event loop is copied and
  * searched in steps; then the scan continues after it.
  */
 async function firstIn(
   state: PartitionLogState,
   segment: LogSegment,
-  position: number,
+  entry: TimeIndexEntry | undefined,
   target: SearchTarget,
 ): Promise<TimestampedOffset | undefined> {
   const { context } = state;
   // The log cannot be closed during the search.
   segment.log.pin();
   try {
-    for (let from = position; ; ) {
+    for (let from = await startPosition(state, segment, entry); ; ) {
       let found: TimestampedOffset | undefined;
       let long: SharedBuffer | undefined;
       const scan = await scanBatches(context.pool, segment.log, { from, to: segment.sizeInBytes }, (b, at) => {

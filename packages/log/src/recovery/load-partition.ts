@@ -8,9 +8,10 @@
  */
 import type { FileSystem } from "@samsa/env";
 import { zeroUuid } from "@samsa/protocol";
-import { recordBatch } from "@samsa/protocol/records";
-import { batchLastOffset, batchMaxTimestamp } from "../batches/batch-header.ts";
+import { crcValidationError } from "../batches/batch-check.ts";
+import { batchLastOffset } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
+import { StoredBatchCheck } from "../batches/stored-batch-scans.ts";
 import { finishInterruptedCompactions } from "../compaction/interrupted-compaction.ts";
 import {
   CheckpointFormatError,
@@ -40,9 +41,10 @@ import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
 import { ProducerState } from "../producers/producer-state.ts";
 import { LogSegment, segmentFileNames } from "../segments/segment.ts";
 import { LogSegments } from "../segments/segments.ts";
+import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { StorageContext } from "../storage-context.ts";
-import { indexRecoveredBatch, recoverSegment } from "./recover-segment.ts";
+import { indexBatch, recoverBatchState, recoverSegment } from "./recover-segment.ts";
 
 export interface LoadPartitionOptions {
   readonly directory: string;
@@ -273,21 +275,26 @@ async function recoverSegments(load: PartitionLoadContext): Promise<void> {
 
 /**
  * Rebuilds the indexes and the producer snapshot of the segment before the recovery point. It may have been flushed
- * while it was active and finished afterwards without a sync, so they are unreliable.
+ * while it was active and finished afterwards without a sync, so they are unreliable. But if a batch is corrupt, the
+ * stored transaction index and snapshot are kept: they may have transactions that the scan has missed.
  */
 async function rebuildIndexesBefore(load: PartitionLoadContext, segment: LogSegment, endOffset: number): Promise<void> {
-  const { context, options, producers } = load;
+  const { options, producers, snapshots } = load;
+  // Otherwise, loading an earlier state would remove the file.
+  const hasSnapshot = snapshots.delete(endOffset);
   await loadProducerState(load, options.logStartOffset, segment.baseOffset);
-  const { sizeInBytes } = segment;
-  segment.resetForScan({ keepTransactions: false });
-  await scanBatches(context.pool, segment.log, { from: 0, to: sizeInBytes }, (b, at) => {
-    indexRecoveredBatch(load, segment, b, at);
-    return undefined;
+  if (hasSnapshot) snapshots.add(endOffset);
+  const aborted: AbortedTransactionEntry[] = [];
+  const isIntact = await rebuildIndexes(load, segment, (b, at) => {
+    const entry = recoverBatchState(load, b, at);
+    if (entry !== undefined) aborted.push(entry);
   });
-  segment.sizeInBytes = sizeInBytes;
-  segment.finishNow();
-  producers.endOffset = Math.max(endOffset, options.logStartOffset);
-  keepSnapshot(load, endOffset);
+  const { transactionIndex } = segment;
+  if (isIntact && transactionIndex.count > 0) transactionIndex.truncateNow(0);
+  for (const entry of aborted) if (entry.lastOffset > transactionIndex.lastOffset) transactionIndex.appendEntry(entry);
+  transactionIndex.persistNow();
+  producers.endOffset = isIntact ? Math.max(endOffset, options.logStartOffset) : -1;
+  if (isIntact) keepSnapshot(load, endOffset);
 }
 
 async function removeSegmentsAfter(load: PartitionLoadContext, index: number, endOffset: number): Promise<void> {
@@ -339,13 +346,17 @@ async function readLogEndOffset(load: PartitionLoadContext): Promise<number> {
   if (segment === undefined) return options.logStartOffset;
   let logEndOffset = segment.baseOffset;
   const indexed = segment.offsetIndex.lastPosition();
-  let from = indexed < segment.sizeInBytes ? indexed : 0;
+  const check = new StoredBatchCheck(segments, segment);
+  let from = indexed > 0 && indexed < segment.sizeInBytes ? indexed : 0;
   let scanned = await scanTo();
-  if (scanned.problem !== undefined && from > 0) {
-    // The index is wrong; scan the whole segment instead.
+  if ((check.problem ?? scanned.problem) !== undefined && from > 0) {
+    // The index may be wrong; scan the whole segment instead.
     from = 0;
+    logEndOffset = segment.baseOffset;
+    check.problem = undefined;
     scanned = await scanTo();
   }
+  if (check.report(context)) load.isDamaged = true;
   if (scanned.position < segment.sizeInBytes) {
     const bytesLost = segment.sizeInBytes - scanned.position;
     context.world.logger.warn("truncated the bytes after the last valid batch of a segment", {
@@ -365,7 +376,7 @@ async function readLogEndOffset(load: PartitionLoadContext): Promise<number> {
     const visit = (b: Buffer, at: number): undefined => {
       logEndOffset = batchLastOffset(b, at) + 1;
     };
-    return scanBatches(context.pool, active.log, range, visit, context.pace);
+    return scanBatches(context.pool, active.log, range, check.visitor(visit), context.pace);
   }
 }
 
@@ -379,24 +390,33 @@ async function rebuildMissingIndexes(load: PartitionLoadContext, names: Set<stri
     if (!isMissing || segment.sizeInBytes === 0) continue;
     if (segment.offsetIndex.count > 0 && segment.timeIndex.count > 0) continue;
     load.context.world.logger.warn("missing index rebuilt", { file: segment.log.path });
-    await rebuildIndexes(load.context, load.options.config, segment);
+    await rebuildIndexes(load, segment);
     hasNew = true;
   }
   return hasNew;
 }
 
-/** Rebuilds the segment's offset and time index from its batches. */
-async function rebuildIndexes(context: StorageContext, config: LogConfig, segment: LogSegment): Promise<void> {
+/** Rebuilds the segment's offset and time index from its batches. Returns whether all of them are intact. */
+async function rebuildIndexes(
+  load: PartitionLoadContext,
+  segment: LogSegment,
+  visit?: (b: Buffer, at: number) => void,
+): Promise<boolean> {
   const { sizeInBytes } = segment;
   segment.resetForScan({ keepTransactions: true });
-  const scanned = await scanBatches(context.pool, segment.log, { from: 0, to: sizeInBytes }, (b, at) => {
-    segment.appended(config, {
-      sizeInBytes: recordBatch.sizeInBytes(b, at),
-      lastOffset: batchLastOffset(b, at),
-      maxTimestamp: batchMaxTimestamp(b, at),
-    });
+  const check = new StoredBatchCheck(load.segments, segment);
+  const index = check.visitor((b, at, position) => {
+    // The previous batch may have been skipped.
+    segment.sizeInBytes = position;
+    indexBatch(load, segment, b, at);
+    visit?.(b, at);
+    check.problem ??= crcValidationError(b, at);
     return undefined;
   });
-  segment.sizeInBytes = Math.max(scanned.position, sizeInBytes);
+  const scanned = await scanBatches(load.context.pool, segment.log, { from: 0, to: sizeInBytes }, index);
+  segment.sizeInBytes = sizeInBytes;
   segment.finishNow();
+  const isCorrupt = check.report(load.context, scanned);
+  if (isCorrupt) load.isDamaged = true;
+  return !isCorrupt;
 }

@@ -5,6 +5,7 @@ import { batchLastOffset, batchLeaderEpoch, batchMaxTimestamp, hasProducerId } f
 import { scanBatches } from "../batches/batch-scanner.ts";
 import { readProducerStateUpdate } from "../producers/producer-state.ts";
 import type { LogSegment } from "../segments/segment.ts";
+import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { PartitionLoadContext } from "./load-partition.ts";
 
@@ -24,7 +25,9 @@ export async function recoverSegment(
   const visit = (b: Buffer, at: number): string | undefined => {
     const problem = batchValidationError(b, at, { segmentBaseOffset: segment.baseOffset, nextOffset });
     if (problem !== undefined) return problem;
-    indexRecoveredBatch(load, segment, b, at);
+    indexBatch(load, segment, b, at);
+    const aborted = recoverBatchState(load, b, at);
+    if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted);
     nextOffset = batchLastOffset(b, at) + 1;
     return undefined;
   };
@@ -46,18 +49,25 @@ export async function recoverSegment(
   return { bytesLost, isCutOff: scanned.isCutOff, nextOffset };
 }
 
-/** Adds a valid batch to the segment's indexes, the epochs and the producers. Throws `FileSystemError`. */
-export function indexRecoveredBatch(load: PartitionLoadContext, segment: LogSegment, b: Buffer, at: number): void {
+/** Adds a valid batch to the segment's offset and time index. Throws `FileSystemError`. */
+export function indexBatch(load: PartitionLoadContext, segment: LogSegment, b: Buffer, at: number): void {
   segment.appended(load.options.config, {
     sizeInBytes: recordBatch.sizeInBytes(b, at),
     lastOffset: batchLastOffset(b, at),
     maxTimestamp: batchMaxTimestamp(b, at),
   });
+}
+
+/** Adds a batch to the epochs and the producers. Returns the transaction that it aborted. */
+export function recoverBatchState(
+  load: PartitionLoadContext,
+  b: Buffer,
+  at: number,
+): AbortedTransactionEntry | undefined {
   recoverEpoch(load, b, at);
-  if (!hasProducerId(b, at)) return;
+  if (!hasProducerId(b, at)) return undefined;
   const change = readProducerStateUpdate(b, at, recordBatch.baseOffset(b, at));
-  const aborted = change === undefined ? undefined : load.producers.commit(change);
-  if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted);
+  return change === undefined ? undefined : load.producers.commit(change);
 }
 
 /** The checkpoint is written in the background, so it may still have the epochs of batches that were truncated. */

@@ -8,8 +8,10 @@
  *   state and for the leader epochs, without which the copy does not count as part of the log.
  * - The active segment is flushed before retention closes it. Recovery would take a lost end for a gap from compaction.
  */
+
 import type { FileSystemError } from "@samsa/env";
 import type { AppendQueue } from "../appending/append-queue.ts";
+import { checkMaxTimestamp } from "../batches/stored-batch-scans.ts";
 import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { LogFlusher } from "../segments/flusher.ts";
@@ -151,6 +153,8 @@ export class LogStartOffsetUpdater {
   async #removeExpired(nowMs: number): Promise<void> {
     const state = this.#state;
     const { segments } = state;
+    for (const segment of segments.all.slice(0, findExpiredSegments(state, nowMs).deletable))
+      if (!segment.isMaxTimestampChecked && !state.isClosed) await checkMaxTimestamp(state, segment);
     const { deletable, isAll } = findExpiredSegments(state, nowMs);
     if (this.#state.isClosed) return;
     if (isAll) {

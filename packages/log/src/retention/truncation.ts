@@ -7,7 +7,8 @@
 import assert from "node:assert";
 import { recordBatch } from "@samsa/protocol/records";
 import { batchLastOffset, batchMaxTimestamp } from "../batches/batch-header.ts";
-import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
+import { stopScanSignal } from "../batches/batch-scanner.ts";
+import { scanFromOffset } from "../batches/stored-batch-scans.ts";
 import type { LocalLogStartState } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
@@ -171,8 +172,7 @@ function forgetReads(state: PartitionLogState): void {
 async function truncateSegment(state: PartitionLogState, segment: LogSegment, offset: number): Promise<number> {
   let cutAt = segment.sizeInBytes;
   let endOffset = offset;
-  const from = segment.offsetIndex.lookup(offset);
-  await scanBatches(state.context.pool, segment.log, { from, to: segment.sizeInBytes }, (b, at, position) => {
+  await scanFromOffset(state.context, segment, offset, (b, at, position) => {
     if (batchLastOffset(b, at) < offset) return undefined;
     cutAt = position;
     endOffset = Math.min(offset, recordBatch.baseOffset(b, at));
@@ -182,8 +182,7 @@ async function truncateSegment(state: PartitionLogState, segment: LogSegment, of
     segment.truncateNow(offset, cutAt);
     forgetReads(state);
   });
-  const known = segment.offsetIndex.lookup(segment.timeIndex.lastOffset);
-  await scanBatches(state.context.pool, segment.log, { from: known, to: cutAt }, (b, at) => {
+  await scanFromOffset(state.context, segment, segment.timeIndex.lastOffset, (b, at) => {
     segment.noteKept(batchMaxTimestamp(b, at), batchLastOffset(b, at));
     return undefined;
   });

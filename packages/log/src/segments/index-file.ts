@@ -19,6 +19,7 @@ const tailEntriesMax = 128;
 export class IndexFile {
   readonly file: CachedFileHandle;
   readonly entryBytes: number;
+  isMismatchReported = false;
   /** Undefined until the file's size was read. */
   #diskCount: number | undefined;
   /** The entries on disk, possibly followed by unused space. */

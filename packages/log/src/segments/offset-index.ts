@@ -31,6 +31,7 @@ export class OffsetIndex extends IndexFile {
   /** Returns a position at or before the batch that contains `offset`: that of the last entry at or below it, or 0. */
   lookup(offset: number): number {
     const relative = offset - this.baseOffset;
+    if (relative <= 0) return 0;
     const after = this.partitionPoint((buffer, at) => buffer.readInt32BE(at) <= relative);
     return after === 0 ? 0 : this.entryAt(after - 1, position);
   }

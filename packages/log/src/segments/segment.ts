@@ -64,6 +64,8 @@ export class LogSegment {
    * one per append.
    */
   modifiedMs = 0;
+  /** False while only the stored time index shows the largest timestamp. */
+  isMaxTimestampChecked: boolean;
   readonly #rollJitterMs: number;
   #bytesSinceIndexEntry = 0;
   /**
@@ -90,6 +92,7 @@ export class LogSegment {
     this.sizeInBytes = options.sizeInBytes;
     this.createdMs = options.createdMs;
     this.modifiedMs = options.modifiedMs;
+    this.isMaxTimestampChecked = indexEntries !== undefined;
     this.#rollJitterMs = options.rollJitterMs;
     this.log = file(logSuffix);
     this.offsetIndex = new OffsetIndex(file(offsetIndexSuffix), baseOffset, indexEntries);
@@ -249,6 +252,7 @@ export class LogSegment {
     this.#bytesSinceIndexEntry = 0;
     this.#indexRoomFor = undefined;
     this.#noteTimestamp(-1, this.baseOffset);
+    this.isMaxTimestampChecked = true;
     this.#firstTimestamp = undefined;
   }
 
@@ -269,7 +273,7 @@ export class LogSegment {
     if (position === 0) this.#firstTimestamp = undefined;
   }
 
-  /** Called for batches that remain after a truncation. */
+  /** Called for batches that the time index may not cover, such as those that remain after a truncation. */
   noteKept(timestamp: Int64, lastOffset: number): void {
     if (timestamp > this.maxTimestamp) this.#noteTimestamp(timestamp, lastOffset);
   }

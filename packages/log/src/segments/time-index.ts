@@ -12,6 +12,11 @@ import { IndexFile } from "./index-file.ts";
 
 export const timeIndexEntryBytes = 12;
 
+export interface TimeIndexEntry {
+  readonly timestamp: Int64;
+  readonly offset: number;
+}
+
 export class TimeIndex extends IndexFile {
   readonly baseOffset: number;
   /** Cached because each append needs it; undefined until it is known. */
@@ -53,12 +58,11 @@ export class TimeIndex extends IndexFile {
     return this.#lastTimestamp;
   }
 
-  /**
-   * Returns the offset of the last entry at or below `timestamp`, or the base offset: all records before it are older.
-   */
-  lookup(timestamp: Int64): number {
-    const after = this.partitionPoint((buffer, at) => readInt64(buffer, at) <= timestamp);
-    return this.baseOffset + (after === 0 ? 0 : this.entryAt(after - 1, relativeOffset));
+  /** Returns the last entry at or below `timestamp`: all records before its batch are older. */
+  lookup(timestamp: Int64): TimeIndexEntry | undefined {
+    const index = this.partitionPoint((buffer, at) => readInt64(buffer, at) <= timestamp) - 1;
+    if (index < 0) return undefined;
+    return { timestamp: this.entryAt(index, readInt64), offset: this.baseOffset + this.entryAt(index, relativeOffset) };
   }
 
   truncateToOffset(offset: number): void {

@@ -24,6 +24,11 @@ export class TransactionIndex extends IndexFile {
     super(file, transactionIndexEntryBytes, count);
   }
 
+  /** The offset of the last entry's marker; -1 if there is none. */
+  get lastOffset(): number {
+    return this.lastEntry(lastOffsetAt) ?? -1;
+  }
+
   appendEntry(entry: AbortedTransactionEntry): void {
     this.append((buffer, at) => {
       buffer.writeInt16BE(entryVersion, at);
