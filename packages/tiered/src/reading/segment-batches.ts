@@ -38,6 +38,25 @@ export function readBatchHeader(
   return header;
 }
 
+/** Returns the position of a batch at or before `offset`. Throws `UnreadableObjectError` if the index is wrong. */
+export function findStartPosition(
+  stored: RemoteSegmentReader,
+  head: ManifestAndIndexes,
+  offset: number,
+): number | PendingCacheLoad {
+  const { sizeInBytes, startOffset, endOffset } = stored.segment;
+  const position = lookUpPositionOfOffset(head.indexes, Math.min(offset, endOffset));
+  if (position === 0) return 0;
+  if (position > 0 && position < sizeInBytes) {
+    const header = readBatchHeader(stored, head, position);
+    if (header instanceof PendingCacheLoad) return header;
+    // Before v2, this field of a message is its last offset.
+    const found = header.readBigInt64BE(0);
+    if (found >= startOffset && found <= (recordBatch.magic(header, 0) === 2 ? offset : endOffset)) return position;
+  }
+  throw new UnreadableObjectError(`the index of ${stored.location} has a wrong position for offset ${offset}`);
+}
+
 interface Batches {
   readonly parts: Buffer[];
   readonly sizeInBytes: number;
@@ -57,7 +76,9 @@ export function collectCachedBatches(
   const parts: Buffer[] = [];
   let sizeInBytes = 0;
   let endOffset = request.offset;
-  let position = lookUpPositionOfOffset(head.indexes, request.offset);
+  const start = findStartPosition(stored, head, request.offset);
+  if (start instanceof PendingCacheLoad) return start;
+  let position = start;
   while (position < segmentBytes) {
     const header = readBatchHeader(stored, head, position);
     if (header instanceof PendingCacheLoad) return parts.length === 0 ? header : cut("size");

@@ -4,10 +4,10 @@
  */
 import type { Int64 } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
-import { lookUpOffsetBeforeTimestamp, lookUpPositionOfOffset } from "../layout/segment-indexes.ts";
+import { lookUpOffsetBeforeTimestamp } from "../layout/segment-indexes.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
-import { readBatchHeader, retryUntilCacheLoaded } from "./segment-batches.ts";
+import { findStartPosition, readBatchHeader, retryUntilCacheLoaded } from "./segment-batches.ts";
 import { RemoteSegmentReader, type SegmentStoreOptions } from "./stored-segment.ts";
 
 export interface TimestampedOffset {
@@ -85,10 +85,8 @@ async function firstIn(
 ): Promise<TimestampedOffset | undefined> {
   const { segment } = stored;
   const head = await retryUntilCacheLoaded(() => stored.head());
-  let position = lookUpPositionOfOffset(
-    head.indexes,
-    Math.max(offset, log.logStartOffset, lookUpOffsetBeforeTimestamp(head.indexes, timestamp)),
-  );
+  const fromOffset = Math.max(offset, log.logStartOffset, lookUpOffsetBeforeTimestamp(head.indexes, timestamp));
+  let position = await retryUntilCacheLoaded(() => findStartPosition(stored, head, fromOffset));
   while (position < segment.sizeInBytes) {
     const from = position;
     const header = await retryUntilCacheLoaded(() => readBatchHeader(stored, head, from));
