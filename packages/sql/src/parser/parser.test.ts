@@ -65,7 +65,8 @@ test("a corrupted SQL statement either parses or fails with a position in its te
     "\0",
     "ä",
   );
-  const damages = fc.array(fc.tuple(fc.double({ min: 0, max: 1, noNaN: true }), fc.nat(9), pieces), {
+  const fraction = fc.noBias(fc.nat(1000)).map((n) => n / 1000);
+  const damages = fc.array(fc.tuple(fraction, fc.nat(9), pieces), {
     minLength: 1,
     maxLength: 4,
   });
