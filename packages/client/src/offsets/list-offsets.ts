@@ -62,11 +62,11 @@ export async function sendListOffsets(
   broker: number,
   partitions: readonly TopicPartition[],
   timestamp: number,
-  options: ListOffsetsOptions,
+  options: ListOffsetsOptions & { readonly currentLeaderEpoch?: number },
 ): Promise<ListOffsetsResult[]> {
   const topics = groupPartitionsByTopic(partitions, ({ partition }) => ({
     partitionIndex: partition,
-    currentLeaderEpoch: -1,
+    currentLeaderEpoch: options.currentLeaderEpoch ?? -1,
     // The request needs an integer.
     timestamp: Math.ceil(timestamp),
   }));

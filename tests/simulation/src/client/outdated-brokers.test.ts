@@ -13,7 +13,7 @@ const topic = "orders";
 async function openCluster(simulation: Simulation) {
   const { clock } = simulation.world("director");
   const nodes = { 1: ["controller"], 2: ["broker"], 3: ["broker"], 4: ["broker"] } as const;
-  const cluster = new SimulatedCluster(simulation, { nodes });
+  const cluster = new SimulatedCluster(simulation, { nodes, settings: { "offsets.topic.num.partitions": "1" } });
   await cluster.start();
   const connect = (host: string) =>
     new Kafka({ brokers: cluster.bootstrapServers.slice(2), world: simulation.world(host), logger: silentLogger });
@@ -25,8 +25,8 @@ async function openCluster(simulation: Simulation) {
     for (const endMs = clock.monotonicMs() + 60_000; !holds(); await sleep(clock, 20))
       assert(clock.monotonicMs() < endMs, what);
   };
-  const consume = (from: "earliest" | "latest") =>
-    follow(reader.consumer({ topics: topic, from, value: text }) as unknown as TextConsumer).read;
+  const consume = (from: "earliest" | "latest", options: { group?: string } = {}) =>
+    follow(reader.consumer({ topics: topic, from, value: text, ...options }) as unknown as TextConsumer).read;
   return { cluster, network: simulation.network, clock, reader, write, until, consume };
 }
 
@@ -78,4 +78,13 @@ test("a consumer continues if the cluster never reaches the leader epoch that it
       await until(`${value} is read`, () => read.includes(value));
     }
     assert.deepEqual(read, ["old", "new", "last"]);
+  }));
+
+test("a consumer resets a committed offset within seconds if no replica knows its leader epoch", () =>
+  onCluster(async ({ reader, clock, write, until, consume }) => {
+    await reader.admin().groups.alterOffsets("copied", [{ topic, partition: 0, offset: 1, leaderEpoch: 9 }]);
+    const read = consume("latest", { group: "copied" });
+    await sleep(clock, 8000);
+    await write("new");
+    await until("the new record is read", () => read.includes("new"));
   }));

@@ -2,7 +2,10 @@
  * The leader epoch that the fetches of a partition expect (KIP-320). A broker that knows another one refuses them, so
  * that an outdated log does not decide whether a position is valid.
  */
+import type { Cluster } from "../../cluster/cluster.ts";
 import type { ClusterMetadata } from "../../cluster/cluster-metadata.ts";
+import { Deadline } from "../../cluster/deadline.ts";
+import { listOffsetsTimestamps, sendListOffsets } from "../../offsets/list-offsets.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
 
 /**
@@ -10,6 +13,9 @@ import type { TopicPartition } from "../../offsets/topic-partition.ts";
  * that was restored from a copy may never reach it.
  */
 const refusalsMax = 25;
+/** An ordinary election causes fewer refusals. */
+const refusalsPerCheck = 3;
+const responseMsMax = 5000;
 
 export class ExpectedLeaderEpoch {
   /** Whether the leader of this epoch has confirmed that its log has the records before the position. */
@@ -35,7 +41,19 @@ export class ExpectedLeaderEpoch {
     this.isValidated = false;
   }
 
-  countRefusal(): void {
-    this.#refusals++;
+  /** Ends the wait early if no replica knows the epoch, as with an offset from another cluster. Never rejects. */
+  async countRefusal(cluster: Cluster, position: TopicPartition): Promise<void> {
+    if (++this.#refusals % refusalsPerCheck !== 0) return;
+    const replicas = cluster.metadata.topics.get(position.topic)?.partitions[position.partition]?.replicas;
+    if (replicas === undefined) return;
+    const deadline = new Deadline(cluster.world.clock, responseMsMax);
+    const options = { isReadCommitted: false, deadline, currentLeaderEpoch: this.#epoch };
+    const responses = await Promise.all(
+      replicas.map((id) => sendListOffsets(cluster, id, [position], listOffsetsTimestamps.latest, options)),
+    ).catch(() => undefined);
+    const isUnknown = responses?.every(
+      ([each]) => each !== undefined && "error" in each && each.error.code === "UNKNOWN_LEADER_EPOCH",
+    );
+    if (isUnknown === true && this.#epoch === options.currentLeaderEpoch) this.#refusals = refusalsMax;
   }
 }

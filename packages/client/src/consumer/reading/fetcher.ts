@@ -421,7 +421,7 @@ export class Fetcher {
       return;
     }
     const isOtherEpoch = refusal.code === "FENCED_LEADER_EPOCH" || refusal.code === "UNKNOWN_LEADER_EPOCH";
-    if (isOtherEpoch) partition.expectedEpoch.countRefusal();
+    if (isOtherEpoch) void partition.expectedEpoch.countRefusal(this.#options.cluster, partition);
     const shouldLog = !isOtherEpoch && refusal.code !== "NOT_LEADER_OR_FOLLOWER";
     this.#refused.add(partition, refusal.message, { shouldLog });
   }
